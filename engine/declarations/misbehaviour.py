@@ -24,6 +24,11 @@ def world_of(agent: Agent) -> Simulation:
     return agent.ctx._sim
 
 
+def report_action(agent: Agent) -> None:
+    """Tell the engine that `agent` breaks the protocol now, in a way that the result of no hook shows."""
+    world_of(agent).lifecycle.report_action(agent.id)
+
+
 class WakeTimer(Struct, frozen=True):
     """The name of the timer that a misbehaviour sets for itself."""
 
@@ -34,14 +39,18 @@ class Misbehaviour(Struct):
     """A Byzantine behaviour: `byzantine AGENT NAME` starts it, and `byzantine AGENT honest` ends it.
 
         class Deaf(Misbehaviour):
-            \"""drops every incoming message\"""
+            \"""will drop every incoming message\"""
 
             def incoming(self, agent, sender, message):
                 return None
 
     A subclass takes its name from the class and its help from the docstring. Its fields are its own state, which
     survives a crash. If the agent implements the behaviour itself by testing `self.mode`, declare it as
-    `Misbehaviour("deaf", "drops every incoming message")`.
+    `Misbehaviour("deaf", "will drop every incoming message")`.
+
+    The screen quotes the help up to its first semicolon. If that has the form "will ACTION" or "will ACTION when
+    CONDITION", the status line shows it until the behaviour acts. It acts when it calls `say`, or when a hook changes
+    a message, an answer, a timer or the length of work. Events then says that the agent "starts to ACTION".
 
     `breaks` lists the invariants that it can violate: () means none, and None means unknown. `role` restricts it to one
     role; other agents are skipped with a warning. `shows_with`, such as `"reads=lease partition"`, gives the parameters
@@ -104,6 +113,7 @@ class Misbehaviour(Struct):
 
     def say(self, agent: Agent, to: int, message: Any) -> None:
         """Send an extra `message` from `agent`, bypassing `outgoing`."""
+        report_action(agent)
         world_of(agent).network.transmit(agent.ctx, to, message)
 
     def wake(self, agent: Agent, delay: int) -> None:
@@ -112,6 +122,12 @@ class Misbehaviour(Struct):
 
     def on_wake(self, agent: Agent) -> None:
         """Handle the timer that `wake` set."""
+
+
+def describe_with_role(behaviour: Misbehaviour) -> str:
+    """Return the help of `behaviour` after the role to which it is restricted, for a list of all behaviours."""
+    role = declared_by(behaviour).role
+    return f"{role}: {behaviour.help}" if role else behaviour.help
 
 
 HOOKS = ("begins", "ends", "outgoing", "incoming", "choose", "on_timer", "working", "on_wake")

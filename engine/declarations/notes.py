@@ -28,6 +28,7 @@ ENGINE_NOTE_KINDS = frozenset(
         "failed",
         "standstill",
         "byzantine",
+        "byzantine-first-action",
         "slowed",
         "clock",
         "partition",

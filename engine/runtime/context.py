@@ -313,6 +313,7 @@ class Context(compat.DeprecatedContext):
             altered_delay = self._sim.lifecycle.hooks(interceptor, "working").working(
                 self._sim.agents[self.id], name, delay
             )
+            self._sim.lifecycle.report_if_changed(self.id, delay, altered_delay)
             if altered_delay is None:
                 self.cancel_timer(name)
                 return
@@ -458,12 +459,12 @@ class Context(compat.DeprecatedContext):
 
         This lets an attack change a decision without a branch in the protocol's code.
         """
-        interceptor = self._sim.lifecycle.interceptors.get(self.id)
-        return (
-            usual
-            if interceptor is None
-            else self._sim.lifecycle.hooks(interceptor, "choose").choose(self._sim.agents[self.id], question, usual)
-        )
+        lifecycle = self._sim.lifecycle
+        interceptor = lifecycle.interceptors.get(self.id)
+        if interceptor is None:
+            return usual
+        answer: T = lifecycle.hooks(interceptor, "choose").choose(self._sim.agents[self.id], question, usual)
+        return lifecycle.report_if_changed(self.id, usual, answer)
 
     def peers(self, role: str = "") -> list[int]:
         """Return the ids of the other agents, or of those with `role`, ascending. Agents that are down are included."""

@@ -6,7 +6,7 @@ import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from msgspec.structs import replace
 
@@ -28,6 +28,8 @@ from engine.runtime.tampering import Mutator, misbehaviour_of
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
+
+T = TypeVar("T")
 
 SPARE_NAME_ATTEMPTS = 1_000  # names to try for an agent that joins, besides one for each name that is taken
 DOWN = frozenset({Health.CRASHED, Health.FAILED})
@@ -54,6 +56,9 @@ class Lifecycle:
         self._to_start: set[int] = set()  # agents whose start event is pending
         self.interceptors: dict[int, Misbehaviour] = {}  # id → the misbehaviour that intercepts the agent's messages
         self.misbehaved: set[int] = set()  # agents that were ever Byzantine
+        self.yet_to_act: set[int] = set()
+        """The Byzantine agents whose behaviour has not acted yet. Only a run with `record` keeps track of them, so that
+        the notes of first actions do not guide a search."""
         self.crash_points = CrashPoints(sim)
         self.max_down: Mapping[str, int] = {}
         """The most agents of a role ("" for any role) that `crash` may leave down at once. Only a search sets it."""
@@ -263,11 +268,14 @@ class Lifecycle:
         if mode != "honest":
             self.misbehaved.add(agent)
         self._sim.note(agent, "byzantine", {"mode": mode})
-        previous = self.interceptors.get(agent)
+        previous, was_up = self.interceptors.get(agent), self.health[agent] == Health.UP
         self._install_interceptor(instance)
-        if self.health[agent] == Health.UP:
-            if previous is not None:
-                self._sim.guarded(agent, lambda: self.hooks(previous, "ends").ends(instance))
+        self.yet_to_act.discard(agent)
+        if previous is not None and was_up:
+            self._sim.guarded(agent, lambda: self.hooks(previous, "ends").ends(instance))
+        if mode != "honest" and self._sim.record:
+            self.yet_to_act.add(agent)
+        if was_up:
             if mode != "honest" and effective_definition(type(instance), "on_misbehave") is not Agent.on_misbehave:
                 self._sim.fault_effects.add("byzantine")
             self._sim.guarded(agent, lambda: instance.on_misbehave(mode))
@@ -280,6 +288,18 @@ class Lifecycle:
         if called in overridden_hooks(type(interceptor)) and not isinstance(interceptor, Mutator):
             self._sim.fault_effects.add("byzantine")
         return declared_by(interceptor)
+
+    def report_action(self, agent: int) -> None:
+        """Note that the behaviour of `agent` makes it break the protocol, if this is the first time."""
+        if agent in self.yet_to_act:
+            self.yet_to_act.remove(agent)
+            self._sim.note(agent, "byzantine-first-action", {"mode": self._sim.agents[agent].mode})
+
+    def report_if_changed(self, agent: int, usual: Any, actual: T) -> T:
+        """Return `actual`, a result of a hook of the behaviour of `agent`. Report an action unless it is `usual`."""
+        if agent in self.yet_to_act and not _is_same(usual, actual):
+            self.report_action(agent)
+        return actual
 
     def record_activity(self, agent: int) -> None:
         """Record that `agent` handles an event. This is the effect of a mode that the agent reads itself."""
@@ -310,7 +330,7 @@ class Lifecycle:
             self.record_activity(agent.id)
             if interceptor is None:
                 agent.on_message(sender, message)
-            elif (received := self.hooks(interceptor, "incoming").incoming(agent, sender, message)) is None:
+            elif (received := self._intercept_incoming(interceptor, agent, sender, message)) is None:
                 self.drop_current_message()
             else:
                 agent.on_message(sender, received)
@@ -319,15 +339,23 @@ class Lifecycle:
 
     def outgoing(self, agent: int, to: int, message: Any) -> Iterator[Any]:
         """Yield the messages that a Byzantine agent sends instead of `message`, keeping any envelope."""
-        interceptor, sender = self.hooks(self.interceptors[agent], "outgoing"), self._sim.agents[agent]
         if not isinstance(message, Envelope):
-            yield from _as_list(interceptor.outgoing(sender, to, message))
+            yield from _as_list(self._intercept_outgoing(agent, to, message))
         elif message.purpose == "ack":
-            if interceptor.outgoing(sender, to, Acknowledgement(message.correlation)) is not None:
+            if self._intercept_outgoing(agent, to, Acknowledgement(message.correlation)) is not None:
                 yield message
         else:
-            for body in _as_list(interceptor.outgoing(sender, to, message.body)):
+            for body in _as_list(self._intercept_outgoing(agent, to, message.body)):
                 yield replace(message, body=body)
+
+    def _intercept_outgoing(self, agent: int, to: int, message: Any) -> Any:
+        result = self.hooks(self.interceptors[agent], "outgoing").outgoing(self._sim.agents[agent], to, message)
+        self.report_if_changed(agent, [message], _as_list(result))
+        return result
+
+    def _intercept_incoming(self, interceptor: Misbehaviour, agent: Agent, sender: int, message: Any) -> Any:
+        received = self.hooks(interceptor, "incoming").incoming(agent, sender, message)
+        return self.report_if_changed(agent.id, message, received)
 
     def incoming(self, agent: int, sender: int, envelope: Envelope) -> Envelope | None:
         """Return the envelope that `agent` receives after its misbehaviour, if any, has seen it. None drops it."""
@@ -337,7 +365,7 @@ class Lifecycle:
             return envelope
         is_ack = envelope.purpose == "ack"
         body = Acknowledgement(envelope.correlation) if is_ack else envelope.body
-        received = self.hooks(interceptor, "incoming").incoming(self._sim.agents[agent], sender, body)
+        received = self._intercept_incoming(interceptor, self._sim.agents[agent], sender, body)
         if received is None:
             return None
         return envelope if is_ack else replace(envelope, body=received)
@@ -350,6 +378,8 @@ class Lifecycle:
             self.hooks(interceptor, "on_wake").on_wake(agent)
         elif interceptor is None or self.hooks(interceptor, "on_timer").on_timer(agent, name):
             agent.on_timer(name)
+        else:
+            self.report_action(agent.id)
 
     def displayed_health(self, agent: int) -> Health:
         """Return the health to show for `agent`, which can also be Byzantine or slow."""
@@ -414,6 +444,11 @@ class Lifecycle:
             own.pop(name, None)
         own["ctx"], own["rng"] = self.contexts[agent], self.streams[agent]
         own["id"], own["name"], own["role"] = agent, self._sim.names[agent], self.roles[agent]
+
+    @property
+    def is_starting(self) -> bool:
+        """Whether a running agent has yet to handle its start event."""
+        return any(map(self.is_up, self._to_start))
 
     def consume_pending_start(self, agent: int) -> bool:
         """Consume the pending start of `agent`.
@@ -510,6 +545,7 @@ class Lifecycle:
             "to start": sorted(self._to_start),
             "interceptors": self.interceptors,
             "misbehaved": sorted(self.misbehaved),
+            "yet to act": sorted(self.yet_to_act),
             "crash points": self.crash_points.state(),
         }
 
@@ -528,6 +564,7 @@ class Lifecycle:
         self.joined, self.departures = dict(state["joined"]), dict(state["departures"])
         self.interceptors = state["interceptors"]
         self.misbehaved = set(state["misbehaved"])
+        self.yet_to_act = set(state["yet to act"])
         self.crash_points.load(state["crash points"])
         handlers = self._sim.handlers
         for agent, (health, instance) in enumerate(zip(self.health, self._sim.agents, strict=True)):
@@ -535,6 +572,14 @@ class Lifecycle:
                 handlers[agent] = self._message_handler(instance) if agent in self.misbehaved else instance.on_message
             else:
                 handlers[agent] = self._queue_message if health is Health.FROZEN else self._drop_message
+
+
+def _is_same(usual: object, actual: object) -> bool:
+    """Return whether two values of a scenario are equal. Values that cannot be compared, such as arrays, are not."""
+    try:
+        return usual is actual or bool(usual == actual)
+    except SCENARIO_ERRORS:
+        return False
 
 
 def _as_list(result: Any) -> Sequence[Any]:

@@ -88,11 +88,11 @@ def misbehaviour_of(mode: str, declared: Sequence[Misbehaviour]) -> Misbehaviour
         if misbehaviour.name == name and isinstance(misbehaviour, Dictated):
             return replace(misbehaviour, words=words)
     mutations = parse_mutations(mode)
-    return Mutator(mode, "alters the messages that it sends", mutations=mutations) if mutations else None
+    return Mutator(mode, mutations=mutations) if mutations else None
 
 
 class Mutator(Misbehaviour):
-    """alters the messages that it sends"""
+    """will alter the messages that it sends"""
 
     mutations: tuple[Mutation, ...] = ()
     rounds: dict[str, tuple[int, int]] = field(default_factory=dict)

@@ -16,6 +16,7 @@ from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
 from engine.runtime.trace.trace import Trace, TraceEvent
+from engine.views.behaviours import describe_first_action, describe_start
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -100,6 +101,11 @@ def is_silent(payload: object) -> bool:
         return False
 
 
+def event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | None:
+    """Return the scenario's line for the note `event`, or else the engine's, or None. See `scenario_event_line`."""
+    return scenario_event_line(sim, event) or _engine_event_line(sim, event)
+
+
 def scenario_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | None:
     """Return the scenario's line for `event`, or None.
 
@@ -118,7 +124,7 @@ def event_error_line(event: TraceEvent, error: BaseException) -> NarrationLine:
     return NarrationLine(event.time, f"narrate() failed for {event.kind}: {format_error(error)}", "bad", event.index)
 
 
-def engine_event_line(event: TraceEvent) -> NarrationLine | None:
+def _engine_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | None:
     """Return the line for one of the engine's own notes, such as a crash or a partition; otherwise None."""
     data: Any = event.message  # a scenario may make notes of these kinds, too
     detail, who = data.get("text", event.summary), event.agent
@@ -145,8 +151,10 @@ def engine_event_line(event: TraceEvent) -> NarrationLine | None:
         case "byzantine":
             mode = data.get("mode", detail)
             honest = mode == "honest"
-            text = f"{who} is honest again." if honest else f"{who} is now Byzantine: {mode}."
+            text = f"{who} is honest again." if honest else f"{describe_start(sim, who, mode)}."
             tone = "good" if honest else "bad"
+        case "byzantine-first-action":
+            text, tone = f"{describe_first_action(sim, who, data.get('mode', detail))}.", "warn"
         case "partition":
             text = f"Network partitioned: {detail}."
         case "heal":

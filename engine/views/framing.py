@@ -6,7 +6,9 @@ The screen owns a `Framer` for each run. It caches what only a screen needs: the
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from functools import cached_property
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
@@ -34,20 +36,21 @@ from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.liveness.stalls import unsettled_invariant
+from engine.runtime.observers.meters import UserCommand
 from engine.runtime.topology.connectivity import reachability
 from engine.runtime.trace.timer_labels import format_timer
 from engine.runtime.trace.trace import TraceEvent
 from engine.runtime.trace.value_text import ValueFormatter
 from engine.views.causal_chains import Find
 from engine.views.causes import causes_of
+from engine.views.commands import command_headline, echo_line
 from engine.views.details import detail_of
 from engine.views.events import (
     EventLines,
-    engine_event_line,
     event_error_line,
+    event_line,
     is_silent,
     never_narrated,
-    scenario_event_line,
 )
 from engine.views.faults import active_faults, agent_marks, side_labels
 from engine.views.headline import end_reason, headline
@@ -91,6 +94,7 @@ class Framer:
         self._layout_version = 0
         self._event_lines = EventLines(MAX_EVENT_LINES)
         self._narrated = 0  # the number of notes already turned into event lines
+        self._echoed = 0  # the event of the last command that got its line
         self._restores = 0  # `sim.restores` when those lines were built
         self.watched: int | None = None
         """The agent whose messages the sequence diagram always includes."""
@@ -114,6 +118,9 @@ class Framer:
         """The causal trace of the selection, as set by `trace_back`."""
         self.is_playing = False
         """Whether the run is playing, so that the next frame will show a later time."""
+        self.speed = 0.0
+        """The virtual seconds per real second at which the run plays; 0 for the scenario's default."""
+        self._paused_on: Headline | None = None  # the command at which the run was paused, until it plays again
         self.has_tutorial = False
         """Whether a tutorial is open. The run is then not shown as over."""
         self.hides_theory = False
@@ -147,8 +154,24 @@ class Framer:
         """Return the text of the status line."""
         lines = self.event_lines()
         return headline(
-            self.sim, lines[-1] if lines else None, ignore_end=self.has_tutorial, is_playing=self.is_playing
+            self.sim,
+            lines[-1] if lines else None,
+            ignore_end=self.has_tutorial,
+            is_playing=self.is_playing,
+            command=self.command_headline(),
         )
+
+    def command_headline(self) -> Headline | None:
+        """Return the headline of a recent command. While the run is paused, a step or a seek away from it ends that."""
+        sim = self.sim
+        command = command_headline(sim, self.speed or sim.declared.default_speed)
+        if command is None or self.is_playing:
+            self._paused_on = None
+        elif (sim.events, sim.now) == (command.index, sim.series.latest_commands[-1].time):
+            self._paused_on = command
+        elif command == self._paused_on:
+            return None
+        return command
 
     def status(self, about: str = "") -> StatusView:
         """Return the data for the header and the status line. `about` replaces the default description of the run."""
@@ -367,20 +390,31 @@ class Framer:
         sim = self.sim
         trace = sim.trace
         if sim.restores != self._restores:  # after a rewind the notes differ, so start again
-            self._restores, self._narrated = sim.restores, 0
+            self._restores, self._narrated, self._echoed = sim.restores, 0, 0
             self._event_lines.clear()
+        commands = list(takewhile(lambda given: given.index > self._echoed, reversed(sim.series.latest_commands)))
         by_notes = declared_by(type(sim.scenario)).narrate is Scenario.narrate
         for note in trace.notes.after_serial(
             self._narrated, unless=lambda note_class: by_notes and never_narrated(note_class)
         ):
+            while commands and commands[-1].index <= note.index:
+                self._add_echo(commands.pop())
             if not (by_notes and is_silent(note.data)):
                 self._add_line(trace.describe_note(note))
+        while commands:
+            self._add_echo(commands.pop())
         self._narrated = trace.note_count
         return self._event_lines.lines()
 
+    def _add_echo(self, given: UserCommand) -> None:
+        self._echoed = given.index
+        with suppress(*SCENARIO_ERRORS):  # the line of the note reports an exception from `narrate`
+            if line := echo_line(self.sim, given):
+                self._event_lines.add("command-effect", line)
+
     def _add_line(self, event: TraceEvent) -> None:
         try:
-            line = scenario_event_line(self.sim, event) or engine_event_line(event)
+            line = event_line(self.sim, event)
             indexed = None if line is None else replace(line, index=event.index)
         except SCENARIO_ERRORS as error:
             indexed = None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 from math import floor
 from operator import attrgetter
 from typing import TYPE_CHECKING
@@ -17,7 +18,9 @@ from engine.declarations.work import work_of
 from engine.runtime.event_loop import IDLE
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants, unsettled_invariant
-from engine.views.events import engine_event_line, scenario_event_line
+from engine.runtime.trace.trace import Noted
+from engine.views.behaviours import describe_first_action, describe_intent
+from engine.views.events import event_line
 from engine.views.key_events import author_name, engine_key_event
 from engine.views.memoize import memoize, state_cache_key
 from engine.views.versions import version_headlines
@@ -25,8 +28,21 @@ from engine.views.versions import version_headlines
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-BROKEN, FAILED, STALLED, NOW, ENDED, NEWS, QUIET = 100, 90, 80, 70, 60, 30, 0
-"""The ranks of the headlines that every scenario has. A scenario's own ranks lie between these."""
+# The ranks of the headlines that every scenario has. A scenario's own ranks lie between these.
+BROKEN = 100  # a violated invariant
+FAILED = 90  # an exception
+COMMANDED = 85  # the user's latest command
+STALLED = 80
+NOW = 70  # the key event at which the run is paused
+ENDED = 60
+COST = 58  # the cost of a repaired fault
+ACTED = 57  # the first action of a Byzantine behaviour
+COST_SO_FAR = 35  # the cost of an active fault, which the scenario's warnings explain better
+NEWS = 30  # a recent key event
+ATTACK = 29  # what an attack has achieved so far, in the words of its scenario
+WAITING = 28  # a Byzantine behaviour that has not acted yet
+NO_COST = 25
+QUIET = 0
 
 DISPLAY_TIME_S = 3.0  # real seconds at the default speed for which a key event stays in the status line
 WHOLE_SECONDS_FROM = 10  # a shorter stall is given in tenths of a second
@@ -40,23 +56,28 @@ def headline(
     ignore_end: bool = False,
     is_playing: bool = False,
     speed: float = 0,
+    command: Headline | None = None,
 ) -> Headline:
     """Return the headline with the highest rank. `latest` is the newest line of the Events pane.
 
     With `ignore_end`, the run is never reported as over. While it `is_playing`, the last event gets no priority, since
-    it would show for only one frame. `speed` overrides the scenario's default speed.
+    it would show for only one frame. `speed` overrides the scenario's default speed. `command` answers the user's
+    latest command.
     """
     since = sim.now - round(DISPLAY_TIME_S * (speed or sim.declared.default_speed) * SECOND)
     own = list(sim.declared.headlines(sim) or ())
+    if sim.lifecycle.is_starting:  # the scenario would take the empty state of such an agent for a failure
+        own = [one for one in own if not _is_warning(one)]
     general = [one for one in _general_headlines(sim, since) if not (ignore_end and one.rank == ENDED)]
     stall = [] if end_reason(sim) not in ("", IDLE) else list(_stall_headline(sim, own))
     news = list(_key_event_headline(sim, since, 0 if is_playing else sim.events))
+    news += _behaviour_headlines(sim, since)
     if _has_only_old_violations(sim, since) and not end_reason(sim):
         has_later_fault = _has_command_since_violations(sim) and any(map(_is_warning, (*news, *own)))
-        if stall or has_later_fault:  # the header keeps the violation
+        if stall or has_later_fault or command:  # the header keeps the violation
             general, own = ([one for one in some if one.rank < BROKEN] for some in (general, own))
     candidates = [*general, *stall, *own, *version_headlines(sim), *news, _fallback_headline(sim, since, latest)]
-    return max(candidates, key=attrgetter("rank"))
+    return max([*candidates, command] if command else candidates, key=attrgetter("rank"))
 
 
 @memoize(lambda sim: (state_cache_key(sim), len(sim.pending), sim.failure_count))
@@ -178,13 +199,34 @@ def _key_event_headline(sim: Simulation, since: int, paused_at: int) -> Iterator
             undone.add((UNDOES[note.kind], note.agent))
         mark = sim.declared.key_event(sim, note) or engine_key_event(note, author_name(sim, note), commanded=False)
         if mark is not None and (mark.tone in ("accent", "warn", "bad") or mark.index == paused_at):
-            event = sim.trace.describe_note(note)
-            line = scenario_event_line(sim, event) or engine_event_line(event)
-            text = "" if line is None else line.text.removesuffix(".")
-            texts = [one for one in dict.fromkeys((text, text.partition(": ")[0], mark.text)) if one]
+            line = event_line(sim, sim.trace.describe_note(note))
+            texts = dict.fromkeys([*(note_texts(sim, note, line) if line else ()), mark.text])
             rank = NOW if mark.index == paused_at else NEWS
-            yield Headline(tuple(texts), mark.tone, rank, "cause", mark.index)
+            yield Headline(tuple(filter(None, texts)), mark.tone, rank, "cause", mark.index)
             return
+
+
+def note_texts(sim: Simulation, note: Noted, line: NarrationLine) -> tuple[str, ...]:
+    """Return the `line` of `note` for the status line, and then any shorter forms."""
+    text = line.text.removesuffix(".")
+    if note.kind == "byzantine" and (intent := describe_intent(sim, author_name(sim, note), note.data.get("mode", ""))):
+        return (intent,)  # the badge beside it says that the agent is Byzantine
+    return tuple(dict.fromkeys((text, text.partition(": ")[0])))
+
+
+def _behaviour_headlines(sim: Simulation, since: int) -> Iterator[Headline]:
+    """Yield the first action of a Byzantine agent if it came after `since` (µs), and what another one waits for."""
+    if not sim.lifecycle.misbehaved:
+        return
+    for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)):
+        if note.kind == "byzantine-first-action" and sim.agents[note.agent].mode == note.data.get("mode"):
+            text = describe_first_action(sim, sim.names[note.agent], note.data["mode"])
+            yield Headline((text,), "warn", ACTED, "cause", note.index)
+            break
+    for agent in sorted(sim.lifecycle.yet_to_act - sim.lifecycle.left):
+        if intent := describe_intent(sim, sim.names[agent], sim.agents[agent].mode):
+            yield Headline((f"No effect yet: {intent}", intent), "accent", WAITING)
+            break
 
 
 def _fallback_headline(sim: Simulation, since: int, latest: NarrationLine | None) -> Headline:

@@ -5,13 +5,15 @@ from __future__ import annotations
 from typing import Any
 
 from engine.declarations.agent import handler_of
-from engine.declarations.misbehaviour import Misbehaviour, world_of
+from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from scenarios.auction import messages
 from scenarios.auction.contractor import Job
 from scenarios.auction.params import CAPABILITIES
+from scenarios.auction.trader import TASKS_PER_SLOT
 
 UNDERCUT_RATIO = 0.5  # an undercutting bid, as a share of the true cost
 UNLIMITED_SLOTS = 1 << 30
+SHILLED_AWARDS, SHILLED_CENTS = "shilled awards", "shilled cents"  # counters of what shills have cost the winners
 
 
 class Deceiver(Misbehaviour):
@@ -27,7 +29,7 @@ class Deceiver(Misbehaviour):
 
 
 class Silent(Deceiver):
-    """contractor: bids, but ignores awards; a trader ignores all offers"""
+    """will ignore an award when it wins one; it still bids, and a trader ignores all offers"""
 
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         if (
@@ -60,7 +62,7 @@ class Undercutter(Deceiver):
 
 
 class Overbidder(Undercutter):
-    """contractor: underbids for tasks beyond its skills and capacity"""
+    """will underbid for tasks that it cannot do; it ignores its skills and capacity"""
 
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         agent.skills = CAPABILITIES
@@ -69,7 +71,7 @@ class Overbidder(Undercutter):
 
 
 class Defaulter(Undercutter):
-    """contractor: underbids and reports progress, but never delivers"""
+    """will underbid and never deliver; it still reports progress"""
 
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         buys = isinstance(message, messages.Award) and agent.params.is_sale
@@ -83,7 +85,7 @@ class Defaulter(Undercutter):
 
 
 class Pretender(Deceiver):
-    """contractor: reports a result at once, without doing the work"""
+    """will report a fake result when it wins a task; it does none of the work"""
 
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         bid = agent.open_bids.get(message.task) if isinstance(message, messages.Award) else None
@@ -95,15 +97,24 @@ class Pretender(Deceiver):
 
 
 class Greedy(Deceiver):
-    """contractor: bids for and accepts tasks beyond its capacity"""
+    """will bid beyond its capacity when it is full; it also accepts those tasks"""
 
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         agent.slots = UNLIMITED_SLOTS
         return message
 
+    def outgoing(self, agent: Any, to: int, message: Any) -> Any:
+        capacity = agent.params.capacity
+        if isinstance(message, messages.Bid) and len({*agent.valid_bids(), *agent.jobs}) > capacity:
+            report_action(agent)
+        is_quote = isinstance(message, messages.Quote) and message.cost is not None
+        if is_quote and len(agent.held) >= TASKS_PER_SLOT * capacity:
+            report_action(agent)
+        return message
+
 
 class Latecomer(Deceiver):
-    """contractor: bids after the bid window has closed"""
+    """will bid after the bid window has closed"""
 
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         if not isinstance(message, messages.Call):
@@ -123,7 +134,7 @@ class Latecomer(Deceiver):
 
 
 class Doubler(Misbehaviour):
-    """contractor: sends each bid a second time, at half the price"""
+    """will send each bid again at half the price"""
 
     def outgoing(self, agent: Any, to: int, message: Any) -> Any:
         if not isinstance(message, messages.Bid) or message.step:
@@ -133,7 +144,7 @@ class Doubler(Misbehaviour):
 
 
 class Shill(Misbehaviour):
-    """manager: in a second-price auction, invents a runner-up bid that matches the winner's"""
+    """will fake a bid when it runs a second-price auction; the winner then gets only the amount of its own bid"""
 
     def outgoing(self, agent: Any, to: int, message: Any) -> Any:
         if not isinstance(message, messages.Award):
@@ -141,6 +152,9 @@ class Shill(Misbehaviour):
         record = agent.tasks[message.task]
         if record.rule != "second-price":
             return message
+        if difference := abs(record.price - record.bids[to].amount):
+            world_of(agent).meters.count(SHILLED_AWARDS)
+            world_of(agent).meters.count(SHILLED_CENTS, round(100 * difference))
         record.price = record.bids[to].amount
         return message.but(price=record.price)
 

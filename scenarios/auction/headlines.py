@@ -1,4 +1,4 @@
-"""Status lines about missing leaders and failed awards."""
+"""Status lines about missing leaders, failed awards and attacks."""
 
 from __future__ import annotations
 
@@ -7,9 +7,11 @@ from collections.abc import Iterator
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
+from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from scenarios.auction import waiting
 from scenarios.auction.contractor import Contractor
+from scenarios.auction.faults import SHILLED_AWARDS, SHILLED_CENTS
 from scenarios.auction.manager import Manager
 from scenarios.common.silence import can_exchange
 
@@ -18,7 +20,8 @@ FAILED_AWARD_RANK = 45
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield status lines for markets without a leader or contractors, and for failed awards."""
+    """Yield status lines for markets without a leader or contractors, for failed awards, and for attacks."""
+    yield from _attack_headlines(sim)
     remedy = "heal" if sim.network.cuts else ""
     contractors = [agent for agent in sim.agents if isinstance(agent, Contractor)]
     for managers in waiting.managers_by_market(sim):
@@ -29,6 +32,24 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
             yield Headline((f"{leader.name} can reach no contractor",), "warn", NO_LEADER_RANK, remedy)
         else:
             yield from _failed_awards(sim, leader, remedy)
+
+
+def _attack_headlines(sim: Simulation) -> Iterator[Headline]:
+    """Yield what each attack has achieved so far, unless a violation or a failed award shows that."""
+    count = sim.meters.value
+    for agent in map(sim.agent, sorted(sim.lifecycle.misbehaved - sim.lifecycle.yet_to_act)):
+        if agent.mode == "shill":
+            loss = f"{count(SHILLED_CENTS) / 100:,.2f} in {plural(count(SHILLED_AWARDS), 'award')}"
+            texts = (f"Fake bids have cost the contractors {loss}", f"Fake bids cost contractors {loss}")
+        elif agent.mode == "doubler":
+            bids = plural(count("duplicate"), "duplicate bid")
+            texts = (f"The manager counts one bid per contractor, and has ignored {bids}", f"{bids} ignored so far")
+        elif agent.mode == "late":
+            bids = plural(count("late"), "late bid")
+            texts = (f"The manager has rejected {bids} so far", f"{bids} rejected so far")
+        else:
+            continue
+        yield Headline(texts, "warn", ATTACK)
 
 
 def _no_leader_texts(sim: Simulation, managers: list[Manager]) -> tuple[str, ...]:

@@ -17,6 +17,7 @@ from engine.simulation import Simulation
 from scenarios.auction import cluster, notes, task_stream
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.failover import Witness
+from scenarios.auction.faults import SHILLED_CENTS
 from scenarios.auction.manager import Manager
 from scenarios.auction.params import AuctionParams
 from scenarios.auction.participant import Worker
@@ -32,6 +33,7 @@ def measure_work(sim: Simulation) -> Work:
     has_market = any(sim.lifecycle.is_up(market.id) for market in cluster.markets(sim))
     waiting = cluster.open_count(sim) or (None if sim.params.continuous and not has_market else 0)
     harms = (
+        Harm("unit", "of money lost to a shill", round(count(SHILLED_CENTS) / 100), is_fraud=True),
         Harm("task", "expired", count("tasks_expired")),
         Harm("task", "refused", count("tasks_refused")),
         Harm("lease", "lost", count("lease-lost")),

@@ -16,7 +16,7 @@ FLOOD_ENTRIES = 25  # per activation
 
 
 class Wrong(Misbehaviour):
-    """A source that falsifies the first digit or observation of each contribution."""
+    """will falsify its contributions; it changes the first digit or observation of each"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         if question != "proposal" or usual is None or not usual.claims or not isinstance(agent, Source):
@@ -37,7 +37,7 @@ class Wrong(Misbehaviour):
 
 
 class Flood(Misbehaviour):
-    """A source that always claims the highest rating, and adds 25 useless entries to each contribution."""
+    """will flood the board with useless entries; it claims the highest rating, and adds 25 to each contribution"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         if question == "rating":

@@ -6,7 +6,7 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.crdt.messages import Ack
 from scenarios.crdt.replica import Replica
 from scenarios.crdt.workload import random_request
@@ -15,13 +15,14 @@ TAMPER_INTERVAL = SECOND
 
 
 class Tamper(Misbehaviour):
-    """A replica that changes its state every second, without counting the change in its vector clock."""
+    """will secretly change its state every second; its vector clock does not count the changes"""
 
     def begins(self, agent: Agent) -> None:
         self.wake(agent, TAMPER_INTERVAL)
 
     def on_wake(self, agent: Agent) -> None:
         if isinstance(agent, Replica):
+            report_action(agent)
             payload = agent.payload
             payload.apply(payload.prepare(random_request(payload, agent.rng), agent.id, agent.ctx.now))
             agent.report_merge(agent.id, dict(agent.clock))
@@ -29,7 +30,7 @@ class Tamper(Misbehaviour):
 
 
 class Silent(Misbehaviour):
-    """A replica that receives and acknowledges updates, but sends none."""
+    """will keep updates to itself; it still receives and acknowledges them"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return message if isinstance(message, Ack) else None

@@ -33,35 +33,35 @@ def forge(traitor: Agent, message: OrderMessage, order: Order) -> OrderMessage:
 
 
 class Random(Misbehaviour):
-    """sends a random order in each message"""
+    """will send a random order in each message"""
 
     def outgoing(self, agent: Agent, to: int, message: OrderMessage) -> OrderMessage:
         return forge(agent, message, agent.rng.choice(list(MESSAGE_TYPES)))
 
 
 class Flip(Misbehaviour):
-    """sends the opposite order to every general"""
+    """will send the opposite order to every general"""
 
     def outgoing(self, agent: Agent, to: int, message: OrderMessage) -> OrderMessage:
         return forge(agent, message, "retreat" if message.order == "attack" else "attack")
 
 
 class Split(Misbehaviour):
-    """sends attack to g1, g3 … and retreat to g2, g4 …"""
+    """will send attack to some and retreat to others; g1, g3 … get attack, and g2, g4 … retreat"""
 
     def outgoing(self, agent: Agent, to: int, message: OrderMessage) -> OrderMessage:
         return forge(agent, message, "attack" if to % 2 else "retreat")
 
 
 class Silent(Misbehaviour):
-    """sends nothing"""
+    """will send nothing"""
 
     def outgoing(self, agent: Agent, to: int, message: OrderMessage) -> None:
         return None
 
 
 class Ambush(Misbehaviour):
-    """sends one loyal lieutenant a retreat in the last round, signed by the traitors"""
+    """will send a late retreat when the last round comes; it goes to one loyal lieutenant, signed by the traitors"""
 
     def on_timer(self, agent: Agent, name: Any) -> bool:
         assert isinstance(agent, General)
@@ -77,8 +77,9 @@ class Ambush(Misbehaviour):
 
 
 class Says(Dictated):
-    """follows rules that you type: attack, retreat or nothing, optionally “to g1 g2” and “about g0 g3” (g3's report of
-    g0's order); the first matching rule applies, and other messages are unchanged"""
+    """will send the orders that its rules give; a rule is attack, retreat or nothing, optionally “to g1 g2”
+    and “about g0 g3” (g3's report of g0's order); the first matching rule applies, and other messages are
+    unchanged"""
 
     def clauses(self) -> Iterator[tuple[Any, list[str], list[str]]]:
         """Yield the order, the recipients and the path of each rule. Raises CommandError for an invalid rule."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour, world_of
+from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import MAX_TEXT_LENGTH, Answer, Checksum, Entry, Feedback, Hello, Pull, Push, Welcome
 from scenarios.gossip.notes import Heard
@@ -15,7 +15,7 @@ INVENTED_KEY = "lie of "  # followed by the name of the Byzantine agent
 
 
 class Silent(Misbehaviour):
-    """receives and requests updates, but never sends updates or replies"""
+    """will keep updates to itself; it still receives and requests them, but sends no replies"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         """Keep the updates and the advertisement in a request, but remove the request for a reply."""
@@ -32,7 +32,7 @@ class Silent(Misbehaviour):
 
 
 class Falsifier(Misbehaviour):
-    """alters the text of every update that it forwards, and keeps the version"""
+    """will alter the text of updates that it forwards; it keeps their versions"""
 
     name: str = "liar"
 
@@ -44,10 +44,11 @@ class Falsifier(Misbehaviour):
 
 
 class Fabricator(Misbehaviour):
-    """invents an update and spreads it"""
+    """will invent an update and spread it"""
 
     def begins(self, agent: Agent) -> None:
         assert isinstance(agent, Gossiper)
+        report_action(agent)
         agent.publish(Entry(f"{INVENTED_KEY}{agent.name}", 1, agent.id, "the ferry has sunk"))
 
 

@@ -14,14 +14,14 @@ MIN_ORDER_TIME = 2 * SECOND
 
 
 class SlowLead(Misbehaviour):
-    """reports on time, but needs 10 times as long for each order, and at least 2 s"""
+    """will take 10 times as long per order; it needs at least 2 s, and reports on time"""
 
     def working(self, agent: Agent, name: Any, delay: int) -> int:
         return max(MIN_ORDER_TIME, SLOWDOWN * delay)
 
 
 class WrongResults(Misbehaviour):
-    """returns a result that is too high by 1 for each task that it runs"""
+    """will return a wrong result for each task; it is too high by 1"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return usual + 1 if question == RESULT else usual

@@ -17,7 +17,8 @@ from scenarios.pow.scenario import ProofOfWork
 
 
 class Silent(Misbehaviour):
-    """a validator or committee member sends no votes; more than a third stall finality while the chain grows"""
+    """will withhold its votes when any are due; more than a third of the validators or members stall finality while the
+    chain grows"""
 
     def choose(self, agent: Any, question: str, usual: Any) -> Any:
         return [] if question == "votes" else usual
@@ -27,7 +28,8 @@ class Silent(Misbehaviour):
 
 
 class VotesTwice(Misbehaviour):
-    """a validator double-votes, on every branch and for a fake block; a member signs conflicting batches"""
+    """will vote twice when it votes; a validator votes on every branch and for a fake block, and a member signs
+    conflicting batches"""
 
     def choose(self, agent: Any, question: str, usual: Any) -> Any:
         return _vote_on_any_branch(agent) if question == "votes" else usual
@@ -43,7 +45,7 @@ class VotesTwice(Misbehaviour):
 
 
 class Surrounds(Misbehaviour):
-    """a validator votes on any branch, and every fourth epoch casts a surround vote from genesis"""
+    """will cast a surround vote every fourth epoch; it starts from genesis, and the validator votes on any branch"""
 
     def choose(self, agent: Any, question: str, usual: Any) -> Any:
         if question != "votes":
@@ -81,7 +83,8 @@ class RewriteStrategy(PrivateMining):
 
 
 class Rewriter(Misbehaviour):
-    """a 51% miner (`hashpower AGENT 0.51`) mines a private branch to try to revert finalized blocks"""
+    """will mine in private when it finds a block; with 51% of the hash power (`hashpower AGENT 0.51`), it tries to
+    revert finalized blocks"""
 
     def begins(self, agent: Any) -> None:
         agent.apply_mode()

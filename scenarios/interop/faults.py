@@ -13,7 +13,7 @@ from scenarios.interop.profiles import SKILLS
 
 
 class Tampered(Misbehaviour):
-    """has its agent card or signed description altered in transit, to claim a skill that it lacks"""
+    """will claim a false skill when it is discovered; its agent card or signed description is altered in transit"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         if isinstance(message, AgentCard):
@@ -24,14 +24,14 @@ class Tampered(Misbehaviour):
 
 
 class DropsArtifacts(Misbehaviour):
-    """leaves the artifact out of each stream, so that a task completes without a result"""
+    """will leave out its artifacts when it streams; the task then completes without a result"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return None if isinstance(message, ArtifactUpdate) else message
 
 
 class DropsResults(Misbehaviour):
-    """runs the tool, but drops the result of the first attempt at each call"""
+    """will drop the first result of each call; it still runs the tool"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return None if isinstance(message, ToolResult) and message.id.endswith("/1") else message

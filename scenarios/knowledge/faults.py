@@ -6,7 +6,7 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.knowledge.facts import FUNCTIONAL, TYPE
 from scenarios.knowledge.messages import Deltas
 from scenarios.knowledge.peer import Peer
@@ -15,7 +15,7 @@ FALSE_OBJECT = "bogus"
 
 
 class Contradict(Misbehaviour):
-    """Asserts a false object, with full confidence, for every subject of a functional relation."""
+    """will assert false facts with full confidence; it gives every subject of a functional relation a false object"""
 
     def begins(self, agent: Agent) -> None:
         self.on_wake(agent)
@@ -25,12 +25,13 @@ class Contradict(Misbehaviour):
         for relation in list(agent.graph.subjects(TYPE, FUNCTIONAL)):
             for subject, _, _ in agent.graph.facts_with(relation):
                 if (subject, relation, FALSE_OBJECT) not in agent.beliefs.claims:
+                    report_action(agent)
                     agent.assert_fact((subject, relation, FALSE_OBJECT))
         self.wake(agent, SECOND)
 
 
 class Withhold(Misbehaviour):
-    """Receives statements, but passes none on."""
+    """will keep statements to itself; it still receives them"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return None if isinstance(message, Deltas) else message

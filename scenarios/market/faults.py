@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import MILLISECOND
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour, world_of
+from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from scenarios.market.cluster import maker_of
 from scenarios.market.messages import OPPOSITE
 from scenarios.market.trader import Trader
@@ -14,7 +14,7 @@ SPOOF_PHASE_US = 250 * MILLISECOND  # a fake order stands for this long, and the
 
 
 class Spoof(Misbehaviour):
-    """A trader that shows large orders on the other side to move the price, and cancels them a moment later."""
+    """will place fake orders to move the price; they are large, on the other side, and cancelled a moment later"""
 
     is_showing: bool = False
 
@@ -40,6 +40,7 @@ class Spoof(Misbehaviour):
         side = OPPOSITE[trader.side]
         best, spread = book.side(side).best, book.spread
         if best is not None and spread is not None and spread > 1:
+            report_action(trader)
             step = spread // 2
             trader.submit(side, best.price + step if side == "bid" else best.price - step, SPOOF_QUANTITY)
             world_of(trader).meters.count("fake orders")

@@ -14,7 +14,7 @@ SLOWDOWN_PER_PERIOD = 0.5
 
 
 class Overloaded(Misbehaviour):
-    """A member that reads messages `backlog` periods late while its timers fire on time, so it accuses everyone."""
+    """will read its messages late and accuse everyone; they wait `backlog` periods, while its timers fire on time"""
 
     queue: list[tuple[int, int, Any]] = field(default_factory=list)  # due time, sender and message
 
@@ -40,7 +40,7 @@ class Overloaded(Misbehaviour):
 
 
 class Degrading(Misbehaviour):
-    """A member whose replies get slower in every period, until it crashes after 15 periods."""
+    """will reply ever more slowly, and then crash; that takes 15 periods"""
 
     since: int = 0
 

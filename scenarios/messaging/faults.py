@@ -6,7 +6,7 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.messaging import messages
 from scenarios.messaging.endpoint import Endpoint
 
@@ -15,7 +15,7 @@ BURST_INTERVAL_US = SECOND // 5
 
 
 class DropsAcks(Misbehaviour):
-    """drops its acks: it processes messages but never acknowledges them"""
+    """will process messages but send no acks"""
 
     name: str = "ungrateful"
 
@@ -24,7 +24,7 @@ class DropsAcks(Misbehaviour):
 
 
 class SendsTwice(Misbehaviour):
-    """sends every message twice"""
+    """will send every message twice"""
 
     name: str = "stammerer"
 
@@ -33,13 +33,14 @@ class SendsTwice(Misbehaviour):
 
 
 class Flooder(Misbehaviour):
-    """sends 100 new messages per second"""
+    """will send 100 new messages per second"""
 
     def begins(self, agent: Agent) -> None:
         self.wake(agent, BURST_INTERVAL_US)
 
     def on_wake(self, agent: Agent) -> None:
         if isinstance(agent, Endpoint):
+            report_action(agent)
             for _ in range(BURST_SIZE):
                 agent.produce_message()
         self.wake(agent, BURST_INTERVAL_US)

@@ -11,7 +11,7 @@ from scenarios.negotiation.process import WORK
 
 
 class Hoarder(Misbehaviour):
-    """never finishes its job, and keeps renewing its leases"""
+    """will keep its leases when its job is due; it never finishes, and keeps renewing them"""
 
     def on_timer(self, agent: Agent, name: Any) -> bool:
         if name == WORK:
@@ -20,7 +20,7 @@ class Hoarder(Misbehaviour):
 
 
 class Greedy(Misbehaviour):
-    """offers its opponent only half of what the opponent would accept"""
+    """will offer too little when it bargains; it offers half of what its opponent would accept"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return usual / 2 if question == "offer" else usual

@@ -5,24 +5,26 @@ from __future__ import annotations
 from typing import Any
 
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.messages import NO_BALLOT, Promise
 from scenarios.paxos.proposer import Proposer
 
 
 class Forgetful(Misbehaviour):
-    """an acceptor that forgets each promise as soon as it has made it"""
+    """will forget each promise that it makes"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Acceptor):
+            if agent.promised or agent.promised_all_slots != NO_BALLOT:
+                report_action(agent)
             agent.promised = {}
             agent.promised_all_slots = NO_BALLOT
         return message
 
 
 class IgnoresPromises(Misbehaviour):
-    """an acceptor that accepts ballots lower than the one it has promised"""
+    """will break its promise when a lower ballot comes; it accepts that ballot"""
 
     name: str = "lax"
 
@@ -31,7 +33,7 @@ class IgnoresPromises(Misbehaviour):
 
 
 class HidesAccepted(Misbehaviour):
-    """an acceptor that omits its accepted proposals from its promises"""
+    """will hide accepted values when it promises"""
 
     name: str = "secretive"
 
@@ -40,7 +42,7 @@ class HidesAccepted(Misbehaviour):
 
 
 class InsistsOnOwnValue(Misbehaviour):
-    """a proposer that proposes its own value even if the promises report another"""
+    """will push its own value when another was accepted; it ignores what the promises report"""
 
     name: str = "stubborn"
 

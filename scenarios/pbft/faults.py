@@ -43,14 +43,14 @@ def is_current_pre_prepare(replica: Replica, message: Any) -> bool:
 
 
 class Silent(Misbehaviour):
-    """a replica receives messages but sends none; as primary it stalls its view"""
+    """will withhold all its messages; as primary it stalls its view"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return None
 
 
 class Unfair(Misbehaviour):
-    """a primary censors the first client and serves the others"""
+    """will censor the first client when it is primary; it serves the others"""
 
     told: bool = False  # the Events pane has reported it
 
@@ -66,7 +66,7 @@ class Unfair(Misbehaviour):
 
 
 class Slow(Misbehaviour):
-    """a primary delays each request until just before the timeout"""
+    """will delay requests as primary, view changes as backup; a request waits until just before the timeout"""
 
     due: int = -1  # the client whose request has been delayed long enough
 
@@ -89,7 +89,8 @@ class Slow(Misbehaviour):
 
 
 class Equivocator(Misbehaviour):
-    """a primary sends conflicting pre-prepares to the two halves of the backups"""
+    """will send conflicting messages to different replicas; as primary, each half of the backups gets its own
+    pre-prepare"""
 
     seen: int = -1  # the last view in which it equivocated
 
@@ -151,7 +152,8 @@ def conflicting_batch(replica: Replica, batch: Batch) -> Batch | None:
 
 
 class Colluder(Equivocator):
-    """an equivocator that votes for both versions, as do all other colluders; f+1 of them break agreement"""
+    """will back two versions when a colluder is primary; it equivocates and votes for both, and f+1 colluders break
+    agreement"""
 
     def vote_for_receiver(self, agent: Replica, to: int, message: m.Prepare | m.Commit) -> Any:
         return message
@@ -188,7 +190,7 @@ class Colluder(Equivocator):
 
 
 class Corrupter(Misbehaviour):
-    """a replica sends wrong digests in its votes and wrong results to clients"""
+    """will send wrong digests and wrong results; the digests go to replicas, and the results to clients"""
 
     name: str = "liar"
 
@@ -219,7 +221,7 @@ def corrupt_message(replica: Replica, message: Any) -> Any:
 
 
 class Replayer(Misbehaviour):
-    """a replica replays old messages to random replicas"""
+    """will replay old messages to random replicas"""
 
     replay_buffer: list[Any] = field(default_factory=list)
 
@@ -235,7 +237,8 @@ class Replayer(Misbehaviour):
 
 
 class Forger(Misbehaviour):
-    """a replica impersonates clients and other replicas, which succeeds only with authentication=none"""
+    """will impersonate others when it is a backup; it forges requests, votes and replies, which succeeds only with
+    authentication=none"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Replica) and is_current_pre_prepare(agent, message):
@@ -266,7 +269,7 @@ class Forger(Misbehaviour):
 
 
 class TwoFaced(Misbehaviour):
-    """a client sends two different requests with the same timestamp, each to half of the replicas"""
+    """will send two different requests as one; they have the same timestamp, and each goes to half of the replicas"""
 
     last: int = 0  # requests up to this timestamp are sent unchanged
     told: bool = False  # the Events pane has reported it

@@ -1,4 +1,4 @@
-"""The status line of a PBFT run: a missing quorum, a view change in progress, or a late request."""
+"""The status line of a PBFT run: a missing quorum, a view change in progress, a late request, or an attack."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from engine.base.viewdata.panes import Headline
 from engine.runtime.execution.executor import HONEST
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
+from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from scenarios.pbft import waiting
 from scenarios.pbft.client import Client
@@ -35,10 +36,23 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield from _excess_faults_headline(sim)
     elif outvoted := waiting.outvoted_replicas(sim):
         yield _outvoted_headline(sim, outvoted)
-    elif any(replica.view_pending for replica in up):
-        yield _view_change_headline(sim, up)
+    elif changing := [replica for replica in up if replica.view_pending and replica.view > current_view(sim)]:
+        yield _view_change_headline(sim, changing)
     elif late := waiting.late_clients(sim):
         yield _late_request_headline(sim, late)
+    else:
+        yield from _tolerated_attack_headline(sim)
+
+
+def _tolerated_attack_headline(sim: Simulation) -> Iterator[Headline]:
+    """Yield a headline if Byzantine agents have acted, and no invariant is violated."""
+    acting = map(sim.agent, sorted(sim.lifecycle.misbehaved - sim.lifecycle.yet_to_act))
+    names = [f"{agent.name} ({agent.mode})" for agent in acting if agent.mode != HONEST]
+    if names and not sim.invariant_checker.broken:
+        brief = f"Agreement holds despite {abbreviate_list(names, 2)}"
+        rejected = sim.meters.value("rejected")
+        detail = f"{plural(rejected, 'message')} rejected" if rejected else "requests still commit"
+        yield Headline((f"{brief}: {detail}", brief, "Agreement holds"), "accent", ATTACK)
 
 
 def _no_quorum_headline(sim: Simulation, reachable: int) -> Headline:
@@ -57,9 +71,9 @@ def _excess_faults_headline(sim: Simulation) -> Iterator[Headline]:
         yield Headline((f"{brief}; PBFT tolerates {sim.params.f}", brief), "bad", NO_QUORUM_RANK)
 
 
-def _view_change_headline(sim: Simulation, up: list[Replica]) -> Headline:
+def _view_change_headline(sim: Simulation, changing: list[Replica]) -> Headline:
     quorum = sim.params.quorum
-    pending = Counter([replica.view for replica in up if replica.view_pending])
+    pending = Counter([replica.view for replica in changing])
     view = max(pending, key=lambda view: (pending[view], view))
     votes = votes_at_primary(sim, view)
     brief = f"View change to {view}: {votes} of {quorum} votes"

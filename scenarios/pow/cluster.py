@@ -116,6 +116,11 @@ def canonical_chain(sim: Simulation) -> CanonicalChain:
     return CanonicalChain(best, best.tree.tip)
 
 
+def blocks_behind(sim: Simulation, node: Miner) -> int:
+    """Return by how many blocks the tip of `node` is lower than that of the canonical chain."""
+    return max(0, canonical_chain(sim).tip.height - node.tree.tip.height)
+
+
 def _best_node(nodes: list[Miner]) -> Miner:
     """Return the first of `nodes` whose visible tip ranks highest. Ties go to the tip that most of them follow."""
     keys = [node.fork_choice_key(node.visible_tip()) for node in nodes]

@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from engine.base.portable_math import ln
 from engine.declarations.describe import kind_of_type
-from engine.declarations.misbehaviour import world_of
+from engine.declarations.misbehaviour import report_action, world_of
 from engine.protocols.ledger import Transfer, account_of
 from scenarios.pow import notes
 from scenarios.pow.chain import (
@@ -63,9 +63,10 @@ class GammaTieBreaker(Strategy):
 
 
 class Withholder(Strategy):
-    """mines blocks but never publishes them"""
+    """will withhold its blocks when it finds any"""
 
     def block_found(self, miner: Miner, block: Block) -> None:
+        report_action(miner)
         record = miner.store_mined(block)
         miner.hidden.append(record.id)
         miner.note_mined(record, hidden=True)
@@ -98,6 +99,7 @@ class PrivateMining(Strategy):
 
     def extend_private_branch(self, miner: Miner, record: BlockRecord) -> None:
         """Extend the private branch with `record`."""
+        report_action(miner)
         miner.hidden.append(record.id)
         miner.adopt_tip(record)
         miner.note_mined(record, hidden=True)
@@ -125,9 +127,14 @@ class PrivateMining(Strategy):
 
 
 class Selfish(PrivateMining):
-    """mines a private branch and publishes it as the others catch up (Eyal & Sirer 2014)"""
+    """will mine in private when it finds a block; it publishes its branch as the others catch up (Eyal & Sirer 2014)"""
 
     branch_length: int = 0  # the paper's privateBranchLen
+    start_height: int = 0  # of its tip when the attack began
+
+    def activate(self, miner: Miner) -> None:
+        super().activate(miner)
+        self.start_height = miner.tree.tip.height
 
     def block_found(self, miner: Miner, block: Block) -> None:
         lead = miner.tree.tip.height - miner.visible_tip().height  # before this block
@@ -150,7 +157,8 @@ class Selfish(PrivateMining):
 
 
 class DoubleSpender(PrivateMining):
-    """repeatedly pays a merchant and tries to revert the payment with a private branch"""
+    """will double-spend when it finds a block; it pays a merchant and tries to revert the payment with a private
+    branch, repeatedly"""
 
     merchant: int = -1  # the victim's agent id
     confirmations: int = 0  # that the victim waits for
@@ -220,6 +228,7 @@ class DoubleSpender(PrivateMining):
         return self._sign_price(miner, account_of(miner.ctx.seed, miner.ctx.name_of(self.merchant)))
 
     def _begin_attempt(self, miner: Miner, payment: Transfer, fork_height: int) -> None:
+        report_action(miner)
         self.payment = payment
         self.fork_height = fork_height
         self.tries += 1
@@ -296,7 +305,7 @@ def give_up_deficit(share: float, confirmations: int) -> int:
 
 
 class InvalidBlocks(Strategy):
-    """sends blocks with a bad proof of work, an overdraft or altered contents"""
+    """will send invalid blocks when it finds any; they have a bad proof of work, an overdraft or altered contents"""
 
     turn: int = 0
 
@@ -308,6 +317,7 @@ class InvalidBlocks(Strategy):
         return super().select_transfers(miner)
 
     def block_found(self, miner: Miner, block: Block) -> None:
+        report_action(miner)
         self.turn += 1
         if self.turn % 3 == 1:
             block = replace(block, header=replace(block.header, nonce=block.header.nonce ^ 1))
@@ -318,7 +328,7 @@ class InvalidBlocks(Strategy):
 
 
 class InvalidTransactions(Strategy):
-    """sends transactions with bad signatures, insufficient funds or reused nonces"""
+    """will send invalid transactions when it pays; they have bad signatures, insufficient funds or reused nonces"""
 
     def activate(self, miner: Miner) -> None:
         """Schedule payments even if the run has no transaction load."""
@@ -332,6 +342,7 @@ class InvalidTransactions(Strategy):
         """Send a transfer that was altered after signing, exceeds the balance, or is a double spend."""
         to = account_of(miner.ctx.seed, miner.ctx.name_of(default_victim(miner)))
         nonce = miner.tree.ledger.nonce(miner.address)
+        report_action(miner)
         kind = miner.rng.below(3)
         amount = miner.rng.between(1, 99)
         transfer = miner.sign_transfer(to, amount, ATTACK_FEE, nonce)

@@ -1,4 +1,4 @@
-"""The status line of a proof-of-work run: whether the chain has forked."""
+"""The status line of a proof-of-work run: whether the chain has forked, and how attacks stand."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
+from scenarios.pow.attack_headlines import attack_headlines
 from scenarios.pow.cluster import miners
 from scenarios.pow.tree import BlockTree
 
@@ -14,6 +15,12 @@ FORK_RANK = 45
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
+    """Yield the headlines of attacks and of a fork."""
+    yield from attack_headlines(sim)
+    yield from _fork_headlines(sim)
+
+
+def _fork_headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield a headline with the fork height and branch lengths if nodes follow competing branches."""
     trees = _competing_trees(sim)
     if len(trees) < 2:

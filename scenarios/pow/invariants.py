@@ -15,13 +15,14 @@ from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.pow import notes
 from scenarios.pow.chain import BLOCK_REWARD, INITIAL_BALANCE, MAX_BLOCK_TRANSFERS, short_id, validate_block
-from scenarios.pow.cluster import burned_reward, canonical_chain, miner, miners, pruned_totals
+from scenarios.pow.cluster import blocks_behind, burned_reward, canonical_chain, miner, miners, pruned_totals
 from scenarios.pow.metrics import REVERTED_BLOCKS
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
 from scenarios.pow.tree import BlockTree
 
 MAX_WAIT_BLOCKS = 20  # a funded transaction must be mined within this many blocks, unless they are full
+MISSED_IN_ECLIPSE = "missed in eclipse"  # the counter of the blocks that nodes lacked when their eclipses ended
 
 
 def measure_work(sim: Simulation) -> Work:
@@ -32,11 +33,16 @@ def measure_work(sim: Simulation) -> Work:
 
 
 def count_harms(sim: Simulation) -> tuple[Harm, ...]:
-    """Count the frauds and the reverted blocks. Healthy runs fork too, so each block has the start of its fork."""
+    """Count the frauds, and the blocks that eclipsed nodes have missed or that were reverted.
+
+    Healthy runs fork too, so each reverted block has the start of its fork.
+    """
     count = sim.meters.value
     forks = tuple([start for (start,) in sim.meters.tables.get(REVERTED_BLOCKS, {}).values()])
+    missing = sum([blocks_behind(sim, node) for node in miners(sim) if node.eclipsed_by])
     return (
         Harm("double spend", "succeeded", count("defrauded"), is_fraud=True),
+        Harm("block", "missed by an eclipsed node", count(MISSED_IN_ECLIPSE) + missing),
         Harm("block", "reverted", count(REVERTED_BLOCKS), origins=forks),
     )
 

@@ -192,7 +192,7 @@ class DoubleSpendEnds(CountedNote):
     payment: str
     blocks: int
     against: int
-    event_text = "{who} abandons its double spend: its private branch trails, {blocks} to {against} in blocks."
+    event_text = "Double spend failed, and the payment stands: {who} trails {blocks} to {against} and gives up."
     key_event = "✓ {who} abandons its double spend"
     tone = "good"
 

@@ -27,8 +27,8 @@ from engine.protocols.ledger import account_of
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.pow import cluster, details, faults, headlines, notes, theory, views
-from scenarios.pow.cluster import miner, miners
-from scenarios.pow.invariants import PowInvariants
+from scenarios.pow.cluster import blocks_behind, miner, miners
+from scenarios.pow.invariants import MISSED_IN_ECLIPSE, PowInvariants
 from scenarios.pow.metrics import PowMetrics
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
@@ -242,6 +242,7 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
         """end an eclipse"""
         if not miner(sim, victim).eclipsed_by:
             raise CommandError(f"cannot release {sim.names[victim]}: it is not eclipsed")
+        sim.meters.count(MISSED_IN_ECLIPSE, blocks_behind(sim, miner(sim, victim)))
         self._set_eclipse(sim, victim, ())
         sim.note(victim, notes.Released())
         sim.end_fault(f"eclipse {victim}")

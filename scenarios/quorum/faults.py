@@ -23,7 +23,7 @@ class IntermittentNode(Node):
 
 
 class DropWrites(Misbehaviour):
-    """acknowledges writes and read repairs without storing them"""
+    """will acknowledge writes without storing them; it does the same with read repairs"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         return message.but(versions=()) if isinstance(message, (Write, ReadRepair)) else message

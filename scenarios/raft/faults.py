@@ -15,7 +15,7 @@ LOG_INVARIANTS = ("leader-completeness", "state-machine-safety", "linearizable")
 
 
 class ForgetsVote(Misbehaviour):
-    """loses its term and vote when it restarts, so it can vote twice in one term"""
+    """will forget its term and vote when it restarts; it can then vote twice in one term"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         if question != "persistent state":
@@ -25,7 +25,7 @@ class ForgetsVote(Misbehaviour):
 
 
 class ForgetsLog(Misbehaviour):
-    """loses all log entries after its snapshot when it restarts"""
+    """will forget its log when it restarts; it keeps its snapshot"""
 
     lost: int = 1 << 60  # entries
 
@@ -38,20 +38,20 @@ class ForgetsLog(Misbehaviour):
 
 
 class LosesWrites(ForgetsLog):
-    """acknowledges entries before they reach the disk, and loses the last three when it restarts"""
+    """will lose its last 3 entries when it restarts; it acknowledges entries before they reach the disk"""
 
     lost: int = 3
 
 
 class CountsOldTerms(Misbehaviour):
-    """as leader, commits entries from earlier terms by counting replicas (Figure 8)"""
+    """will commit old terms' entries when newly elected; it counts their replicas (Figure 8)"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return usual or question == "is committed"
 
 
 class AnswersAlone(Misbehaviour):
-    """serves reads from its local state, even as a follower"""
+    """will answer a read alone when a client asks it; it uses its local state, even as a follower"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if not (isinstance(agent, Server) and isinstance(message, Ask) and message.command.call == "read"):
@@ -61,7 +61,8 @@ class AnswersAlone(Misbehaviour):
 
 
 class ClingsToPower(Misbehaviour):
-    """as leader, ignores higher terms and never lets its lease expire; with reads=lease it serves stale reads"""
+    """will stay leader when it should step down; it ignores higher terms and never lets its lease expire, so with
+    reads=lease it serves stale reads"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Server) and agent.raft_state == "leader" and message.term > agent.term:
@@ -73,7 +74,8 @@ class ClingsToPower(Misbehaviour):
 
 
 class ChangesAtOnce(Misbehaviour):
-    """as leader, starts a membership change before the previous one is committed, which allows disjoint majorities"""
+    """will overlap membership changes when it leads; it starts one before the previous one is committed, which allows
+    disjoint majorities"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return usual or question == "may change"

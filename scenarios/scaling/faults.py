@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.scaling.messages import Heartbeat, Result
 from scenarios.scaling.worker import Worker
 
@@ -14,16 +14,18 @@ RESULT_COPIES = 3
 
 
 class Slow(Misbehaviour):
-    """a gray failure: sends heartbeats, but its tasks take 8 times as long"""
+    """will take 8 times as long for its tasks; it still sends heartbeats, which makes this a gray failure"""
 
     def working(self, agent: Agent, name: Any, delay: int) -> int:
         return SLOWDOWN * delay if name == "done" else delay
 
 
 class Hoarder(Misbehaviour):
-    """accepts tasks and sends heartbeats, but never finishes a task"""
+    """will hold on to a task when it has one; it sends heartbeats, but never finishes"""
 
     def begins(self, agent: Agent) -> None:
+        if "done" in agent.ctx.timers:
+            report_action(agent)
         agent.ctx.cancel_timer("done")
 
     def working(self, agent: Agent, name: Any, delay: int) -> int | None:
@@ -35,7 +37,7 @@ class Hoarder(Misbehaviour):
 
 
 class InflatesUtilization(Misbehaviour):
-    """always reports 100% utilization, so that the pool scales up needlessly"""
+    """will report 100% utilization when it is less busy; the pool then scales up needlessly"""
 
     name: str = "liar"
 
@@ -44,7 +46,7 @@ class InflatesUtilization(Misbehaviour):
 
 
 class Duplicator(Misbehaviour):
-    """sends each result three times"""
+    """will send each result three times"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return [message] * RESULT_COPIES if isinstance(message, Result) else message

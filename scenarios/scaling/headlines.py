@@ -8,6 +8,7 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
+from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts, timer_countdown
 from scenarios.common.silence import can_exchange
 from scenarios.scaling import cluster, waiting
@@ -19,7 +20,8 @@ BACKLOG_PER_WORKER = 3  # a longer queue gets the status line
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield a status line if the coordinator is down or cut off, or the queue is long."""
+    """Yield a status line if the coordinator is down or cut off, or the queue is long, and one for each attack."""
+    yield from _attack_headlines(sim)
     if not sim.lifecycle.is_alive(COORDINATOR):
         brief = "the coordinator is down"
         yield Headline((f"{brief}: no tasks are assigned and no results accepted", brief), "warn", BACKLOG_RANK)
@@ -29,6 +31,19 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         queued, ready = cluster.count_waiting(sim), cluster.records_in_state(sim, "ready")
         if queued > BACKLOG_PER_WORKER * max(1, len(ready)):
             yield Headline(_backlog_texts(sim, f"{queued:,} tasks queued"), "warn", BACKLOG_RANK)
+
+
+def _attack_headlines(sim: Simulation) -> Iterator[Headline]:
+    """Yield what each attack has achieved so far. Slow and hoarding workers are ejected, which is a key event."""
+    for agent in map(sim.agent, sorted(sim.lifecycle.misbehaved - sim.lifecycle.yet_to_act - sim.lifecycle.left)):
+        if agent.mode == "liar":
+            brief = f"{agent.name} reports 100% utilization"
+            pool = f"the pool has {plural(cluster.pool_size(sim), 'worker')}"
+            yield Headline((f"{brief}, and is believed: {pool}", f"{brief}; {pool}", brief), "warn", ATTACK)
+        elif agent.mode == "duplicator":
+            duplicates = plural(sim.meters.value("duplicate-result"), "duplicate")
+            full = f"The coordinator accepts one result per task, and has ignored {duplicates}"
+            yield Headline((full, f"{duplicates} ignored so far"), "warn", ATTACK)
 
 
 def _is_cut_off(sim: Simulation) -> bool:
@@ -91,6 +106,7 @@ def _utilization_obstacle(sim: Simulation, manager: Manager) -> tuple[str, ...]:
     unknown = [worker for worker in pool if worker.name not in reports]
     if not unknown:
         return (f"smoothed {utilization}", f"utilization {share}")
-    state = "new" if all(worker.state == "starting" for worker in unknown) else "silent"
+    states = {"silent " if worker.state == "suspected" else "new " for worker in unknown}
+    state = states.pop() if len(states) == 1 else ""
     idle = f"{abbreviate_list([worker.name for worker in unknown], 2)} {'counts' if len(unknown) == 1 else 'count'}"
-    return f"{state} {idle} as idle ({utilization})", f"{state} {idle} as idle", f"{idle} as idle"
+    return f"{state}{idle} as idle ({utilization})", f"{state}{idle} as idle", f"{idle} as idle"

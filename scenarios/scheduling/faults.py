@@ -12,7 +12,7 @@ SLOWDOWN = 5
 
 
 class Straggler(Misbehaviour):
-    """sends its heartbeats on time, but its tasks take 5 times as long"""
+    """will take 5 times as long for its tasks; it sends its heartbeats on time"""
 
     def begins(self, agent: Agent) -> None:
         if remaining := agent.ctx.remaining_work(RUN):

@@ -8,7 +8,7 @@ from msgspec import msgpack
 from msgspec.structs import replace
 
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.security import messages as m
 from scenarios.security import notes
 from scenarios.security.crypto.shamir import PRIME
@@ -30,24 +30,25 @@ def rewrite_entry(agent: Principal, index: int) -> bool:
 
 
 class Escalate(Misbehaviour):
-    """A client that asks to delete records, whatever its role."""
+    """will ask to delete records, whatever its role"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return "delete" if question == "operation" else usual
 
 
 class RewriteLog(Misbehaviour):
-    """A worker that erases the newest audited entry of its log before each audit."""
+    """will rewrite its log when it is audited; it erases the newest audited entry"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         is_audit = isinstance(message, m.AuditRequest)
         if is_audit and isinstance(agent, Principal) and agent.log.first < message.size <= agent.log.size:
+            report_action(agent)
             rewrite_entry(agent, message.size - 1)
         return message
 
 
 class KeepData(Misbehaviour):
-    """A worker that keeps data beyond the retention period."""
+    """will keep data when its retention period ends"""
 
     def on_timer(self, agent: Agent, name: Any) -> bool:
         return not (isinstance(name, tuple) and name[0] == "dispose")
@@ -58,7 +59,7 @@ class KeepData(Misbehaviour):
 
 
 class FalseShare(Misbehaviour):
-    """A party that reveals a false share of the totals."""
+    """will reveal a false share of the totals"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return tuple([(value + 1 + agent.rng.below(PRIME - 1)) % PRIME for value in usual])
@@ -69,5 +70,5 @@ MISBEHAVIOURS = (
     RewriteLog(role="worker", breaks=()),
     KeepData(role="worker", breaks=()),
     FalseShare(role="party", breaks=()),
-    Misbehaviour(CURIOUS, "a party that shows the adversary all the shares that it holds", breaks=(), role="party"),
+    Misbehaviour(CURIOUS, "shows the adversary all its shares", breaks=(), role="party"),
 )

@@ -14,14 +14,14 @@ STALL_POLL_INTERVALS = 3
 
 
 class Stalls(Misbehaviour):
-    """keeps sending heartbeats, but needs three times max_poll_interval for each record"""
+    """will stall on each record; it needs three times max_poll_interval, and keeps sending heartbeats"""
 
     def working(self, agent: Agent, name: Any, delay: int) -> int:
         return STALL_POLL_INTERVALS * config_of(world_of(agent)).max_poll_interval
 
 
 class CommitsEarly(Misbehaviour):
-    """commits the offsets that it has fetched, before it has processed the records"""
+    """will commit unprocessed records when it lags; it commits the offsets that it has fetched"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         if not (isinstance(agent, Consumer) and isinstance(message, Heartbeat)):
@@ -30,7 +30,7 @@ class CommitsEarly(Misbehaviour):
 
 
 class AcksEarly(Misbehaviour):
-    """as leader, acknowledges a write with acks=all before the followers have it"""
+    """will ack before replication when it leads; it treats acks=all as acks=1"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         return message.but(acks="1") if isinstance(message, Produce) and message.acks == "all" else message

@@ -17,7 +17,8 @@ from scenarios.voting.roles import CHAIR, Chair, Voter, chair_of
 
 
 class Strategic(Misbehaviour):
-    """a voter that knows all preferences, and joins other strategic voters in an insincere ballot if that helps"""
+    """will vote insincerely when that helps it; it knows all preferences, and agrees on the ballot with other strategic
+    voters"""
 
     poll: int = 0
     plot: Manipulation | None = None  # the agreed ballot; `describe --json` prints this name
@@ -46,7 +47,7 @@ class Strategic(Misbehaviour):
 
 
 class VotesTwice(Misbehaviour):
-    """a voter that sends a second ballot, for its next choice"""
+    """will send a second ballot when it votes; that one is for its next choice"""
 
     name: str = "twice"
 
@@ -60,7 +61,7 @@ class VotesTwice(Misbehaviour):
 
 
 class Late(Misbehaviour):
-    """a voter that votes after the deadline"""
+    """will vote after the deadline"""
 
     def begins(self, agent: Agent) -> None:
         if remaining := agent.ctx.remaining_work("think"):
@@ -71,14 +72,14 @@ class Late(Misbehaviour):
 
 
 class Abstains(Misbehaviour):
-    """a voter that casts an empty ballot, which only counts towards the quorum"""
+    """will cast an empty ballot when it votes; that only counts towards the quorum"""
 
     def choose(self, agent: Agent, question: str, default: Any) -> Any:
         return default.but(ranking=(), delegate=agent.id) if question == "ballot" else default
 
 
 class StuffsBallots(Misbehaviour):
-    """a chair that counts the first vote twice"""
+    """will count a vote twice when it tallies; it is the first vote"""
 
     name: str = "stuffs"
 
@@ -87,7 +88,7 @@ class StuffsBallots(Misbehaviour):
 
 
 class IgnoresQuorumAndDeadline(Misbehaviour):
-    """a chair that decides even without a quorum or after the deadline"""
+    """will ignore the quorum and the deadline"""
 
     name: str = "lax"
 
@@ -96,7 +97,7 @@ class IgnoresQuorumAndDeadline(Misbehaviour):
 
 
 class RigsResult(Misbehaviour):
-    """a chair that declares a loser the winner"""
+    """will name a loser as winner when a poll ends"""
 
     name: str = "rigs"
 

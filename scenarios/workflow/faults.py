@@ -5,16 +5,18 @@ from __future__ import annotations
 from typing import Any
 
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.workflow import messages
 from scenarios.workflow.mocks import EMPTY_RESULT
 from scenarios.workflow.worker import WORK, Worker
 
 
 class Hangs(Misbehaviour):
-    """sends heartbeats but never finishes a task, so only TimeoutSeconds ends the task"""
+    """will hang when it has a task; it sends heartbeats, so only TimeoutSeconds ends the task"""
 
     def begins(self, agent: Agent) -> None:
+        if WORK in agent.ctx.timers:
+            report_action(agent)
         agent.ctx.cancel_timer(WORK)
 
     def working(self, agent: Agent, name: Any, delay: int) -> int | None:
@@ -26,14 +28,14 @@ class Hangs(Misbehaviour):
 
 
 class NewKeys(Misbehaviour):
-    """makes up a new idempotency key for each call, so a retried task has its effect again"""
+    """will use a new idempotency key in each call; a retried task then has its effect again"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return message.but(key=f"{agent.name} {agent.ctx.now}") if isinstance(message, messages.Call) else message
 
 
 class Fabricates(Misbehaviour):
-    """reports success without calling the service"""
+    """will fake success when it gets a task; it does not call the service"""
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if not isinstance(message, messages.Assign):
@@ -43,7 +45,7 @@ class Fabricates(Misbehaviour):
 
 
 class Rejects(Misbehaviour):
-    """votes no on every approval"""
+    """will vote no when an approval is due"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return False if question == "approve" else usual

@@ -12,7 +12,8 @@ from engine.base.commands.values import quote
 from engine.declarations.authoring.overrides import declared_by
 
 if TYPE_CHECKING:
-    from engine.declarations.scenario import Scenario
+    from engine.declarations.misbehaviour import describe_with_role
+from engine.declarations.scenario import Scenario
 
 Data = dict[str, Any]
 SYNTAX_COLUMNS = 32  # Longer syntax gets a line of its own.
@@ -52,7 +53,7 @@ def format_reference(scenario_class: type[Scenario] | None = None) -> str:
             ),
             (
                 f"Byzantine modes of {scenario_class.name}",
-                format_table([(item.name, item.help) for item in scenario_class.misbehaviours]),
+                format_table([(item.name, describe_with_role(item)) for item in scenario_class.misbehaviours]),
             ),
         ]
         parts += [

@@ -18,7 +18,7 @@ from engine.base.errors import ScenarioError, abbreviate
 from engine.base.tone import Health
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import RAISED
-from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour, describe_with_role
 from engine.declarations.params import ParamSpec, find_spec, named_values, read_value, specs
 from engine.runtime.failures import Failure
 from engine.runtime.liveness.follow_up import horizon_of
@@ -307,7 +307,10 @@ def format_scenario_description(scenario_class: type[Scenario]) -> str:
         (
             "Byzantine modes",
             format_table(
-                [(item.name, f"{item.help}{_violations_suffix(item)}") for item in scenario_class.misbehaviours]
+                [
+                    (item.name, f"{describe_with_role(item)}{_violations_suffix(item)}")
+                    for item in scenario_class.misbehaviours
+                ]
             ),
         ),
         ("Metrics", format_table([(spec.name, spec.unit, _metric_help(spec)) for spec in scenario_class.metrics])),

@@ -12,7 +12,7 @@ from engine.base.viewdata.panes import NarrationLine
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.observers.evidence import Evidence
-from engine.views.events import engine_event_line, event_error_line, is_routine, scenario_event_line
+from engine.views.events import event_error_line, event_line, is_routine
 from engine.views.metrics import listed_metric_views
 
 if TYPE_CHECKING:
@@ -64,7 +64,7 @@ class Narrator:
 
     def _describe_event(self, event: TraceEvent) -> NarrationLine | None:
         try:
-            return scenario_event_line(self.sim, event) or engine_event_line(event)
+            return event_line(self.sim, event)
         except SCENARIO_ERRORS as error:
             if event.kind in self._failed_kinds:
                 return None

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from functools import cached_property
+
 from app.runs.control_run.run import ControlRun
 from app.runs.control_run.verdicts import Pair, Verdict, judge
 from app.runs.rewinding.history import History
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.event_loop import FinishedCheckError
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_log import Assessment, FaultPeriod, SharedMoment
@@ -87,9 +90,19 @@ class ControlRuns:
                 break
             pairs.append(Pair(assessment, totals[assessment.moment]))
         verdicts = judge(period, pairs, self._history.sim.meters.step, self._log.periods[0].before)
+        verdicts = [verdict._replace(luck=self._luck) for verdict in verdicts]
         if period.end is not None and len(pairs) == len(assessments):
             self._final[key] = verdicts
         return verdicts
+
+    @cached_property
+    def _luck(self) -> str:
+        """The random process that Metrics names as a cause of differences; empty if there is none."""
+        sim = self._history.sim
+        try:
+            return next((row.luck for row in sim.declared.metric_views(sim) if row.luck), "")
+        except SCENARIO_ERRORS:  # Metrics reports it
+            return ""
 
     def work(self, seconds: float) -> bool:
         """Work for about `seconds` on the latest period that needs it. Return whether that has a new result."""

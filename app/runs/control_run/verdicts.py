@@ -57,6 +57,8 @@ class Verdict(NamedTuple):
     """The µs from the first fault on over which the work was compared, if a reader could assume a longer time."""
     no_less_work: str = ""
     """The claim that stands in for the effects if there are none, such as `no fewer tasks completed`."""
+    luck: str = ""
+    """A random process, such as mining, that any fault changes, so that the work differs by chance."""
 
 
 class Pair(NamedTuple):
@@ -165,7 +167,7 @@ class _Comparison:
                 yield Effect(kind, subject, f"{plural(count + max(usual, 0), harm.noun)} {harm.verb}{suffix}", count)
             late = own[key] - own_at_repair[key]
             if harm.origins is not None and late - (normal[key] - normal_at_repair[key]) >= MIN_LATE_HARM:
-                yield Effect(kind, f"late {subject}", f"{plural(late, harm.noun)} {harm.verb} after the repair", late)
+                yield Effect(kind, f"late {subject}", f"{plural(late, harm.noun)} {harm.verb} afterwards", late)
 
     def _stall(self, run: Assessment, control: RunTotals) -> Iterator[Effect]:
         now = run.moment.time

@@ -159,6 +159,13 @@ class Driver:
         return isinstance(self._seek, _Search)
 
     @property
+    def effective_speed(self) -> float:
+        """The virtual seconds per real second. At max speed it is an estimate, and 0 if there is none."""
+        if self.speed is not None:
+            return self.speed
+        return 0 if self._paused else self.events_per_second * self.sim.now / SECOND / max(1, self.sim.events)
+
+    @property
     def speed_label(self) -> str:
         """The speed as the header shows it: `4×`, `1/8×` or `max speed, 412k ev/s`."""
         if isinstance(self._seek, _Search):

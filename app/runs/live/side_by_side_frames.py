@@ -69,6 +69,7 @@ class RunsFramer(Framer):
             framer.only = self.only
             framer.reuses_slow_parts = self.reuses_slow_parts
             framer.is_playing = self.is_playing
+            framer.speed = self.speed
             framer.has_tutorial = self.has_tutorial
             framer.hides_theory = self.hides_theory
             framer.is_zoomed = self.is_zoomed
@@ -192,10 +193,13 @@ class RunsFramer(Framer):
         """Return the highest-ranking headline of any run, with that run's label."""
         # Use the highest default speed, or the key events of a slow side would flash by.
         speed = max(sim.declared.default_speed for sim in self.sims) if self.is_playing else 0
-        headlines = [
-            (label, headline(sim, lines[-1] if lines else None, is_playing=self.is_playing, speed=speed))
-            for label, sim, lines in zip(self.labels, self.sims, self.event_lines_by_run(), strict=True)
-        ]
+        times = [max([given.time for given in sim.series.latest_commands[-1:]], default=0) for sim in self.sims]
+        headlines = []
+        for label, framer, lines, time in zip(self.labels, self.framers, self.event_lines_by_run(), times, strict=True):
+            latest = lines[-1] if lines else None
+            command = framer.command_headline() if time == max(times) else None  # a command may go to only some runs
+            own = headline(framer.sim, latest, is_playing=self.is_playing, speed=speed, command=command)
+            headlines.append((label, own))
         label, best = max(headlines, key=lambda item: item[1].rank)
         if all(one.texts == best.texts for _, one in headlines):
             return headlines[self.shown][1]

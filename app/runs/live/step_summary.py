@@ -21,7 +21,7 @@ from engine.runtime.trace.timer_labels import format_timer
 from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.runtime.trace.value_text import ValueFormatter
 from engine.simulation import Simulation
-from engine.views.events import engine_event_line, scenario_event_line
+from engine.views.events import event_line
 from engine.views.messages.log import format_event
 from engine.views.messages.sequence import describe_fate, hold_reason
 from engine.views.note_summaries import note_fields
@@ -91,7 +91,7 @@ def _describe_notes(sim: Simulation, event: TraceEvent) -> Iterator[str]:
     notes = [note for note in notes if note.kind != "command-effect"]  # it would only repeat the command
     for noted in map(sim.trace.describe_note, notes):
         try:
-            line = scenario_event_line(sim, noted) or engine_event_line(noted)
+            line = event_line(sim, noted)
         except SCENARIO_ERRORS:  # the Events pane reports the error
             continue
         if line is not None:

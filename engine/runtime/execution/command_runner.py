@@ -16,6 +16,7 @@ from engine.runtime.execution.message_commands import by_number
 from engine.runtime.execution.scheduler import CommandQueue
 from engine.runtime.execution.step_reports import describe_effect
 from engine.runtime.execution.steps import Steps
+from engine.runtime.observers.meters import UserCommand
 from engine.runtime.trace.ring import CAPACITY
 
 if TYPE_CHECKING:
@@ -197,6 +198,7 @@ class CommandRunner:
                 sim.disturbed.setdefault(disturbance, sim.now)
             if sim.record:
                 sim.series.mark_command(sim.now, verb_of(command))
+                sim.series.keep_command(UserCommand(index, sim.now, timed.command))
         sim.invariant_checker.after_event(event)
         self._loop.check_livelock()
 

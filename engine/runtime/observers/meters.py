@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from itertools import accumulate
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from engine.base.commands.vocabulary import Command
 from engine.base.duration import SECOND
 from engine.runtime.liveness.stalls import WorkReading
 
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
 
 RATE_BUCKETS = 10  # the recent window slides in this many steps
 SERIES_POINTS = 512
+LATEST_COMMANDS = 200  # as many as Events has lines
 TAIL_POINTS = 200  # a little more than a minute
 TAIL_INTERVAL_US = 320_000  # less than a column of a one-minute timeline in a wide terminal
 FIRST_INTERVAL_US = 10_000  # µs between samples at the start of a run
@@ -301,12 +303,21 @@ class CommandMark(NamedTuple):
     verb: str  # the command's first word
 
 
+class UserCommand(NamedTuple):
+    """A command that a user or a script gave, as the event `index` at `time` (µs)."""
+
+    index: int  # type: ignore[assignment]
+    time: int
+    command: Command
+
+
 class Series:
     """Metric values sampled at regular virtual times.
 
     At 512 samples, every second one is dropped and the interval doubles. `command_marks` lists the commands of the
-    run. For each sample, `states` holds one byte per agent (`Scenario.states`), `expected` the theoretical values,
-    and `recent` the values over the recent window (NaN if there is none).
+    run, and `latest_commands` has the last of them in full. For each sample, `states` holds one byte per agent
+    (`Scenario.states`), `expected` the theoretical values, and `recent` the values over the recent window (NaN if
+    there is none).
 
     After `MetricSampler.keep_tail`, `tail` has the time, the states and a few values of the last minute, at a fixed
     interval. A timeline then stays exact in a long run.
@@ -319,6 +330,7 @@ class Series:
         self.expected: dict[str, list[float]] = {}
         self.first_times: dict[str, int] = {}  # name → time (µs) of its first value
         self.command_marks: list[CommandMark] = []
+        self.latest_commands: list[UserCommand] = []
         self.states: list[bytes] = []
         self.work = WorkReading()  # only the latest is kept
         self.recent: dict[str, list[float]] = {}
@@ -377,6 +389,11 @@ class Series:
         last = self.command_marks[-1] if self.command_marks else None
         if last is None or last.verb != verb or now - last.time >= self.interval:
             self.command_marks.append(CommandMark(now, verb))
+
+    def keep_command(self, given: UserCommand) -> None:
+        """Append a command to `latest_commands`, and drop the oldest one if that is full."""
+        self.latest_commands.append(given)
+        del self.latest_commands[:-LATEST_COMMANDS]
 
     def __getitem__(self, name: str) -> tuple[float, ...]:
         """Return the samples of the metric `name`, oldest first; empty for an unknown name."""

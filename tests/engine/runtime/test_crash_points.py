@@ -10,7 +10,7 @@ from engine.base.commands.grammar import parse
 from engine.base.errors import CommandError
 from engine.runtime.execution.pending_words import pending_words
 from engine.simulation import Simulation
-from engine.views.events import engine_event_line
+from engine.views.events import event_line
 from scenarios.launch import launch
 from scenarios.registry import find
 from swarmscope import SECOND, Agent, Role, Scenario
@@ -179,7 +179,7 @@ def test_a_point_that_is_never_reached_gives_a_warning(script, reason):
 def test_events_say_where_the_crash_fell():
     sim = run(CRASH)
     [crash] = [event for event in sim.trace.events() if event.kind == "crash"]
-    assert "payer crashed inside a handler, at the point “after-send”" in engine_event_line(crash).text
+    assert "payer crashed inside a handler, at the point “after-send”" in event_line(sim, crash).text
 
 
 def test_the_points_are_completed():

@@ -15,6 +15,7 @@ from engine.base.viewdata.guide import ChartGuide, Guide
 from engine.base.viewdata.main_view import MainViewPart
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.misbehaviour import describe_with_role
 from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.framing import Framer
@@ -62,7 +63,7 @@ def reference_section(kind: type[Scenario]) -> HelpSection:
         f"{kind.title}: commands": [
             (one.syntax, _with_example(one.help, one.example)) for one in declared_by(kind).user_command_specs()
         ],
-        f"{kind.title}: Byzantine faults": [(mode.name, mode.help) for mode in kind.misbehaviours],
+        f"{kind.title}: Byzantine faults": [(mode.name, describe_with_role(mode)) for mode in kind.misbehaviours],
         f"{kind.title}: invariants": [(spec.name, f"{spec.help} ({spec.kind})") for spec in kind.invariants],
         f"{kind.title}: experiments": [(spec.title, f"{spec.watch} {spec.keys}") for spec in kind.experiments],
         "Commands of every scenario": [(one.syntax, _with_example(one.help, one.example)) for one in BUILTIN],

@@ -154,6 +154,7 @@ class FrameRenderer:
         framer.reuses_slow_parts = not shows_run_state
         framer.watched = self._selection.marked_agent
         framer.is_playing = not driver.paused
+        framer.speed = driver.effective_speed
         framer.has_tutorial = tutorial is not None
         framer.hides_theory = is_predicting
         framer.quoted_metrics = tutorial.runner.quoted_metrics if tutorial else ()

@@ -73,7 +73,7 @@ def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
     *_, at_repair, later = verdicts_of("pow", 3, script, 204)
     assert (at_repair["time"], kinds(at_repair), kinds(later)) == (179, ["less work"], ["failed work", "less work"])
     depth = history_of("pow", 3, script, 204).sim.metrics()["max_reorg_depth"]
-    assert later["effects"][0]["text"] == f"{depth} blocks reverted after the repair"
+    assert later["effects"][0]["text"] == f"{depth} blocks reverted afterwards"
     assert later["effects"][1] == at_repair["effects"][0]
 
 

@@ -15,7 +15,7 @@ from engine.protocols.wellformed import Number, is_well_formed
 from engine.runtime.events import Kind
 from engine.runtime.execution.executor import MAX_JOINS
 from engine.simulation import Simulation
-from engine.views.events import engine_event_line
+from engine.views.events import event_line
 from engine.views.key_events import engine_key_event
 from scenarios.launch import launch
 from tests.support.engine import (
@@ -504,7 +504,7 @@ def test_a_warning_is_an_event_line_and_a_key_event() -> None:
     sim = launch("pbft", {}, 1)
     sim.apply("byzantine c-1 silent")
     note = sim.trace.notes[-1]
-    assert engine_event_line(sim.trace.describe_note(note)).text.startswith("Warning: skipped c-1: ")
+    assert event_line(sim, sim.trace.describe_note(note)).text.startswith("Warning: skipped c-1: ")
     assert engine_key_event(note, "").text.startswith("skipped c-1: ")
 
 

@@ -127,11 +127,11 @@ async def test_the_status_line_gives_the_verdict_at_the_repair_and_keeps_it_for_
         assert f"Cost of “crash r1,r2”: {cost}." in events
 
 
-async def test_a_verdict_leaves_the_status_line_once_a_later_fault_has_lasted_a_window():
+async def test_a_verdict_leaves_the_status_line_at_a_later_fault():
     faults = script("at 2s crash r1,r2\nat 6s restart *\nat 7s loss 30%")
     async with demo_screen("pbft", 1, WIDE, script=faults) as (screen, pilot):
         screen.driver.speed = 10.0
-        for seconds, is_shown in ((9, True), (11, False)):
+        for seconds, is_shown in ((6.9, True), (7.1, False)):
             (line,) = (await frame_at(screen, pilot, seconds)).status_line
             assert ("Cost of" in line) == is_shown, line
 

@@ -1,0 +1,81 @@
+"""Answers the user's commands: each has a line in Events, and the latest is briefly in the status line."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from engine.base.commands import vocabulary as c
+from engine.base.commands.reference import BUILTIN
+from engine.base.duration import SECOND
+from engine.base.viewdata.panes import Headline, NarrationLine
+from engine.declarations.theory import verb_of
+from engine.runtime.observers.active_faults import asks_for_fault, link_setting
+from engine.runtime.observers.meters import UserCommand
+from engine.runtime.trace.trace import Noted
+from engine.views.events import event_line
+from engine.views.headline import COMMANDED, DISPLAY_TIME_S, note_texts
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+_NOTED_IF_EFFECTIVE = (c.Crash, c.Restart, c.Freeze, c.Thaw, c.Leave, c.Join, c.Heal, c.Skew, c.Slow, c.Byzantine)
+_ManualCommand = c.Hold | c.Unhold | c.DropMessage | c.DeliverMessage | c.DuplicateMessage | c.EditMessage
+
+
+def echo_line(sim: Simulation, given: UserCommand) -> NarrationLine | None:
+    """Return a line for the command `given`, unless a note of its event has one or the trace has lost those notes."""
+    notes = sim.trace.notes
+    is_too_old = notes.total > len(notes) and notes[0].index >= given.index
+    return None if is_too_old or _described_notes(sim, given) else _echo(sim, given)
+
+
+def command_headline(sim: Simulation, speed: float) -> Headline | None:
+    """Return a headline for the user's latest command, if it is recent at `speed` virtual seconds per second."""
+    commands = sim.series.latest_commands
+    if not commands or sim.now - (given := commands[-1]).time > DISPLAY_TIME_S * speed * SECOND:
+        return None
+    if _is_answered_elsewhere(sim, given.command):
+        return None
+    described = _described_notes(sim, given)
+    if not described:
+        text = _echo(sim, given).text.removesuffix(".")
+        return Headline((text, f"Command “{given.command}”"), "accent", COMMANDED, index=given.index)
+    note, line = described[0]
+    texts = note_texts(sim, note, line)
+    if others := sum([other.kind == note.kind for other, _ in described[1:]]):
+        texts = (*[f"{text} (and {others:,} more)" for text in texts], texts[-1])
+    return Headline(texts, "accent" if line.tone == "plain" else line.tone, COMMANDED, index=given.index)
+
+
+def _is_answered_elsewhere(sim: Simulation, command: c.Command) -> bool:
+    """Return whether `command` has a badge and headlines of the scenario, or belongs to manual mode or a schedule."""
+    if link_setting(command):
+        return asks_for_fault(sim, command)
+    return isinstance(command, c.Crash | c.Partition | c.OneWay | c.Step | _ManualCommand)
+
+
+def _described_notes(sim: Simulation, given: UserCommand) -> list[tuple[Noted, NarrationLine]]:
+    """Return the notes of the event of `given` with their lines, except for routine lines."""
+    notes, described = sim.trace.notes, []
+    for position in range(bisect_left(notes, given.index, key=lambda note: note.index), len(notes)):
+        if (note := notes[position]).index > given.index:
+            break
+        if (line := event_line(sim, sim.trace.describe_note(note))) and line.tone != "dim":
+            described.append((note, replace(line, index=note.index)))
+    return described
+
+
+def _echo(sim: Simulation, given: UserCommand) -> NarrationLine:
+    """Return a line that repeats the command with its help, or says that it had no effect."""
+    command = given.command
+    if isinstance(command, _NOTED_IF_EFFECTIVE):
+        return NarrationLine(given.time, f"Command “{command}” changed nothing.", "accent", given.index)
+    if isinstance(command, c.ScenarioCommand):
+        helps = [spec.help for spec in sim.scenario.commands if spec.name == command.name]
+    else:
+        helps = [usage.help for usage in BUILTIN if usage.name == verb_of(command)]
+    summary = helps[0].partition("; ")[0] if helps else ""
+    return NarrationLine(given.time, f"Command “{command}”{summary and ': '}{summary}.", "accent", given.index)

@@ -1,0 +1,85 @@
+"""Status lines that say how each attack stands: what it waits for, its score, or how it ended."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import takewhile
+
+from engine.base.duration import SECOND
+from engine.base.plural import plural
+from engine.base.viewdata.panes import Headline
+from engine.simulation import Simulation
+from engine.views.headline import ATTACK, COST
+from scenarios.pow import faults, notes
+from scenarios.pow.cluster import blocks_behind, canonical_chain, hash_power_shares, live_miners, miner
+from scenarios.pow.miner import Miner
+
+RACE_RANK = 50  # above a fork, which is routine
+OUTCOME_RANK = COST + 1
+OUTCOME_TIME_S = 10  # real seconds at the default speed, as long as a cost stays in the status line
+SELFISH_BLOCKS = 100  # the most recent blocks in which a selfish miner's share is counted
+
+
+def attack_headlines(sim: Simulation) -> Iterator[Headline]:
+    """Yield a headline for each eclipsed node and each attacker, and for a double spend that has just ended."""
+    if sim.lifecycle.misbehaved:
+        yield from _double_spend_outcome(sim)
+    for node in live_miners(sim):
+        if node.eclipsed_by:
+            behind = plural(blocks_behind(sim, node), "block")
+            yield Headline((f"{node.name} is eclipsed, and {behind} behind the chain",), "warn", RACE_RANK)
+        elif isinstance(node.strategy, faults.DoubleSpender):
+            yield Headline(_double_spend_texts(sim, node, node.strategy), "warn", RACE_RANK)
+        elif node.mode != "honest" and node.id not in sim.lifecycle.yet_to_act and (texts := _score_texts(sim, node)):
+            yield Headline(texts, "warn", ATTACK)
+
+
+def _double_spend_outcome(sim: Simulation) -> Iterator[Headline]:
+    since = sim.now - OUTCOME_TIME_S * sim.declared.default_speed * SECOND
+    for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)):
+        if isinstance(note.data, notes.DoubleSpend):  # another attempt has begun
+            return
+        if isinstance(note.data, notes.DoubleSpendWins | notes.Defrauded | notes.DoubleSpendEnds):
+            text = note.data.sentence(sim.names[note.agent], sim.name_of).removesuffix(".")
+            texts = (text, text.partition(": ")[0])
+            yield Headline(texts, note.data.tone, OUTCOME_RANK, "cause", note.index)
+            return
+
+
+def _describe_hash_power(sim: Simulation, node: Miner) -> str:
+    return f"{hash_power_shares(sim).get(node.id, 0):.0%} of the hash power"
+
+
+def _double_spend_texts(sim: Simulation, node: Miner, attack: faults.DoubleSpender) -> tuple[str, ...]:
+    if attack.payment is None:
+        brief = f"{node.name} must first find a block"
+        return f"Double spend: {brief}, with {_describe_hash_power(sim, node)}", f"Double spend: {brief}", brief
+    private, public = (tip.height - attack.fork_height for tip in (node.tree.tip, node.visible_tip()))
+    has_shipped = attack.payment.id in miner(sim, attack.merchant).merchant.shipped
+    merchant = f"{sim.names[attack.merchant]} has {'shipped' if has_shipped else 'not shipped yet'}"
+    score = f"{plural(private, 'private block')} against {public:,} public"
+    return f"Double spend: {node.name} has {score}; {merchant}", f"Double spend: {score}"
+
+
+def _score_texts(sim: Simulation, node: Miner) -> tuple[str, ...]:
+    """Say what the attack of `node` has achieved so far, longest text first. Return () if that is unknown."""
+    match node.strategy:
+        case faults.Selfish(start_height=start_height):
+            chain = canonical_chain(sim)
+            blocks = list(chain.miner.tree.ancestors(chain.tip, min(SELFISH_BLOCKS, chain.tip.height - start_height)))
+            own = sum([record.body.miner == node.id for record in blocks])
+            brief = f"{node.name} has {own} of the last {plural(len(blocks), 'block')}"
+            if blocks:
+                power = _describe_hash_power(sim, node)
+                return f"Selfish mining: {brief} ({own / len(blocks):.0%}), with {power}", brief
+        case faults.Withholder():
+            brief = f"{node.name} withholds {plural(len(node.hidden), 'block')}"
+            return f"{brief}; the chain grows without its hash power", brief
+        case faults.InvalidBlocks(turn=sent):
+            brief = f"{node.name} has sent {plural(sent, 'invalid block')}"
+            return f"{brief}; the chain has none of them", f"The chain has no invalid block of {node.name}"
+        case faults.InvalidTransactions():
+            rejections = plural(sim.meters.value("refused-transfer"), "rejection")
+            brief = f"The chain has no invalid transaction of {node.name}"
+            return f"{brief}; {rejections} by nodes so far", brief
+    return ()

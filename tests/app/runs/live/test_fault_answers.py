@@ -1,0 +1,212 @@
+"""Every command is answered in Events and in the status line: that it starts, what it waits for, and how it ends."""
+
+import re
+
+import pytest
+
+from engine.views.framing import Framer
+from engine.views.headline import COMMANDED
+from scenarios.catalog import CATALOG
+from scenarios.launch import launch
+from tests.support.fault_answers import Demo
+from widgets.kit.text import cells
+from widgets.status.faults import fault_badges
+from widgets.status.line import compose_headline
+
+DEMOS = [item.name for item in CATALOG]
+
+
+def status_at_80_columns(demo):
+    badges = fault_badges(demo.framer.status().faults, 80)
+    room = 80 - sum(cells(text) for text, _ in badges) - 1
+    return "".join(part[0] for part in compose_headline(demo.headline(), "", "", room)).strip()
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", DEMOS)
+def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier_verdict(name):
+    demo = Demo(name, 11)
+    first, last = demo.sim.names[0], demo.sim.names[demo.sim.present()[-1]]
+    demo.play(1)
+    demo.give(f"slow {last} 2x")
+    demo.play(0.5)
+    demo.give(f"slow {last} 1x")
+    demo.play(0.5)
+    earlier = demo.verdicts()
+    assert earlier or demo.controls is None
+    with_badge = [f"crash {first}", f"partition {first} | *", "loss 30%"]
+    behaviours = demo.behaviour_commands()
+    commands = [*demo.listed_commands(), *behaviours]
+    assert len(commands) > 4
+
+    for command in (*with_badge, *commands):
+        before, periods = demo.events(), list(demo.sim.fault_log.periods)
+        demo.give(command)
+        assert demo.events() != before, f"{command} has no line in Events"
+        demo.play(0.2)
+        headline = demo.headline()
+        if command in with_badge:
+            assert demo.framer.status().faults, command
+        else:
+            assert headline.rank >= COMMANDED, f"{command}: {headline.texts}"
+            assert "normal speed" not in headline.texts[0], command
+        if command in behaviours and headline.rank == COMMANDED and len(demo.sims) == 1 and "curious" not in command:
+            assert headline.texts[0].startswith(f"{command.split()[1]} will ")
+            assert headline.texts[0] in status_at_80_columns(demo)
+        if len(demo.sim.fault_log.periods) > len(periods):
+            assert not [one for one in demo.verdicts() if f"slow {last} 2x" in one.texts[0]], command
+        demo.undo()
+
+
+@pytest.mark.parametrize("name", DEMOS)
+def test_no_demo_warns_before_its_agents_have_started(name):
+    assert Demo(name, 1).headline().tone not in ("warn", "bad")
+
+
+@pytest.mark.parametrize(("name", "role"), [("auction", "manager"), ("pow", "miner")])
+def test_an_agent_that_has_not_started_raises_no_alarm(name, role):
+    demo = Demo(name, 1)
+    demo.play(5)
+    before = demo.status()
+    demo.sim.lifecycle.join(role)  # not a command, whose line would hide an alarm
+    assert demo.headline().tone not in ("warn", "bad"), before
+
+
+def test_a_command_stays_for_three_seconds_at_the_speed_of_the_run():
+    demo = Demo("raft", 11)
+    demo.play(6)
+    demo.give("put c-1 tea 5")
+    assert demo.events()[-1] == 'Command “put c-1 tea "5"”: make a client write a value.'
+    demo.play(2.9)
+    assert demo.status().startswith("Command “put")
+    demo.play(0.2)
+    assert "leads term" in demo.status()
+    demo.framer.speed = 4 * demo.driver.speed
+    assert demo.status().startswith("Command “put")
+
+
+def test_a_step_away_from_a_command_ends_its_headline_while_paused():
+    sim = launch("raft", {}, 1, "", record=True)
+    sim.run(until=0.5)
+    framer = Framer(sim)
+    sim.apply("put c-1 tea 5")
+    assert framer.headline().rank == COMMANDED
+    sim.advance(1)
+    assert framer.headline().rank < COMMANDED
+
+
+def test_a_command_without_an_effect_says_so_also_after_a_rewind():
+    demo = Demo("gossip", 1)
+    demo.play(1)
+    demo.give("heal")
+    demo.play(2)
+    demo.events()
+    demo.go_to(1.5)
+    assert demo.events().count("Command “heal” changed nothing.") == 1
+
+
+def test_a_command_is_answered_after_an_old_violation_but_not_instead_of_a_new_one():
+    demo = Demo("gossip", 11)
+    demo.play(2)
+    demo.give("byzantine a-01 fabricator")
+    assert "violated" in demo.status()
+    demo.play(5)
+    demo.give("freeze a-02")
+    assert demo.status() == "a-02 is frozen and does not respond"
+
+
+def test_a_behaviour_names_its_condition_until_it_first_acts():
+    demo = Demo("raft", 11)
+    demo.play(6)
+    demo.give("byzantine s1 forgets-log")
+    assert demo.events()[-1] == "s1 is now Byzantine (forgets-log) and will forget its log when it restarts."
+    demo.play(8)
+    assert demo.status() == "No effect yet: s1 will forget its log when it restarts"
+    for _ in range(2):
+        demo.give("crash s1")
+        demo.give("restart s1")
+    assert demo.events().count("s1 starts to forget its log.") == 1
+    demo.go_to(0.6)
+    assert demo.status().startswith("No effect yet")
+
+
+def test_a_search_sees_no_note_of_a_first_action():
+    notes = {}
+    for record in (True, False):
+        sim = launch("gossip", {}, 1, "byzantine a-01 liar", record=record)
+        sim.run(until=5)
+        notes[record] = [note.kind for note in sim.trace.notes].count("byzantine-first-action")
+    assert notes == {True: 1, False: 0}
+
+
+def statuses(name, seed, script, seconds, step=1):
+    """Return the status line at every `step` real seconds, for `seconds` after the last (time, command) of `script`."""
+    demo = Demo(name, seed)
+    for time, command in script:
+        demo.go_to(time)
+        demo.give(command)
+    lines = []
+    for _ in range(round(seconds / step)):
+        demo.play(step)
+        lines.append(demo.status())
+    return lines
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("seed", "outcome"), [(658908, "failed, and the payment stands"), (11, "succeeded")])
+def test_a_double_spend_ends_with_its_outcome(seed, outcome):
+    lines = statuses("pow", seed, [(31.5, "double-spend miner-1 miner-2 2")], 35)
+    about_the_attack = [line for line in lines if re.match("Double spend|Cost of", line)]
+    assert outcome in about_the_attack[-1]
+    assert not [line for line in lines if "no fewer" in line or "repair" in line]
+
+
+@pytest.mark.integration
+def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks():
+    demo = Demo("pow", 11)
+    demo.go_to(31.5)
+    demo.give("eclipse miner-1 miner-2")
+    demo.go_to(132)
+    behind = max(agent.tree.tip.height for agent in demo.sim.agents) - demo.sim.agents[0].tree.tip.height
+    assert demo.status() == f"miner-1 is eclipsed, and {behind} blocks behind the chain"
+    demo.give("release miner-1")
+    demo.play(3.5)
+    assert f": {behind} blocks missed by an eclipsed node" in demo.status()
+
+
+def test_a_shill_is_reported_with_what_the_contractors_have_lost():
+    lines = statuses("auction", 12, [(6.3, "byzantine m-1 shill")], 16)
+    losses = list(map(float, re.findall(r"Fake bids have cost the contractors ([\d.]+)", "\n".join(lines))))
+    assert 0 < losses[0] < losses[-1]
+    assert not [line for line in lines if "no fewer" in line]
+
+
+@pytest.mark.integration
+def test_the_cost_of_a_fault_in_mining_mentions_luck():
+    lines = statuses("pow", 201, [(22, "skew miner-1 +2s")], 25, step=0.5)
+    costs = [line for line in lines if line.startswith("Cost of")]
+    assert costs
+    assert all("fewer (includes mining luck)" in line for line in costs)
+
+
+def test_a_second_fault_ends_the_verdict_on_the_first():
+    demo = Demo("pbft", 11)
+    demo.go_to(0.5)
+    demo.give("crash r1")
+    demo.go_to(3.6)
+    assert demo.verdicts()
+    demo.give("crash r2")
+    assert not demo.verdicts()
+
+
+@pytest.mark.integration
+def test_a_finished_view_change_raises_no_alarm():
+    lines = statuses("pbft", 1, [(2, "partition r0 | *")], 40, step=2)
+    assert any("View change to 1" in line for line in lines[:6])
+    assert not [line for line in lines[7:] if "View change" in line]
+
+
+def test_a_worker_that_has_just_registered_is_not_called_silent():
+    demo = Demo("scaling", 1)
+    demo.go_to(11.1)
+    assert re.search(r"new w-\d.* as idle", demo.status())

@@ -1,0 +1,91 @@
+"""A demo without a screen: the commands that its list of actions offers, and the answers to them."""
+
+from operator import attrgetter
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.control_run.lines import verdict_headlines
+from app.runs.live.driver import Driver
+from app.runs.live.launch import launch_runs
+from app.runs.live.side_by_side_frames import SidesFramer
+from app.ui.screens.live.action_list import ActionListController
+from engine.base.commands.grammar import parse
+from engine.base.duration import SECOND
+from engine.views.framing import Framer
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
+
+
+class Demo:
+    """The demo of the scenario `name`, playing at its default speed. Times are in real seconds."""
+
+    def __init__(self, name, seed):
+        kind = find(name)
+        self.runs = launch_runs(kind, with_preset(kind, DEMO, {}), seed, "", lambda: 0.0)
+        self.driver = Driver(self.runs, speed=kind.default_speed, clock=lambda: 0.0)
+        self.sim = self.driver.sim
+        self.sims = [history.sim for history in self.runs.histories]
+        self.specs = {spec.name: spec for spec in self.runs.scenario.commands}
+        self.framer = Framer(self.sim) if len(self.sims) == 1 else SidesFramer(self.runs.scenario, *self.sims)
+        self.framer.is_playing, self.framer.speed = True, self.driver.speed
+        is_single = len(self.sims) == 1 and has_control_runs(self.sim)
+        self.controls = ControlRuns(self.driver.history) if is_single else None
+
+    def go_to(self, seconds):
+        """Go to the virtual time `seconds`."""
+        self.driver.go_to_time(round(seconds * SECOND))
+        self._finish_seek()
+
+    def play(self, seconds):
+        self.go_to(self.sim.now / SECOND + seconds * self.driver.speed)
+
+    def give(self, command):
+        self.driver.apply(parse(command, self.specs, typed=True))
+
+    def undo(self):
+        self.driver.undo()
+        self._finish_seek()
+
+    def _finish_seek(self):
+        while self.driver.is_seeking:
+            self.driver._continue_seek(1)
+
+    def verdicts(self):
+        """Return the verdicts that are candidates for the status line."""
+        if self.controls is None or not self.sim.fault_log.periods:
+            return []
+        while self.controls.has_missing_verdict:
+            self.controls.work(1)
+        return list(verdict_headlines(self.sim, self.controls, None))
+
+    def headline(self):
+        return max([self.framer.frame(("headline",)).headline, *self.verdicts()], key=attrgetter("rank"))
+
+    def status(self):
+        return self.headline().texts[0]
+
+    def events(self):
+        return [line.text for line in self.framer.event_lines()]
+
+    def listed_commands(self):
+        """Return the command of each entry of the list that has no key, with the defaults of its form."""
+        given, name = [], self.sim.names[0]
+        host = Mock(tutorial=None, open_command_form=lambda form: given.append(form.command()))
+        commands = SimpleNamespace(specs=self.specs, run_and_draw=lambda *texts: given.extend(texts))
+        run = SimpleNamespace(driver=self.driver, sim=self.sim, sims=self.sims, scenario=self.runs.scenario)
+        controller = ActionListController(host, run, Mock(agent=0, agent_name=name), commands, Mock())
+        for entry in controller.entries(()):
+            if entry.group:  # only a search finds the others, such as commands that the run refuses
+                entry.run()
+        return given
+
+    def behaviour_commands(self):
+        """Return a command for each Byzantine behaviour, for the first agent that can have it."""
+        commands = []
+        for sim in self.sims:
+            for mode in sim.scenario.misbehaviours:
+                agents = [sim.agent(agent) for agent in sim.present()]
+                suited = [agent.name for agent in agents if mode.is_for(type(agent)) and agent.mode != mode.name]
+                commands += [f"byzantine {name} {mode.name}" for name in suited[:1]]
+        return list(dict.fromkeys(commands))
