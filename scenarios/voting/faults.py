@@ -88,7 +88,7 @@ class StuffsBallots(Misbehaviour):
 
 
 class IgnoresQuorumAndDeadline(Misbehaviour):
-    """will ignore the quorum and the deadline"""
+    """will decide anyway when a poll lacks a quorum; it also counts ballots after the deadline"""
 
     name: str = "lax"
 

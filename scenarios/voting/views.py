@@ -11,6 +11,7 @@ from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.theory import Theory, broken_premise
 from engine.simulation import Simulation
+from engine.views.headline import NEWS
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.parts.countdowns import timer_countdown
@@ -23,7 +24,8 @@ from scenarios.voting.roles import CHAIR, Voter, chair_of
 
 MAIN_VIEW_HEIGHT = 10
 OPEN_RANK = 15  # this headline ranks below those about recent events and partitions
-CLOSED_RANK = 60  # this one ranks above them
+CLOSED_RANK = NEWS + 1  # this one ranks above them
+OUTAGE_RANK = 45
 MAX_LIFELINES = 32  # agents in the sequence diagram
 MIN_DEADLINE_LATENCIES = 40  # with a deadline of at least this many latencies, no ballot needs a reminder
 
@@ -109,10 +111,11 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield the status line: why the poll cannot be decided, or the leader or winner under each rule."""
     poll = chair_of(sim).poll
     tally = current_tally(sim)
-    rank = CLOSED_RANK if poll.counted else OPEN_RANK
+    # A result is in the status line for most of the time, and would hide what a Byzantine agent waits for.
+    rank = CLOSED_RANK if poll.counted and not sim.lifecycle.yet_to_act else OPEN_RANK
     if not sim.lifecycle.is_up(CHAIR) and (sim.params.poll_gap or not poll.counted):
         brief = "the chair is not running"
-        yield Headline((f"{brief}: no poll opens or closes", brief), "warn", CLOSED_RANK)
+        yield Headline((f"{brief}: no poll opens or closes", brief), "warn", OUTAGE_RANK)
     elif tally.weight_present < poll.quorum:
         votes = f"{tally.weight_present:,} of {poll.quorum:,} required votes"
         if poll.counted:
