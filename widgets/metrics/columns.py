@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from engine.base.viewdata.formatting import WHOLE_RUN
+from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN
 from engine.base.viewdata.panes import MetricView
 from widgets.kit.text import cells, clean
 from widgets.metrics.pairs import DIVIDER
@@ -100,5 +100,6 @@ def fit_columns(needed: Widths, width: int) -> Widths:
     whole_run = reserve_column(needed.whole_run, 0)
     spark += reserve_column(min(MAX_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
     if control and not spark:
+        control += reserve_column(len(DIVIDER + NO_FAULT) - control, 0) if not is_narrow else 0  # for its title
         text += rest
     return Widths(text, rival, unit, spark, theory, whole_run, control)

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from operator import attrgetter
 
 from engine.base.viewdata.panes import MetricView
-from widgets.kit.text import clean, clip, wrap
+from widgets.kit.text import cells, clean, clip, wrap
 
 
 def window_names(metrics: Sequence[MetricView]) -> list[str]:
@@ -20,13 +20,23 @@ def period_notes(metrics: Sequence[MetricView], width: int, free_rows: int, *, n
     Only the name of a window may take more than the `free_rows`. The delays are then listed under their window.
     """
     recent = [metric for metric in metrics if metric.window and (names_windows or metric.since_fault)]
-    groups = _labels_by_period(recent, attrgetter("period"))
-    if len(groups) > free_rows:
-        groups = _labels_by_period(recent, attrgetter("window_name")) if names_windows else {}
-    notes = [wrap(f"{period}: {', '.join(labels)}", max(1, width)) for period, labels in groups.items()]
-    if sum(map(len, notes)) > max(free_rows, len(notes)):
-        return [clip(f"{period}: {', '.join(_first_words(labels))}", width) for period, labels in groups.items()]
-    return [line for note in notes for line in note]
+    by_window = _labels_by_period(recent, attrgetter("window_name")) if names_windows else {}
+    for groups in (_labels_by_period(recent, attrgetter("period")), by_window):
+        lines = [line for group in groups.items() for line in wrap(_note(*group), max(1, width))]
+        if len(lines) <= free_rows:
+            return lines
+    return [_one_line_note(*group, width) for group in by_window.items()]
+
+
+def _note(period: str, labels: Iterable[str]) -> str:
+    return f"{period}: {', '.join(labels)}"
+
+
+def _one_line_note(period: str, labels: Sequence[str], width: int) -> str:
+    """Return the note in `width` cells: whole, or with the first word of each label, or else cut."""
+    whole = _note(period, labels)
+    brief = _note(period, dict.fromkeys([label.partition(" ")[0].removesuffix(":") for label in labels]))
+    return brief if cells(brief) <= width < cells(whole) else clip(whole, width)
 
 
 def _labels_by_period(metrics: Sequence[MetricView], period_of: Callable[[MetricView], str]) -> dict[str, list[str]]:
@@ -34,10 +44,6 @@ def _labels_by_period(metrics: Sequence[MetricView], period_of: Callable[[Metric
     for metric in metrics:
         labels.setdefault(period_of(metric), []).append(clean(metric.label))
     return labels
-
-
-def _first_words(labels: Sequence[str]) -> list[str]:
-    return list(dict.fromkeys([label.partition(" ")[0].removesuffix(":") for label in labels]))
 
 
 def luck_caveat(metrics: Sequence[MetricView]) -> tuple[str, ...]:

@@ -199,8 +199,7 @@ class MetricsPane(Pane):
             return
         shown, total = self.charts.counts if self.charts.display else self.table.counts
         count = f"{shown} of {total}" if shown < total else ""
-        windows = window_names(self._listed)
-        window = " or ".join(windows) if self.charts.display or not self.table.names_windows else ""
+        window = " or ".join(window_names(self._listed)) if self.charts.display else self.table.corner_window
         has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
         more = f"`{self.zoom_key}` Show more" if has_more else ""
         variants = [

@@ -48,7 +48,7 @@ class MetricTable(LineList):
     ROWS_OPEN: ClassVar[bool] = False
 
     class LayoutChanged(Message):
-        """Posted when `counts` or `names_windows` changes."""
+        """Posted when `counts` or `corner_window` changes."""
 
     def __init__(self) -> None:
         super().__init__(has_cursor=False)
@@ -56,12 +56,12 @@ class MetricTable(LineList):
         """The names of the metrics to list before the others. The first one is marked."""
         self.corner_width = 0
         """The cells that the title bar has for the name of the recent window."""
-        self.names_windows = False
-        """Whether a note below the rows says which metrics cover the recent window. Otherwise the title bar must."""
+        self.corner_window = ""
+        """The window that the title bar must name. Empty if there is none, or if a note below the rows names it."""
         self._given: tuple[MetricView, ...] = ()
         self._metrics: tuple[MetricView, ...] = ()  # those that have a row
         self._widths = Widths()
-        self._reported = (0, 0), False  # as of the latest `LayoutChanged`
+        self._reported = (0, 0), ""  # as of the latest `LayoutChanged`
         self._footer_lines: list[Line] = []
 
     def show(self, metrics: tuple[MetricView, ...]) -> None:
@@ -113,24 +113,25 @@ class MetricTable(LineList):
             if self.has_cursor and self.cursor is not None:
                 self.reveal(self.cursor)
         self.rows_changed()
-        if (self.counts, self.names_windows) != self._reported:
-            self._reported = self.counts, self.names_windows
+        if (self.counts, self.corner_window) != self._reported:
+            self._reported = self.counts, self.corner_window
             self.post_message(self.LayoutChanged())
 
     def _lay_out(self, widths: Widths) -> None:
         self._widths = widths
         self._list_metrics()
-        self.names_windows = self._must_name_windows()
+        self.corner_window = self._window_for_corner()
         header = 1 if widths.control else 0
         self._footer_lines = self._draw_footer_lines(header)
         self.header, self.footer = header, len(self._footer_lines)
 
-    def _must_name_windows(self) -> bool:
-        """Return whether the title bar cannot name the window, or would seem to do so for a total as well."""
+    def _window_for_corner(self) -> str:
+        """Return the name of the window, unless the title bar has no room or would seem to apply it to a total."""
         windows = window_names(self._metrics)
         if len(windows) != 1 or cells(windows[0]) > self.corner_width:
-            return bool(windows)
-        return any(metric.cumulative and not _row_text(metric, self._widths).mark for metric in self._metrics)
+            return ""
+        has_unmarked_total = any(one.cumulative and not _row_text(one, self._widths).mark for one in self._metrics)
+        return "" if has_unmarked_total else windows[0]
 
     def _list_metrics(self) -> None:
         """Leave out the metrics whose labels have no room beside the control's values, and keep the selection."""
@@ -153,7 +154,7 @@ class MetricTable(LineList):
         selected = self._metrics[self.cursor] if self.has_cursor and self.selected_metric else None
         caveat = luck_caveat(self._metrics) if header and selected is None else ()
         texts = [_first_that_fits(caveat, width)] if caveat else []
-        texts += period_notes(self._metrics, width, free - len(texts), names_windows=self.names_windows)
+        texts += period_notes(self._metrics, width, free - len(texts), names_windows=not self.corner_window)
         if selected is not None:
             lines = wrap(clean(selected.description), max(10, width - 1))
             texts += clip_lines(lines, max(1, height // 4, free - len(texts)), width - 1)
@@ -225,7 +226,7 @@ def _control_titles(heading: ControlHeading, widths: Widths) -> Line:
     """Return the titles of the two columns of values. The second may extend above the sparklines."""
     names = [*[f"{faults}: with" for faults in heading.omits], "last: with"] if heading.omits else ["with fault", "now"]
     after = widths.control + (widths.sparkline and widths.sparkline + 1)  # the cells after the run's own value
-    overhang = max(0, cells(DIVIDER + heading.label) - after - 1)
+    overhang = max(0, cells(DIVIDER + heading.label) - after)
     divider = (" / ", "dim") if overhang or _divider(widths) != DIVIDER else (DIVIDER, "faint")
     room = widths.text - overhang  # titles that are not above their columns form a legend
     titles = [(fit(_first_that_fits(names, room), 1 + room, "right"), "dim"), divider, (heading.label, "dim")]

@@ -422,7 +422,7 @@ async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_o
                 "latency p50 1.01s│0.24s",
                 "committed 64│same",
                 "latency p95 n/a│0.30s",
-                "since the fault: latency",
+                "last 3s: latency",
             ],
         ),
     ],
