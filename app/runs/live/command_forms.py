@@ -106,7 +106,7 @@ def switch_form(name: str, sim: Simulation) -> CommandForm:
 
 def _current_choice(name: str, sim: Simulation) -> str:
     """Return the value of the parameter `name`, or "" unless it has choices. A command of that name can change it."""
-    choices = next((spec.choices for spec in specs(type(sim.params)) if spec.name == name), ())
+    choices = next((spec.choices for spec in specs(sim.scenario.Params) if spec.name == name), ())
     if not choices:
         return ""
     for command in reversed(sim.user_commands):

@@ -14,7 +14,7 @@ from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.clickable import clickable
 from widgets.kit.text import Line, line_cells
 
-FIRST_ACTIONS = ("submit", "choose", "accept", "move(1)", "cancel")
+FIRST_ACTIONS = ("submit", "take_choice", "accept", "move(1)", "cancel")
 """The keys of all forms come first, so that they stay in place when the focus moves."""
 
 

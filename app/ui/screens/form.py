@@ -12,6 +12,7 @@ from textual.containers import Horizontal, VerticalScroll
 from textual.strip import Strip
 from textual.widget import Widget
 from textual.widgets import Label, OptionList, Select, Static
+from textual.widgets.select import NoSelection
 
 from widgets.kit.text import cells
 
@@ -43,7 +44,8 @@ class Dropdown(Select[str]):
     def __init__(
         self, choices: Sequence[tuple[str, str]], value: str | None = None, *, id: str, blank: str = ""
     ) -> None:
-        self._values = [*([Select.NULL] if blank else []), *[choice for _, choice in choices]]
+        self._values: list[str | NoSelection] = [Select.NULL] if blank else []
+        self._values += [choice for _, choice in choices]
         super().__init__(
             [(Text(label), choice) for label, choice in choices],
             value=value if value is not None and value in self._values else Select.NULL,

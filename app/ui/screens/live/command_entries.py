@@ -186,7 +186,7 @@ class CommandEntries:
         """Yield the scenario's commands and switches. Only a search finds a command that the run refuses."""
         scenario, sim = self._run.scenario, self._run.sim
         switchable = () if "switch" in self._commands.specs else sim.declared.switchable
-        explanations = {spec.name: spec.help for spec in specs(type(sim.params))}
+        explanations = {spec.name: spec.help for spec in specs(sim.scenario.Params)}
         offered = set()
         for spec in declared_by(scenario).user_command_specs():
             form, refusal = self._trial.fill_in(spec, sim, agent)

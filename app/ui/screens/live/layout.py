@@ -48,7 +48,7 @@ MIN_ROWS_FOR_ALL_PARTS = 24
 
 
 class Placement(NamedTuple):
-    """What decides, beside the preset, which panes are shown and which has the focus."""
+    """The focused pane, the pane that stands in for a hidden one, and the zoom."""
 
     current: int
     substitute: int
