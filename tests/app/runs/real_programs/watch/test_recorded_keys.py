@@ -218,8 +218,8 @@ async def through_redis(record):
 
 
 def exports_of(recording, capsys):
-    """Yield the name and the text of each export. A GIF shows what the asciicast does, and an exercise is refused."""
-    for name in sorted(set(FORMATS) - {"gif", "exercise"}):
+    """Yield the name and the text of each export. PNG and GIF show what the SVG does, and an exercise is refused."""
+    for name in sorted(set(FORMATS) - {"png", "gif", "exercise"}):
         file = recording.with_name(f"export.{name}")
         assert main(["export", str(recording), "--to", name, "--out", str(file)]) == 0, capsys.readouterr().err
         yield name, file.read_bytes().decode(errors="replace")
