@@ -25,7 +25,7 @@ def status_forms(row: AgentRow, marks: str = "") -> list[Line]:
     """Return the agent's status at several lengths, longest first. A fault is kept longer than the state."""
     faults = [(glyph, MARKS[glyph], "warn") for glyph in marks]
     state, state_ink = clean(row.state), text_ink(row.tone)
-    if row.health in FAULTS and not state.startswith(f"{DIFFERS} {row.health}"):  # a comparison names it already
+    if row.health in FAULTS and not (DIFFERS in state and row.health in state):  # a comparison names it already
         faults.insert(0, (HEALTH[row.health], FAULTS[row.health], HEALTH_TONE[row.health]))
     if not faults:
         return [[(state, state_ink) if row.health is Health.UP else (state or row.health, HEALTH_TONE[row.health])]]

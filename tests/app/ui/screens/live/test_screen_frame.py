@@ -350,9 +350,11 @@ async def test_a_comparison_shows_the_selected_branch_and_labels_the_other_ones_
         branch_off(screen)
         await press(pilot, "d", "enter")
         comparison = pilot.app.screen
-        assert "Agents: branch 2" in pane_text(comparison, AGENTS) and "a-03 ≠ crashed" in pane_text(comparison, AGENTS)
+        assert "Messages: branch 2" in pane_text(comparison, MESSAGES)
+        assert "a-03 informed ≠ crash" in pane_text(comparison, AGENTS)
         assert status_line(comparison).startswith(" ✕ 1 crashed")
         await press(pilot, "x")
-        assert "Agents: branch 1" in pane_text(comparison, AGENTS) and "a-03 ≠ " in pane_text(comparison, AGENTS)
+        assert "Messages: branch 1" in pane_text(comparison, MESSAGES)
+        assert "a-03 informed ≠ crash" in pane_text(comparison, AGENTS)
         assert status_line(comparison).startswith(" branch 2: ✕ 1 crashed")
         assert "crashed" not in pane_text(comparison, METRICS)
