@@ -11,7 +11,7 @@ from app.runs.export.request import FORMATS
 from app.runs.links.reader import read_link
 from app.runs.links.writer import write_link
 from app.runs.live.launch import start_session
-from app.ui.screens.live.dialogs.export import FORMAT_LABELS
+from app.ui.screens.live.dialogs.export_form import FORMAT_LABELS
 from engine.base.duration import NEVER
 from scenarios.launch import read_script
 from scenarios.registry import names
@@ -161,19 +161,19 @@ def test_rewinding_branches_help_and_resizing(window, site):
 
 
 @pytest.mark.slow
-def test_every_export_downloads_except_a_gif(window, site, tmp_path):
+def test_every_export_downloads_except_png_and_gif(window, site, tmp_path):
     link, _ = run_with_faults(site, "gossip", events=10)
     tab = SiteTab(window, link)
     tab.wait_for("PAUSED")
     for name in reversed(FORMAT_LABELS):
         tab.press("e", until="Export the run")
-        tab.click("SVG: screenshot", until="Perfetto: trace")
+        tab.click("SVG: scalable picture", until="Perfetto: trace")
         tab.press(
             "Home", *["ArrowDown"] * list(FORMAT_LABELS).index(name), "Enter", until=rf"file +gossip-7\{FORMATS[name]}"
         )
         tab.click("gossip-7.")
-        if name == "gif":
-            tab.press("Enter", until="GIF export is not available")
+        if name in ("png", "gif"):
+            tab.press("Enter", until=f"{name.upper()} export is not available")
         else:
             assert (b"coverage" if name == "csv" else b"a-0") in tab.download(tmp_path).read_bytes()
 

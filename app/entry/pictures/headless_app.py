@@ -97,7 +97,7 @@ class _ManualDriver(Driver):
 def run_headless(
     span: TimeSpan, request: ExportRequest, capture: Callable[[HeadlessScreen], Awaitable[None]], *, is_paused: bool
 ) -> None:
-    """Open the live screen with the size, theme, pane and view of `request`, and await `capture` on it.
+    """Open the live screen with the size, theme, selection, pane and view of `request`, and await `capture` on it.
 
     The screen shows the run at the speed of `request`, which sets the length of the messages' trails even in a pause.
     """
@@ -109,10 +109,12 @@ def run_headless(
     async def run() -> None:
         app = HeadlessApp(span.runs, _speed_of(span, request), request.theme or "", is_paused=is_paused)
         async with app.run_test(size=request.size or DEFAULT_SIZE) as pilot:
-            headless = HeadlessScreen(app, pilot, span, request.selected or "")
+            headless = HeadlessScreen(app, pilot, span, request.agent or "")
             await headless.wait_for_layout()
             pane = request.pane or ALL_PANES
             app.screen.query_one(MessagesPane).view_name = view
+            if request.metric:
+                headless.screen.panes.metrics.select(request.metric)
             if pane != ALL_PANES:
                 await headless.show_only(PANES.index(pane) + 1)
             elif request.view is not None:

@@ -53,7 +53,7 @@ MAX_SPEED = 1e6
 DEFAULT_FPS = 10
 DEFAULT_SIZE = (120, 40)
 
-_SCREEN_OPTIONS = frozenset({"pane", "view", "size", "speed", "theme", "selected"})
+_SCREEN_OPTIONS = frozenset({"pane", "view", "size", "speed", "theme", "agent", "metric"})
 _STILL_OPTIONS = _SCREEN_OPTIONS | {"at"}
 _ANIMATION_OPTIONS = _SCREEN_OPTIONS | {"since", "until", "fps"}
 _DIAGRAM_OPTIONS = frozenset({"since", "until", "why", "events"})
@@ -96,7 +96,8 @@ class ExportRequest(NamedTuple):
     why: str | None = None
     events: tuple[int, ...] | None = None  # the exact events of a causal trace that the screen shows
     theme: str | None = None
-    selected: str | None = None  # the name of the agent that the screen has selected
+    agent: str | None = None  # the name of the agent that the screen has selected
+    metric: str | None = None  # the name of the metric that the screen has selected
 
     def check(self, end: DigestMark) -> None:
         """Raise ExportError if an option does not fit the format or a run that ends at `end`."""

@@ -8,10 +8,11 @@ from functools import cache, partial
 from app.runs.live.named_agent import find_named_agent
 from app.ui.bindings.actions import BY_ID, Action
 from app.ui.bindings.entries import ActionEntry, search
-from app.ui.screens.live.action_wording import CONTROL_WORDING, KEYWORDS, PARAMETERS, Wording, keyed_entry
+from app.ui.screens.live.action_wording import CONTROL_WORDING, KEYWORDS, PARAMETERS, PICTURE, Wording, keyed_entry
 from app.ui.screens.live.command_entries import NETWORK, REPAIRS, CommandEntries, agent_group
 from app.ui.screens.live.commands import CommandController
 from app.ui.screens.live.dialogs.action_list import ActionListDialog
+from app.ui.screens.live.export import ExportController
 from app.ui.screens.live.faults import FaultController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.lifecycle import LifecycleController
@@ -34,6 +35,7 @@ class ActionListController:
         commands: CommandController,
         faults: FaultController,
         lifecycle: LifecycleController,
+        export: ExportController,
     ) -> None:
         self._host = host
         self._run = run
@@ -41,6 +43,7 @@ class ActionListController:
         self._commands = commands
         self._faults = faults
         self._lifecycle = lifecycle
+        self._export = export
 
     def open(self, actions: Sequence[Action], unavailable: Collection[str], others: Sequence[ActionEntry]) -> None:
         """Show the list. A search also finds each of the screen's `actions`, and the `others`.
@@ -51,8 +54,10 @@ class ActionListController:
         commands = None
         if not self._run.driver.runs.refusal:
             commands = CommandEntries(self._host, self._run, self._commands, self._faults, selected)
-        general = [*(commands.general() if commands else ()), *self._controls(), *self._parameters(), *others]
-        general = [_hide_if_unavailable(entry, unavailable) for entry in general]
+        general = [*(commands.general() if commands else ()), *self._controls(), *self._parameters()]
+        if BY_ID["export"] in actions:
+            general.append(PICTURE.entry(CONTROLS, self._export.open_picture_dialog))
+        general = [_hide_if_unavailable(entry, unavailable) for entry in (*general, *others)]
 
         @cache
         def entries_for(agent: int, word: str) -> list[ActionEntry]:

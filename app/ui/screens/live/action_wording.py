@@ -101,6 +101,11 @@ PARAMETERS = Wording(
     "new run settings options configure size start again number more fewer agents nodes "
     "protocol variant algorithm version another different",
 )
+PICTURE = Wording(
+    "Save a picture",
+    "Write this moment to an image file: the whole screen or one pane",
+    "slide slides screenshot image png svg photo snapshot figure capture take export",
+)
 SWITCH_KEYWORDS = "switch protocol variant algorithm strategy another different"
 
 SYNONYMS = {

@@ -1,9 +1,8 @@
-"""Saving, exporting, resetting, reloading, suspending and closing the run of a live screen."""
+"""Saving, resetting, reloading, suspending and closing the run of a live screen."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -16,7 +15,6 @@ from app.runs.live.recording import LiveRecording
 from app.runs.live.session import Session
 from app.ui.screens.downloads import send_download
 from app.ui.screens.interfaces import app_services
-from app.ui.screens.live.dialogs.export import create_export_dialog
 from app.ui.screens.live.dialogs.save import SaveDialog
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
@@ -69,16 +67,6 @@ class LifecycleController:
         if self.recording.is_active:
             return self.autosave.file
         return self.recording.start_after_error()
-
-    def open_export_dialog(self, pane: int, messages_view: str, traced: Sequence[int] = ()) -> None:
-        """Ask what to export. `pane` is the number of the current pane, and `messages_view` the view of Messages.
-
-        With `traced`, ask how to export the causal trace that consists of those events.
-        """
-        dialog = create_export_dialog(
-            self._host.app, self._run, self.recording.open_recorder, pane, messages_view, traced
-        )
-        self._host.open_dialog(dialog)
 
     def reset(self) -> None:
         """Replace the screen with one that starts the same run again."""

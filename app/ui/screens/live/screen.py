@@ -29,6 +29,7 @@ from app.ui.screens.live.clipboard import ClipboardController
 from app.ui.screens.live.commands import CommandController
 from app.ui.screens.live.control import ControlRunController
 from app.ui.screens.live.disabled_keys import unavailable_actions
+from app.ui.screens.live.export import ExportController
 from app.ui.screens.live.faults import FaultController
 from app.ui.screens.live.filters import FilterController
 from app.ui.screens.live.findings import FindingsController
@@ -119,7 +120,10 @@ class LiveScreen(SizedScreen):
         self.metric_detail = MetricDetailController(panes.metrics, driver)
         self.findings = FindingsController(self, run, panes.events, self.pane_layout, self.filters)
         self.lifecycle = LifecycleController(self, run)
-        self.actions = ActionListController(self, run, self.selection, self.commands, self.faults, self.lifecycle)
+        self.export = ExportController(self, run, panes, self.pane_layout, self.selection, self.lifecycle.recording)
+        self.actions = ActionListController(
+            self, run, self.selection, self.commands, self.faults, self.lifecycle, self.export
+        )
         self.alerts = RunAlerts(self, run, app.errors)
         self.tutorial = open_tutorial(
             driver,
@@ -726,10 +730,10 @@ class LiveScreen(SizedScreen):
         self.lifecycle.open_save_dialog()
 
     def action_export(self) -> None:
-        self.lifecycle.open_export_dialog(self.pane_layout.current, self.panes.messages.view_name)
+        self.export.open_dialog()
 
     def export_trace(self, events: Sequence[int]) -> None:
-        self.lifecycle.open_export_dialog(self.pane_layout.current, self.panes.messages.view_name, events)
+        self.export.open_trace_dialog(events)
 
     def action_reset(self) -> None:
         self.lifecycle.reset()

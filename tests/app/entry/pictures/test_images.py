@@ -157,8 +157,9 @@ def test_a_single_pane_has_no_keys_and_no_empty_bottom(options: dict[str, Any], 
 
 
 @pytest.mark.integration
-def test_a_screenshot_has_the_selected_agent() -> None:
-    assert any("▸a-05" in line for line in text_of(screenshot(selected="a-05")))
+def test_a_screenshot_has_the_selected_agent_and_metric() -> None:
+    assert any("▸a-05" in line for line in text_of(screenshot(agent="a-05")))
+    assert "residue" in text_of(screenshot(pane="metrics", metric="residue"))[3]
 
 
 @pytest.mark.integration

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from PIL import Image
 from textual.pilot import Pilot
 from textual.widgets import Input, Select
 
@@ -19,7 +20,7 @@ from app.ui.screens.export_progress import QuitDialog
 from app.ui.screens.live.dialogs.export import ExportDialog
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import SECOND, format_duration
-from tests.support.app import forward, open_live_screen, press, screen_text, settle, toasts, until
+from tests.support.app import choose_action, forward, open_live_screen, press, screen_text, settle, toasts, until, write
 
 
 @pytest.fixture(autouse=True)
@@ -65,6 +66,69 @@ async def test_each_format_has_its_own_defaults() -> None:
         assert pilot.app.screen.query_one("#export-pane").disabled
 
 
+@pytest.fixture
+def jobs(monkeypatch):
+    """Collect the jobs that the dialogs start, without running them."""
+    started = []
+
+    def start(self, job, recording, folder):
+        started.append(job)
+        folder.cleanup()
+
+    monkeypatch.setattr(export_progress.Exports, "start", start)
+    return started
+
+
+@pytest.mark.integration
+async def test_the_suffix_and_the_format_follow_each_other(jobs):
+    async with open_live_screen() as (screen, pilot):
+        await open_export_dialog(screen, pilot)
+        await press(pilot, "up")
+        await write(pilot, "shot.PNG")
+        assert "PNG: picture" in screen_text(pilot.app) and field(pilot, "from").disabled
+        await press(pilot, "down", "right")
+        assert field(pilot, "file").value == "shot.svg"
+        await press(pilot, "up")
+        await write(pilot, "metrics.csv")
+        await press(pilot, "enter")
+    assert [(job.format, job.out, job.options[:4]) for job in jobs] == [
+        ("csv", "metrics.csv", ("--until", "14000000us", "--from", "0us"))
+    ]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("typed", "end"), [("", "10427121us"), ("10.43", "10427121us"), ("10.42s", "10420000us")])
+async def test_times_are_shown_rounded_and_stay_exact(typed, end, jobs):
+    async with open_live_screen() as (screen, pilot):
+        screen.sim.run_to(10_427_121)
+        await press(pilot, "e")
+        assert (field(pilot, "from").value, field(pilot, "until").value) == ("0.43s", "10.43s")
+        field(pilot, "until").value = typed or "10.43s"
+        await press(pilot, "enter")
+    assert jobs[0].options[:4] == ("--until", end, "--from", "427121us")
+
+
+@pytest.mark.integration
+async def test_the_list_saves_a_picture_of_any_pane_in_the_theme():
+    async with open_live_screen() as (screen, pilot):
+        screen.sim.run_to(3 * SECOND)
+        pilot.app.theme = "swarmscope-light"
+        await choose_action(pilot, "slide")
+        await press(pilot, "down", "left", "enter")
+        assert "gossip-7.png: Events at 3 s" in await wait_for_exports(pilot)
+    with Image.open("gossip-7.png") as image:
+        assert (image.format, max(image.getcolors(100_000))[1]) == ("PNG", (0xF7, 0xF8, 0xFA))
+
+
+@pytest.mark.integration
+async def test_in_the_browser_a_picture_is_an_svg(jobs, monkeypatch):
+    monkeypatch.setattr("app.ui.screens.live.dialogs.export_picture.IS_BROWSER", True)
+    async with open_live_screen() as (_, pilot):
+        await choose_action(pilot, "screenshot")
+        await press(pilot, "enter")
+    assert [(job.format, job.out) for job in jobs] == [("svg", "gossip-7.svg")]
+
+
 def test_a_name_that_is_taken_gets_a_number() -> None:
     Path("a.gif").touch()
     assert unused_file_name("a", ".gif") == "a-2.gif"
@@ -100,6 +164,8 @@ INVALID_VALUES = [
     ({"from": "9s", "until": "5s"}, '"from" cannot be later than "until"'),
     ({"until": "20s"}, '"until" cannot be later than the current time, 14s'),
     ({"from": "soon"}, "soon"),
+    ({"file": "shot.jpg"}, "Cannot save a picture as .jpg"),
+    ({"file": "mine"}, "mine.gif already exists"),
     ({"file": ""}, "an export needs a file name"),
     ({"file": "mine.gif"}, "mine.gif already exists"),
 ]
