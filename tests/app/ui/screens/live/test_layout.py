@@ -1,4 +1,4 @@
-"""Layouts of the live screen: switching, resizing, saved sizes and the banner."""
+"""Layouts of the live screen: switching, resizing and saved sizes."""
 
 from __future__ import annotations
 
@@ -45,10 +45,10 @@ async def test_key_layout_cycles_through_the_layouts_and_names_each(monkeypatch:
             [("main view", MAIN_VIEW), ("messages", MESSAGES), ("metrics", METRICS)], 2
         ):
             await press(pilot, "f2")
-            assert f"Layout {number}/5: {name}" in screen_text(pilot.app)
+            assert f"Layout {number}/4: {name}" in screen_text(pilot.app)
             assert regions(screen)[first] == max(regions(screen).values(), key=lambda region: region.area)
-        await press(pilot, "f2", "f2")
-        assert screen_text(pilot.app).count("1/5: overview") == 1
+        await press(pilot, "f2")
+        assert screen_text(pilot.app).count("1/4: overview") == 1
         assert set(regions(screen)) == {AGENTS, MESSAGES, MAIN_VIEW, METRICS, EVENTS}
 
 
@@ -118,8 +118,8 @@ async def test_borders_are_dragged_with_the_mouse() -> None:
         assert regions(screen)[METRICS].width == metrics.width + 10
         await drag(pilot, (15, network.y), (15, network.y - 5))
         assert regions(screen)[MESSAGES].y == network.y - 5
-        await drag(pilot, (15, network.y - 5), (15, 0))
-        assert regions(screen)[MAIN_VIEW].height >= 7
+        await drag(pilot, (15, network.y - 6), (15, 0))  # by the bottom of the main view's box
+        assert regions(screen)[MAIN_VIEW].height == 8
 
 
 @pytest.mark.parametrize(("keys", "text"), [(["3"], "v Next view"), (["3", "z"], "exchanges")])
@@ -174,7 +174,7 @@ async def test_a_layout_that_cannot_be_saved_lasts_until_exit() -> None:
     async with open_live_screen(scenario="pbft") as (_, pilot):
         await press(pilot, "f2", "K", "R")
         assert set(regions(pilot.app.screen)) == {MAIN_VIEW, EVENTS}  # type: ignore[arg-type]
-        assert regions(pilot.app.screen)[EVENTS].height == 6  # type: ignore[arg-type]
+        assert regions(pilot.app.screen)[EVENTS].height == 7  # type: ignore[arg-type]
 
 
 async def test_a_comparison_has_its_own_layout() -> None:
@@ -187,15 +187,10 @@ async def test_a_comparison_has_its_own_layout() -> None:
     assert SavedLayouts().get("gossip twice", "medium") == SavedLayout("hero")
 
 
-async def test_the_lecture_layout_enlarges_the_numbers_of_the_status_line() -> None:
-    async with open_live_screen(scenario="pbft", script="at 1s partition r0,r1 | r2,r3") as (screen, pilot):
-        await press(pilot, "f2", "f2", "f2", "f2")
-        screen.driver.go_to_time(4_000_000)
-        await settle(pilot)
-        screen.draw(everything=True)
-        await settle(pilot)
-        lines = screen_text(pilot.app).splitlines()[1:5]
-        assert "▀▀█" in lines[1] and "replicas connected" in lines[1]
+async def test_a_stored_lecture_layout_opens_the_main_view_layout() -> None:
+    SavedLayouts().save("pbft", "medium", SavedLayout("lecture", {"lecture": {"": (20, 13)}}))
+    async with open_live_screen(scenario="pbft") as (screen, _):
+        assert {pane: region.height for pane, region in regions(screen).items()} == {MAIN_VIEW: 31, EVENTS: 5}
 
 
 @pytest.mark.slow
