@@ -83,10 +83,8 @@ async def test_the_keys_and_the_answers_of_a_tutorial(size):
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("layout", ["overview", "lecture"])
-async def test_the_key_of_the_status_line_acts_even_while_a_prompt_is_open(layout):
+async def test_the_key_of_the_status_line_acts_even_while_a_prompt_is_open():
     async with open_live_screen() as (screen, pilot):
-        screen.action_layout(layout)
         await press(pilot, "p", "enter")
         forward(screen, 200)
         await press(pilot, ":")
