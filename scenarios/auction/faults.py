@@ -62,7 +62,7 @@ class Undercutter(Deceiver):
 
 
 class Overbidder(Undercutter):
-    """will underbid for tasks that it cannot do; it ignores its skills and capacity"""
+    """will bid cheaply for more than it can do; it ignores its skills and capacity"""
 
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         agent.skills = CAPABILITIES

@@ -66,7 +66,7 @@ class Unfair(Misbehaviour):
 
 
 class Slow(Misbehaviour):
-    """will delay requests as primary, view changes as backup; a request waits until just before the timeout"""
+    """will delay view changes and, as primary, requests; a request waits until just before the timeout"""
 
     due: int = -1  # the client whose request has been delayed long enough
 

@@ -21,7 +21,7 @@ class Slow(Misbehaviour):
 
 
 class Hoarder(Misbehaviour):
-    """will hold on to a task when it has one; it sends heartbeats, but never finishes"""
+    """will leave a task unfinished when it has one; it still sends heartbeats"""
 
     def begins(self, agent: Agent) -> None:
         if "done" in agent.ctx.timers:
