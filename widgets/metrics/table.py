@@ -151,7 +151,7 @@ class MetricTable(LineList):
         """Return the notes, and with the focus the description of the selected metric. Free rows are used first."""
         width, height = self.size.width - 1, self.size.height
         free = height - header - self.rows
-        selected = self._metrics[self.cursor] if self.has_cursor and self.selected_metric else None
+        selected = self._metrics[self.cursor or 0] if self.has_cursor and self.selected_metric else None
         caveat = luck_caveat(self._metrics) if header and selected is None else ()
         texts = [_first_that_fits(caveat, width)] if caveat else []
         texts += period_notes(self._metrics, width, free - len(texts), names_windows=not self.corner_window)

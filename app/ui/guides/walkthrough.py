@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from functools import lru_cache, partial
+from functools import cache, partial
 from typing import NamedTuple
 
 from app.runs.live.driver import Driver
@@ -19,11 +19,10 @@ from app.ui.guides.effects import (
 )
 from app.ui.guides.repairs import Repair, repair_of
 from app.ui.guides.trial import EffectTrial, Verdict
-from engine.base.commands.vocabulary import Command, ScenarioCommand
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
-from engine.declarations.scenario import Scenario
 from scenarios.launch import read_script
 
 SKIP_AHEAD = "Skip ahead"
@@ -57,6 +56,7 @@ class Walkthrough:
         self._kind = type(driver.runs.scenario)
         self._sims = [history.sim for history in driver.runs.histories]
         self._turns: list[_Turn] = []
+        self._parse = cache(lambda text: read_script(text, self._kind)[0].command)  # each frame asks for the offer
 
     # State
 
@@ -122,7 +122,7 @@ class Walkthrough:
         repairs = [turn.injected for turn in self._past_turns() if turn.is_repair]
         done = repairs[-1] if repairs else [0] * len(self._sims)
         texts = {text for own, count in zip(self._injected_faults(), done, strict=True) for text in own[count:]}
-        return repair_of([_parse_command(text, self._kind) for text in texts], self._sims) if texts else None
+        return repair_of([self._parse(text) for text in texts], self._sims) if texts else None
 
     def _injected_faults(self) -> list[list[str]]:
         """Return the commands of each side that have injected a fault, whether a key or a script gave them."""
@@ -207,8 +207,3 @@ class Walkthrough:
         self._turns.append(
             _Turn(self._inputs(), injected, self._driver.sim.now, started, step, trial, is_repair, target)
         )
-
-
-@lru_cache(maxsize=1_024)  # the offer is computed for each frame
-def _parse_command(text: str, kind: type[Scenario]) -> Command:
-    return read_script(text, kind)[0].command

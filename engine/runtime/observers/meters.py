@@ -133,7 +133,7 @@ def _bucket_width(bucket: int) -> float:
 
 
 class _SinceFault(NamedTuple):
-    """What is needed to start the recent window at the latest fault, which is usually in the middle of a step."""
+    """The data that lets the recent window start at the latest fault, which is usually in the middle of a step."""
 
     time: int  # µs
     totals: Mapping[str, tuple[float, float]]  # of each ratio, at that time

@@ -1,4 +1,4 @@
-"""Finds the events that go on after a run is stuck, such as heartbeats, so that they do not displace the others."""
+"""Finds the events that continue after a run is stuck, such as heartbeats, so that they do not displace the others."""
 
 from __future__ import annotations
 
