@@ -316,6 +316,12 @@ def select_single_side(recording: Recording, label: str | None, purpose: str) ->
 )
 @click.option("--events", hidden=True, help="Limit a sequence diagram to these events, for the live screen.")
 @click.option("--theme", hidden=True, help="Draw a picture in this theme, for the live screen.")
+@click.option(
+    "--focus",
+    type=click.Choice(["main", "agents", "messages", "metrics", "events"]),
+    hidden=True,
+    help="Focus this pane in a picture, for the live screen.",
+)
 @click.option("--agent", hidden=True, help="Select this agent in a picture, for the live screen.")
 @click.option("--metric", hidden=True, help="Select this metric in a picture, for the live screen.")
 @click.option("--branches", metavar="LIST", help="Branches to write as executions of one ShiViz log: all, or 1,3.")

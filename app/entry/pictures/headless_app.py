@@ -117,6 +117,8 @@ def run_headless(
                 headless.screen.panes.metrics.select(request.metric)
             if pane != ALL_PANES:
                 await headless.show_only(PANES.index(pane) + 1)
+            elif request.focus is not None:
+                headless.screen.action_pane(PANES.index(request.focus) + 1)
             elif request.view is not None:
                 headless.screen.action_pane(MESSAGES)
             await capture(headless)
@@ -207,7 +209,7 @@ class Screenshot(NamedTuple):
 def take_screenshot(span: TimeSpan, request: ExportRequest, progress: Progress) -> Screenshot:
     """Capture the paused screen at the time `request.at`, or else at the end. A single pane is as high as it needs."""
     moment = span.end.now if request.at is None else request.at
-    summary = f"{PANE_NAMES.get(request.pane or ALL_PANES, 'the screen')} at {seconds(moment):,g} s"
+    summary = f"{PANE_NAMES.get(request.pane or ALL_PANES, 'the screen')} at {round(seconds(moment), 2):,g} s"
     taken: list[Screenshot] = []
 
     async def capture(headless: HeadlessScreen) -> None:
@@ -287,5 +289,5 @@ class Animation:
 
     def summary(self) -> str:
         """Describe the time span, playing time and number of frames."""
-        first, last = seconds(self.moments[0]), seconds(self.moments[-1])
+        first, last = round(seconds(self.moments[0]), 2), round(seconds(self.moments[-1]), 2)
         return f"{first:,g} s to {last:,g} s in {self.duration_s:,.3g} s, {plural(len(self.moments), 'frame')}"

@@ -32,7 +32,7 @@ def write_svg(file: TextIO, span: TimeSpan, request: ExportRequest, progress: Pr
         legacy_windows=False,
     )
     console.print(SegmentLines([list(line) for line in lines], new_lines=True))
-    title = f"Swarmscope: {span.runs.scenario.name}, {seconds(screenshot.moment):,g} s"
+    title = f"Swarmscope: {span.runs.scenario.name}, {round(seconds(screenshot.moment), 2):,g} s"
     window = None if screenshot.is_dark else DEFAULT_TERMINAL_THEME  # the colours of the frame around the screen
     file.write(remove_web_fonts(console.export_svg(title=title, theme=window)))
     return screenshot.summary

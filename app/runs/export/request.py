@@ -53,7 +53,7 @@ MAX_SPEED = 1e6
 DEFAULT_FPS = 10
 DEFAULT_SIZE = (120, 40)
 
-_SCREEN_OPTIONS = frozenset({"pane", "view", "size", "speed", "theme", "agent", "metric"})
+_SCREEN_OPTIONS = frozenset({"pane", "view", "size", "speed", "theme", "focus", "agent", "metric"})
 _STILL_OPTIONS = _SCREEN_OPTIONS | {"at"}
 _ANIMATION_OPTIONS = _SCREEN_OPTIONS | {"since", "until", "fps"}
 _DIAGRAM_OPTIONS = frozenset({"since", "until", "why", "events"})
@@ -96,6 +96,7 @@ class ExportRequest(NamedTuple):
     why: str | None = None
     events: tuple[int, ...] | None = None  # the exact events of a causal trace that the screen shows
     theme: str | None = None
+    focus: str | None = None  # the pane that has the focus on the screen
     agent: str | None = None  # the name of the agent that the screen has selected
     metric: str | None = None  # the name of the metric that the screen has selected
 

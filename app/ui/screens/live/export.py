@@ -82,9 +82,13 @@ class ExportController:
         return f"{Path(self._run.session.scenario).stem}-{self._run.sim.seed}"
 
     @property
+    def _focused_pane(self) -> str:
+        return PANES[self._layout.current - 1]
+
+    @property
     def _pane(self) -> str:
         """The pane that a picture shows by default: the zoomed one, or else all."""
-        return PANES[self._layout.current - 1] if self._layout.is_zoomed else ALL_PANES
+        return self._focused_pane if self._layout.is_zoomed else ALL_PANES
 
     def _is_dictated(self) -> bool:
         """Return whether the user has taken control of a message or a timer in a run that can become an exercise."""
@@ -128,7 +132,8 @@ class ExportController:
         app, run = self._host.app, self._run
         limits = zip(app.size, MIN_SIZE, MAX_SIZE, strict=True)
         columns, rows = (min(max(cells, low), high) for cells, low, high in limits)
-        options = ["--size", f"{columns}x{rows}", f"--theme={app.theme}", f"--agent={self._selection.agent_name}"]
+        options = ["--size", f"{columns}x{rows}", f"--theme={app.theme}"]
+        options += ["--focus", self._focused_pane, f"--agent={self._selection.agent_name}"]
         if job.options[job.options.index("--pane") + 1] in (ALL_PANES, "messages"):
             options += ["--view", self._panes.messages.view_name]
         if (metric := self._panes.metrics.selected_metric) is not None:

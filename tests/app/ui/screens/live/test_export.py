@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 import signal
 from pathlib import Path
 from typing import Any
@@ -118,6 +119,19 @@ async def test_the_list_saves_a_picture_of_any_pane_in_the_theme():
         assert "gossip-7.png: Events at 3 s" in await wait_for_exports(pilot)
     with Image.open("gossip-7.png") as image:
         assert (image.format, max(image.getcolors(100_000))[1]) == ("PNG", (0xF7, 0xF8, 0xFA))
+
+
+@pytest.mark.integration
+async def test_a_picture_of_a_small_screen_has_the_pane_that_it_shows():
+    async with open_live_screen(size=(60, 18)) as (screen, pilot):
+        screen.sim.run_to(3 * SECOND)
+        await press(pilot, "2", "down")
+        assert "▸a-02" in screen_text(pilot.app)
+        await choose_action(pilot, "picture")
+        await press(pilot, "right", "enter")
+        await wait_for_exports(pilot)
+    text = re.sub(r"<[^>]*>", "", Path("gossip-7.svg").read_text(encoding="utf-8"))
+    assert "▸a-02" in text
 
 
 @pytest.mark.integration
