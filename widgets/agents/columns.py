@@ -42,7 +42,6 @@ class TableLayout(NamedTuple):
     others: tuple[DrawnColumn, ...] = ()
     is_value_first: bool = False  # whether the pinned values replace the states, because not both fit
     describes_faults: bool = False  # whether only faulty agents have pinned values
-    gap: int = 1  # after the name and after the side
 
 
 class ColumnWidths:
@@ -113,13 +112,12 @@ class ColumnWidths:
         values = sum([self._cells[int(field.key)] + 1 for field in pinned])
         growth = max(0, min(room, self._state + max(values, titles) - state))
         state += growth
-        more, room = _fitting_fields(extra, room - growth)
+        more, _ = _fitting_fields(extra, room - growth)
         others += more
         others.sort(key=lambda field: field.key if isinstance(field.key, int) else len(self.columns))
         is_value_first = self._healthy_row > state and not self.needs_header
         describes_faults = not self._healthy_row and not self.needs_header
-        gap = 2 if room > bool(self._side) else 1
-        return TableLayout(name, self._side, state, pinned, tuple(others), is_value_first, describes_faults, gap)
+        return TableLayout(name, self._side, state, pinned, tuple(others), is_value_first, describes_faults)
 
     def _pinned_indices(self) -> list[int]:
         return [index for index, column in enumerate(self.columns) if column.is_pinned and self._cells[index]]

@@ -185,14 +185,16 @@ class AgentsTable(LineList):
     def draw_header(self, y: int, width: int) -> Line:
         """Return the column titles."""
         layout = self._table_layout
-        state_start = layout.name + layout.gap + (layout.side and layout.side + layout.gap)
         if layout.side:
-            names = _left_and_right("agent", "side", state_start - TITLE_GAP) + " " * TITLE_GAP
+            names = _left_and_right("agent", "side", layout.name + 1 + layout.side) + " "
         else:
-            names = _left_and_right("agent", "", state_start)
+            names = _left_and_right("agent", "", layout.name + 1)
+        lead = " " * bool(layout.side)  # keeps the next title apart
         values = pinned_text([column.title for column in self._view.columns], layout.pinned)
         state = (
-            fit(values, layout.state) if layout.is_value_first else _left_and_right(STATE_TITLE, values, layout.state)
+            fit(lead + values, layout.state)
+            if layout.is_value_first
+            else _left_and_right(lead + STATE_TITLE, values, layout.state)
         )
         titles = [" " * field.gap + fit(field.title, field.width, field.align) for field in layout.others]
         return [(f" {names}{state}{''.join(titles)}", "dim")]
@@ -201,9 +203,9 @@ class AgentsTable(LineList):
         """Return an agent's name, side and status, and the other columns that fit."""
         row, layout = self._shown_rows[index], self._table_layout
         ink = name_ink(row.id, is_selected=index == self.cursor, is_key=self._view.colours_agents)
-        line: Line = [(" ", "plain"), (fit(clean(row.name), layout.name), ink), (" " * layout.gap, "plain")]
+        line: Line = [(" ", "plain"), (f"{fit(clean(row.name), layout.name)} ", ink)]
         if layout.side:
-            line += [side_badge(self._view.sides.get(row.id, ""), layout.side), (" " * layout.gap, "plain")]
+            line += [side_badge(self._view.sides.get(row.id, ""), layout.side), (" ", "plain")]
         value, marks = pinned_text(row.cells, layout.pinned), self._view.marks.get(row.id, "")
         line += draw_status(
             row,

@@ -47,7 +47,7 @@ async def test_an_agent_is_a_line_with_its_name_and_state() -> None:
         await pilot.pause()
         lines = screen(pane.query_one(AgentsTable))
         assert lines[0].split() == ["state", "known", "sent", "reputation", "load", "role"]
-        assert lines[1].startswith("▸a-01  informed")
+        assert lines[1].startswith("▸a-01 informed")
         assert lines[8].split()[:3] == ["a-08", "✕", "crashed"]
         assert screen(pane)[0].startswith("╭─ 1 Agents ─")
 
@@ -205,3 +205,19 @@ async def test_the_grid_explains_each_glyph_that_it_draws_and_the_sides(size):
         assert explained.get("☠", "Byzantine") == "Byzantine"
         assert explained.get("◉", "runs") == "runs"
         assert re.search("sides A and B|side A/B", screen(pane)[0])
+
+
+async def test_the_states_are_aligned_and_the_titles_apart_at_every_width() -> None:
+    pane = AgentsPane()
+    columns = tuple([Column(title, title, "right", 4) for title in ("work", "profit")])
+    rows = tuple(
+        [AgentRow(at, name, "", Health.UP, "idle", ("1", "2")) for at, name in enumerate(("coordinator", "w-1"))]
+    )
+    async with bench(pane, size=(60, 8)) as (_, pilot):
+        pane.show(AgentsView(columns, rows, {0: "A", 1: "B"}))
+        for width in (24, 28, 32, 36, 40):
+            await pilot.resize_terminal(width, 8)
+            header, first, second, *_ = screen(pane.query_one(AgentsTable))
+            assert first.index("idle") == second.index("idle")
+            assert "side" in header and not re.search(r"\w \w", header), header
+        assert header.split() == ["agent", "side", "state", "work", "profit"]

@@ -1010,18 +1010,23 @@ async def test_a_double_click_on_an_agent_inspects_it() -> None:
 
 
 @pytest.mark.integration
-async def test_a_click_on_a_link_opens_its_dialog() -> None:
+async def test_a_click_on_a_delivered_trail_opens_the_dialog_of_its_link() -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "3", "z")
         forward(screen, 12)
         await settle(pilot)
         network = screen.query_one(NetworkPane)
         lines = [network.draw_line(y).text for y in range(network.size.height)]
-        y, row = next((y, found) for y, text in enumerate(lines) if (found := re.search(r"(a-\d+) → (a-\d+) ", text)))
-        await click_network(pilot, screen, (lines[y].index("→"), y))
+        cells = [(x, y) for y, text in enumerate(lines) for x in range(len(text))]
+        cell, (message, _) = next(
+            (cell, hit) for cell in cells if (hit := network._composition.message_at(cell)) and not hit[1]
+        )
+        await click_network(pilot, screen, cell)
         assert isinstance(screen.app.screen, LinkDialog)
         await press(pilot, *"5ms", "enter")
-        assert commands(screen) == ["latency 5ms {} - {}".format(*sorted(row.groups()))]
+        assert commands(screen) == [
+            "latency 5ms {} - {}".format(*sorted(map(screen.sim.name_of, (message.source, message.target))))
+        ]
 
 
 @pytest.mark.integration
