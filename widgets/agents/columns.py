@@ -101,7 +101,7 @@ class ColumnWidths:
         """
         pinned = self._pinned_fields()
         titles = sum([cells(field.title) + TITLE_GAP for field in pinned])
-        least_state = max(self._row, len(STATE_TITLE) + titles if has_header and self._row else 0)
+        least_state = max(self._row, len(STATE_TITLE) + bool(self._side) + titles if has_header and self._row else 0)
         room = width - 2 - (self._side and self._side + 1)
         name = min(self._name, max(width // 2, min(_WHOLE_NAME, room - len(STATE_TITLE))))
         room = max(0, room - name)

@@ -188,9 +188,10 @@ class AgentsTable(LineList):
         if layout.side:
             names = _left_and_right("agent", "side", layout.name + 1 + layout.side) + " "
         else:
-            names = _left_and_right("agent", "", layout.name + 1)
+            names = _left_and_right("agent", "", max(0, layout.name - 1)).ljust(layout.name + 1)
         lead = " " * bool(layout.side)  # keeps the next title apart
-        values = pinned_text([column.title for column in self._view.columns], layout.pinned)
+        titled = () if layout.describes_faults else layout.pinned  # such values read as a part of the state
+        values = pinned_text([column.title for column in self._view.columns], titled)
         state = (
             fit(lead + values, layout.state)
             if layout.is_value_first
@@ -223,7 +224,7 @@ class AgentsTable(LineList):
 def _left_and_right(left: str, right: str, width: int) -> str:
     """Return two titles at the ends of `width` cells. The left one is omitted if they would be too close."""
     room = width - cells(right)
-    return fit(left, room) + right if cells(left) + TITLE_GAP <= room else fit(right, width, "right")
+    return fit(left, room) + right if cells(left) + TITLE_GAP * bool(right) <= room else fit(right, width, "right")
 
 
 def _draw_cell(row: AgentRow, field: DrawnColumn) -> Line:
