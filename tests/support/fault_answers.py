@@ -1,15 +1,15 @@
 """A demo without a screen: the commands that its list of actions offers, and the answers to them."""
 
 from operator import attrgetter
-from types import SimpleNamespace
 from unittest.mock import Mock
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.lines import verdict_headlines
+from app.runs.live.command_trial import CommandTrial
 from app.runs.live.driver import Driver
 from app.runs.live.launch import launch_runs
 from app.runs.live.side_by_side_frames import SidesFramer
-from app.ui.screens.live.action_list import ActionListController
+from app.ui.screens.live.command_entries import CommandEntries
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from engine.views.framing import Framer
@@ -69,14 +69,24 @@ class Demo:
         return [line.text for line in self.framer.event_lines()]
 
     def listed_commands(self):
-        """Return the command of each entry of the list that has no key, with the defaults of its form."""
-        given, name = [], self.sim.names[0]
-        host = Mock(tutorial=None, open_command_form=lambda form: given.append(form.command()))
-        commands = SimpleNamespace(specs=self.specs, run_and_draw=lambda *texts: given.extend(texts))
-        run = SimpleNamespace(driver=self.driver, sim=self.sim, sims=self.sims, scenario=self.runs.scenario)
-        controller = ActionListController(host, run, Mock(agent=0, agent_name=name), commands, Mock())
-        for entry in controller.entries(()):
-            if entry.group:  # only a search finds the others, such as commands that the run refuses
+        """Return the command of each entry of the list that has no key, with the defaults of its form.
+
+        A form that opens on the current value changes nothing, so the entries of its other choices stand for it.
+        """
+        given, trial = [], CommandTrial(self.runs)
+
+        def submit(form):
+            is_refused_choice = not entry.group and trial.refusal(form.command())  # only a search offers it
+            if form.values != form.unchanged and not is_refused_choice:
+                given.append(form.command())
+
+        host = Mock(open_command_form=submit)
+        commands = Mock(specs=self.specs, run_and_draw=lambda *texts: given.extend(texts))
+        run = Mock(driver=self.driver, sim=self.sim, sims=self.sims, scenario=self.runs.scenario)
+        run.agent_name = self.sim.name_of
+        listed = CommandEntries(host, run, commands, Mock(), 0)
+        for entry in (*listed.repairs(0, ""), *listed.about(0, is_named=False), *listed.general()):
+            if entry.action is None and not entry.help.startswith("Not possible"):
                 entry.run()
         return given
 

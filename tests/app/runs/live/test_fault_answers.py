@@ -39,7 +39,7 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
     commands = [*demo.listed_commands(), *behaviours]
     assert len(commands) > 4
 
-    for command in (*with_badge, *commands):
+    for command in dict.fromkeys((*with_badge, *commands)):
         before, periods = demo.events(), list(demo.sim.fault_log.periods)
         demo.give(command)
         assert demo.events() != before, f"{command} has no line in Events"
