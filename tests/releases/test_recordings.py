@@ -12,6 +12,7 @@ import pytest
 
 from app.runs.recordings.check import check
 from app.runs.recordings.loader import open_recording
+from app.runs.recordings.replay import go_to, start_replay
 from app.runs.recordings.trust import Trust
 from tests.support.paths import RELEASES, ROOT
 from tests.support.recordings import assert_reproduces
@@ -74,6 +75,23 @@ def test_recording_verifies_with_the_recorded_metrics(name, run_cli):
         assert {metric: metrics[metric] for metric in expected["metrics"]} == expected[
             "metrics"
         ] | CORRECTED_METRICS.get(name, {})
+
+
+BRANCHES = {
+    f"{path.parent.name}/{name}": expected
+    for path in sorted(RELEASES.glob("*/branches.json"))
+    for name, expected in json.loads(path.read_bytes()).items()
+}
+
+
+@pytest.mark.parametrize("name", BRANCHES)
+def test_a_name_with_a_branch_number_opens_that_branch(name):
+    recording, number = open_recording(str(RELEASES / name), Trust(None))
+    history = start_replay(recording, number)
+    go_to(history, recording.last_digest(number), number)
+    sim = history.sim
+    assert {"events": sim.events, "digest": sim.digest, "commands": list(sim.commands)} == BRANCHES[name]
+    assert open_recording(str(RELEASES / name.partition("#")[0]), Trust(None))[1] == 1
 
 
 @pytest.mark.parametrize("name", CORRECTED)

@@ -16,6 +16,7 @@ from app.base.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from app.base.storage.state import state_directory
 from app.entry.commandline.cli import main
 from app.runs.live.recent import RECENT, autosave_folder, recent_runs, remember_run
+from app.runs.live.replays import open_replay_session
 from app.runs.live.session import Bookmark, Session
 from app.runs.live.tutorials.bookmark import BOOKMARKS, BookmarkWriter, load_bookmark
 from app.runs.live.tutorials.progress import PROGRESS, completed_tutorials, mark_completed
@@ -59,6 +60,10 @@ SETTINGS = {
     "d9b2781f/settings/keys.toml": ({"crash": "f8", "compare": "d,f9", "cause": "ctrl+e"}, "swarmscope-light"),
     "5f510ffd/settings/keys.toml": (
         {"crash": "f8", "manual": "f7", "slow-motion": "f6", "reload": "f5", "pending.drop": "d"},
+        "",
+    ),
+    "5c32c1de/settings/keys.toml": (
+        {"crash": "f8", "own": "f7", "tour.back": "ctrl+u", "menu.list": "f6", "pending.last": "G"},
         "",
     ),
 }
@@ -208,6 +213,12 @@ def test_versioned_state_files_keep_their_values_through_an_update(release, monk
     assert place.file == str(autosave_folder().resolve() / "quorum-7.swarm#1")
     layout = msgspec.json.decode(msgspec.json.encode(SavedLayouts().get("market", "medium")))
     assert files["layouts.json"]["data"]["market medium"].items() <= layout.items()
+
+
+def test_a_saved_run_opens_on_its_stored_branch(monkeypatch):
+    install_state(HERE / "5c32c1de", monkeypatch)
+    branches = {run.scenario: open_replay_session(run.file_with_branch).replay.branch for run in recent_runs()}
+    assert branches == {"quorum": 1, "crdt": 1, "market": 2}
 
 
 @pytest.mark.parametrize("path", sorted(HERE.glob("*/browser.json")), ids=lambda path: path.parent.name)
