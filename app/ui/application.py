@@ -276,7 +276,12 @@ class SwarmscopeApp(BaseApp):
     def show_comparison(self, live: LiveScreen, number: int | None) -> None:
         from app.ui.screens.live.compare import create_comparison
 
-        self.push_screen(create_comparison(live, number), lambda _: live.draw(everything=True))
+        restore = live.playback.pause_for_mode()
+        try:
+            self.push_screen(create_comparison(live, number), restore)
+        except SwarmscopeError:
+            restore()
+            raise
 
     def show_variation(self, live: LiveScreen) -> None:
         from app.ui.screens.live.variation import open_vary_dialog

@@ -91,6 +91,17 @@ class PlaybackController:
         self._driver.set_speed(speed)
         self._host.draw(everything=True)
 
+    def pause_for_mode(self) -> Callable[..., None]:
+        """Pause the run while another screen covers it. Return the function that restores the pause and redraws."""
+        was_paused = self._driver.paused
+        self._driver.paused = True
+
+        def restore(_result: object = None) -> None:
+            self._driver.paused = was_paused
+            self._host.draw(everything=True)
+
+        return restore
+
     def speed_up(self) -> None:
         self.set_speed((self._driver.speed or 1.0) * 2)
 

@@ -341,13 +341,7 @@ class LiveScreen(SizedScreen):
         """Show how this replay differs from its recording. The run is paused while the dialog is open."""
         report = self.session.differences
         assert report is not None
-        was_paused = self.driver.paused
-        self.driver.paused = True
-
-        def resume(_: None) -> None:
-            self.driver.paused = was_paused
-
-        self.app.push_screen(ReplayReportDialog(report), resume)
+        self.app.push_screen(ReplayReportDialog(report), self.playback.pause_for_mode())
 
     # Time
 
@@ -425,7 +419,6 @@ class LiveScreen(SizedScreen):
 
     def compare(self, number: int | None) -> None:
         """Open the comparison with the branch `number`, or the control for None, or say why that is not possible."""
-        self.driver.paused = True
         try:
             app_services(self.app).show_comparison(self, number)
         except CommandError as error:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
 
 from app.runs.live.autosave import Autosave
@@ -16,33 +17,33 @@ from engine.base.errors import SwarmscopeError
 
 def open_vary_dialog(live: LiveScreen) -> None:
     """Ask what to change in the run of `live`, then open the comparison of both runs."""
-    if _pause_for_variation(live):
-        live.open_dialog(VaryDialog(live.driver, live.session, partial(_compare, live)))
+    if _can_vary(live):
+        restore = live.playback.pause_for_mode()
+        live.open_dialog(VaryDialog(live.driver, live.session, partial(_compare, live, restore), restore))
 
 
 def compare_with_parameter(live: LiveScreen, name: str, value: str) -> None:
     """Open the comparison of the run of `live` with one in which the parameter `name` has `value`."""
-    if _pause_for_variation(live):
+    if _can_vary(live):
+        restore = live.playback.pause_for_mode()
         try:
-            _compare(live, vary_parameter(live.session, timed_commands(live.driver.history), name, value))
+            _compare(live, restore, vary_parameter(live.session, timed_commands(live.driver.history), name, value))
         except SwarmscopeError as error:
+            restore()
             live.refuse(str(error))
 
 
-def _pause_for_variation(live: LiveScreen) -> bool:
-    """Pause the run. Return False, and say why, if it cannot be varied."""
+def _can_vary(live: LiveScreen) -> bool:
+    """Return whether the run can be varied. If not, say why."""
     if live.run.is_side_by_side:
         live.refuse("Cannot vary side-by-side runs. Run one of the scenarios alone.")
-        return False
-    live.driver.paused = True
-    return True
+    return not live.run.is_side_by_side
 
 
-def _compare(live: LiveScreen, variation: Variation) -> None:
+def _compare(live: LiveScreen, on_close: Callable[..., None], variation: Variation) -> None:
     screen = _create_screen(live.driver, variation)
     screen.copy_view_from(live)
-    # An open dialog has to close first.
-    live.app.call_later(live.app.push_screen, screen, lambda _: live.draw(everything=True))
+    live.app.call_later(live.app.push_screen, screen, on_close)  # an open dialog has to close first
 
 
 def _create_screen(original: Driver, variation: Variation) -> CompareScreen:

@@ -10,6 +10,7 @@ from textual.widgets import Button, OptionList, Select
 from app.ui.screens.dialog import NOTHING_CHANGED
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.form import FormRow
+from app.ui.screens.live.dialogs.byzantine import ByzantineDialog
 from app.ui.screens.live.dialogs.edit_message import EditMessageDialog
 from app.ui.screens.live.dialogs.export_trace import TraceExportDialog
 from app.ui.screens.live.dialogs.message_fault import MessageFaultDialog
@@ -18,6 +19,7 @@ from app.ui.screens.menu.open_dialog import OpenDialog
 from app.ui.screens.parameter_list import FoldRow
 from app.ui.screens.real_programs.break_call import BreakCallDialog
 from app.ui.settings.settings import Settings
+from engine.declarations.misbehaviour import Dictated
 from tests.support.app import (
     NARROW,
     choose_action,
@@ -37,13 +39,15 @@ FORMS = {
     "LinkDialog": "l",
     "PartitionDialog": "p",
     "ExportDialog": "e",
+    "PictureDialog": "i s l i d e enter",
     "VaryDialog": "V",
     "ParametersDialog": "i p a r a m enter",
     "CommandFormDialog": "i p a y enter",
     "EditMessageDialog": lambda: EditMessageDialog("PREPARE", {"view": 0, "seq": 1}, None),
     "MessageFaultDialog": MessageFaultDialog,
-    "TraceExportDialog": lambda: TraceExportDialog("run", [1], {"mermaid": "Mermaid"}, None),
+    "TraceExportDialog": lambda: TraceExportDialog("run", [1], None),
     "BreakCallDialog": lambda: BreakCallDialog(SimpleNamespace(name="search", method="tools/call"), is_http=False),
+    "ByzantineDialog": lambda: ByzantineDialog("r1", "honest", [Dictated("says", "sends these words")], "says yes"),
     "OpenDialog": lambda: OpenDialog(["a.swarm", "b.swarm"], None),
 }
 """The dialogs with several fields, each with the keys that open it or with a function that creates it."""
@@ -68,7 +72,7 @@ def cursor_of(dialog):
 async def test_all_forms_obey_the_same_keys(name):
     async with open_live_screen({"clients": 1}, scenario="pbft", size=NARROW) as (screen, pilot):
         forward(screen, 20)
-        await press(pilot, "2", "down")
+        await press(pilot, "2", "down", "space")
         before = screen_state(screen)
         dialog = await open_form(screen, pilot, name)
         accepted = []
@@ -96,6 +100,18 @@ async def test_all_forms_obey_the_same_keys(name):
 
         await press(pilot, "escape")
         assert (pilot.app.screen, screen_state(screen), screen.sim.commands) == (screen, before, [])
+
+
+async def test_a_run_that_was_playing_plays_again_after_a_comparison():
+    async with open_live_screen() as (screen, pilot):
+        forward(screen, 20)
+        await press(pilot, "c", "space")
+        before = screen_state(screen)
+        for keys in (["d"], ["V", "down", "down", "9", "enter"]):
+            await press(pilot, *keys)
+            assert type(pilot.app.screen).__name__ == "CompareScreen" and screen.driver.paused
+            await press(pilot, "escape")
+            assert (pilot.app.screen, screen_state(screen)) == (screen, before)
 
 
 async def test_enter_applies_a_form_or_says_why_it_does_not():
