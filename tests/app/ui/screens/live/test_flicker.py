@@ -58,7 +58,7 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
     has_legend = not isinstance(screen.panes.main_view._body._view.parts[0], SpaceTime | Spread)  # their labels move
     has_rows = isinstance(screen.panes.main_view._body._view.parts[0], Lifelines | Journeys)
     head = main_view[0].partition(" │ ")[0]  # of its first chart
-    figures = [metric.name for metric, _ in screen.panes.metrics.charts._order]
+    figures = [metric.name for metric in screen.panes.metrics.charts._order]
     tasks = [(found[1], found.start(), y) for y, line in enumerate(main_view) for found in re.finditer(TASK, line)]
     return {
         "header": places("✓|seed", lines[:1]),
