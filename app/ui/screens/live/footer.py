@@ -20,8 +20,6 @@ RESUME = "Resume"
 SPEED = "Speed"
 UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
-KEYS_BESIDE_LEGEND = 2
-"""The first keys, which the legend of the timeline never covers."""
 BESIDE_CAPTION = ("pause", "peel", "help")
 BESIDE_PANE_KEYS = ("manual", "help", "back", "tour.back", "pause", "own", "command", "face", "export", "menu", "quit")
 """The actions that follow the keys of a pane, the most useful first."""
@@ -110,16 +108,14 @@ class LiveFooter(KeyHints):
 
     def _append_legend(self, line: Line, width: int) -> None:
         """Append the first keys in their usual places, and the legend. Entries that do not fit are counted."""
-        hints = self._hints_that_fit(width)
-        room = width - sum([hint.width for hint in hints[:KEYS_BESIDE_LEGEND]])
         for count in range(len(self._legend), -1, -1):
             hidden = len(self._legend) - count
             entries = [*self._legend[:count], [(f"{OMITTED} {hidden} more", "dim")]] if hidden else self._legend
             legend = [piece for entry in entries for piece in ((" " * GAP_CELLS, "plain"), *entry)][1:]
-            if line_cells(legend) <= room:
+            if line_cells(legend) <= width:
                 break
         free = width - line_cells(legend)
-        for hint in hints:
+        for hint in self._hints_that_fit(width):
             if hint.width > free:
                 break
             self._append_key(line, hint, GAP_CELLS)
