@@ -45,8 +45,8 @@ test-all: $(VENV)/.dev ## run the quick, integration, slow, fidelity and termina
 test-slow: $(VENV)/.dev ## run the slow and fidelity tests
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m "slow or fidelity" $(ARGS)
 
-fidelity: $(VENV)/.dev ## compare with published results and write docs/fidelity.md
-	$(PY) -m pytest -q -n auto --dist worksteal --benchmark-disable -m fidelity --fidelity-page=docs/fidelity.md $(ARGS)
+fidelity: $(VENV)/.dev ## compare with published results and write docs/evidence/fidelity.md
+	$(PY) -m pytest -q -n auto --dist worksteal --benchmark-disable -m fidelity --fidelity-page=docs/evidence/fidelity.md $(ARGS)
 
 test-terminal: $(VENV)/.dev ## test the program in a pseudo-terminal
 	$(PY) -m pytest -m terminal $(ARGS)
@@ -75,13 +75,13 @@ bench: $(VENV)/.dev ## measure the ten main results in ten minutes; ARGS="--all"
 	@$(PY) -m tests.benchmarks $(ARGS)
 
 docs: $(VENV)/.dev ## regenerate the reference pages of the manual
-	$(PY) docs/make_commands.py
-	$(PY) docs/make_keys.py
-	$(PY) docs/make_reference.py
+	$(PY) docs/tools/make_commands.py
+	$(PY) docs/tools/make_keys.py
+	$(PY) docs/tools/make_reference.py
 
 pictures: $(VENV)/.dev ## retake the screenshots and the animation
-	$(PY) docs/make_pictures.py $(ARGS)
-	$(PY) docs/make_animation.py
+	$(PY) docs/tools/make_pictures.py $(ARGS)
+	$(PY) docs/tools/make_animation.py
 
 wheel: $(VENV)/.dev ## build a wheel in dist/
 	$(PY) -m build --wheel

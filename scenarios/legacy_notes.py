@@ -1,7 +1,7 @@
 """The note kinds and fields that trace files of the first release had, derived from the current notes.
 
 Only the writer of a trace file uses this module, so other runs pay nothing for it. A translator sees each note as it
-is made, before the scenario's observers do, and never changes the run. See also docs/upgrading.md.
+is made, before the scenario's observers do, and never changes the run. See also docs/reference/upgrading.md.
 """
 
 from __future__ import annotations

@@ -20,7 +20,7 @@ from app.ui.settings.settings import Settings
 from app.ui.textual_internals import render_screen
 from engine.base.duration import NEVER, SECOND
 
-FILE = Path(__file__).parent / "pictures" / "partition.gif"
+FILE = Path(__file__).parents[1] / "pictures" / "partition.gif"
 SIZE = (120, 40)
 FPS = 10  # a message's trail lasts about five frames
 # With this seed both sides mine during the partition, and one reverts several blocks after it. The control run has no

@@ -1,7 +1,7 @@
 """Extract the field names and types of all AWS results from botocore's service models.
 
     pip install --no-deps --target FOLDER botocore
-    python docs/make_aws_results.py FOLDER
+    python docs/tools/make_aws_results.py FOLDER
 
 `scenarios/workflow/asl/aws/shapes.py` describes the output. Newer models can change generated data, so list an update
 in the changelog under Corrected results.
@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-ARCHIVE = Path(__file__).parent.parent / "scenarios/workflow/asl/aws/results.zip"
+ARCHIVE = Path(__file__).parents[2] / "scenarios/workflow/asl/aws/results.zip"
 MAX_ENUM_VALUES = 20  # longer lists, such as instance types, grow too often to check against
 
 SCALARS = {

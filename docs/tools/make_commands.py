@@ -1,19 +1,19 @@
-"""Generate docs/commands.md from the grammar's tables: `python docs/make_commands.py`."""
+"""Generate docs/reference/commands.md from the grammar's tables: `python docs/tools/make_commands.py`."""
 
 from __future__ import annotations
 
 import sys
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
+ROOT = Path(__file__).resolve().parents[2]
 
 
 def main() -> None:
     """Rewrite the page."""
-    sys.path.insert(0, str(HERE.parent))
+    sys.path.insert(0, str(ROOT))
     from app.base.reports.command_reference import reference_markdown
 
-    (HERE / "commands.md").write_text(reference_markdown(), encoding="utf-8")
+    (ROOT / "docs" / "reference" / "commands.md").write_text(reference_markdown(), encoding="utf-8")
 
 
 if __name__ == "__main__":

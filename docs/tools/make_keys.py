@@ -1,4 +1,4 @@
-"""Writes docs/keys.md from the lists that the keys themselves are made of: `python docs/make_keys.py`."""
+"""Generate docs/reference/keys.md from the key bindings: `python docs/tools/make_keys.py`."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from pathlib import Path
 
 from textual.binding import Binding
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT))
 
 from app.ui.bindings.actions import CALL, COMPARE_ONLY, HUNT, INSPECT, LIVE, MENU, REAL_TIME, Action  # noqa: E402
 from app.ui.bindings.pane_keys import PANES, pane_bindings  # noqa: E402
@@ -25,11 +25,11 @@ WRITTEN = {
 
 
 def keys_page() -> str:
-    """docs/keys.md."""
+    """docs/reference/keys.md."""
     lines = [
         "# Keys",
         "",
-        "This page lists the default keys. [The interface](interface.md) explains what they are for.",
+        "This page lists the default keys. [The interface](../interface.md) explains what they are for.",
         "",
         "Press `?` to list the keys, including your own bindings. Press `ctrl+p` to search for an action by name.",
         "`ctrl+q` quits from any screen. `ctrl+z` suspends Swarmscope and its run, and the shell's `fg` resumes both.",
@@ -72,7 +72,7 @@ def _caps(keys: str) -> str:
 
 def main() -> None:
     """Regenerate the page."""
-    (HERE / "keys.md").write_text(keys_page(), encoding="utf-8")
+    (ROOT / "docs" / "reference" / "keys.md").write_text(keys_page(), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ from scenarios.launch import read_script
 from scenarios.registry import find
 from tests.support.cases import cases
 
-HERE = Path(__file__).parent / "pictures"
+HERE = Path(__file__).parents[1] / "pictures"
 SIZE = (120, 40)
 COMPARE_BRANCHES = (*"g250s", "enter", "n", "enter", *"g320s", "enter", "d", "enter", "1")
 """Keys that rewind to before the heal, branch without it, and compare the two branches."""

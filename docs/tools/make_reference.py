@@ -1,40 +1,36 @@
-"""Generate the reference sections of the manual: `make docs`.
+"""Generate the reference pages of the manual: `make docs`.
 
-A page's reference section is everything below its `<!-- reference -->` line. Above it, a scenario's page has two blocks
-that come from its guide, `<!-- summary -->` and `<!-- guide -->`, each closed by `<!-- end -->`.
+Some pages are generated whole. In the others, everything below the `<!-- reference -->` line is generated. A scenario's
+page has two blocks that come from its guide, `<!-- summary -->` and `<!-- guide -->`, each closed by `<!-- end -->`.
 """
 
 from __future__ import annotations
 
 import copy
-import inspect
-import json
-import textwrap
-from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import Any
 
 import click
+from api_pages import api_pages, run_api_reference
+from formatting import PARAMETER_COLUMNS, Row, code, generated_page, paragraphs, parameter_row, sections, table, wrap
+from json_page import json_page
 
-import swarmscope
 from app.entry.commandline.commands import cli
 from app.ui.guides.instructions import instruction
 from app.ui.guides.markup import spans, with_parameters
-from engine.base.duration import format_duration
 from engine.base.viewdata import chart_guides
-from engine.declarations.params import NetworkParams, ParamSpec, specs
+from engine.declarations.params import NetworkParams, specs
 from scenarios.guides import demo_runs, guide_of
 from scenarios.registry import find, names
 
-DOCS = Path(__file__).resolve().parent
+DOCS = Path(__file__).resolve().parents[1]
+REFERENCE = DOCS / "reference"
 MARKER = "<!-- reference -->"
 BLOCK_END = "<!-- end -->"
 
-Row = tuple[str, ...]
-
 DECLARATION_COLUMNS = {
-    "Parameters": ("Name", "Default", "Values", "Meaning"),
+    "Parameters": PARAMETER_COLUMNS,
     "Commands": ("Example", "Effect"),
     "Byzantine modes": ("Mode", "Role", "Behaviour"),
     "Metrics": ("Name", "Label", "Unit", "Meaning"),
@@ -51,60 +47,9 @@ BASE_SCENARIOS = {"hybrid": ("pow",), "finality": ("pow", "pbft", "hybrid")}
 COMMON_OPTION_USES = 3
 """The number of subcommands that must have an option for the manual to describe it only once."""
 
-FUNCTIONS = ("simulate", "sweep", "hunt")
-"""The API functions whose whole docstring is shown."""
-
-API_SECTIONS = {
-    "engine.base.errors": "Exceptions",
-    "engine.checkers": "Consistency checkers",
-    "engine.protocols": "Protocol toolbox",
-    "engine.views": "Views",
-    "engine.simulation": "Results",
-    "engine.runtime.trace": "Results",
-    "app.": "Results",
-    "": "Scenarios and agents",
-}
-"""The section of an exported name, by the first prefix that matches its module."""
-
-API_VALUES = {
-    "MILLISECOND": ("Scenarios and agents", "One millisecond, in microseconds."),
-    "SECOND": ("Scenarios and agents", "One second, in microseconds."),
-    "AgentId": ("Scenarios and agents", "The type of a note field that holds an agent's id."),
-    "Health": ("Views", "The type of an agent's health in a view."),
-    "Tone": ("Views", "The type of a semantic colour: `plain`, `good`, `bad`, `warn`, `accent` or `dim`."),
-    "Finds": ("Results", "A former name of `HuntResult`."),
-    "Bid": ("Views", "A former name of `BoardBid`."),
-    "Block": ("Views", "A former name of `ChainBlock`."),
-    "__version__": ("Results", "The installed version."),
-}
-"""The section and summary of each exported name that has no docstring of its own."""
-
-
-def table(headings: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
-    """Return a Markdown table, or an empty string if there are no rows."""
-    lines = ["| " + " | ".join(escape(cell) for cell in row) + " |" for row in rows]
-    if not lines:
-        return ""
-    return "\n".join(["| " + " | ".join(headings) + " |", "|" + "---|" * len(headings), *lines])
-
-
-def escape(cell: str) -> str:
-    """Return `cell` on one line, with its pipes escaped."""
-    return " ".join(cell.split()).replace("|", "\\|")
-
-
-def code(text: object) -> str:
-    """Return `text` as inline code, or an empty string if it is empty."""
-    return f"`{text}`" if text != "" else ""
-
-
-def sections(bodies: dict[str, str]) -> str:
-    """Join the bodies that are not empty under their headings."""
-    return "\n\n".join(f"## {heading}\n\n{body}" for heading, body in bodies.items() if body)
-
 
 def scenario_reference(name: str) -> str:
-    """Return the screenshot and the tables of the built-in scenario `name`."""
+    """Return the page with the tables of the built-in scenario `name`."""
     scenario = find(name)
     tutorials = [(code(one.name), one.title) for one in scenario.experiments if one.steps]
     experiments = [(code(one.name), one.title) for one in scenario.experiments if not one.steps]
@@ -114,7 +59,8 @@ def scenario_reference(name: str) -> str:
         **{heading: declaration_table(name, heading) for heading in DECLARATION_COLUMNS},
     }
     tables["Parameters"] = paragraphs(tables["Parameters"], SHARED_OPTIONS)
-    return f"![{scenario.title} on the live screen](../pictures/{name}.svg)\n\n{sections(tables)}"
+    introduction = f"The tables of the scenario [`{name}`](../../scenarios/{name}.md)."
+    return generated_page(f"{scenario.title}: reference", introduction, sections(tables))
 
 
 def declaration_table(name: str, heading: str) -> str:
@@ -147,11 +93,6 @@ def declaration_rows(name: str) -> dict[str, list[Row]]:
     }
 
 
-def parameter_row(parameter: ParamSpec) -> Row:
-    """Return the row of `parameter` in a table of parameters."""
-    return code(parameter.name), default_of(parameter), parameter.range_text, parameter.help
-
-
 def network_reference() -> str:
     """Return the table of the parameters that every scenario has."""
     return table(DECLARATION_COLUMNS["Parameters"], map(parameter_row, specs(NetworkParams)))
@@ -164,7 +105,10 @@ def scenario_guide(name: str) -> dict[str, str]:
     """Return the blocks that the guide to the built-in scenario `name` contributes to its page."""
     scenario = find(name)
     guide = guide_of(scenario)
-    links = [f"[{chart.title.lower()}](../charts.md#{chart.title.lower().replace(' ', '-')})" for chart in guide.charts]
+    links = [
+        f"[{chart.title.lower()}](../reference/charts.md#{chart.title.lower().replace(' ', '-')})"
+        for chart in guide.charts
+    ]
     shared = wrap(f"Shared charts: {', '.join(links)}.") if links else ""
     demo_params = demo_runs(scenario, seed=0)[0].params
     faults = [
@@ -200,28 +144,6 @@ def markdown(text: str) -> str:
     """Convert a guide's markup to Markdown, with the default keys."""
     pieces = spans(text, lambda action: action.display or action.key.split(",")[0])
     return "".join([piece.text if piece.kind == "prose" else code(piece.text) for piece in pieces])
-
-
-def wrap(text: str) -> str:
-    """Wrap each paragraph of `text`."""
-    return paragraphs(
-        *[textwrap.fill(one, 120, break_long_words=False, break_on_hyphens=False) for one in text.split("\n\n")]
-    )
-
-
-def paragraphs(*texts: str) -> str:
-    """Join the texts that are not empty with blank lines."""
-    return "\n\n".join(filter(None, texts))
-
-
-def default_of(parameter: ParamSpec) -> str:
-    """Return a parameter's default value as a user would type it."""
-    value = parameter.default
-    if isinstance(value, bool):
-        return code("yes" if value else "no")
-    if isinstance(value, int | float) and parameter.unit == "s":
-        return code(format_duration(round(value * swarmscope.SECOND)))
-    return code(value if isinstance(value, str) else json.dumps(value))
 
 
 def subcommands(parent: click.Context) -> Iterator[click.Context]:
@@ -278,46 +200,22 @@ def cli_reference() -> str:
     return sections(bodies)
 
 
-def api_reference() -> str:
-    """Return the docstrings of the main functions, and a summary of every other exported name."""
-    bodies = {name: function_reference(name) for name in FUNCTIONS}
-    rows = defaultdict(list)
-    for name in swarmscope.__all__:
-        if name not in FUNCTIONS:
-            section, summary = API_VALUES.get(name) or summarize(getattr(swarmscope, name))
-            rows[section].append((code(name), summary))
-    for section in sorted(rows):
-        bodies[section] = table(("Name", "Summary"), rows[section])
-    return sections(bodies)
-
-
-def function_reference(name: str) -> str:
-    """Return the signature, without annotations, and the docstring of the API function `name`."""
-    function = getattr(swarmscope, name)
-    parameters = [one.replace(annotation=one.empty) for one in inspect.signature(function).parameters.values()]
-    signature = textwrap.fill(f"{name}{inspect.Signature(parameters)}", 110, subsequent_indent="    ")
-    return f"```text\n{signature}\n```\n\n{inspect.getdoc(function)}"
-
-
-def summarize(value: Any) -> tuple[str, str]:
-    """Return the section of an exported object and the first paragraph of its docstring."""
-    module = getattr(value, "__module__", "")
-    section = next(section for prefix, section in API_SECTIONS.items() if module.startswith(prefix))
-    return section, inspect.cleandoc(value.__doc__).split("\n\n")[0].rstrip(":")
-
-
 def generated_pages() -> dict[Path, str]:
-    """Return the up-to-date text of each page that has a reference section."""
-    references = {DOCS / "cli.md": cli_reference(), DOCS / "python-api.md": api_reference()}
-    references[DOCS / "charts.md"] = charts_reference()
-    references[DOCS / "network.md"] = network_reference()
-    references |= {DOCS / "scenarios" / f"{name}.md": scenario_reference(name) for name in names()}
-    pages = {}
-    for path, reference in references.items():
-        introduction = path.read_text(encoding="utf-8").partition(MARKER)[0]
-        pages[path] = f"{introduction}{MARKER}\n\n{reference}\n"
+    """Return the up-to-date text of each page that is generated, in whole or in part."""
+    pages = {REFERENCE / file: text for file, text in {**api_pages(), "json.md": json_page()}.items()}
+    references = {
+        "charts.md": charts_reference(),
+        "cli.md": cli_reference(),
+        "network.md": network_reference(),
+        "python-api.md": run_api_reference(),
+    }
+    for file, reference in references.items():
+        introduction = (REFERENCE / file).read_text(encoding="utf-8").partition(MARKER)[0]
+        pages[REFERENCE / file] = f"{introduction}{MARKER}\n\n{reference}\n"
     for name in names():
+        pages[REFERENCE / "scenarios" / f"{name}.md"] = scenario_reference(name)
         path = DOCS / "scenarios" / f"{name}.md"
+        pages[path] = path.read_text(encoding="utf-8")
         for block, text in scenario_guide(name).items():
             pages[path] = replace_block(pages[path], block, text)
     return pages

@@ -3,7 +3,7 @@
 Each stream hashes (seed, name, counter). So a draw from one stream never shifts another, a checkpoint of a stream is
 one integer, and a run is the same on every machine and Python version. Words have 30 bits, because Python stores such
 an integer in one digit. They are buffered in an array, so that the buffers of a thousand agents fit into the
-processor's cache (docs/performance.md).
+processor's cache (docs/evidence/performance.md).
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Deprecated names from earlier releases.
 
-Each works as it did. Aliases are silent, and the others issue a DeprecationWarning. docs/upgrading.md lists them with
-their replacements. Code that uses only current names never calls into this module during a run.
+Each works as it did. Aliases are silent, and the others issue a DeprecationWarning. docs/reference/upgrading.md lists
+them with their replacements. Code that uses only current names never calls into this module during a run.
 """
 
 from __future__ import annotations

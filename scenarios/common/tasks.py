@@ -1,7 +1,7 @@
 """The task type of the scenarios that divide work, and the reader for task files.
 
-docs/input-files.md describes the file format. To accept a task file, derive the scenario's parameters from `TaskParams`
-and call `read_tasks(params.tasks)`.
+docs/reference/input-files.md describes the file format. To accept a task file, derive the scenario's parameters
+from `TaskParams` and call `read_tasks(params.tasks)`.
 """
 
 from __future__ import annotations

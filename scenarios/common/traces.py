@@ -1,4 +1,7 @@
-"""Arrival traces: recorded tasks that `engine.protocols.workload.Load` replays. docs/input-files.md has the format."""
+"""Arrival traces: recorded tasks that `engine.protocols.workload.Load` replays.
+
+docs/reference/input-files.md has the format.
+"""
 
 from __future__ import annotations
 

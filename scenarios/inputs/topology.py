@@ -1,4 +1,4 @@
-"""The reader for topology files: GraphML, GML and edge lists. docs/input-files.md describes them."""
+"""The reader for topology files: GraphML, GML and edge lists. docs/reference/input-files.md describes them."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """The benchmarks: `python -m tests.benchmarks [--json] [--runs N] [--all | --only NAME…]`.
 
-See docs/performance.md.
+See docs/evidence/performance.md.
 """
 
 from __future__ import annotations

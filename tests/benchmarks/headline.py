@@ -17,7 +17,7 @@ SEEK_AGENTS = 500
 
 
 def measure() -> list[Figure]:
-    """Return the results in the order of the first table of docs/performance.md."""
+    """Return the results in the order of the first table of docs/evidence/performance.md."""
     node = [sys.executable, str(EXAMPLE_NODES / "broadcast.py")]
     return [
         select(start.measure(), "first paint of the menu, relative to a minimal app"),

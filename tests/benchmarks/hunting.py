@@ -1,8 +1,8 @@
 """Measures the trials per second of `hunt`, and its time to find each bug in tests/scenarios/*/planted.py.
 
 `python -m tests.benchmarks.hunting [SCENARIO…]` prints the time for each bug, and the summary behind
-docs/search-benchmarks.md. With `--reported`, it prints the times for the bugs in tests/scenarios/*/reported.py. With
-`--recovery`, it prints them for the bugs in tests/support/recovery_bugs.py.
+docs/evidence/search-benchmarks.md. With `--reported`, it prints the times for the bugs in
+tests/scenarios/*/reported.py. With `--recovery`, it prints them for the bugs in tests/support/recovery_bugs.py.
 With `--exhaustive`, it prints the runs and the time of two complete searches. `--without` leaves out a strategy.
 
 With `--textbook [PROTOCOL[:BUG]…]`, it prints the runs that five searches need for each bug of the tuning half of

@@ -2,7 +2,7 @@
 
 Both simulators use a constant one-way delay of 10 ms, a heartbeat every 50 ms and election timeouts of 150 to 300 ms.
 Swarmscope runs with its trace, digest, metrics and invariants on, including the linearizability check. happy-simulator
-is optional, because it needs Python 3.13; docs/performance.md says how to install it.
+is optional, because it needs Python 3.13; docs/evidence/performance.md says how to install it.
 """
 
 from __future__ import annotations

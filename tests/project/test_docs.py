@@ -17,6 +17,8 @@ from scenarios.catalog import CATALOG, FEATURED
 from tests.support.paths import ROOT
 
 DOCS = ROOT / "docs"
+TOOLS = DOCS / "tools"
+SCENARIO_TABLES = DOCS / "reference" / "scenarios"
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "CHANGELOG.md", *sorted(DOCS.rglob("*.md"))]
 PAGES_WITH_EXACT_OUTPUT = ("finding-a-bug.md",)  # each line of their `text` blocks is printed by one of their commands
 SAMPLE = re.compile(
@@ -123,7 +125,22 @@ def test_links_resolve(page):
 
 def test_the_index_links_to_every_page():
     index = (DOCS / "README.md").read_text(encoding="utf-8")
-    assert [page.name for page in DOCS.glob("*.md") if f"({page.name})" not in index] == ["README.md"]
+    paths = [page.relative_to(DOCS).as_posix() for page in DOCS.rglob("*.md") if page.parent != SCENARIO_TABLES]
+    assert [path for path in paths if f"({path})" not in index] == ["README.md"]
+
+
+def test_each_scenario_page_links_to_its_tables_and_shows_its_picture():
+    assert {page.stem for page in SCENARIO_TABLES.iterdir()} == {item.name for item in CATALOG}
+    for item in CATALOG:
+        page = (DOCS / "scenarios" / f"{item.name}.md").read_text(encoding="utf-8")
+        assert f"(../reference/scenarios/{item.name}.md)" in page and f"(../pictures/{item.name}.svg)" in page
+
+
+def test_the_pages_that_the_source_names_exist():
+    files = [ROOT / "swarmscope.py", ROOT / "Makefile"]
+    files += [file for package in ("app", "engine", "scenarios", "widgets") for file in (ROOT / package).rglob("*.py")]
+    named = {path for file in files for path in re.findall(r"\bdocs/[\w/-]+\.md", file.read_text(encoding="utf-8"))}
+    assert named and [path for path in named if not (ROOT / path).exists()] == []
 
 
 @pytest.mark.parametrize("page", [ROOT / "README.md", DOCS / "README.md"], ids=page_id)
@@ -134,12 +151,54 @@ def test_the_scenarios_are_listed_in_the_order_of_the_menu(page):
 
 
 @pytest.mark.integration
-def test_reference_sections_are_up_to_date():
-    for page, text in runpy.run_path(str(DOCS / "make_reference.py"))["generated_pages"]().items():
+def test_reference_sections_are_up_to_date(monkeypatch):
+    monkeypatch.syspath_prepend(TOOLS)
+    for page, text in runpy.run_path(str(TOOLS / "make_reference.py"))["generated_pages"]().items():
         assert page.read_text(encoding="utf-8") == text, "run `make docs`"
 
 
+class Lock:
+    """A lock.
+
+    Attributes:
+        holder: The agent that holds the lock,
+            or None.
+        waiting: The queue.
+
+    Use it like this:
+
+        Lock()
+    """
+
+    holder: int | None = None
+    lease: float = 2.0  # in seconds
+
+    def release(self, agent: int, *, force: bool = False) -> None:
+        """Release the lock.
+
+        Args:
+            agent, force: Who asks, and how.
+        """
+        self.waiting = []
+
+
+def test_the_reference_prints_the_fields_and_methods_of_a_class(monkeypatch):
+    monkeypatch.syspath_prepend(TOOLS)
+    class_reference = runpy.run_path(str(TOOLS / "docstrings.py"))["class_reference"]
+    lines = class_reference("Lock", Lock).splitlines()
+    assert [line for line in lines if line.startswith("| `")] == [
+        "| `holder` | `int \\| None` | `None` | The agent that holds the lock, or None. |",
+        "| `lease` | `float` | `2.0` | in seconds |",
+        "| `waiting` |  |  | The queue. |",
+        "| `agent`, `force` | Who asks, and how. |",
+    ]
+    assert {"Lock()", "### Lock.release", "release(agent, *, force=False)"} <= set(lines)
+    monkeypatch.setattr(Lock, "__doc__", Lock.__doc__.replace("holder", "owner"))
+    with pytest.raises(ValueError, match="Lock has no attribute 'owner'"):
+        class_reference("Lock", Lock)
+
+
 def test_key_page_is_up_to_date():
-    page = (DOCS / "keys.md").read_text(encoding="utf-8")
-    assert page == runpy.run_path(str(DOCS / "make_keys.py"))["keys_page"](), "run `make docs`"
+    page = (DOCS / "reference" / "keys.md").read_text(encoding="utf-8")
+    assert page == runpy.run_path(str(TOOLS / "make_keys.py"))["keys_page"](), "run `make docs`"
     assert not re.findall(r"^\| `\w+_\w+`", page, re.MULTILINE), "show a key as it is printed on the keyboard"

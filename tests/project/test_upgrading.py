@@ -1,4 +1,4 @@
-"""Every old and new name in the tables of docs/upgrading.md exists, including arguments and options."""
+"""Every old and new name in the tables of docs/reference/upgrading.md exists, including arguments and options."""
 
 import inspect
 import re
@@ -15,7 +15,7 @@ from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning")
 
-PAGE = (ROOT / "docs/upgrading.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/reference/upgrading.md").read_text(encoding="utf-8")
 SECTION = PAGE.partition("## Deprecated names")[2].partition("\n## ")[0]
 ROWS = re.findall(r"^\|(.*`.*)\|$", SECTION, re.MULTILINE)
 COMMIT = re.compile(r"[0-9a-f]{7,8}")

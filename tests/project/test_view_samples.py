@@ -1,4 +1,4 @@
-"""Each sample in docs/views.md draws the picture that follows it."""
+"""Each sample in docs/reference/views.md draws the picture that follows it."""
 
 import re
 
@@ -12,7 +12,7 @@ from widgets.main_view.registry import RENDERERS, draw
 
 WIDTH = 72
 HEIGHTS = range(2, 13)
-PAGE = (ROOT / "docs" / "views.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs" / "reference" / "views.md").read_text(encoding="utf-8")
 SAMPLES = {
     match["kind"]: match
     for match in re.finditer(

@@ -182,7 +182,7 @@ The `finality` comparison and the committee mode of `hybrid` have no published v
 
 
 def markdown(lines_by_scenario: Mapping[str, Sequence[Sequence[str]]]) -> str:
-    """Return the text of docs/fidelity.md: a summary, and then the lines of each scenario."""
+    """Return the text of docs/evidence/fidelity.md: a summary, and then the lines of each scenario."""
     summary, sections = [], []
     for name, lines in sorted(lines_by_scenario.items()):
         holding = sum(line[-1] == "holds" for line in lines)

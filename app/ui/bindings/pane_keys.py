@@ -32,7 +32,7 @@ PANES: dict[str, type[Widget]] = {
     "In the inspector": Inspector,
     "In the lines of a call": CallViewer,
 }
-"""The widgets that have bindings, by their headings in docs/keys.md."""
+"""The widgets that have bindings, by their headings in docs/reference/keys.md."""
 ARROW_LETTERS = {"left": "h", "down": "j", "up": "k", "right": "l"}
 MOVED_BY_HJKL = {"heal": "alt+h", "links": "alt+l", "inspect.hold": "H"}
 """The replacement keys of the actions that lose their letter to an arrow."""

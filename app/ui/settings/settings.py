@@ -1,6 +1,7 @@
-"""The user's settings: `settings.toml` in the configuration directory. docs/configuration.md describes the file.
+"""The user's settings: `settings.toml` in the configuration directory.
 
-An invalid line is ignored with a warning. The rest of the file still applies.
+docs/reference/configuration.md describes the file. An invalid line is ignored with a warning. The rest of the file
+still applies.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
 """Themes: a colour for each meaning. Users put their own in the `themes` directory next to `settings.toml`;
-docs/configuration.md describes the format."""
+docs/reference/configuration.md describes the format."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`swarmscope commands`, `describe` and docs/commands.md document the command language from the same tables."""
+"""`swarmscope commands`, `describe` and the manual document the command language from the same tables."""
 
 from __future__ import annotations
 
@@ -41,8 +41,8 @@ def test_every_command_is_documented() -> None:
 
 
 def test_the_page_of_the_docs_is_made_from_the_grammar() -> None:
-    page = (ROOT / "docs" / "commands.md").read_text(encoding="utf-8")
-    assert page == reference_markdown(), "python docs/make_commands.py regenerates it"
+    page = (ROOT / "docs" / "reference" / "commands.md").read_text(encoding="utf-8")
+    assert page == reference_markdown(), "python docs/tools/make_commands.py regenerates it"
 
 
 def test_commands_lists_every_form(capsys: pytest.CaptureFixture[str]) -> None:

@@ -73,7 +73,7 @@ def test_keys_and_theme_are_read(write: Write) -> None:
 
 def test_the_documented_examples_are_valid(write: Write) -> None:
     assert read(write, f"[keys]\n{EXAMPLE}").keys["crash"] == "X"
-    page = (ROOT / "docs" / "configuration.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "reference" / "configuration.md").read_text(encoding="utf-8")
     settings = read(write, page.split("```toml\n")[1].split("```")[0])
     assert settings.trusted and settings.keys["list.last"] == "G" and not settings.warnings
 

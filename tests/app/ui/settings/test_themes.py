@@ -76,7 +76,7 @@ def test_only_an_invalid_line_is_ignored(write: Write, text: str, words: str) ->
 
 
 def test_the_documented_theme_loads(write: Write) -> None:
-    page = (ROOT / "docs" / "configuration.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "reference" / "configuration.md").read_text(encoding="utf-8")
     text = page.split("## Themes")[1].split("```toml\n")[1].split("```")[0]
     [theme], [] = user_themes(Path(write("paper.toml", text)).parent)
     assert theme.background == "#fbf7ee"

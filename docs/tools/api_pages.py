@@ -1,0 +1,115 @@
+"""The reference of the public API: every name of `swarmscope` and `swarmscope.protocols`, with its docstring."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Iterator
+from typing import Any
+
+from docstrings import class_reference, docstring_of, function_reference, to_markdown
+from formatting import code, generated_page, paragraphs, sections, wrap
+
+import swarmscope
+from app.runs.hunts.api import CounterexampleRow
+from engine.base.viewdata.main_view import MainViewPart
+from engine.protocols import toolbox
+
+RUNS, AUTHORS, VIEWS, TOOLBOX = "python-api.md", "author-api.md", "view-types.md", "toolbox.md"
+
+PAGE_BY_MODULE = {
+    "swarmscope": RUNS,
+    "app.": RUNS,
+    "engine.simulation": RUNS,
+    "engine.base.errors": RUNS,
+    "engine.base.viewdata": VIEWS,
+    "engine.base.tone": VIEWS,
+    "engine.views": VIEWS,
+    "engine.protocols": TOOLBOX,
+    "engine.base.bounded": TOOLBOX,
+    "": AUTHORS,
+}
+"""The page of an exported name, by the first prefix that matches its module."""
+
+FIRST = ("simulate", "sweep", "hunt", "Simulation", "SweepRows", "HuntResult", "CounterexampleRow")
+FIRST += ("Scenario", "Agent", "Context", "StageView")
+"""The names that begin their pages. The others follow in alphabetical order."""
+
+RETURNED_TYPES = {"CounterexampleRow": CounterexampleRow}
+"""Classes that are not exported, but whose instances the API returns."""
+
+VALUES = {
+    "MILLISECOND": (AUTHORS, "One millisecond, in microseconds."),
+    "SECOND": (AUTHORS, "One second, in microseconds."),
+    "AgentId": (AUTHORS, "The type of a note field that holds an agent's id."),
+    "Tone": (VIEWS, "The type of a semantic colour: `plain`, `good`, `bad`, `warn`, `accent` or `dim`."),
+    "Finds": (RUNS, "A former name of `HuntResult`."),
+    "Bid": (VIEWS, "A former name of `BoardBid`."),
+    "Block": (VIEWS, "A former name of `ChainBlock`."),
+    "protocols": (AUTHORS, f"The [protocol toolbox]({TOOLBOX})."),
+    "__version__": (RUNS, "The installed version."),
+}
+"""The page and the text of each exported name that has no docstring of its own."""
+
+INTERNAL_MEMBERS = {
+    "Context": "__init__ reset_streams state load",
+    "CounterexampleRow": "__init__",
+    "HuntResult": "__init__",
+    "SweepRows": "__init__",
+    "Simulation": (
+        "declared trace_capacity typed_note_kinds show_sent failed guarded has_command_due start_fault end_fault "
+        "set_command_cause set_timer_cause schedule_internal add_to_digest next_command_time"
+    ),
+}
+"""The members that only Swarmscope calls, which the reference leaves out."""
+
+INTERNAL_VIEW_MEMBERS = [
+    name for name in [*vars(MainViewPart), *inspect.get_annotations(MainViewPart)] if name[0] != "_"
+]
+"""The members through which the screen reads any part of a main view."""
+
+
+def api_pages() -> dict[str, str]:
+    """Return the text of each API page that is generated whole, by its file name."""
+    imports = "Import these names from `swarmscope`. `help(swarmscope.NAME)` prints the same docstrings."
+    return {
+        AUTHORS: generated_page("API for authors", imports, _page_body(AUTHORS)),
+        VIEWS: generated_page("View types", imports, _page_body(VIEWS)),
+        TOOLBOX: generated_page("Protocol toolbox", *_toolbox_sections()),
+    }
+
+
+def run_api_reference() -> str:
+    """Return the reference of `simulate`, `sweep` and `hunt`, and of their results and exceptions."""
+    return _page_body(RUNS)
+
+
+def _page_body(page: str) -> str:
+    """Return a section for each name on `page`."""
+    bodies = {name: text for name, (its_page, text) in VALUES.items() if its_page == page}
+    exported = {name: getattr(swarmscope, name) for name in swarmscope.__all__ if name not in VALUES}
+    for name, value in (exported | RETURNED_TYPES).items():
+        if page == next(one for prefix, one in PAGE_BY_MODULE.items() if value.__module__.startswith(prefix)):
+            bodies[name] = _reference(name, value)
+    order = [name for name in FIRST if name in bodies] + sorted(bodies.keys() - set(FIRST), key=str.swapcase)
+    return sections({code(name) if name[0] == "_" else name: bodies[name] for name in order})
+
+
+def _toolbox_sections() -> Iterator[str]:
+    """Yield the docstring of each module of `swarmscope.protocols`, followed by its classes and functions."""
+    members = {name: getattr(toolbox, name) for name in toolbox.__all__}
+    modules = {name: value for name, value in members.items() if inspect.ismodule(value)}
+    direct = ", ".join([code(name) for name in members if name not in modules])
+    yield wrap(f"`swarmscope.protocols` has the modules below. It also exports these names directly: {direct}.")
+    for module_name, module in modules.items():
+        yield paragraphs(f"## protocols.{module_name}", to_markdown(docstring_of(module)))
+        for name, value in vars(module).items():
+            is_defined_here = callable(value) and getattr(value, "__module__", "") == module.__name__
+            if is_defined_here and name[0] != "_" and value.__name__ == name:
+                yield paragraphs(f"### {name}", _reference(name, value).replace("\n### ", "\n#### "))
+
+
+def _reference(name: str, value: Any) -> str:
+    if not inspect.isclass(value):
+        return function_reference(name, value)
+    is_part = issubclass(value, MainViewPart)
+    return class_reference(name, value, INTERNAL_VIEW_MEMBERS if is_part else INTERNAL_MEMBERS.get(name, "").split())

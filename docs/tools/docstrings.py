@@ -1,0 +1,194 @@
+"""Print classes and functions, with their docstrings, as Markdown.
+
+A docstring is Markdown, with the sections of Google's style. `Attributes:`, `Args:`, `Keys:` and `Raises:` hold
+indented entries of the form `name: text` or `name, name: text`, and become tables. Any other indented block is code.
+
+`help()` shows an `Attributes:` section. A field without an entry there is described by the string below it, or by its
+comment; `help()` shows neither.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import re
+import sys
+import textwrap
+from collections.abc import Collection, Iterator
+from functools import cache, cached_property
+from itertools import takewhile, zip_longest
+from typing import Any, NamedTuple
+
+from formatting import PARAMETER_COLUMNS, code, paragraphs, parameter_row, table
+
+from engine.declarations.params import NetworkParams, specs
+
+SECTION_COLUMNS = {"Attributes": "Attribute", "Args": "Argument", "Keys": "Key", "Raises": "Exception"}
+"""The heading of the first column of each section's table."""
+
+_INDENTED = r"(?: {4}.*\n|\n(?= {4}))+"
+_BLOCK = re.compile(
+    rf"^```(?s:.*?)^```\n|^(?P<section>{'|'.join(SECTION_COLUMNS)}):\n(?P<entries>{_INDENTED})"
+    rf"|(?<=\n\n)(?P<code>{_INDENTED})",
+    re.MULTILINE,
+)
+
+
+class Field(NamedTuple):
+    """An attribute that a class declares, as its source spells it."""
+
+    annotation: str = ""
+    default: str = ""
+    text: str = ""
+
+
+def docstring_of(value: Any) -> str:
+    """Return the object's own docstring without its indentation, ending in a newline."""
+    return inspect.cleandoc(value.__doc__ or "") + "\n"
+
+
+def section_entries(docstring: str, section: str) -> dict[str, str]:
+    """Return the text of each entry of a section, by the names that begin it."""
+    blocks = [block["entries"] for block in _BLOCK.finditer(docstring) if block["section"] == section]
+    return _parse_entries("".join(blocks))
+
+
+def _parse_entries(block: str) -> dict[str, str]:
+    entries = {}
+    for entry in filter(str.strip, re.split(r"^(?= {4}\S)", block, flags=re.MULTILINE)):
+        names, colon, text = " ".join(entry.split()).partition(": ")
+        if not colon:
+            raise ValueError(f"expected `name: text` in a docstring's section, with further lines indented: {names!r}")
+        entries[names] = text
+    return entries
+
+
+def entry_table(section: str, entries: dict[str, str]) -> str:
+    """Return the table of a section's entries."""
+    rows = [(", ".join(map(code, names.split(", "))), text) for names, text in entries.items()]
+    return table((SECTION_COLUMNS[section], "Meaning"), rows)
+
+
+def to_markdown(docstring: str, without: str = "") -> str:
+    """Convert a docstring to Markdown, and leave out the section `without`."""
+
+    def convert(block: re.Match[str]) -> str:
+        if section := block["section"]:
+            return "" if section == without else f"\n{entry_table(section, _parse_entries(block['entries']))}\n\n"
+        return f"```text\n{textwrap.dedent(block['code'])}```\n" if block["code"] else block[0]
+
+    return re.sub(r"\n{3,}", "\n\n", _BLOCK.sub(convert, docstring)).strip()
+
+
+def signature(name: str, function: Any) -> str:
+    """Return a code block with the call of `function`, without annotations. Defaults are spelled as in the source."""
+    definition = ast.parse(textwrap.dedent(inspect.getsource(function))).body[0]
+    assert isinstance(definition, ast.FunctionDef), name
+    for node in ast.walk(definition.args):
+        if isinstance(node, ast.arg):
+            node.annotation = None
+    arguments = re.sub(r"^(self|cls)\b(, /)?(, )?", "", ast.unparse(definition.args))
+    call = textwrap.fill(f"{name}({arguments})", 110, subsequent_indent="    ", break_on_hyphens=False)
+    return f"```text\n{call}\n```"
+
+
+def function_reference(name: str, function: Any) -> str:
+    """Return the signature and the docstring of a function."""
+    return paragraphs(signature(name, function), to_markdown(docstring_of(function)))
+
+
+def class_reference(name: str, kind: type, internal: Collection[str] = ()) -> str:
+    """Return the docstring, the fields and the methods of a class, without the members named in `internal`."""
+    constructor = vars(kind).get("__init__")
+    bases = [code(base.__name__) for base in kind.__bases__ if _is_public_base(base)]
+    methods = [paragraphs(f"### {name}.{member}", text) for member, text in _methods(kind) if member not in internal]
+    return paragraphs(
+        signature(name, constructor) if _has_source(constructor) and "__init__" not in internal else "",
+        to_markdown(docstring_of(kind), without="Attributes"),
+        f"A subclass of {' and '.join(bases)}." if bases else "",
+        _field_table(kind, internal),
+        *methods,
+    )
+
+
+def _is_public_base(base: type) -> bool:
+    return base is not object and (base.__module__ == "builtins" or base.__name__ in dir(sys.modules["swarmscope"]))
+
+
+def _has_source(function: Any) -> bool:
+    """Return whether `function` was written by hand, unlike the constructor of a dataclass or a protocol."""
+    return (
+        inspect.isfunction(function)
+        and function.__code__.co_filename == _file_of(function.__module__)
+        and (function.__module__ != "typing")
+    )
+
+
+def _file_of(module: str) -> str | None:
+    return getattr(sys.modules.get(module), "__file__", None)
+
+
+def _methods(kind: type) -> Iterator[tuple[str, str]]:
+    """Yield the name and the text of each public method and property that the class defines and documents."""
+    for name, member in vars(kind).items():
+        function = getattr(member, "__func__", member)
+        if name.startswith("_") or not function.__doc__:
+            continue
+        if isinstance(member, property | cached_property):
+            yield name, to_markdown(docstring_of(member))
+        elif inspect.isfunction(function) and inspect.unwrap(function).__name__ == name:  # not an alias
+            yield name, function_reference(name, function)
+
+
+def _field_table(kind: type, internal: Collection[str]) -> str:
+    if issubclass(kind, NetworkParams):
+        own = [one for one in specs(kind) if one.name in inspect.get_annotations(kind)]
+        return table(PARAMETER_COLUMNS, map(parameter_row, own))
+    fields = {name: one for name, one in _declared_fields(kind).items() if name[0] != "_" and name not in internal}
+    for names, text in section_entries(docstring_of(kind), "Attributes").items():
+        for name in names.split(", "):
+            if name not in fields and not hasattr(kind, name) and name not in _assigned_attributes(kind):
+                raise ValueError(f"{kind.__name__} has no attribute {name!r}; correct its `Attributes:` section")
+            fields[name] = fields.get(name, Field())._replace(text=text)
+    rows = [(code(name), code(one.annotation), code(one.default), one.text) for name, one in fields.items()]
+    return table(("Attribute", "Type", "Default", "Meaning"), rows)
+
+
+@cache
+def _module_source(module: str) -> tuple[list[str], dict[str, ast.ClassDef]]:
+    """Return the lines of a module, and its classes by name."""
+    source = inspect.getsource(sys.modules[module])
+    return source.splitlines(), {one.name: one for one in ast.parse(source).body if isinstance(one, ast.ClassDef)}
+
+
+def _assigned_attributes(kind: type) -> set[str]:
+    nodes = ast.walk(_module_source(kind.__module__)[1][kind.__name__])
+    return {node.attr for node in nodes if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)}
+
+
+def _declared_fields(kind: type) -> dict[str, Field]:
+    """Return the attributes that the body of a class annotates or assigns."""
+    lines, classes = _module_source(kind.__module__)
+    body = classes[kind.__name__].body
+    fields = {}
+    for node, following in zip_longest(body, body[1:]):
+        if isinstance(node, ast.AnnAssign):
+            name, annotation = ast.unparse(node.target), ast.unparse(node.annotation)
+        elif isinstance(node, ast.Assign) and isinstance(node.value, ast.Constant):
+            name, annotation = ast.unparse(node.targets[0]), ""
+        else:
+            continue
+        default = ast.unparse(node.value) if node.value else ""
+        annotation = re.sub(r"^ClassVar\[(.*)\]$", r"\1", annotation)
+        fields[name] = Field(annotation, default, _description(node, following, lines))
+    return fields
+
+
+def _description(node: ast.stmt, following: ast.stmt | None, lines: list[str]) -> str:
+    """Return the string below a field, or else the comment beside it, or else the comment above it."""
+    if isinstance(following, ast.Expr) and isinstance(following.value, ast.Constant):
+        return str(following.value.value)
+    rest_of_line = lines[(node.end_lineno or node.lineno) - 1].encode()[node.end_col_offset :].decode()
+    above = takewhile(lambda line: line.lstrip().startswith("#"), reversed(lines[: node.lineno - 1]))
+    comments = [rest_of_line] if rest_of_line else reversed(list(above))
+    return re.sub(r"# (noqa|type):.*|# ", "", " ".join(comments)).strip()
