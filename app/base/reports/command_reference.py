@@ -10,10 +10,10 @@ from engine.base.commands.reference import AMOUNTS, BUILTIN, CONDITIONS, WHEN, W
 from engine.base.commands.specs import CommandSpec
 from engine.base.commands.values import quote
 from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.misbehaviour import describe_with_role
 
 if TYPE_CHECKING:
-    from engine.declarations.misbehaviour import describe_with_role
-from engine.declarations.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 Data = dict[str, Any]
 SYNTAX_COLUMNS = 32  # Longer syntax gets a line of its own.
