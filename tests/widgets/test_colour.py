@@ -8,7 +8,7 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.app import open_live_screen, settle
 
-MAX_COLOURED_SHARE = 0.2
+MAX_COLOURED_SHARE = 0.25  # pow has about 0.2, because its names are a key to its blocks
 MIN_CHROMA = 0.12  # the theme's greys are slightly blue
 AGENTS, MESSAGES, METRICS, EVENTS = LOWER_PANES = (2, 3, 4, 5)
 
