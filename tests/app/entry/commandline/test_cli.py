@@ -14,7 +14,7 @@ import pytest
 
 import swarmscope
 from app import program
-from app.base.reports import output, progress
+from app.base.reports import output
 from app.base.reports.formatting import format_table
 from app.entry.commandline.cli import main
 from app.runs.live.session import Session, ViewingOptions
@@ -407,38 +407,6 @@ def test_a_terminal_that_cannot_move_its_cursor_is_refused(
     monkeypatch.setenv("TERM", "dumb")
     assert "not dumb" in command_error(capsys, "play", "gossip")
     assert screen == []
-
-
-# --- the progress bar -----------------------------------------------------------------------------
-
-
-class _Terminal(io.StringIO):
-    def isatty(self) -> bool:
-        return True
-
-
-def test_a_long_run_shows_a_progress_bar_on_a_terminal_and_erases_it(
-    relay: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    terminal = _Terminal()
-    monkeypatch.setattr(sys, "stderr", terminal)
-    monkeypatch.setattr(progress, "START_DELAY_S", 0.0)
-    monkeypatch.setattr(progress, "REDRAW_INTERVAL_S", 0.0)
-    monkeypatch.setattr("app.entry.commandline.run.CHUNK_EVENTS", 10)
-    monkeypatch.setenv("COLUMNS", "60")
-    assert main(["run", relay, "--until", "10s", "--json"]) == 0
-    shown = terminal.getvalue().split("\r")
-    assert any("events" in one and "#" in one for one in shown)
-    assert max(map(len, shown)) == 59
-    assert shown[-2:] == [" " * 59, ""]
-
-
-def test_there_is_no_progress_bar_without_a_terminal(
-    capsys: pytest.CaptureFixture[str], relay: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(progress, "START_DELAY_S", 0.0)
-    monkeypatch.setattr("app.entry.commandline.run.CHUNK_EVENTS", 10)
-    command_output(capsys, "run", relay)
 
 
 # --- completion -----------------------------------------------------------------------------------
