@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import itertools
 import signal
 from collections.abc import Callable
 from pathlib import Path
@@ -93,6 +94,12 @@ def _own_home(_homes: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LC_ALL", "C.UTF-8")
     for name in ("COLUMNS", "LINES", "NO_COLOR", "FORCE_COLOR", "PYTHONPATH", "PYTHONUNBUFFERED"):
         monkeypatch.delenv(name, raising=False)
+
+
+@pytest.fixture(autouse=True)
+def _fixed_seeds(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give the runs that a test starts without a seed, as from the menu, the seeds 1, 2, 3 and so on."""
+    monkeypatch.setattr("app.runs.live.session.random_seed", itertools.count(1).__next__)
 
 
 @pytest.fixture(scope="session")

@@ -44,7 +44,7 @@ def _session_runs(kind: type[Scenario], session: Session, clock: Clock) -> Runs:
         return launch_runs(kind, session.params, session.seed or 0, session.script, clock)
     from app.runs.live.replays import replayed_histories  # Imported here so that a new run opens sooner.
 
-    return combine_runs(kind, session.params, replayed_histories(session, session.replay), clock)
+    return combine_runs(kind, session.params, replayed_histories(session, session.replay, clock), clock)
 
 
 def launch_runs(

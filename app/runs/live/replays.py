@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from msgspec.structs import replace
 
 from app.runs.live.session import Replay, Session
@@ -43,9 +45,9 @@ def with_checked_recording(session: Session, checked: CheckedRecording) -> Sessi
     )
 
 
-def replayed_histories(session: Session, replay: Replay) -> tuple[History, ...]:
+def replayed_histories(session: Session, replay: Replay, clock: Callable[[], float]) -> tuple[History, ...]:
     """Return the runs of `replay` at the moment where `session` opens: a hunt's violation, or the start."""
-    histories = start_all_replays(replay.recording, replay.branch)
+    histories = start_all_replays(replay.recording, replay.branch, clock)
     if session.found:
         go_to(histories[0], replay.recording.last_digest(replay.branch), replay.branch)
     return histories

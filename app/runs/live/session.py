@@ -121,8 +121,13 @@ class Session(Struct, frozen=True):
         return None if report is None or report.is_clean else report
 
     def with_seed(self) -> Session:
-        """Return the session with a seed, choosing a random one of up to six digits if it has none."""
-        return replace(self, seed=random.SystemRandom().randrange(10**6)) if self.seed is None else self
+        """Return the session with a seed, choosing a random one if it has none."""
+        return replace(self, seed=random_seed()) if self.seed is None else self
+
+
+def random_seed() -> int:
+    """Return a random seed of up to six digits."""
+    return random.SystemRandom().randrange(10**6)
 
 
 def experiment_session(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from contextlib import suppress
 
 from app.runs.recordings.recording import RecordedBranch, Recording
@@ -13,8 +14,10 @@ from engine.base.errors import CommandError
 from scenarios.launch import launch_side
 
 
-def start_replay(recording: Recording, number: int = 1, side: int = 0) -> History:
-    """Return one run of `recording` at its start, with all its branches, on branch `number`."""
+def start_replay(
+    recording: Recording, number: int = 1, side: int = 0, clock: Callable[[], float] = time.perf_counter
+) -> History:
+    """Return one run of `recording` at its start, with all its branches, on branch `number`. `clock` times seeks."""
     run = recording.runs[side]
     sim = launch_side(recording.kind, recording.params, recording.seed, side, record=True)
     for condition in run.stops:
@@ -22,7 +25,7 @@ def start_replay(recording: Recording, number: int = 1, side: int = 0) -> Histor
             sim.apply(Stop(condition))
     for key, attachment in recording.attachments.items():
         sim.attachments.add(key, attachment)
-    history = History(sim, time.perf_counter)
+    history = History(sim, clock)
     tree = history.tree
     for recorded in run.branches:
         tree.branches[recorded.number] = _build_branch(tree, recorded)
@@ -30,9 +33,11 @@ def start_replay(recording: Recording, number: int = 1, side: int = 0) -> Histor
     return history
 
 
-def start_all_replays(recording: Recording, number: int = 1) -> tuple[History, ...]:
+def start_all_replays(
+    recording: Recording, number: int = 1, clock: Callable[[], float] = time.perf_counter
+) -> tuple[History, ...]:
     """Return every run of `recording` at its start: one, or one for each side."""
-    return tuple(start_replay(recording, number, side) for side in range(len(recording.runs)))
+    return tuple(start_replay(recording, number, side, clock) for side in range(len(recording.runs)))
 
 
 def go_to(history: History, mark: DigestMark, number: int) -> None:

@@ -11,13 +11,19 @@ import pytest
 import swarmscope
 from app.base.system.worker_pool import WorkerError
 from app.entry.commandline.cli import main
-from app.runs.sweeps.cluster import DaskPool
+from app.runs.sweeps.cluster import REPLY_TIMEOUT_S, DaskPool
 from app.runs.sweeps.folder import RowWriter, SweepFolder
 from tests.support.examples import RELAY
 
 pytestmark = pytest.mark.integration
 
 SWEEP = ["-p", "agents=2,3", "--seeds", "10"]
+
+
+@pytest.fixture(autouse=True)
+def _long_connect_timeout(monkeypatch):
+    """Let a busy machine take as long to connect as to reply."""
+    monkeypatch.setattr("app.runs.sweeps.cluster.CONNECT_TIMEOUT_S", REPLY_TIMEOUT_S)
 
 
 def local_cluster(**options):
@@ -37,10 +43,7 @@ def local_cluster(**options):
 def cluster(tmp_path_factory):
     """A cluster whose worker has its own working directory, as it would on another machine."""
     folder = tmp_path_factory.mktemp("worker")
-    pytest.importorskip("distributed")  # first, or undoing the setting below would also remove its default settings
-    # The scheduler retries a connection to a lost worker for this long.
-    timeouts = pytest.importorskip("dask.config").set({"distributed.comm.timeouts.connect": "5s"})
-    with timeouts, local_cluster(n_workers=1, local_directory=str(folder / "dask")) as cluster:
+    with local_cluster(n_workers=1, local_directory=str(folder / "dask")) as cluster:
         cluster.worker_folder = folder
         yield cluster
     gc.collect()  # Dask's abandoned tasks log their exceptions when they are freed, which must not disturb other tests.
@@ -170,7 +173,6 @@ def test_a_sweep_waits_for_a_new_worker_after_losing_the_last_one(sweep, cluster
 
 
 def test_a_sweep_resumes_after_losing_its_scheduler(sweep, relay, monkeypatch):
-    monkeypatch.setattr("app.runs.sweeps.cluster.CONNECT_TIMEOUT_S", 5)
     with local_cluster(n_workers=1, processes=False) as doomed:
         after_first_row(monkeypatch, doomed.close)
         status, error = sweep(relay, *SWEEP, address=doomed.scheduler_address)

@@ -38,7 +38,6 @@ def _repeatable(tmp_path, monkeypatch):
         pass
 
     monkeypatch.setattr(Driver, "run", do_nothing)
-    monkeypatch.setattr("random.SystemRandom.randrange", lambda *_: 1)
     monkeypatch.chdir(tmp_path)
 
 

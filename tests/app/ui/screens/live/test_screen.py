@@ -676,12 +676,11 @@ async def test_key_over_after_the_end_plays_the_run_again() -> None:
 
 
 @pytest.mark.integration
-async def test_key_new_seed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("random.SystemRandom.randrange", lambda *_: 4711)
+async def test_key_new_seed() -> None:
     async with open_live_screen(speed=2.0) as (screen, pilot):
         await press(pilot, "ctrl+r")
         again = live(screen.app)
-        assert again.sim.seed == 4711
+        assert (screen.sim.seed, again.sim.seed) == (7, 1)
         assert again.sim.params == screen.sim.params
         assert (again.driver.speed, again.driver.paused) == (2.0, True)
 

@@ -138,16 +138,14 @@ async def test_the_page_describes_the_selected_scenario() -> None:
 
 
 @pytest.mark.integration
-async def test_without_a_seed_each_run_has_its_own(monkeypatch: pytest.MonkeyPatch) -> None:
-    seeds = iter((11, 12))
-    monkeypatch.setattr("random.SystemRandom.randrange", lambda *_: next(seeds))
+async def test_without_a_seed_each_run_has_its_own() -> None:
     async with open_menu() as (menu, pilot):
         played = []
         for key in ("ctrl+s", "space"):
             await press(pilot, key)
             played.append(live(menu.app).sim.seed)
             await press(pilot, "m")
-        assert played == [11, 12]
+        assert played == [1, 2]
 
 
 # --- previews ---------------------------------------------------------------------------------------
