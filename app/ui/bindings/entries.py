@@ -23,6 +23,7 @@ _SPELLINGS = (("our", "or"), ("iz", "is"))  # as in rumour and utilization
 _FIRST_WORD, _TITLE, _KEYWORDS, _HEADING, _HELP = 5, 4, 3, 2, 1
 _WHOLE_WORD_BONUS = 4
 _SAME_STEM_BONUS = 3
+_WHOLE_TITLE_BONUS = 2  # so that Save ranks above Save a picture
 _UNLISTED_KEY_PENALTY = 1  # so that Slower ranks above Max speed
 _NO_EFFECT_PENALTY = 3
 
@@ -53,18 +54,22 @@ def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
     wanted = [*[word for word in words if word not in _FILLERS and not word[0].isdecimal()], *numbers[:1]] or words
     scored = [([_score(entry, word) for word in wanted], entry) for entry in entries] if wanted else []
     found = [(scores, entry) for scores, entry in scored if all(scores) or max(scores) > _HELP]
-    found.sort(key=lambda one: (*_rank(*one), _words(one[1].title) != words))
+    found.sort(key=lambda one: _rank(*one, is_whole_title=_words(one[1].title) == words))
     misses = found[0][0].count(0) if found else 0
     return [entry for scores, entry in found if scores.count(0) <= misses]
 
 
-def _rank(scores: list[int], entry: ActionEntry) -> tuple[int, ...]:
+def _rank(scores: list[int], entry: ActionEntry, *, is_whole_title: bool) -> tuple[int, ...]:
     """Return the sort key of an entry: by the words that match, then by their scores, and then listed entries first."""
     matches = sum(3 if score > _HEADING else 2 for score in scores if score)
-    penalty = 0 if entry.has_effect else _NO_EFFECT_PENALTY
+    total = sum(scores)
+    if not entry.has_effect:
+        total -= _NO_EFFECT_PENALTY
+    elif is_whole_title:
+        total += _WHOLE_TITLE_BONUS
     if entry.action is not None and entry.shows_key and not entry.group:
-        penalty += _UNLISTED_KEY_PENALTY
-    return -matches, penalty - sum(scores), not entry.group
+        total -= _UNLISTED_KEY_PENALTY
+    return -matches, -total, not entry.group
 
 
 def _score(entry: ActionEntry, word: str) -> int:

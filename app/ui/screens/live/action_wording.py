@@ -29,7 +29,7 @@ def keyed_entry(app: App[Any], action: Action, group: str, wording: Wording) -> 
 
 
 CONTROL_WORDING = {
-    "slower": Wording("Slower", "Halve the speed of the run", "slow down reduce decrease speed half playback"),
+    "slower": Wording("Slower", "Halve the speed of the run", "slow down reduce decrease speed playback"),
     "faster": Wording("Faster", "Double the speed of the run", "speed up increase quicker fast forward playback"),
     "slow-motion": Wording("Slow motion", "Start or end the speed at which a message takes about a second", "speed"),
     "back": Wording("Back one event", "Pause and rewind by one event", "go step previous backwards"),
@@ -66,7 +66,7 @@ KEYWORDS = {
     "command": "script",
     "link": "share url",
     "save": "record recording repeat replay reproduce reproducible repeatable share students class keep run file",
-    "export": "gif animation video movie film csv data diagram exercise handout homework assignment students",
+    "export": "gif animation video movie csv data diagram exercise handout homework assignment students",
     "over": "restart start over again simulation",
     "new-seed": "random another different",
     "menu": "scenario demo another other tutorial open",
@@ -87,7 +87,7 @@ LAYOUT_KEYWORDS = {"hero": "lecture projector presentation present classroom bea
 """The search words of the layouts, by their keys."""
 
 LINK_FAULTS = {
-    "latency": Wording("Latency", "Delay each message", "delay lag slow slower jitter add increase high"),
+    "latency": Wording("Latency", "Delay each message", "delay lag slow slower jitter seconds ms add increase high"),
     "loss": Wording("Loss", "Drop a share of the messages", "lose lost drop lossy unreliable flaky rate percent add"),
     "duplicate": Wording("Duplication", "Deliver a share of the messages twice", "duplicate twice"),
     "reorder": Wording("Reordering", "Deliver a share of the messages out of order", "reorder order shuffle"),
@@ -114,7 +114,7 @@ SYNONYMS = {
     "spike": "traffic burst surge overload more increase double triple",
     "routing": "balancing balancer",
     "policy": "autoscaler autoscaling",
-    "rule": "auction type pricing",
+    "rule": "auction type pricing sealed bid",
     "announce": "new item",
     "second-price": "vickrey",
     "rumour": "spread mongering",

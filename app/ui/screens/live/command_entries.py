@@ -126,7 +126,7 @@ class CommandEntries:
             yield from self._form(skew, group, "agent node time drift wrong ahead behind")
         modes = self._run.scenario.misbehaviours
         if not is_down and (sim.agent(agent).mode != HONEST or any(self._is_for(mode, agent) for mode in modes)):
-            keywords = "agent node lie cheat attack attacker malicious traitor evil faulty dishonest misbehave"
+            keywords = "agent node lie lying cheat attack attacker malicious traitor evil faulty dishonest misbehave"
             yield self._keyed(
                 "misbehave", group, Wording(f"Make {name} Byzantine", "Choose how it breaks the protocol", keywords)
             )
