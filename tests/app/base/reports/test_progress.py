@@ -40,6 +40,7 @@ def open_terminal(monkeypatch):
 
 def test_a_long_run_shows_the_bar_and_erases_it(open_terminal, relay, monkeypatch):
     terminal = open_terminal()
+    monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setattr("app.entry.commandline.run.CHUNK_EVENTS", 10)
     assert main(["run", relay, "--until", "10s", "--json"]) == 0
     assert re.search(r"\d+% \S+ left · .* events", terminal.drawn_lines()[-1])
