@@ -2,13 +2,13 @@
 
 `python -m tests.benchmarks.hunting [SCENARIO…]` prints the time for each bug, and the summary behind
 docs/evidence/search-benchmarks.md. With `--reported`, it prints the times for the bugs in
-tests/scenarios/*/reported.py. With `--recovery`, it prints them for the bugs in tests/support/recovery_bugs.py.
+tests/scenarios/*/reported.py. With `--recovery`, it prints them for the bugs in tests/bugs/recovery_bugs.py.
 With `--exhaustive`, it prints the runs and the time of two complete searches. `--without` leaves out a strategy.
 
 With `--textbook [PROTOCOL[:BUG]…]`, it prints the runs that five searches need for each bug of the tuning half of
-tests/support/textbook. `--set-aside` selects the other half, and `--scale` multiplies the protocols' times.
+tests/bugs/textbook. `--set-aside` selects the other half, and `--scale` multiplies the protocols' times.
 `PROTOCOL:none` searches the correct version, in which any violation is false.
-`--modelled` selects the protocols of tests/support/modelled instead.
+`--modelled` selects the protocols of tests/bugs/modelled instead.
 """
 
 from __future__ import annotations
@@ -28,13 +28,13 @@ from engine.tools.hunt.shrinking import Shrinker
 from engine.tools.hunt.strategies import STRATEGIES
 from scenarios.registry import find
 from tests.benchmarks.figures import Figure
-from tests.support.modelled import PROTOCOLS as MODELLED
-from tests.support.modelled.bugs import BUGS as MODELLED_BUGS
+from tests.bugs.modelled import PROTOCOLS as MODELLED
+from tests.bugs.modelled.bugs import BUGS as MODELLED_BUGS
+from tests.bugs.recovery_witnesses import WITNESSES
+from tests.bugs.textbook import PROTOCOLS, SET_ASIDE
+from tests.bugs.textbook.bugs import BUGS
 from tests.support.paths import ROOT
 from tests.support.planted import SCENARIOS, Planted, planted_in, reported_halves, with_fault
-from tests.support.recovery_witnesses import WITNESSES
-from tests.support.textbook import PROTOCOLS, SET_ASIDE
-from tests.support.textbook.bugs import BUGS
 
 LIMIT_S = 60.0  # CPU time of one search
 TABLE_SEEDS = 5

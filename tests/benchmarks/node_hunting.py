@@ -1,4 +1,4 @@
-"""Measures whether `swarmscope node --hunt` finds the bugs in tests/support/planted_nodes.py, and nothing else.
+"""Measures whether `swarmscope node --hunt` finds the bugs in tests/bugs/planted_nodes.py, and nothing else.
 
 Each search has the default options and one process. Its budget is the CPU time of Swarmscope and all nodes together,
 so that the load of the machine matters little. That includes minimization, but not compiling or loading the program.
@@ -31,7 +31,7 @@ from engine.tools.hunt.trial import NO_CODE_RAISES
 from scenarios.real_programs.node.virtual_time.search import SearchedNodes
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.hunting import strategies_without
-from tests.support.planted_nodes import BUGS, NODES, RAFT, Bug, Node, build, with_election_timeout
+from tests.bugs.planted_nodes import BUGS, NODES, RAFT, Bug, Node, build, with_election_timeout
 
 LIMIT_S = 60.0
 TARGET_FOUND = 11

@@ -2,7 +2,7 @@
 
 `python -m tests.benchmarks.reader_sheets FOLDER [PROTOCOL[:BUG]…]` writes the sheets to FOLDER/sheets, and the answers
 to FOLDER/key.md. A sheet has the docstrings of the protocol and the explanation, but neither the bug nor the script.
-`--package` names other protocols in the format of tests/support/textbook: `PROTOCOLS`, and `BUGS` in a module `bugs`.
+`--package` names other protocols in the format of tests/bugs/textbook: `PROTOCOLS`, and `BUGS` in a module `bugs`.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from typing import Any
 import swarmscope
 from engine.tools.explanation.plain_text import event_lines
 from engine.tools.explanation.symptom import symptom_at, symptom_of
-from tests.support.textbook.bugs import Bug
+from tests.bugs.textbook.bugs import Bug
 
 RUNS = 2_000  # the budget of one search
 QUESTION = "The implementation has one bug. Say which rule of the protocol it breaks, and how that led to this result."
@@ -85,7 +85,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m tests.benchmarks.reader_sheets")
     parser.add_argument("folder", type=Path, metavar="FOLDER")
     parser.add_argument("names", nargs="*", metavar="PROTOCOL[:BUG]")
-    parser.add_argument("--package", default="tests.support.textbook")
+    parser.add_argument("--package", default="tests.bugs.textbook")
     parser.add_argument("--seeds", type=int, default=1)
     parser.add_argument("--budget", type=int, default=RUNS)
     options = parser.parse_intermixed_args()

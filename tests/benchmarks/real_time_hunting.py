@@ -1,4 +1,4 @@
-"""Measures whether `node --hunt --real-time` finds the bugs in tests/support/planted_nodes.py, and nothing else.
+"""Measures whether `node --hunt --real-time` finds the bugs in tests/bugs/planted_nodes.py, and nothing else.
 
 Each search has the default options. Its limit is wall-clock time, and includes the calibration and the minimization.
 The searches need Node.js and Go, which is compiled to native code.
@@ -24,7 +24,7 @@ from app.runs.real_programs.node.real_time_search.search import RealTimeHunt, Re
 from engine.tools.hunt.trial import NO_CODE_RAISES
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.node_hunting import PROGRAMS, argument_parser, format_script
-from tests.support.planted_nodes import BUGS, NODES, Bug, Node, build
+from tests.bugs.planted_nodes import BUGS, NODES, Bug, Node, build
 
 LIMIT_S = 120.0
 INIT_TIMEOUT_S = 10.0

@@ -46,10 +46,10 @@ from tests.benchmarks import (
 from tests.benchmarks.figures import Figure, combine_runs, cpu_seconds, interleaved, median_ratio, percentile
 from tests.benchmarks.rivals import bare_loop, simpy_stores
 from tests.benchmarks.terminal import OutputTimeoutError, Terminal
+from tests.bugs.planted_nodes import RAFT
 from tests.scenarios.gossip.planted import CountsAnswers
 from tests.support.paths import ROOT
 from tests.support.planted import Planted
-from tests.support.planted_nodes import RAFT
 
 pytestmark = pytest.mark.posix
 

@@ -4,7 +4,7 @@ import pytest
 
 from tests.benchmarks.reader_sheets import write_sheets
 
-PACKAGE = "tests.support.textbook"
+PACKAGE = "tests.bugs.textbook"
 
 
 @pytest.mark.integration

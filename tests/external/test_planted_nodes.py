@@ -5,8 +5,8 @@ import json
 import pytest
 
 from app.entry.commandline.cli import main
+from tests.bugs.planted_nodes import BUGS, SCRIPT_OPTIONS, SERVICE_BUG, build
 from tests.support.explanations import assert_tells, checked_summary, replayed
-from tests.support.planted_nodes import BUGS, SCRIPT_OPTIONS, SERVICE_BUG, build
 
 MISSED_WRITE = (
     r"not linearizable: no order of the operations on key (\d+)",

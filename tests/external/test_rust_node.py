@@ -4,8 +4,8 @@ import json
 
 from app.entry.commandline.cli import main
 from app.runs.real_programs.node.real_time_search.cluster import LiveCluster
+from tests.bugs.planted_nodes import Node, build
 from tests.support.cli import command_error
-from tests.support.planted_nodes import Node, build
 from tests.support.recordings import recorded_violations
 
 NODE = Node("broadcast.rs", "broadcast")

@@ -2,8 +2,8 @@
 
 import pytest
 
+from tests.bugs.field_reports import PROTOCOLS
 from tests.support.explanations import assert_tells, checked_report, played
-from tests.support.field_reports import PROTOCOLS
 
 pytestmark = pytest.mark.integration
 

@@ -4,8 +4,8 @@ import pytest
 
 from app.runs.rewinding.explainer import Explainer
 from engine.tools.explanation.symptom import symptom_of
+from tests.bugs.textbook import PROTOCOLS
 from tests.support.explanations import assert_tells, checked_summary, played
-from tests.support.textbook import PROTOCOLS
 
 pytestmark = pytest.mark.integration
 

@@ -17,8 +17,8 @@ from engine.tools.hunt.strategies import TrialPlan, run_plan
 from engine.tools.hunt.trial import run_trial
 from scenarios.registry import find
 from swarmscope import Agent, Scenario
+from tests.bugs.textbook import PROTOCOLS, SCALES
 from tests.engine.tools.hunt.support import SERVER, Bank, Client, Deposit, Server
-from tests.support.textbook import PROTOCOLS, SCALES
 
 pytestmark = pytest.mark.integration
 

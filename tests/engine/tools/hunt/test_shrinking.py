@@ -14,7 +14,7 @@ from engine.tools.hunt.trial import TrialResult
 from engine.tools.hunt.verdicts import Verdicts
 from scenarios.launch import launch, read_script
 from swarmscope import Agent, Message, Note, Role, Scenario, hunt, liveness, safety
-from tests.support.textbook import PROTOCOLS
+from tests.bugs.textbook import PROTOCOLS
 
 ATTEMPTS = 3
 ORDER_TIME = 5 * SECOND

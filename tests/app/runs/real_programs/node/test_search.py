@@ -15,8 +15,8 @@ from engine.base.streams import Stream
 from engine.tools.hunt.strategies import TrialPlan, run_plan
 from scenarios.launch import launch
 from scenarios.real_programs.node.virtual_time import search
+from tests.bugs.planted_nodes import BUGS, RAFT, SERVICE_BUG, SERVICE_COUNTER, build, with_election_timeout
 from tests.support.cli import command_error, command_output
-from tests.support.planted_nodes import BUGS, RAFT, SERVICE_BUG, SERVICE_COUNTER, build, with_election_timeout
 from tests.support.processes import EXAMPLE_NODES, PYTHON, broken_copy
 
 BROADCAST = (*PYTHON, str(EXAMPLE_NODES / "broadcast.py"))

@@ -8,7 +8,7 @@ from itertools import combinations
 from typing import Any
 
 from engine.simulation import Simulation
-from tests.support import recovery_bugs as bugs
+from tests.bugs import recovery_bugs as bugs
 from tests.support.planted import Planted
 
 

@@ -4,8 +4,8 @@ import pytest
 
 from scenarios.launch import launch
 from scenarios.registry import find
+from tests.bugs.recovery_witnesses import WITNESSES
 from tests.support.planted import with_fault
-from tests.support.recovery_witnesses import WITNESSES
 
 # Numbers instead of names keep the bugs out of the test output.
 each_witness = pytest.mark.parametrize("witness", WITNESSES, ids=range(1, len(WITNESSES) + 1))

@@ -7,7 +7,7 @@ the initiator abandons a snapshot after a timeout and starts the next one.
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, protocols, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 BALANCE = 100  # of each branch at the start
 INTERVAL = 20  # seconds

@@ -4,16 +4,16 @@ They use only the public API, and give the search no hints. The parameter `bug` 
 `bugs.py`, and `scale` multiplies all times.
 """
 
-from tests.support.textbook.abd import Abd
-from tests.support.textbook.cache_leases import CacheLeases
-from tests.support.textbook.chain_replication import ChainReplication
-from tests.support.textbook.lease import Lease
-from tests.support.textbook.outbox import Outbox
-from tests.support.textbook.presumed_abort import PresumedAbort
-from tests.support.textbook.ricart_agrawala import RicartAgrawala
-from tests.support.textbook.sliding_window import SlidingWindow
-from tests.support.textbook.snapshots import Snapshots
-from tests.support.textbook.snowflake import Snowflake
+from tests.bugs.textbook.abd import Abd
+from tests.bugs.textbook.cache_leases import CacheLeases
+from tests.bugs.textbook.chain_replication import ChainReplication
+from tests.bugs.textbook.lease import Lease
+from tests.bugs.textbook.outbox import Outbox
+from tests.bugs.textbook.presumed_abort import PresumedAbort
+from tests.bugs.textbook.ricart_agrawala import RicartAgrawala
+from tests.bugs.textbook.sliding_window import SlidingWindow
+from tests.bugs.textbook.snapshots import Snapshots
+from tests.bugs.textbook.snowflake import Snowflake
 
 PROTOCOLS = {
     protocol.name: protocol

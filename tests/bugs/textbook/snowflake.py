@@ -7,7 +7,7 @@ continues from its latest timestamp instead, so a clock that is set back does no
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 TICK = 0.01  # seconds per timestamp
 SEQUENCE_NUMBERS = 8  # per timestamp

@@ -7,7 +7,7 @@ publishes them, and deletes them once the consumer has acknowledged them.
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 POLL = 5  # seconds
 CLAIM = 30

@@ -6,7 +6,7 @@ The server applies a write once every lease holder has approved it, or its lease
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Role, linearizable, liveness, param
-from tests.support.textbook.scaling import ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import ScaledParams, ScaledScenario
 
 TERM = 10  # seconds
 RETRY = 1

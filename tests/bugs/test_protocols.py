@@ -5,11 +5,11 @@ from typing import get_args, get_type_hints
 import pytest
 
 from swarmscope import hunt, simulate
-from tests.support import field_reports, modelled, textbook
-from tests.support.field_reports.bugs import BUGS as FIELD_BUGS
-from tests.support.modelled.bugs import BUGS as MODELLED_BUGS
-from tests.support.textbook import SCALES
-from tests.support.textbook.bugs import BUGS as TEXTBOOK_BUGS
+from tests.bugs import field_reports, modelled, textbook
+from tests.bugs.field_reports.bugs import BUGS as FIELD_BUGS
+from tests.bugs.modelled.bugs import BUGS as MODELLED_BUGS
+from tests.bugs.textbook import SCALES
+from tests.bugs.textbook.bugs import BUGS as TEXTBOOK_BUGS
 
 pytestmark = pytest.mark.integration
 

@@ -9,7 +9,7 @@ that no tag uses, and deletes those that its previous run has listed too. Reques
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, dispatch_timer, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 CHUNKS = 2  # of each layer
 TIMEOUT = 2  # seconds

@@ -3,7 +3,7 @@
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import ScaledParams, ScaledScenario
 
 
 class Params(ScaledParams, frozen=True, kw_only=True):

@@ -7,7 +7,7 @@ A crash ends the node's request or its critical section.
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 
 class Params(ScaledParams, frozen=True, kw_only=True):

@@ -4,7 +4,7 @@ Each source is the public report on which a bug is modelled. The protocols simpl
 says where a report differs in its cause or effect.
 """
 
-from tests.support.textbook.bugs import Bug
+from tests.bugs.textbook.bugs import Bug
 
 BUGS = (
     Bug(

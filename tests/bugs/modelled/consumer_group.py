@@ -8,7 +8,7 @@ process them in order, and commit their offsets. A record may be processed more 
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 HEARTBEAT = 1  # seconds
 SESSION_TIMEOUT = 6

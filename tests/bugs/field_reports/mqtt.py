@@ -8,8 +8,8 @@ which the clients check with pings and replace when they fail. Sessions outlast 
 from typing import Annotated, Literal
 
 from swarmscope import Note, Role, dispatch_timer, liveness, param, safety
-from tests.support.field_reports.connections import Client, Packet, Server
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.field_reports.connections import Client, Packet, Server
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 WINDOW = 2
 KEEP_ALIVE = 8  # seconds

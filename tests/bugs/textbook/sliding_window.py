@@ -6,7 +6,7 @@ Sequence numbers are unbounded, and both ends keep their positions in a crash.
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 WINDOW = 4  # segments
 MODULUS = 4096  # of the difference between two sequence numbers, with the bug old-ack-wraps

@@ -7,7 +7,7 @@ server. This one may, so each chain has an epoch, and reads also pass through th
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Role, linearizable, liveness, param
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 HEARTBEAT = 0.2  # seconds
 SUSPICION = 0.7

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, dispatch_timer, liveness, param, safety
-from tests.support.field_reports.connections import Client, Packet, Server
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.field_reports.connections import Client, Packet, Server
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 POLL = 2  # seconds
 Bugs = Literal["none", "serves-unsynced", "route-overtakes", "version-restarts", "ignores-held", "unknown-cluster"]

@@ -8,7 +8,7 @@ The API server binds pods to nodes, and evicts the pods of a node that stops rep
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 SYNC = 1  # seconds
 EVICTION = 5

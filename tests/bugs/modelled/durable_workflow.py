@@ -8,7 +8,7 @@ server prefers the worker that ran the previous workflow task.
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 POLL = 1  # seconds
 STICKY_TIMEOUT = 5

@@ -7,7 +7,7 @@ inquiry about a transaction that it does not know with an abort.
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 VOTE_TIMEOUT = 5  # seconds
 RETRY = 2

@@ -7,7 +7,7 @@ reviewer approves, and then writes a summary. The runner saves each node's outpu
 from typing import Annotated, Literal
 
 from swarmscope import Agent, Message, Note, Role, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 RETRY = 4  # seconds
 PARENTS = {

@@ -9,7 +9,7 @@ primary for the transaction's status, and resolves the lock.
 from typing import Annotated, Literal
 
 from swarmscope import Agent, AgentId, Message, Note, Role, dispatch_timer, liveness, param, safety
-from tests.support.textbook.scaling import Latency, ScaledParams, ScaledScenario
+from tests.bugs.textbook.scaling import Latency, ScaledParams, ScaledScenario
 
 BALANCE = 100
 LOCK_TTL = 3  # seconds
