@@ -130,7 +130,7 @@ async def test_the_page_describes_the_selected_scenario() -> None:
     async with open_menu(size=(200, 60), scenario="pow") as (menu, _):
         text = " ".join(screen_text(menu.app).split())
         kind = find("pow")
-        assert "Proof of work Nakamoto 2008" in text and "Miners extend the chain" in text
+        assert "─ Proof of work ─" in text and "Nakamoto 2008" in text and "Miners extend the chain" in text
         assert kind.description[:40] in text and "$ swarmscope play pow" in text
         assert all(one.title in text for one in kind.experiments if one.steps)
         missing = {spec.name for spec in specs(kind.Params) if spec.name not in text.split()}
