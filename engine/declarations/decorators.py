@@ -1,7 +1,7 @@
 """Decorators and records with which a scenario declares its roles, metrics, invariants and commands.
 
     class Election(Scenario):
-        roles = (Role("p{}", Process, "agents"),)
+        roles = (Role("p{}", Process, count="agents"),)
 
         @metric(theory="n·H(n) + n on average")
         def messages(self, sim: Simulation) -> int:

@@ -13,7 +13,9 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 MIXED_VERSIONS_RANK = 28  # below recent key events and the headlines of faults
-VERSION_COLUMN = Column("protocol_version", "version", "left", 3, "the protocol version that it runs", is_pinned=True)
+VERSION_COLUMN = Column(
+    "protocol_version", "version", width=3, help="the protocol version that it runs", is_pinned=True
+)
 
 
 def with_version_column(sim: Simulation, view: AgentsView) -> AgentsView:

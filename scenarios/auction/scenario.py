@@ -89,12 +89,19 @@ class Auction(AuctionMetrics, AuctionInvariants):
         "works": "working",
     }
     columns = (
-        Column("works", "work", "left", 7, "its running tasks", is_pinned=True),
-        Column("bids", "bids", "right", 4, "open bids", is_secondary=True),
-        Column("done", "done", "right", 4, "completed tasks", is_secondary=True),
-        Column("profit", "profit", "right", 6, "payments minus costs"),
-        Column("trust", "trust", "right", 5, "the lowest trust that any manager has in it", is_secondary=True),
-        Column("open", "open", "right", 4, "a manager's open tasks", is_secondary=True),
+        Column("works", "work", width=7, help="its running tasks", is_pinned=True),
+        Column("bids", "bids", align="right", width=4, help="open bids", is_secondary=True),
+        Column("done", "done", align="right", width=4, help="completed tasks", is_secondary=True),
+        Column("profit", "profit", align="right", width=6, help="payments minus costs"),
+        Column(
+            "trust",
+            "trust",
+            align="right",
+            width=5,
+            help="the lowest trust that any manager has in it",
+            is_secondary=True,
+        ),
+        Column("open", "open", align="right", width=4, help="a manager's open tasks", is_secondary=True),
     )
     params: AuctionParams
 

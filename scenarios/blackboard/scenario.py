@@ -59,7 +59,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
         "naked-singles": {"sources": "naked", "batch": 81},
     }
     preview_at = 5.0
-    roles = (Role("board", Board, 1), Role("controller", Controller, 1), Role("source-{}", Source, 0))
+    roles = (Role("board", Board, count=1), Role("controller", Controller, count=1), Role("source-{}", Source, count=0))
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {
@@ -70,8 +70,8 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
     }
     hunt_variations = ("problem", "sources=rows", "batch=1,81", "problems=2")
     columns = (
-        Column("posted", "posted", "right", 6, "entries that the source has posted"),
-        Column("strikes", "strikes", "right", 7, "refuted or useless contributions to this problem"),
+        Column("posted", "posted", align="right", width=6, help="entries that the source has posted"),
+        Column("strikes", "strikes", align="right", width=7, help="refuted or useless contributions to this problem"),
     )
     message_kinds = (
         MessageKind("change", "■", "good"),

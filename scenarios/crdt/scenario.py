@@ -48,14 +48,14 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     protocol_spec = PROTOCOL
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {"demo": {"duration": 0.0, "rate": 2.0, "interval": 1.5}}
     preview_at = 8.0
-    roles = (Role("r{}", Replica, "replicas", digits=0),)
+    roles = (Role("r{}", Replica, count="replicas", digits=0),)
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {"rate": 6.0, "duration": 2.0}
     hunt_variations = ("type", "sync", "topology=mesh,star")
     columns = (
-        Column("updates", "updates", "right", 7, "updates that the replica has"),
-        Column("lacks", "missing", "right", 5, "updates that have not reached it", is_pinned=True),
+        Column("updates", "updates", align="right", width=7, help="updates that the replica has"),
+        Column("lacks", "missing", align="right", width=5, help="updates that have not reached it", is_pinned=True),
     )
     message_kinds = (
         MessageKind("state", "■", "blue"),

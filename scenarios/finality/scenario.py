@@ -100,7 +100,7 @@ class PbftSide(Pbft):
 
     protocol_spec = PBFT.with_roles(replica=NODE)
     rate_window = 30.0  # several payments at the default rate
-    roles = (Role("node-{}", Node, "replicas", digits=0), Role("c-{}", Client, "clients", digits=0))
+    roles = (Role("node-{}", Node, count="replicas", digits=0), Role("c-{}", Client, count="clients", digits=0))
 
     def stage(self, sim: Simulation) -> StageView:
         """Put the payment states and the chain first, as on the other sides."""

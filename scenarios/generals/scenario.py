@@ -64,9 +64,13 @@ class Generals(Scenario):
     default_speed = 0.04
     rate_window = 0.5
     preview_at = 0.3
-    roles = (Role("g{}", General, "generals", digits=0, first=COMMANDER),)
+    roles = (Role("g{}", General, count="generals", digits=0, first=COMMANDER),)
     titles = (Title("commander", "the general that gives the order", lambda sim, agent: agent.id == COMMANDER),)
-    columns = (Column("received", "received", "right", 8, "orders that it has received on time", is_pinned=True),)
+    columns = (
+        Column(
+            "received", "received", align="right", width=8, help="orders that it has received on time", is_pinned=True
+        ),
+    )
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     key_event_labels: ClassVar[Mapping[str, str]] = {

@@ -58,7 +58,7 @@ class Gossip(GossipMetrics, GossipInvariants):
     }
     horizon = 120.0
     preview_at = 3.4
-    roles = (Role("a-{}", Gossiper, "agents", digits=2),)
+    roles = (Role("a-{}", Gossiper, count="agents", digits=2),)
     misbehaviours = (Silent(), Falsifier(), Fabricator())
     hunt_variations = ("mode", "protocol", "timing", "partner", "trust", "fanout=1,2")
     unsafe = ("leave", "protocol=rumour")  # a rumour may die out before it reaches all agents
@@ -185,13 +185,22 @@ class Gossip(GossipMetrics, GossipInvariants):
         "lost interest": "removed",
     }
     columns = (
-        Column("facts", "updates", "right", 7, "number of updates stored, one per key"),
-        Column("hot", "hot", "right", 3, "hot rumours that it is spreading", is_secondary=True),
-        Column("heard", "received at", "right", 7, "when it received the latest update", is_secondary=True),
-        Column("known", "peers", "right", 5, "agents in its partial view", is_secondary=True),
-        Column("doubts", "avoided by", "right", 6, "number of agents that distrust and avoid it", is_secondary=True),
-        Column("offers", "offers", "left", 8, "the capability that it advertises", is_secondary=True),
-        Column("version", "update", "left", 6, "its version of the update that the views follow", is_pinned=True),
+        Column("facts", "updates", align="right", width=7, help="number of updates stored, one per key"),
+        Column("hot", "hot", align="right", width=3, help="hot rumours that it is spreading", is_secondary=True),
+        Column(
+            "heard", "received at", align="right", width=7, help="when it received the latest update", is_secondary=True
+        ),
+        Column("known", "peers", align="right", width=5, help="agents in its partial view", is_secondary=True),
+        Column(
+            "doubts",
+            "avoided by",
+            align="right",
+            width=6,
+            help="number of agents that distrust and avoid it",
+            is_secondary=True,
+        ),
+        Column("offers", "offers", width=8, help="the capability that it advertises", is_secondary=True),
+        Column("version", "update", width=6, help="its version of the update that the views follow", is_pinned=True),
     )
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)

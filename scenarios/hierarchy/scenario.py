@@ -76,9 +76,11 @@ class Hierarchy(HierarchyInvariants):
     hunt_variations = ("span=2,3", "depth=1,2", "subtasks=1,3", "parallel_share=0.9,1")
     experiments = EXPERIMENTS
     columns = (
-        Column("tasks", "tasks", "right", 6, "finished tasks, and all tasks of its order", is_pinned=True),
-        Column("lead", "lead", "left", 7, "the agent that it reports to"),
-        Column("team", "team", "right", 4, "members that report to it"),
+        Column(
+            "tasks", "tasks", align="right", width=6, help="finished tasks, and all tasks of its order", is_pinned=True
+        ),
+        Column("lead", "lead", width=7, help="the agent that it reports to"),
+        Column("team", "team", align="right", width=4, help="members that report to it"),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "speedup": "speedup",

@@ -53,20 +53,20 @@ class Interop(InteropInvariants):
         "lossy": {"tasks": 0, "loss": 0.2, "deduplicate": False},
     }
     roles = (
-        Role("client", Client, 1),
-        Role("agent-{}", RemoteAgent, "agents", digits=0),
-        Role("adapter", Adapter, 1),
-        Role("legacy", LegacyAgent, 1),
-        Role("tools", ToolServer, 1),
+        Role("client", Client, count=1),
+        Role("agent-{}", RemoteAgent, count="agents", digits=0),
+        Role("adapter", Adapter, count=1),
+        Role("legacy", LegacyAgent, count=1),
+        Role("tools", ToolServer, count=1),
     )
     numbered_per_role = True
     default_speed = 0.25
     rate_window = 5.0
     preview_at = 1.5
     columns = (
-        Column("protocols", "speaks", "left", 7, "the protocols by which it is reached"),
-        Column("skills", "skill", "left", 11, "the tasks that it accepts"),
-        Column("mcp_version", "MCP", "left", 10, "its version of MCP"),
+        Column("protocols", "speaks", width=7, help="the protocols by which it is reached"),
+        Column("skills", "skill", width=11, help="the tasks that it accepts"),
+        Column("mcp_version", "MCP", width=10, help="its version of MCP"),
     )
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS

@@ -67,9 +67,16 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 4.0, "duration": 3.0, "interval": 0.5}
     hunt_variations = ("joins", "agents=2,4", "trust=1")
     columns = (
-        Column("impact", "impact", "right", 6, "tasks and dependents that would fail with this agent"),
-        Column("facts", "facts", "right", 5, "facts in the agent's graph, stated and inferred", is_pinned=True),
-        Column("trust", "trust", "right", 5, "the trust that all agents have in this one"),
+        Column("impact", "impact", align="right", width=6, help="tasks and dependents that would fail with this agent"),
+        Column(
+            "facts",
+            "facts",
+            align="right",
+            width=5,
+            help="facts in the agent's graph, stated and inferred",
+            is_pinned=True,
+        ),
+        Column("trust", "trust", align="right", width=5, help="the trust that all agents have in this one"),
     )
     message_kinds = (MessageKind("deltas", "■", "good"), MessageKind("digest", "·", "dim", quiet=True))
     phases = "digest", "deltas"

@@ -28,8 +28,12 @@ from scenarios.market.trader import Buyer, Seller, Trader
 from scenarios.market.tutorials import EXPERIMENTS
 
 MAX_QUANTITY = 1000
-TRADING_ROLES = (Role("maker", maker.Maker, 1), Role("b-{}", Buyer, "buyers"), Role("s-{}", Seller, "sellers"))
-SOLVER_ROLES = (Role("aggregator", solvers.Aggregator, 1), Role("sol-{}", solvers.Solver, "solvers"))
+TRADING_ROLES = (
+    Role("maker", maker.Maker, count=1),
+    Role("b-{}", Buyer, count="buyers"),
+    Role("s-{}", Seller, count="sellers"),
+)
+SOLVER_ROLES = (Role("aggregator", solvers.Aggregator, count=1), Role("sol-{}", solvers.Solver, count="solvers"))
 ORDER_ARGS = {
     "trader": arg("agent", "the trader"),
     "quantity": arg("int", "the number of units"),
@@ -75,8 +79,8 @@ class Market(MarketMetrics, MarketInvariants):
     }
     hunt_variations = ("mode", "strategy", "book", "rounds=0,2")
     columns = (
-        Column("limit", "limit", "right", 5, "a buyer's value or a seller's cost"),
-        Column("cash", "cash", "right", 5, "money received minus money paid in this period"),
+        Column("limit", "limit", align="right", width=5, help="a buyer's value or a seller's cost"),
+        Column("cash", "cash", align="right", width=5, help="money received minus money paid in this period"),
     )
     message_kinds = (
         MessageKind("bid", "▲", "blue"),

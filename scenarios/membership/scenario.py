@@ -73,16 +73,23 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     horizon = 120.0
     preview_at = 6.5
     preview_params: ClassVar[Mapping[str, Any]] = {"loss": 0.15, "indirect": 1}
-    roles = (Role("m{}", Member, "agents", digits=0), Role("client-{}", Client, "clients", digits=0))
+    roles = (Role("m{}", Member, count="agents", digits=0), Role("client-{}", Client, count="clients", digits=0))
     numbered_per_role = True
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 4, "clients": 1, "rate": 1, "suspicion": 1, "periods": 0}
     hunt_variations = ("detector", "suspicion=0,1", "indirect=0,1", "targets", "monitors=0,1")
     columns = (
-        Column("service", "service", "left", 8, "the services that a member advertises, or that a client uses"),
-        Column("incarnation", "incarnation", "right", 4, "the member's incarnation number"),
-        Column("live", "members", "right", 4, "members that it has not declared dead, with itself", is_pinned=True),
+        Column("service", "service", width=8, help="the services that a member advertises, or that a client uses"),
+        Column("incarnation", "incarnation", align="right", width=4, help="the member's incarnation number"),
+        Column(
+            "live",
+            "members",
+            align="right",
+            width=4,
+            help="members that it has not declared dead, with itself",
+            is_pinned=True,
+        ),
     )
     message_kinds = (
         MessageKind("ping", "○", "blue"),

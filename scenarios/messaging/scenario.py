@@ -50,19 +50,26 @@ class Messaging(MessagingInvariants):
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {"demo": {"agents": 4, "rate": 0.75, "loss": 0.1}}
     default_speed = 0.5
     roles = (
-        Role("a-{}", Endpoint, "agents", digits=2),
-        Role("b-{}", Broker, "brokers"),
-        Role("splitter", Splitter, "steps"),
-        Role("router", Router, "steps"),
-        Role("tea-words", Translator, "steps"),
-        Role("coffee-words", Translator, "steps"),
-        Role("aggregator", Aggregator, "steps"),
+        Role("a-{}", Endpoint, count="agents", digits=2),
+        Role("b-{}", Broker, count="brokers"),
+        Role("splitter", Splitter, count="steps"),
+        Role("router", Router, count="steps"),
+        Role("tea-words", Translator, count="steps"),
+        Role("coffee-words", Translator, count="steps"),
+        Role("aggregator", Aggregator, count="steps"),
     )
     columns = (
-        Column("begun", "sent", "right", 6, "messages that it has created"),
-        Column("open", "unacked", "right", 5, "unacked messages; for a broker, also its queued tasks", is_pinned=True),
-        Column("had", "received", "right", 5, "distinct messages that it has received"),
-        Column("dead", "dead letters", "right", 5, "messages that it has dead-lettered"),
+        Column("begun", "sent", align="right", width=6, help="messages that it has created"),
+        Column(
+            "open",
+            "unacked",
+            align="right",
+            width=5,
+            help="unacked messages; for a broker, also its queued tasks",
+            is_pinned=True,
+        ),
+        Column("had", "received", align="right", width=5, help="distinct messages that it has received"),
+        Column("dead", "dead letters", align="right", width=5, help="messages that it has dead-lettered"),
     )
     key_event_labels: ClassVar[Mapping[str, str]] = {
         "ran-again": "task repeated",

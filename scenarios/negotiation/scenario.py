@@ -63,8 +63,8 @@ class Negotiation(NegotiationInvariants):
     preview_params: ClassVar[Mapping[str, Any]] = {"mode": "philosophers", "policy": "first-come"}
     titles = (Title("deadlocked", "the processes in a deadlock", lambda sim, agent: agent.id in views.deadlocked(sim)),)
     columns = (
-        Column("held", "holds", "left", 14, "the amounts that it has been granted"),
-        Column("pending", "wants", "left", 8, "the request for which it waits", is_pinned=True),
+        Column("held", "holds", width=14, help="the amounts that it has been granted"),
+        Column("pending", "wants", width=8, help="the request for which it waits", is_pinned=True),
     )
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS

@@ -88,9 +88,9 @@ class Paxos(Scenario):
     preview_at = 0.6
     numbered_per_role = True
     roles = (
-        Role("p-{}", Proposer, "proposers"),
-        Role("a-{}", Acceptor, "acceptors"),
-        Role("l-{}", Learner, "learners"),
+        Role("p-{}", Proposer, count="proposers"),
+        Role("a-{}", Acceptor, count="acceptors"),
+        Role("l-{}", Learner, count="learners"),
     )
     titles = (Title("leader", "the proposer that has completed phase 1 for all future slots", views.is_leader),)
     misbehaviours = MISBEHAVIOURS
@@ -103,14 +103,14 @@ class Paxos(Scenario):
         Column(
             "ballot",
             "ballot",
-            "right",
-            8,
-            "a proposer's ballot, or an acceptor's promise in its newest slot",
+            align="right",
+            width=8,
+            help="a proposer's ballot, or an acceptor's promise in its newest slot",
             is_pinned=True,
         ),
-        Column("knows", "known", "right", 5, "slots whose chosen value it has learned"),
-        Column("votes", "votes", "right", 5, "slots in which it has accepted a value"),
-        Column("waits", "queue", "right", 5, "its values that are not chosen yet"),
+        Column("knows", "known", align="right", width=5, help="slots whose chosen value it has learned"),
+        Column("votes", "votes", align="right", width=5, help="slots in which it has accepted a value"),
+        Column("waits", "queue", align="right", width=5, help="its values that are not chosen yet"),
     )
     phases = "prepare", "promise", "accept", "accepted"
 

@@ -65,7 +65,7 @@ class Pbft(PbftMetrics, PbftInvariants):
     experiments = EXPERIMENTS
 
     numbered_per_role = True
-    roles = (Role("r{}", Replica, "replicas", digits=0, first=0), Role("c-{}", Client, "clients", digits=0))
+    roles = (Role("r{}", Replica, count="replicas", digits=0, first=0), Role("c-{}", Client, count="clients", digits=0))
     titles = (Title("primary", "the primary of the current view", cluster.is_primary),)
     misbehaviours = MISBEHAVIOURS
 

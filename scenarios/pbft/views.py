@@ -27,14 +27,14 @@ SHOWN_PENDING_REQUESTS = 4  # in the latency chart
 SHOWN_COMPLETED_REQUESTS = 8
 
 COLUMNS = (
-    Column("view", "view", "right", 4, "current view; → while a view change to it is pending"),
-    Column("executed", "executed", "right", 4, "last executed sequence number", is_pinned=True),
-    Column("stable", "checkpoint", "right", 6, "last stable checkpoint", is_secondary=True),
-    Column("log", "log", "right", 4, "sequence numbers in the log", is_secondary=True),
-    Column("waits", "queue", "right", 5, "pending requests", is_secondary=True),
-    Column("head", "head", "left", 4, "last executed block", is_secondary=True),
-    Column("answer", "result", "left", 7, "result of the client's last request", is_secondary=True),
-    Column("completed", "completed", "right", 4, "the client's completed requests", is_secondary=True),
+    Column("view", "view", align="right", width=4, help="current view; → while a view change to it is pending"),
+    Column("executed", "executed", align="right", width=4, help="last executed sequence number", is_pinned=True),
+    Column("stable", "checkpoint", align="right", width=6, help="last stable checkpoint", is_secondary=True),
+    Column("log", "log", align="right", width=4, help="sequence numbers in the log", is_secondary=True),
+    Column("waits", "queue", align="right", width=5, help="pending requests", is_secondary=True),
+    Column("head", "head", width=4, help="last executed block", is_secondary=True),
+    Column("answer", "result", width=7, help="result of the client's last request", is_secondary=True),
+    Column("completed", "completed", align="right", width=4, help="the client's completed requests", is_secondary=True),
 )
 MESSAGE_KINDS = (
     MessageKind("request", "◇", "plain"),

@@ -45,12 +45,12 @@ CDF_BLOCKS = 500  # recent blocks in the distribution of block intervals
 CDF_RANGE_INTERVALS = 5  # the width of its x axis, in mean intervals
 
 COLUMNS = (
-    Column("share", "power", "right", 6, "share of the hash power", is_secondary=True),
-    Column("tip", "tip", "left", 8, "height and id of the node's tip", is_pinned=True),
-    Column("mined", "mined", "right", 5, "valid blocks mined"),
-    Column("revenue", "revenue", "right", 5, "share of the canonical blocks", is_secondary=True),
-    Column("reorgs", "reorgs", "right", 6, "recent reorgs, up to 8", is_secondary=True),
-    Column("pool", "mempool", "right", 5, "transactions in the mempool", is_secondary=True),
+    Column("share", "power", align="right", width=6, help="share of the hash power", is_secondary=True),
+    Column("tip", "tip", width=8, help="height and id of the node's tip", is_pinned=True),
+    Column("mined", "mined", align="right", width=5, help="valid blocks mined"),
+    Column("revenue", "revenue", align="right", width=5, help="share of the canonical blocks", is_secondary=True),
+    Column("reorgs", "reorgs", align="right", width=6, help="recent reorgs, up to 8", is_secondary=True),
+    Column("pool", "mempool", align="right", width=5, help="transactions in the mempool", is_secondary=True),
 )
 MESSAGE_KINDS = (
     MessageKind("inv", "·", "dim", quiet=True),

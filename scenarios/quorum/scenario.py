@@ -68,7 +68,7 @@ class QuorumStore(QuorumInvariants):
             "rate": 20.0,
         },
     }
-    roles = (Role("n{}", Node, "nodes", digits=0), Role("c{}", Client, "clients", digits=0))
+    roles = (Role("n{}", Node, count="nodes", digits=0), Role("c{}", Client, count="clients", digits=0))
     numbered_per_role = True
     horizon = 120.0
     default_speed = 0.5
@@ -76,7 +76,11 @@ class QuorumStore(QuorumInvariants):
     preview_at = 6.0
     columns = (
         Column(
-            "activity", "activity", "left", 14, "a client's last result, or the hints that a node keeps", is_pinned=True
+            "activity",
+            "activity",
+            width=14,
+            help="a client's last result, or the hints that a node keeps",
+            is_pinned=True,
         ),
     )
     misbehaviours = MISBEHAVIOURS

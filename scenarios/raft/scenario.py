@@ -58,14 +58,14 @@ class Raft(StoreScenario):
     default_speed = 0.05
     preview_at = 0.6
     numbered_per_role = True
-    roles = (Role("s{}", Server, "servers"), Role("c-{}", Client, "clients"))
+    roles = (Role("s{}", Server, count="servers"), Role("c-{}", Client, count="clients"))
     titles = (Title("leader", "the leader with the highest term", lambda sim, agent: current_leader(sim) is agent),)
     columns = (
-        Column("term", "term", "right", 4, "current term"),
-        Column("log", "log", "right", 3, "index of the last log entry"),
-        Column("commit", "commit", "right", 6, "commit index", is_pinned=True),
-        Column("vote", "vote", "left", 4, "the candidate it voted for in this term"),
-        Column("asked", "requests", "right", 6, "requests that the client has issued"),
+        Column("term", "term", align="right", width=4, help="current term"),
+        Column("log", "log", align="right", width=3, help="index of the last log entry"),
+        Column("commit", "commit", align="right", width=6, help="commit index", is_pinned=True),
+        Column("vote", "vote", width=4, help="the candidate it voted for in this term"),
+        Column("asked", "requests", align="right", width=6, help="requests that the client has issued"),
     )
     key_event_labels: ClassVar[Mapping[str, str]] = {
         "elected": "leader elected",

@@ -111,15 +111,27 @@ class Scaling(ScalingInvariants):
     hunt_params: ClassVar[Mapping[str, Any]] = {"horizon": 10.0}
     experiments = EXPERIMENTS
     columns = (
-        Column("tasks", "tasks", "right", 5, "assigned or open tasks"),
-        Column("done", "done", "right", 6, "tasks done", is_secondary=True),
-        Column("busy", "busy", "right", 4, "reported utilization", is_secondary=True),
+        Column("tasks", "tasks", align="right", width=5, help="assigned or open tasks"),
+        Column("done", "done", align="right", width=6, help="tasks done", is_secondary=True),
+        Column("busy", "busy", align="right", width=4, help="reported utilization", is_secondary=True),
         Column(
-            "suspicion", "suspicion", "right", 6, "suspicion level: φ, or the share of the timeout", is_secondary=True
+            "suspicion",
+            "suspicion",
+            align="right",
+            width=6,
+            help="suspicion level: φ, or the share of the timeout",
+            is_secondary=True,
         ),
-        Column("pace", "pace", "right", 6, "recent task duration relative to the expected one", is_secondary=True),
-        Column("team", "team", "left", 7, "the lead of its team", is_secondary=True),
-        Column("detector", "detector", "left", 9, "whether its manager has noticed that it stopped", is_pinned=True),
+        Column(
+            "pace",
+            "pace",
+            align="right",
+            width=6,
+            help="recent task duration relative to the expected one",
+            is_secondary=True,
+        ),
+        Column("team", "team", width=7, help="the lead of its team", is_secondary=True),
+        Column("detector", "detector", width=9, help="whether its manager has noticed that it stopped", is_pinned=True),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "done": "tasks done",

@@ -74,10 +74,10 @@ class Scheduling(SchedulingInvariants):
     hunt_variations = ("policy", "workload", "objective")
     experiments = EXPERIMENTS
     columns = (
-        Column("busy", "busy", "right", 4, "share of the time that it has been busy"),
-        Column("speed", "speed", "right", 5, "work per second"),
-        Column("price", "price", "right", 5, "cost of a busy second"),
-        Column("capabilities", "capabilities", "left", 8, "its capabilities"),
+        Column("busy", "busy", align="right", width=4, help="share of the time that it has been busy"),
+        Column("speed", "speed", align="right", width=5, help="work per second"),
+        Column("price", "price", align="right", width=5, help="cost of a busy second"),
+        Column("capabilities", "capabilities", width=8, help="its capabilities"),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "done": "done",

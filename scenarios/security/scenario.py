@@ -64,19 +64,19 @@ class Security(SecurityMetrics, SecurityInvariants):
     }
     preview_at = 5.0
     roles = (
-        Role("broker", Broker, 1),
-        Role("authority", Authority, 1),
-        Role("auditor", Auditor, 1),
-        Role("w-{}", Worker, "workers"),
-        Role("c-{}", Client, "clients"),
-        Role("p-{}", Party, "parties"),
+        Role("broker", Broker, count=1),
+        Role("authority", Authority, count=1),
+        Role("auditor", Auditor, count=1),
+        Role("w-{}", Worker, count="workers"),
+        Role("c-{}", Client, count="clients"),
+        Role("p-{}", Party, count="parties"),
     )
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     max_byzantine: ClassVar[Mapping[str, int | str]] = {"broker": 1, "client": 1, "worker": 1, "party": "threshold"}
     hunt_params: ClassVar[Mapping[str, Any]] = {"clients": 2, "workers": 1, "tasks": 2, "rate": 2.0, "parties": 3}
     hunt_variations = ("attack", "mode", "revoke_after=1")
-    columns = (Column("log", "log", "right", 4, "entries in the agent's audit log"),)
+    columns = (Column("log", "log", align="right", width=4, help="entries in the agent's audit log"),)
     message_kinds = (
         MessageKind("handshake", "◇", "blue"),
         MessageKind("call", "▶", "accent"),

@@ -36,7 +36,7 @@ from scenarios.streams.tutorials import EXPERIMENTS
 
 A = TypeVar("A", bound=Agent)
 
-CONSUMERS = Role("c-{}", Consumer, "consumers", digits=2)
+CONSUMERS = Role("c-{}", Consumer, count="consumers", digits=2)
 MAX_KEY_CHARS = 200
 
 
@@ -71,18 +71,37 @@ class Streams(StreamsMetrics, StreamsInvariants):
     # Consumers come last, so that those that join have adjacent ids, and therefore distinct colours.
     size_params = ("consumers", "brokers")
     roles = (
-        Role("coordinator", Coordinator, 1),
-        Role("orchestrator", Orchestrator, 1),
-        Role("b-{}", Broker, "brokers"),
-        Role("controller", Controller, 1),
-        Role("registry", Registry, 1),
+        Role("coordinator", Coordinator, count=1),
+        Role("orchestrator", Orchestrator, count=1),
+        Role("b-{}", Broker, count="brokers"),
+        Role("controller", Controller, count=1),
+        Role("registry", Registry, count=1),
         CONSUMERS,
     )
     titles = (Title("leader", "the broker that leads partition t0-0", _leads_first_partition),)
     columns = (
-        Column("partitions", "partitions", "right", 5, "partitions that a broker leads or a consumer holds"),
-        Column("lag", "lag", "right", 5, "uncommitted records in the consumer's partitions", is_pinned=True),
-        Column("schema", "schema", "right", 6, "version of the schema that it writes, reads or last registered"),
+        Column(
+            "partitions",
+            "partitions",
+            align="right",
+            width=5,
+            help="partitions that a broker leads or a consumer holds",
+        ),
+        Column(
+            "lag",
+            "lag",
+            align="right",
+            width=5,
+            help="uncommitted records in the consumer's partitions",
+            is_pinned=True,
+        ),
+        Column(
+            "schema",
+            "schema",
+            align="right",
+            width=6,
+            help="version of the schema that it writes, reads or last registered",
+        ),
     )
     misbehaviours = MISBEHAVIOURS
     hunt_params: ClassVar[Mapping[str, Any]] = {

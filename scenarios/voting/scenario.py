@@ -46,7 +46,7 @@ class Voting(VotingInvariants):
     default_speed = 0.5
     preview_at = 4.0
     numbered_per_role = True
-    roles = (Role("chair", Chair, 1), Role("v-{}", Voter, "voters", digits=0))
+    roles = (Role("chair", Chair, count=1), Role("v-{}", Voter, count="voters", digits=0))
     key_event_labels: ClassVar[Mapping[str, str]] = {
         "opened": "poll opened",
         "plotted": "strategic vote",
@@ -71,8 +71,8 @@ class Voting(VotingInvariants):
     }
     hunt_variations = ("rule", "culture=spatial,single-peaked,mallows", "quorum=0,1", "delegation=0,1", "strategic=0.6")
     columns = (
-        Column("prefers", "prefers", "left", 9, "the voter's true ranking, unless its ballot is the same"),
-        Column("votes", "votes", "right", 5),
+        Column("prefers", "prefers", width=9, help="the voter's true ranking, unless its ballot is the same"),
+        Column("votes", "votes", align="right", width=5),
     )
     message_kinds = (MessageKind("proposal", "◇"), MessageKind("ballot", "■", "good"), MessageKind("result", "◆"))
     phases = "proposal", "ballot", "result"

@@ -55,9 +55,9 @@ class Workflow(WorkflowCommands):
     preview_at = 9.0
     preview_params: ClassVar[Mapping[str, Any]] = presets["demo"]
     roles = (
-        Role("orch", Orchestrator, 1),
-        Role("service", Service, 1),
-        Role("w-{}", Worker, "workers", digits=0),
+        Role("orch", Orchestrator, count=1),
+        Role("service", Service, count=1),
+        Role("w-{}", Worker, count="workers", digits=0),
     )
     numbered_per_role = True
     titles = (
@@ -70,8 +70,8 @@ class Workflow(WorkflowCommands):
     unsafe = (*WorkflowCommands.unsafe, "redefine data=generated")
     experiments = EXPERIMENTS
     columns = (
-        Column("execution", "execution", "left", 6, "the execution that its task belongs to"),
-        Column("done", "done", "right", 5, "tasks completed"),
+        Column("execution", "execution", width=6, help="the execution that its task belongs to"),
+        Column("done", "done", align="right", width=5, help="tasks completed"),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "succeeded": "succeeded",

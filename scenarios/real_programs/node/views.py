@@ -20,8 +20,8 @@ from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.schedule import current_phase, starting_nodes, time_left
 
 COLUMNS = (
-    Column("in", "in", "right", 6, "lines that a node has read, or successful replies to a client"),
-    Column("out", "out", "right", 6, "lines that a node has written, or a client's requests"),
+    Column("in", "in", align="right", width=6, help="lines that a node has read, or successful replies to a client"),
+    Column("out", "out", align="right", width=6, help="lines that a node has written, or a client's requests"),
 )
 
 

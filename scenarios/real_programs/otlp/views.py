@@ -21,8 +21,8 @@ from scenarios.real_programs.otlp.spans import ROLES, receiver_of
 MAX_PRINTED_ROWS = 20
 
 COLUMNS = (
-    Column("calls", "calls", "right", 6, "calls that it received"),
-    Column("errors", "errors", "right", 6, "those that failed"),
+    Column("calls", "calls", align="right", width=6, help="calls that it received"),
+    Column("errors", "errors", align="right", width=6, help="those that failed"),
 )
 
 

@@ -16,8 +16,8 @@ from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.proxy import Proxy
 
 COLUMNS = (
-    Column("in", "in", "right", 6, "messages received"),
-    Column("out", "out", "right", 6, "messages sent"),
+    Column("in", "in", align="right", width=6, help="messages received"),
+    Column("out", "out", align="right", width=6, help="messages sent"),
 )
 REPLY_KINDS = (
     MessageKind("response", "○", "good"),

@@ -31,8 +31,14 @@ MAX_PRINTED_ENTRIES = 10
 DIAGRAM_WINDOW = 4 * SECOND
 
 COLUMNS = (
-    Column("pending", "pending", "right", 7, "entries that it has read and not acknowledged"),
-    Column("acked", "acked", "right", 6, "acknowledged entries; a group counts those whose consumer is unknown"),
+    Column("pending", "pending", align="right", width=7, help="entries that it has read and not acknowledged"),
+    Column(
+        "acked",
+        "acked",
+        align="right",
+        width=6,
+        help="acknowledged entries; a group counts those whose consumer is unknown",
+    ),
 )
 PENDING = MatrixCell("●", "pending", "accent")
 REDELIVERED = MatrixCell("▲", "redelivered", "warn")
