@@ -50,6 +50,6 @@ def test_the_site_shows_the_theme_runs_progress_place_and_layout_of_a_visitor(ta
     tab.follow("#pow?seed=7", until="Block tree")
     widths = stored_state("layouts.json")["pow medium"]["sizes"]["overview"]["100"]
     column = round(tab.size[0] * widths[0] / sum(widths))
-    tab.wait_for(rf"(?m)^.{{{column}}}┌ 3 Messages")
+    tab.wait_for(rf"(?m)^.{{{column}}}╭─ 3 Messages")
     assert set(STORED["files"]) <= set(tab.stored_files())
     assert tab.errors == []

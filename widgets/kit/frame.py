@@ -7,7 +7,7 @@ from typing import NamedTuple
 from widgets.kit.text import Line
 
 
-class Frame(NamedTuple):
+class Edges(NamedTuple):
     """The characters of a frame. `top_left` and `top_right` are the ends of its title bar."""
 
     top_left: str
@@ -27,11 +27,11 @@ class Frame(NamedTuple):
         return [(f"{self.bottom_left}{self.dash * (width - 2)}{self.bottom_right}", ink)]
 
 
-BOX = Frame("╭─", "╮", "─", "│", "│", "╰", "╯")
-HEAVY_BOX = Frame("┏━", "┓", "━", "┃", "┃", "┗", "┛")
-RULE = Frame("─", " ", "─")
-HEAVY_RULE = Frame("━", " ", "━")
-RULE_WITH_DIVIDER = Frame("┌", " ", "─", "│")
-HEAVY_RULE_WITH_DIVIDER = Frame("┍", " ", "━", "│")
-HIGHLIGHTED_RULE = Frame("┏", "┓", "━", "┃", "┃", "┗", "┛")
+BOX = Edges("╭─", "╮", "─", "│", "│", "╰", "╯")
+HEAVY_BOX = Edges("┏━", "┓", "━", "┃", "┃", "┗", "┛")
+RULE = Edges("─", " ", "─")
+HEAVY_RULE = Edges("━", " ", "━")
+RULE_WITH_DIVIDER = Edges("┌", " ", "─", "│")
+HEAVY_RULE_WITH_DIVIDER = Edges("┍", " ", "━", "│")
+HIGHLIGHTED_RULE = Edges("┏", "┓", "━", "┃", "┃", "┗", "┛")
 """The frame of a pane without a box that a tutorial refers to. Only its corners are drawn."""

@@ -183,9 +183,10 @@ class Pane(Drawing):
         return self.has_focus_within or self._highlighted
 
     @property
-    def _frame(self) -> frame.Frame:
+    def _frame(self) -> frame.Edges:
         if self.is_boxed:
-            is_heavy = self._highlighted or (self.app.no_color and self.has_focus_within)
+            may_lack_colour = self.app.no_color or getattr(self.app, "is_plain", False)  # plain: limited to ASCII
+            is_heavy = self._highlighted or (may_lack_colour and self.has_focus_within)
             return frame.HEAVY_BOX if is_heavy else frame.BOX
         if self._highlighted:
             return frame.HIGHLIGHTED_RULE

@@ -106,6 +106,17 @@ class Terminal:
             f"{texts}{f', and not {gone!r}' if gone else ''}",
         )
 
+    def wait_for_focus(self, title: str) -> None:
+        """Wait until the pane with this number and title has the focus: its corner has the colour of its number."""
+
+        def has_focus() -> bool:
+            for y, line in enumerate(self.screen.display):
+                if (x := line.find(f"╭─ {title}")) >= 0:
+                    return self.screen.buffer[y][x].fg == self.screen.buffer[y][x + 3].fg
+            return False
+
+        self.wait_until(has_focus, f"the focus on {title}")
+
     def wait_until(self, condition: Callable[[], bool], what: str) -> str:
         """Wait until a condition holds."""
         end = time.monotonic() + TIMEOUT_S

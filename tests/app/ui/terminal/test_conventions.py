@@ -42,17 +42,18 @@ def test_help_footer_palette_numbers_filter_and_zoom(terminal: Open) -> None:
     here.wait_for("c  Crash a-01", gone="Freeze a-01")
     here.press("enter")
     here.wait_for("a-01 crashed", gone="esc Close")
-    for focused in ("━ 2 Agents", "┍ 3 Messages", "┍ 4 Metrics", "━ 5 Events", "━ 1 Propagation"):
-        here.press(focused.split()[1])
-        here.wait_for(focused)
+    for focused in ("2 Agents", "3 Messages", "4 Metrics", "5 Events", "1 Propagation"):
+        here.press(focused[0])
+        here.wait_for_focus(focused)
     here.press("2", "/", *"a-03", "enter")
     here.wait_for("a-03", "/a-03")
     here.press("escape")
     here.wait_for("a-04", gone="/a-03")
     here.press("z")
-    here.wait_for("━ 2 Agents", gone="1 Propagation")
+    here.wait_for("2 Agents", gone="1 Propagation")
     here.press("escape")
-    here.wait_for("━ 2 Agents", "1 Propagation")
+    here.wait_for("1 Propagation")
+    here.wait_for_focus("2 Agents")
 
 
 def test_mouse_clicks_and_resizing_during_a_run(terminal: Open) -> None:
@@ -63,11 +64,12 @@ def test_mouse_clicks_and_resizing_during_a_run(terminal: Open) -> None:
     here.press("escape")
     here.wait_for("PAUSED", gone="Reading the main view")
     here.press("2")
-    here.wait_for("━ 2 Agents")
+    here.wait_for_focus("2 Agents")
     here.resize(59, 17)
     here.wait_for("needs 60×18 characters; this terminal has 59×17.")
     here.resize(200, 60)
-    here.wait_for("━ 2 Agents", "3 Messages", "1 Propagation", "4 Metrics", "5 Events")
+    here.wait_for("3 Messages", "1 Propagation", "4 Metrics", "5 Events")
+    here.wait_for_focus("2 Agents")
 
 
 def test_a_theme_rebound_keys_and_hjkl(terminal: Open, settings: Callable[[str], dict[str, str]]) -> None:
@@ -80,7 +82,7 @@ def test_a_theme_rebound_keys_and_hjkl(terminal: Open, settings: Callable[[str],
     here.press("G", "Y")
     here.wait_for("a-08 ✕ crashed", "a-08 crashed")
     here.press("3", "l", "h")  # arrows, and neither links nor heal
-    here.wait_for("3 Messages ━")
+    here.wait_for_focus("3 Messages")
     assert "Latency" not in here.settle() and "Partition healed" not in here.text
     here.press("\x1bl")
     here.wait_for("Link faults", "bandwidth")

@@ -28,7 +28,7 @@ def test_a_session_from_the_menu_through_faults_and_back(terminal: Open) -> None
     here.press("space")
     here.wait_for("PAUSED")
     here.press("2")
-    here.wait_for("━ 2 Agents")
+    here.wait_for_focus("2 Agents")
     here.press("down", "c")
     here.wait_for("a-02 ✕ crashed", "a-02 crashed")
     here.press("p")
@@ -140,10 +140,10 @@ def test_the_mouse_reaches_agents_panes_and_keys(terminal: Open) -> None:
     here.click("c Crash")
     here.wait_for("a-05 ✕ crashed", "a-05 crashed")
     here.press("3")
-    here.wait_for("3 Messages ━")
+    here.wait_for_focus("3 Messages")
     for target, view in pairwise(("v Next view", "exchanges", "sequence", "log")):
         here.click(target)
-        here.wait_for(f"━ {view} ")
+        here.wait_for(f"─ {view} ")
     here.wait_for("crash")
     here.press("q")
     assert here.status() == 0

@@ -118,7 +118,7 @@ async def test_borders_are_dragged_with_the_mouse() -> None:
         assert regions(screen)[METRICS].width == metrics.width + 10
         await drag(pilot, (15, network.y), (15, network.y - 5))
         assert regions(screen)[MESSAGES].y == network.y - 5
-        await drag(pilot, (15, network.y - 6), (15, 0))  # by the bottom of the main view's box
+        await drag(pilot, (15, network.y - 6), (15, 3))  # by the bottom of the main view's box
         assert regions(screen)[MAIN_VIEW].height == 8
 
 
