@@ -15,10 +15,7 @@ _TIME_UNITS_S = (("day", 86_400), ("hour", 3_600), ("minute", 60))
 def format_progress(hunt: ExhaustiveHunt) -> str:
     """Return the text beside the progress bar, which stands for the runs with the current number of faults."""
     search = hunt.search
-    text = f"K={search.current_faults}: {plural(search.runs, 'run')}"
-    if hunt.seconds_left is None or not hunt.is_estimate_steady:
-        return text
-    return f"{text}, about {_rough_time(hunt.seconds_left)} left"
+    return f"K={search.current_faults}: {plural(search.runs, 'run')}"
 
 
 def format_verdict(search: ExhaustiveSearch) -> str:

@@ -21,9 +21,6 @@ from engine.tools.hunt.enumeration import Batch, Enumeration, RunOutcome
 from engine.tools.hunt.exhaustive import ExhaustiveSearch, run_batch
 from engine.tools.hunt.trial import TrialResult
 
-MIN_PROGRESS = 0.0002  # below this, an estimate of the time left changes too much to show beside the progress bar
-MIN_ESTIMATE_S = 1.0  # likewise, for the time that was measured
-
 
 class ExhaustiveHunt(BaseHunt):
     """Executes every run that `spec.exhaustive` asks for. Its counterexample has the fewest faults, and is not
@@ -84,11 +81,6 @@ class ExhaustiveHunt(BaseHunt):
     def seconds_left(self) -> float | None:
         """An estimate of the time that the remaining runs with the current number of faults take, if there is one."""
         return self._level_seconds * (1 - self.progress) / self.progress if self.progress else None
-
-    @property
-    def is_estimate_steady(self) -> bool:
-        """Whether enough has been measured to show `seconds_left` while the search runs."""
-        return self.progress >= MIN_PROGRESS and self._level_seconds >= MIN_ESTIMATE_S
 
     @property
     def _level_seconds(self) -> float:

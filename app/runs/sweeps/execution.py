@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-import time
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from types import ModuleType
@@ -16,7 +15,6 @@ from app.runs.recordings.source import hash_source
 from app.runs.sweeps.cluster import DaskPool
 from app.runs.sweeps.trial import JobRunner, Row
 from engine.base.commands.vocabulary import ScheduledCommand
-from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
 from engine.tools.sweep.limits import check_size
 from engine.tools.sweep.plan import Job, Point, make_plan
@@ -79,11 +77,9 @@ class Sweep:
         stored = sum(map(len, finished.values()))
         runs = self.plan.runs
         missing = (job for job in self.plan.jobs() if job.seed not in finished.get(self._axis_values(job.params), ()))
-        started = time.monotonic()
         for count, (_, row) in enumerate(pool.map(missing), stored + 1):
             store(row)
-            remaining_s = (time.monotonic() - started) / (count - stored) * (runs - count)
-            on_progress(count / runs, f"{count:,} of {plural(runs, 'run')}, {_format_estimate(remaining_s)} left")
+            on_progress(count / runs, f"{count:,} of {plural(runs, 'run')}")
 
     def _axis_values(self, params: Point) -> tuple[Value, ...]:
         return tuple([params[axis.name] for axis in self.plan.axes])
@@ -91,10 +87,3 @@ class Sweep:
 
 def _is_scenario_of_file(scenario_class: type[Scenario], module: ModuleType, source: bytes) -> bool:
     return load_file(Path(str(module.__file__)), source) is scenario_class
-
-
-def _format_estimate(remaining_s: float) -> str:
-    """Format an estimated time coarsely: `40s`, `12m`, `3.5h`."""
-    if remaining_s < 90:
-        return brief_duration(round(remaining_s) * SECOND)
-    return f"{remaining_s / 60:.0f}m" if remaining_s < 5400 else f"{remaining_s / 3600:.1f}h"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
@@ -72,10 +71,8 @@ def test_a_script_is_a_fixed_prefix(capsys, tmp_path: Path):
     assert "\nFaults were placed after the script's last command, at 1s\n" in text
 
 
-def test_progress_estimates_the_time_left(monkeypatch):
-    clock = SimpleNamespace(monotonic=lambda: 60.0 * len(texts))
+def test_progress_starts_again_for_each_number_of_faults():
     texts = []
-    monkeypatch.setattr(exhaustive, "time", clock)
     spec = HuntSpec(CORRECT, PARAMS, faults=("loss",), exhaustive=ExhaustiveOptions(2))
     shares = []
 
@@ -85,7 +82,7 @@ def test_progress_estimates_the_time_left(monkeypatch):
         return True
 
     exhaustive.ExhaustiveHunt(spec, Budget(), 1, on_progress).run()
-    assert texts[-10].startswith("K=2: ") and texts[-10].endswith(" minutes left")
+    assert texts[-10].startswith("K=2: ") and texts[-10].endswith(" runs")
     assert shares[6:] == sorted(shares[6:]) and shares[6] == 0 and shares[-1] > 0.7
 
 
