@@ -35,6 +35,10 @@ NAVIGATION = "Navigation"
 RUN = "Run"
 TUTORIAL = "Tutorial"
 
+# Users' settings and tutorials name these two actions by their released ids, which no longer describe them.
+LIST_ID = "own"  # opens the list of actions
+UNDO_ID = "tour.back"  # undoes the latest action; in a tutorial, retries the step or goes back
+
 LIVE: tuple[Action, ...] = (
     Action("pause", "space", "toggle_pause", "Pause", "Pause or resume", TIME, 0),
     Action("step", "full_stop", "step", "Step", "Run one event", TIME, 4, "."),
@@ -189,7 +193,7 @@ LIVE: tuple[Action, ...] = (
     Action("links", "l", "links", "Links", "Set latency, loss, duplication, reordering or bandwidth", FAULTS, 6),
     Action("misbehave", "b", "byzantine", "Byzantine", "Give the selected agent a Byzantine fault", FAULTS, 6),
     Action(
-        "own",
+        LIST_ID,
         "i",
         "list_actions",
         "Actions",
@@ -366,7 +370,7 @@ LIVE: tuple[Action, ...] = (
         "tour.leave", "E", "tutorial('leave')", "Leave tutorial", "Leave the tutorial and keep the run", TUTORIAL, 30
     ),
     Action(
-        "tour.back",
+        UNDO_ID,
         "backspace",
         "undo_or_go_back",
         "Undo",
@@ -517,7 +521,7 @@ MUTATING = frozenset(
 )
 """The actions that a read-only run refuses."""
 _NOT_IN_COMPARISON = MUTATING | {
-    "own",
+    LIST_ID,
     "command",
     "link",
     "save",
@@ -528,7 +532,7 @@ _NOT_IN_COMPARISON = MUTATING | {
     "try",
     "odds",
     "tour.on",
-    "tour.back",
+    UNDO_ID,
     "tour.leave",
     "noted-next",
     "noted-before",

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import cache, partial
 
 from app.runs.live.named_agent import find_named_agent
-from app.ui.bindings.actions import BY_ID, Action
+from app.ui.bindings.actions import BY_ID, LIST_ID, UNDO_ID, Action
 from app.ui.bindings.entries import ActionEntry, search
 from app.ui.screens.live.action_wording import CONTROL_WORDING, KEYWORDS, PARAMETERS, PICTURE, Wording, keyed_entry
 from app.ui.screens.live.command_entries import NETWORK, REPAIRS, CommandEntries, agent_group
@@ -83,7 +83,7 @@ class ActionListController:
         """Sort `entries` by group, and make them agree with `actions`: one entry for each, and none for any other."""
         allowed = {action.id for action in actions}
         entries = [entry for entry in entries if entry.action is None or entry.action.id in allowed]
-        listed = {BY_ID["own"].id, *[entry.action.id for entry in entries if entry.action]}
+        listed = {LIST_ID, *[entry.action.id for entry in entries if entry.action]}
         for action in actions:
             if action.id not in listed:
                 wording = Wording(action.label, action.help, KEYWORDS.get(action.id, ""))
@@ -117,7 +117,7 @@ class ActionListController:
 
     def _controls(self) -> Iterator[ActionEntry]:
         for action_id, wording in CONTROL_WORDING.items():
-            if action_id != "tour.back" or self._host.tutorial is None:
+            if action_id != UNDO_ID or self._host.tutorial is None:
                 yield keyed_entry(self._host.app, BY_ID[action_id], CONTROLS, wording)
 
     def _parameters(self) -> Iterator[ActionEntry]:

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from textual.app import App
 
-from app.ui.bindings.actions import Action
+from app.ui.bindings.actions import UNDO_ID, Action
 from app.ui.bindings.entries import ActionEntry
 
 
@@ -35,7 +35,7 @@ CONTROL_WORDING = {
     "back": Wording("Back one event", "Pause and rewind by one event", "go step previous backwards"),
     "landmark-before": Wording("Back to a key event", "Rewind to the previous key event, such as a fault", "go"),
     "go": Wording("Go to a time", "Rewind or skip ahead to any moment", "back jump seek forward rewind skip seconds"),
-    "tour.back": Wording("Undo", "Take back your latest action", "take back fault revert cancel mistake"),
+    UNDO_ID: Wording("Undo", "Take back your latest action", "take back fault revert cancel mistake"),
     "manual": Wording(
         "Manual mode",
         "Start or end the mode in which you deliver or drop each message",

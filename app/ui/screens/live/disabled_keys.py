@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from app.runs.live.runs import Runs
-from app.ui.bindings.actions import MUTATING
+from app.ui.bindings.actions import MUTATING, UNDO_ID
 from app.ui.guides.repairs import down_agents, link_resets
 
 
@@ -37,7 +37,7 @@ def unavailable_actions(
         "reload": not has_scenario_file,
         "cause": not has_status_event,
         **dict.fromkeys(("back", "start", "landmark-before"), not history.sim.events),
-        "tour.back": not has_tutorial and not can_undo,
+        UNDO_ID: not has_tutorial and not can_undo,
         **dict.fromkeys(("tour.on", "tour.leave"), not has_tutorial),
     }
     unavailable = frozenset([action_id for action_id, has_no_effect in is_unavailable.items() if has_no_effect])

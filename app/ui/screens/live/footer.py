@@ -9,7 +9,7 @@ from typing import NamedTuple
 from textual.binding import Binding
 from textual.widget import Widget
 
-from app.ui.bindings.actions import BY_ID, Action
+from app.ui.bindings.actions import BY_ID, LIST_ID, UNDO_ID, Action
 from app.ui.bindings.pane_keys import pane_bindings
 from app.ui.screens.key_hints import GAP_CELLS, Hint, KeyHints, displayed_key, has_key
 from widgets.kit.clickable import KEY_INK, LABEL_INK, clickable
@@ -21,7 +21,7 @@ SPEED = "Speed"
 UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
 BESIDE_CAPTION = ("pause", "peel", "help")
-BESIDE_PANE_KEYS = ("manual", "help", "back", "tour.back", "pause", "own", "command", "face", "export", "menu", "quit")
+BESIDE_PANE_KEYS = ("manual", "help", "back", UNDO_ID, "pause", LIST_ID, "command", "face", "export", "menu", "quit")
 """The actions that follow the keys of a pane, the most useful first."""
 _SENTENCE_END = re.compile(r"(?<=\.) ")
 

@@ -13,7 +13,7 @@ from app.base.system.loop_activity import has_ready_callbacks
 from app.runs.live.command_forms import CommandForm
 from app.runs.live.driver import Driver
 from app.runs.live.session import Session
-from app.ui.bindings.actions import LIVE, MUTATING, bindings
+from app.ui.bindings.actions import LIVE, MUTATING, UNDO_ID, bindings
 from app.ui.bindings.entries import ActionEntry
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.help.scenario_sections import Topic
@@ -282,7 +282,7 @@ class LiveScreen(SizedScreen):
         self.panes.selection_line.show(self.selection.summary(), unavailable)
         pane = PendingPane if self.panes.messages.pending.has_focus else None
         unavailable |= self.pending.unavailable_keys() if pane else frozenset()
-        labels = self.pending.key_labels() | ({"tour.back": ""} if self.tutorial else {})  # the panel has that key
+        labels = self.pending.key_labels() | ({UNDO_ID: ""} if self.tutorial else {})  # the panel has that key
         self.panes.footer.show(paused=self.driver.paused, unavailable=unavailable, labels=labels, pane=pane)
         self.suggestions.draw()
 

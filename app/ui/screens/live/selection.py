@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
+from app.ui.bindings.actions import LIST_ID
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout import LayoutController
 from app.ui.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS
@@ -135,7 +136,7 @@ class SelectionController:
         if item.kind == "main view":
             lines = self.main_view_description(item.key)
             if self._panes.main_view_with_selection(item.key).opens_items and not is_traced:
-                actions = ("inspect", *(["own"] if self._host.can_break_calls else []), "why")
+                actions = ("inspect", *([LIST_ID] if self._host.can_break_calls else []), "why")
                 return SelectionSummary(lines[0], " ".join(lines[1:2]), actions, name, enter_label="Open", main_keys=2)
             return SelectionSummary(lines[0], " ".join(lines[1:2]), actions, name, is_traced)
         if item.kind == "message" and (message := self._panes.messages.selected_in_flight):

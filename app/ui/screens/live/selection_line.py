@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
-from app.ui.bindings.actions import BY_ID, Action
+from app.ui.bindings.actions import BY_ID, LIST_ID, Action
 from app.ui.screens.key_hints import GAP_CELLS, Hint, KeyHints, displayed_key
 from widgets.kit.glyphs import ELLIPSIS
 from widgets.kit.text import Line, cells, clean, clip, clip_words
@@ -79,7 +79,7 @@ class SelectionLine(KeyHints):
             label = DETAILS
         elif action_id == "inspect":
             label = summary.enter_label
-        elif action_id == "own":
+        elif action_id == LIST_ID:
             label = "Break"
         elif action_id == "stage":
             label = "Next side"

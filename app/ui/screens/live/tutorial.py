@@ -15,7 +15,7 @@ from app.runs.live.tutorials.bookmark import BookmarkWriter
 from app.runs.live.tutorials.presenter import tutorial_view
 from app.runs.live.tutorials.progress import mark_completed, next_tutorial
 from app.runs.live.tutorials.runner import TutorialRunner
-from app.ui.bindings.actions import BY_ID, LIVE, Action
+from app.ui.bindings.actions import BY_ID, LIVE, UNDO_ID, Action
 from engine.base.viewdata.tutorial import KeyHint
 from engine.declarations.decorators import Experiment
 from scenarios.registry import find
@@ -146,7 +146,7 @@ class TutorialController:
         if runner.is_step_complete:
             return (self._key_hint("pause", "continue"),)
         if runner.problem:
-            return (self._key_hint("tour.back", "retry this step"),)
+            return (self._key_hint(UNDO_ID, "retry this step"),)
         if runner.needs_action and attempt.is_rewound:
             return (self._key_hint("pause", "return to this step"),)
         if runner.needs_action and not attempt.step.keys:
@@ -162,7 +162,7 @@ class TutorialController:
         runner = self.runner
         keys = []
         if runner.can_retry or runner.can_go_back:
-            keys.append(self._key_hint("tour.back", "retry" if runner.can_retry else "back"))
+            keys.append(self._key_hint(UNDO_ID, "retry" if runner.can_retry else "back"))
         if runner.attempt is None:
             return (*keys, self._key_hint("tour.leave", "leave"), self._key_hint("menu", "menu"))
         return (

@@ -12,7 +12,7 @@ from app.runs.live.command_forms import CommandForm
 from app.runs.live.follower import FollowingDriver
 from app.runs.live.session import Session
 from app.runs.real_programs.realtime.run import RealTimeRun, Source
-from app.ui.bindings.actions import LIVE, REAL_TIME, bindings
+from app.ui.bindings.actions import LIVE, REAL_TIME, UNDO_ID, bindings
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.live.dialogs.message_fault import MessageFaultDialog
 from app.ui.screens.live.screen import LiveScreen
@@ -46,7 +46,7 @@ def _refused_actions(source: Source) -> set[str]:
         "new-seed",
         "next-fault",
         "manual",
-        "tour.back",
+        UNDO_ID,
         *faults,
         *([] if source.starts_programs else ["stderr"]),
     }
