@@ -47,7 +47,7 @@ MIN_ROWS_FOR_ALL_PARTS = 24
 """Main views in a row show all their parts if they have this many rows. Otherwise they show only the first part."""
 
 
-class Placement(NamedTuple):
+class PaneFocus(NamedTuple):
     """The focused pane, the pane that stands in for a hidden one, and the zoom."""
 
     current: int
@@ -181,12 +181,12 @@ class LayoutController:
         self.focus_current()
 
     @property
-    def placement(self) -> Placement:
-        return Placement(self.current, self._substitute, self.is_zoomed)
+    def pane_focus(self) -> PaneFocus:
+        return PaneFocus(self.current, self._substitute, self.is_zoomed)
 
-    def return_to(self, placement: Placement) -> None:
-        """Show and focus the panes as they were at `placement`."""
-        self.current, self._substitute, self.is_zoomed = placement
+    def return_to(self, pane_focus: PaneFocus) -> None:
+        """Show and focus the panes as they were at `pane_focus`."""
+        self.current, self._substitute, self.is_zoomed = pane_focus
         self.arrange()
         self.focus_current()
 

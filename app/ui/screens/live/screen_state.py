@@ -27,7 +27,7 @@ class ScreenState:
         self._selection = selection
         self._was_paused = run.driver.paused
         self._view_name = panes.messages.view_name
-        self._placement = layout.placement
+        self._pane_focus = layout.pane_focus
         self._had_timeline_focus = panes.timeline.has_focus
         self._agent = selection.agent
         self._main_view_keys = [view.selected for view in panes.main_views]
@@ -40,7 +40,7 @@ class ScreenState:
         self._selection.deselect_items()
         self._host.app.set_focus(None)  # otherwise Messages passes the focus to its next view
         self._panes.messages.view_name = self._view_name
-        self._layout.return_to(self._placement)
+        self._layout.return_to(self._pane_focus)
         if self._had_timeline_focus:
             self._panes.timeline.focus()
         if self._agent in self._run.sim.present():
