@@ -159,9 +159,10 @@ def _main_view_rows(rows: int, default: int, frame: int, needs: RowNeeds) -> int
     """Return how many of the `rows` that it shares with the small panes the main view gets, with its `frame`.
 
     It gets its greatest height that leaves room for all agents, or else its least, but never more than its `default`.
+    Several sides get the multiple of their number that is nearest to `default`.
     """
     if not needs.main_view:
-        return default - default % needs.sides
+        return (default + (needs.sides - 1) // 2) // needs.sides * needs.sides
     limit = min(default, rows - _rows_for_agents(needs) - frame)
     height = max([height for height in needs.main_view if height + frame <= limit], default=needs.main_view[0])
     return min(default, max(height + frame, rows - MAX_SMALL_PANE_ROWS - frame))

@@ -165,7 +165,7 @@ def test_stored_sizes_keep_the_main_view_height_but_not_the_widths_of_other_pane
     ("rows", "needs", "expected"),
     [
         (32, RowNeeds(), (17, 10, 5)),
-        (36, RowNeeds(sides=3), (18, 13, 5)),
+        (36, RowNeeds(sides=3), (21, 10, 5)),
         (32, RowNeeds((11,), 10), (13, 14, 5)),
         (32, RowNeeds((12, 17), 7), (14, 13, 5)),
         (36, RowNeeds((12, 17), 7), (19, 12, 5)),
