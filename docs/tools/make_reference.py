@@ -7,6 +7,7 @@ page has two blocks that come from its guide, `<!-- summary -->` and `<!-- guide
 from __future__ import annotations
 
 import copy
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
@@ -15,6 +16,7 @@ import click
 from api_pages import api_pages, run_api_reference
 from formatting import PARAMETER_COLUMNS, Row, code, generated_page, paragraphs, parameter_row, sections, table, wrap
 from json_page import json_page
+from scenario_rules import scenario_rules
 
 from app.entry.commandline.commands import cli
 from app.ui.guides.instructions import instruction
@@ -49,7 +51,7 @@ COMMON_OPTION_USES = 3
 
 
 def scenario_reference(name: str) -> str:
-    """Return the page with the tables of the built-in scenario `name`."""
+    """Return the page with the tables and rules of the built-in scenario `name`."""
     scenario = find(name)
     tutorials = [(code(one.name), one.title) for one in scenario.experiments if one.steps]
     experiments = [(code(one.name), one.title) for one in scenario.experiments if not one.steps]
@@ -59,8 +61,8 @@ def scenario_reference(name: str) -> str:
         **{heading: declaration_table(name, heading) for heading in DECLARATION_COLUMNS},
     }
     tables["Parameters"] = paragraphs(tables["Parameters"], SHARED_OPTIONS)
-    introduction = f"The tables of the scenario [`{name}`](../../scenarios/{name}.md)."
-    return generated_page(f"{scenario.title}: reference", introduction, sections(tables))
+    introduction = f"The reference of the scenario [`{name}`](../../scenarios/{name}.md)."
+    return generated_page(f"{scenario.title}: reference", introduction, sections(tables | scenario_rules(name)))
 
 
 def declaration_table(name: str, heading: str) -> str:
@@ -115,7 +117,7 @@ def scenario_guide(name: str) -> dict[str, str]:
         (
             fault.title if step is fault else "then",
             markdown(instruction(step.command, scenario)),
-            markdown(with_parameters(step.effect, demo_params)),
+            markdown(with_parameters(re.sub(r"^{target}", "The agent", step.effect), demo_params)),
         )
         for fault in guide.faults
         for step in fault.steps()

@@ -5,6 +5,9 @@ goes through rounds of bidding until it is done, its deadline passes, or all con
 announces, awards, renews and pays only while it holds the leadership lease (`failover.py`).
 
 `bidding.py` picks the winner of a round, `awards.py` supervises its work, and `payment.py` pays for it.
+
+A manager checks a task's deadline when it announces the task, so a round that is open at the deadline can still award
+it.
 """
 
 from __future__ import annotations

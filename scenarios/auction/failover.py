@@ -7,6 +7,9 @@ starts, even in a partition (Gray & Cheriton, Leases, 1989; J.-F. Pâris, Voting
 
 The parameters set the length of the lease. If the network becomes too slow for it, a manager requests an extension in
 its heartbeats and claims. It relies only on an extension that a voter has confirmed, so every successor learns of it.
+
+The lease lasts 2 s, or two bidding windows if that is longer. An extension adds two round trips to it, and to the first
+lease of each award. Renewals of an award always last `lease`.
 """
 
 from __future__ import annotations

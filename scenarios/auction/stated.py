@@ -1,4 +1,9 @@
-"""Reads the values, costs and bids that the parameters state for each contractor."""
+"""Reads the values, costs and bids that the parameters state for each contractor.
+
+`stated_values` gives the bidders' values with `mode=single-item`, and `stated_costs` the contractors' costs in the
+other modes. Without them, these equal `stated_bids`. The amounts apply to every item or task, and set the default of
+`contractors`. A manager pays at most twice the largest amount. With `tasks=0`, tasks arrive only through `announce`.
+"""
 
 from __future__ import annotations
 

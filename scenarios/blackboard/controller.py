@@ -1,4 +1,9 @@
-"""The controller: it keeps an agenda of the sources' offers, and activates one source at a time."""
+"""The controller: it keeps an agenda of the sources' offers, and activates one source at a time.
+
+One control cycle has four messages: the board's change, each source's offer, the controller's activation, and the
+chosen source's contribution. The board applies a contribution only if nothing has changed since the source read the
+board.
+"""
 
 from __future__ import annotations
 

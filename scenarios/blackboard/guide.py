@@ -12,8 +12,8 @@ GUIDE = Guide(
     ),
     main_view=(
         "The problem is on the left, the board's newest entries are in the middle, and the controller's agenda is "
-        "on the right. Each entry has its author's colour, and clues are dim. In the agenda, `last` marks a "
-        "demoted source.\n\n"
+        "on the right. A digit in the grid has the colour of its author's name, and clues are dim. In the agenda, "
+        "`last` marks a demoted source.\n\n"
         "Press {stage} and select an entry with the arrow keys. {why} then marks its support, and a second {why} "
         "lists the events that posted it."
     ),

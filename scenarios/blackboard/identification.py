@@ -1,4 +1,11 @@
-"""The identification problem: sensors post noisy observations, and a fuser combines them by Bayes' rule."""
+"""The identification problem: sensors post noisy observations, and a fuser combines them by Bayes' rule.
+
+Each sensor posts one noisy observation, and the fuser posts the posterior. The solution is the most probable
+hypothesis, or the first of several. If a sensor stays silent, the board concludes without it.
+
+With `-p problem=identification -p evidence=A,A,A`, three sensors agree, and the posterior is 64/65. Two against one
+give 0.8.
+"""
 
 from __future__ import annotations
 

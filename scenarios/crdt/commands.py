@@ -1,4 +1,9 @@
-"""The commands that update a replica."""
+r"""The commands that update a replica.
+
+The text of a command is the rest of its line, up to 1,000 characters. Write it as a JSON string to keep spaces at its
+ends, a leading quote or a `#`, as in `insert r1 0 "say \"hi\" "`. Positions count Unicode code points from 0. Removing
+an element that the replica does not have changes nothing, and gives a warning.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,17 @@
-"""Decides which concurrent updates conflict, and explains how each data type resolves them."""
+"""Decides which concurrent updates conflict, and explains how each data type resolves them.
+
+- `pn-counter` takes `add r1 5` and `remove r1 2`. It has no conflicts, because all amounts count.
+- `2p-set` takes `add r1 milk` and `remove r1 milk`. An add and a remove of one element conflict. The remove wins, and
+  later adds are lost too.
+- `or-set` has the same commands and conflicts, but the add wins.
+- `lww-register` takes `set r1 blue`. Writes of different values conflict. The greater timestamp wins, and then the
+  greater replica id.
+- `mv-register` has the same command and conflicts, but keeps all values until the next write.
+- `rga` takes `insert r1 0 hello` and `delete r1 0 2`. Inserts after the same character conflict. The greater id
+  (Lamport time, replica) goes first.
+
+The `2p-set` and the `rga` keep tombstones. The `or-set` and the `mv-register` use a causal context instead.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,19 @@
-"""A replica, and the three ways to synchronize it: by state, by delta and by operation."""
+"""A replica, and the three ways to synchronize it: by state, by delta and by operation.
+
+Every `interval`, a replica contacts up to three of its neighbours in turn, and sends what they have not acknowledged.
+This repairs losses and relays updates on any topology. `sync` selects the message:
+
+- `state` is the whole state. Merging is commutative, associative and idempotent, so order and duplicates do not matter.
+- `delta` is the join of the unacknowledged deltas, which are small states (Almeida et al. 2018).
+- `op` is a list of operations, which are also broadcast at once. The receiver drops duplicates, and holds an operation
+  back until it has all that its vector clock names.
+
+A replica buffers up to 256 deltas or operations, and loses them in a crash. A neighbour that needs older ones gets the
+whole state.
+
+`bytes_sent` compares the three modes. Deltas and operations save the most when the state is large, as with `rga`.
+`metadata_bytes` measures the stored state, which has the same form in every mode.
+"""
 
 from __future__ import annotations
 

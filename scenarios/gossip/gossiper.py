@@ -213,7 +213,16 @@ class Gossiper(Member):
     # §2, deletion: removing an update is not enough, because the next exchange would bring it back
 
     def delete(self, key: str) -> None:
-        """Replace the update `key` with a death certificate or, if the run has none, remove this agent's copy."""
+        """Replace the update `key` with a death certificate or, if the run has none, remove this agent's copy.
+
+        A death certificate (Demers et al., §2) supersedes the deleted version and older ones, and a later `update`
+        supersedes the certificate. Agents discard it `certificate_ttl` after the deletion, each by its own clock.
+        Events reports an update that returns after its deletion as resurrected.
+
+        After a deletion, the main view starts with the matrix, which shows `∅` for each agent that holds the
+        certificate. The coverage metrics count a certificate as a copy of its update, and leave out a deleted update
+        that no live agent holds.
+        """
         if self._params.death_certificates:
             entry = self.facts[key]
             self.publish(DeathCertificate(key, entry.version, entry.origin, entry.text, max(0, self.ctx.now)))

@@ -1,4 +1,7 @@
-"""The shape of the tree when all agents are up. Every agent can compute it, so joins and failures need no rewiring."""
+"""The shape of the tree when all agents are up. Every agent can compute it, so joins and failures need no rewiring.
+
+New workers are dealt to the lowest teams in turn.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The agents below the root: they obey orders, report their progress, and replace a lead that is gone."""
+"""The agents below the root: they obey orders, report their progress, and replace a lead that is gone.
+
+If a lead misses more than three heartbeats, the oldest member of its team moves up and leads the others. When the lead
+is back, the team returns to it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The root, which decomposes one job after another and combines their results."""
+"""The root, which decomposes one job after another and combines their results.
+
+It delegates a task of a file once the task has arrived and its dependencies are done. At most 64 tasks per initial
+worker are delegated at a time.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""The formulas that the metrics are compared with."""
+"""The formulas that the metrics are compared with.
+
+With span b, depth d, order cost s, a constant latency L and work w, a fully parallel job takes d(bs + 2L) + w, and
+needs 2(b + … + b^d) work messages.
+
+A job is `work` × N seconds of work for N workers, of which the share p (`parallel_share`) is divided. Without delays,
+the speedup is Amdahl's 1/((1 − p) + p/N), which is 6.4 for p = 0.9 and 16 workers. Gustafson's scaled speedup of 14.5
+for the same values takes 0.9 as a share of the parallel run's time. That is `parallel_share=0.9931`.
+"""
 
 from __future__ import annotations
 

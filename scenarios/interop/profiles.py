@@ -1,4 +1,9 @@
-"""The differences between remote agents: their skill, how they are discovered, and their version of MCP."""
+"""The differences between remote agents: their skill, how they are discovered, and their version of MCP.
+
+`agent-1` and `agent-2` have the skill `book-flight`, the next two have `pay-invoice`, and so on in turn. Each of their
+tasks makes `calls` tool calls. The legacy agent has the skill `translate`, and uses no tools. Arriving tasks need these
+skills in turn.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,22 @@
-"""The declaration of the four protocols: A2A, ANP, MCP and ACP."""
+"""The declaration of the four protocols: A2A, ANP, MCP and ACP.
+
+A caller that gets no reply within `timeout` retries at a fixed interval without a limit, and accepts a late reply to an
+earlier attempt. An order stays with an unreachable agent, because that agent may have run its tools. It moves only if
+the agent leaves.
+
+- **A2A** makes deduplication optional. With `deduplicate=yes`, the server recognizes the `messageId`, and returns the
+  existing task. Otherwise it creates a second task, which makes its own tool calls.
+- **MCP** has no idempotency key, so the agents add one to `_meta` as an extension. With `deduplicate=yes`, the server
+  returns the result that it stored under that key. Otherwise the tool runs again.
+- **ACP** runs are always repeated. `at-most-once` does not cover them.
+
+The client sends an agent at most 32 orders from its oldest open one on. Servers remember the last 256 tasks of each
+agent, so a copy of a request that arrives after that is treated as new.
+
+With loss p and no deduplication, the theory line of `executions_per_call` is 1 / (1 − p). A duplicate task adds to both
+`tool_calls` and `tool_executions`, so only `repeated_executions` counts all the work that was done twice, including ACP
+runs.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Decides which stated facts an agent accepts. The result depends only on the statements, not on their order."""
+"""Decides which stated facts an agent accepts. The result depends only on the statements, not on their order.
+
+Any agent can retract a stated fact, which cancels all assertions of it so far. Inferences that have no other proof are
+withdrawn.
+
+After `R type functional`, a subject has only one object for `R`. The statement with the greatest weight, `trust` ×
+confidence, wins, and the later one wins a tie. The others return if the winner is retracted. OWL instead concludes that
+the two objects are the same thing (prp-fp). Here, different names are different things.
+"""
 
 from __future__ import annotations
 

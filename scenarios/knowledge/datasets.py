@@ -1,4 +1,14 @@
-"""The facts that a run starts with, and those that it generates."""
+"""The facts that a run starts with, and those that it generates.
+
+- `workshop` has skills, tasks, parts and one contradiction, divided among the first six agents.
+- `chain` has `c1 subclass c2` up to `c10`, and `x type c1`, all stated by `a1`.
+- `empty` has no facts.
+- The triples of a Turtle file are stated by `a1`.
+
+The closure of `chain` has 45 subclass facts and 10 types. It takes 4 rounds if the rule joins two known facts, and 8
+with `joins=stated`. Without the middle link, as in `--experiment inference`, 20 and 5 remain: 9 stated facts and 16
+inferred ones.
+"""
 
 from __future__ import annotations
 

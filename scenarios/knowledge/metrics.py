@@ -72,7 +72,16 @@ class KnowledgeMetrics(Scenario):
         return {"inferred": Theory(sum(map(chain_inferences, chains))), "rounds": rounds}
 
     def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
-        """Return the answers to the queries, the providers of each task, and the facts that are overruled."""
+        """Return the answers to the queries, the providers of each task, and the facts that are overruled.
+
+        `run --json` lists these tables. `run` prints every query with its answers, and the first three records of the
+        other tables.
+
+        Keys:
+            queries: Records with `query`, `agent`, `time`, `count` and `answers`.
+            tasks: Records with `task` and `providers`.
+            overruled: Records with `fact`, `source`, `winner` and `winning_source`.
+        """
         queries = [
             {
                 "query": result.question,

@@ -1,4 +1,10 @@
-"""Questions to a graph: patterns, who can do a task, and what would fail with an agent."""
+"""Questions to a graph: patterns, who can do a task, and what would fail with an agent.
+
+The subject of `T needs C` is a task. It is matched if one provider `can` do all that it needs, and is not down.
+
+A task fails with its last provider, and `x depends-on y` makes `x` fail with `y`. `impact a1 a3` asks `a1` what would
+fail with `a3`. The Agents pane counts this for every agent.
+"""
 
 from __future__ import annotations
 

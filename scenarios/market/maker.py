@@ -1,4 +1,12 @@
-"""The market maker: it matches the orders from the bids and asks topics, and publishes the trades."""
+"""The market maker: it matches the orders from the bids and asks topics, and publishes the trades.
+
+With `mode=double-auction`, an order trades on arrival, at the prices of the orders that it crosses. With `mode=call`,
+orders collect until the next call, so the book can be crossed in between. All trades of a call have one price.
+
+A trader has one order on each side, and a new order replaces it. The market maker rejects an order that was sent before
+its trader learned of its latest trade, so no unit trades twice. An order that crosses its trader's own order cancels
+that one. A period closes after `quotes` orders, or when the orders stop.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The `solvers` mode: solvers answer a question and exchange their answers, and an aggregator takes the majority."""
+"""The `solvers` mode: solvers answer a question and exchange their answers, and an aggregator takes the majority.
+
+Each question has two possible answers. In each round, the solvers publish their answers and adopt the majority. An
+aggregator takes the majority of the final answers, and tosses a coin after a tie.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""How traders choose prices: at random (Gode and Sunder 1993), or by learning a profit margin (Cliff 1997)."""
+"""How traders choose prices: at random (Gode and Sunder 1993), or by learning a profit margin (Cliff 1997).
+
+Adaptive traders use Cliff's ZIP rules, scaled to whole prices, and also subscribe to the best quotes.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The competitive equilibrium, the surplus of an allocation, and the expected efficiency of random traders."""
+"""The competitive equilibrium, the surplus of an allocation, and the expected efficiency of random traders.
+
+The expected efficiency is a sample of up to 60,000 quotes from the same model without a network.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Failure detection by heartbeats, with a fixed timeout or with φ accrual (N. Hayashibara et al., SRDS 2004)."""
+"""Failure detection by heartbeats, with a fixed timeout or with φ accrual (N. Hayashibara et al., SRDS 2004).
+
+Heartbeats are checked once per period. With more than 100 members, they go to five successors on a ring unless
+`monitors` is set, and updates also go to three random members.
+"""
 
 from __future__ import annotations
 

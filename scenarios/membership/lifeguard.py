@@ -3,6 +3,9 @@
 - Local Health Aware Probe: a member that misses acks and nacks assumes that it is slow itself, and probes less often.
 - Local Health Aware Suspicion: a suspicion starts long, and shortens as other members confirm it.
 - Buddy System: a ping to a suspect always tells it about the suspicion.
+
+Local health follows memberlist: a failed probe counts once for each missing nack, so it does not count if all helpers
+answer.
 """
 
 from __future__ import annotations

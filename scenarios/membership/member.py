@@ -1,4 +1,13 @@
-"""A member's services: it answers lookups and requests, and drains when its replies slow down."""
+"""A member's services: it answers lookups and requests, and drains when its replies slow down.
+
+Members take the services `web`, `db`, `cache` and `queue` in turn, up to `services` of them, and so do clients. In each
+period, a client asks a member for up to eight instances that are alive and not draining. It uses the answer for about
+three periods.
+
+Each member times its replies to clients and to a local health check. When the moving average exceeds `drain` times
+`work`, it announces that it is draining. That is a prediction, and it is correct if the member crashes before it
+recovers.
+"""
 
 from __future__ import annotations
 

@@ -1,11 +1,16 @@
-"""The part of the protocol that all detectors share: dissemination, suspicion and refutation.
+"""The part of the protocol that all detectors share: dissemination, suspicion and refutation. Section numbers
+refer to A. Das, I. Gupta and A. Motivala, SWIM, DSN 2002.
 
-Section numbers refer to A. Das, I. Gupta and A. Motivala, SWIM, DSN 2002. SWIM sends each update a limited number of
-times and never contacts a dead member, so it does not recover from a partition. Two additions do: members with
-different checksums exchange their views, and members occasionally try to reach a dead one.
+SWIM sends each update a limited number of times and never contacts a dead member, so it does not recover from a
+partition. Two additions do: members with different checksums exchange their views, and members occasionally try to
+reach a dead one.
 
 Each side of a partition declares the other dead. So that a heal does not spread these deaths among members that never
 lost contact, a member verifies a death that may come from the other side before it believes it.
+
+A member that has not itself suspected the victim for half the timeout first asks the victim. If no refutation arrives
+within a period, a victim that seemed alive becomes a suspect, as it does when memberlist merges two views. A later
+incarnation overrides a declaration of death, and dead members are never forgotten.
 """
 
 from __future__ import annotations

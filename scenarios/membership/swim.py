@@ -1,4 +1,7 @@
-"""SWIM's failure detector (A. Das, I. Gupta and A. Motivala, DSN 2002)."""
+"""SWIM's failure detector (A. Das, I. Gupta and A. Motivala, DSN 2002).
+
+Round robin walks the members with a random start and stride, instead of shuffling a list as SWIM does.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""The expected results of SWIM's failure detector (§3.1 and §4.3 of the paper)."""
+"""The expected results of SWIM's failure detector (§3.1 and §4.3 of the paper).
+
+- With `agents=32` and a crash at the start of a period, the first detection takes 1.567 periods with random targets,
+  and 1.55 with round robin. The limit for large groups is e/(e − 1).
+- With `suspicion=0`, a member declares (1 − q²)(1 − q⁴)ᵏ healthy members dead per period, where q is 1 − `loss` and k
+  is `indirect`. That is 0.0653 for `loss=0.1` and `indirect=1`.
+- By default, a suspicion lasts 3·⌈ln(n + 1)⌉ periods.
+- With `detector=lifeguard`, `agents=6` and `suspicion=4`, a suspicion with 0 to 3 confirmations lasts 48, 28, 16.3 and
+  8 s.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The views of the membership scenario: the opinions of each member, the services, agent rows and the status line."""
+"""The views of the membership scenario: the opinions of each member, the services, agent rows and the status line.
+
+The matrix of a large group samples at most 120 views and 64 members. Its rows share a line, and then a shaded cell.
+Selecting a shaded cell selects its first view.
+"""
 
 from __future__ import annotations
 

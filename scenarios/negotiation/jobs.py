@@ -1,4 +1,9 @@
-"""Jobs, and the workloads that supply them to a process."""
+"""Jobs, and the workloads that supply them to a process.
+
+With `tasks`, the jobs come from a task file. A task needs one unit of each of its capabilities, in random order. A
+capability has one unit unless `capacity` lists it. The tasks are dealt to the processes in turn, in order of arrival,
+and each process runs one at a time. Deadlines and dependencies are ignored, with a warning.
+"""
 
 from __future__ import annotations
 

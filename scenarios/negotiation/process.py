@@ -1,4 +1,10 @@
-"""A process: it acquires the resources of a job one request at a time, works, and releases them."""
+"""A process: it acquires the resources of a job one request at a time, works, and releases them.
+
+Between two requests, a job spends half of its duration on preparation. An aborted job starts again from the beginning.
+
+A process renews its leases five times per `lease`, and trusts each for three quarters of it. This tolerates an owner
+whose clock runs up to a third faster. A lost release is not repeated, because the lease frees the resources.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""The declaration of the protocols for leasing resources and for bargaining."""
+"""The declaration of the protocols for leasing resources and for bargaining.
+
+A process accepts a counter-offer of at least `min_share` of its request, and then works proportionally slower. It must
+accept a fair share. The victim of a deadlock is the job with the lowest priority, and among equals the youngest.
+
+Under `first-come` and `detect`, an owner denies a request that exceeds the capacity. The banker denies one that exceeds
+the claim. Under these three policies, an owner also denies the first request of a job while `queue_limit` requests
+wait, except with `demands` or philosophers. Under `fair-share`, a request that exceeds the capacity gets a share like
+any other. A process that was denied counts in `fairness` with what it has, even if that is nothing.
+"""
 
 from __future__ import annotations
 

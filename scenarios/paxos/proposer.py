@@ -1,4 +1,7 @@
-"""The proposer of basic Paxos, which runs both phases for each slot (§2.2)."""
+"""The proposer of basic Paxos, which runs both phases for each slot (§2.2).
+
+A ballot is preempted once its proposer receives a Nack. Accepts in flight can still choose its value.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""A proposer's timeout, which grows on a network that is slower than the parameter `latency`."""
+"""A proposer's timeout, which grows on a network that is slower than the parameter `latency`.
+
+A proposer waits ten times `latency` for a quorum. If promises keep arriving later, it waits three measured round trips.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,8 @@ Double spending with a private chain follows Nakamoto 2008, section 11, Rosenfel
 The attacker premines one private block that spends the same funds, pays the merchant, waits for the merchant's
 confirmations, and publishes once its branch is longer. Without the premined block, that is a tie, which is how the
 papers count it. With `premined=0`, the attacker pays at once and must mine that block as well.
+
+A double-spender gives up when its chance of success falls below one in a million.
 """
 
 from __future__ import annotations

@@ -11,14 +11,14 @@ GUIDE = Guide(
     ),
     main_view=(
         "The block tree shows canonical, stale, private and invalid blocks, and each miner's tip. A tile names "
-        "its miner, as in `by 4`, above the last four hex digits of its hash. Select one to see its "
+        "its miner, as in `miner-4` or `by 4`, above the last four hex digits of its hash. Select one to see its "
         "transactions and when it reached each node; `enter` adds its nonce, and its hash above the target.\n\n"
         "During a partition, each side has its own rows. After a heal, the blocks that the losing side reverted are "
         "marked for a while. When a fork is over, its winner moves to the top row.\n\n"
         "The hash power bar has a segment for each miner's share, which is its chance of mining the next block. "
         "During an attack, it marks the half that the attacker needs for a majority. "
-        "The chart compares the block intervals with theory. It changes to the stale rate after the first stale "
-        "block, and to the attacker's revenue during an attack."
+        "Zoom the view for a chart that compares the block intervals with theory. It changes to the stale rate after "
+        "the first stale block, and to the attacker's revenue during an attack."
     ),
     faults=(
         FaultToTry(

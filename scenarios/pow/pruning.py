@@ -3,6 +3,9 @@
 Pruning is garbage collection by the simulator, not part of the protocol. It looks at all nodes at once and discards
 only blocks that none of them can request or revert. A node that is down or partitioned therefore delays pruning, and
 can always catch up.
+
+It discards the blocks that are `retain` or `confirmations` below the last block that all nodes share, whichever is
+more. A node that joins starts from the oldest retained block and its ledger.
 """
 
 from __future__ import annotations

@@ -1,4 +1,12 @@
-"""The expected staleness, availability and balance of a quorum system."""
+"""The expected staleness, availability and balance of a quorum system.
+
+- With random quorums and no repair, as in `--preset staleness`, `stale_rate` is p = C(n − w, r) / C(n, r), there 2/3.
+  The table `staleness` gives the share of gets within k versions, which is 1 − pᵏ (Bailis et al. 2012).
+- With `-p uptime=0.9 -p read_repair=no` and `r` = `w` = 1, 2 or 3, `availability` is 0.999, 0.972 or 0.729.
+- Over many seeds, the root mean square of `imbalance` is √((nodes − 1) / (nodes × tokens + 1)). For ten nodes, that is
+  0.095 with 100 tokens, and 0.905 with one.
+- A node that joins takes 1 / (nodes + 1) of the ring on average, and no other key changes its first replica.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Cluster membership changes (§6, thesis chapter 4)."""
+"""Cluster membership changes (§6, thesis chapter 4).
+
+A new server is a learner until it catches up. After four election timeouts, other changes proceed without it, unless
+half or more of the target voters are such learners.
+
+A new leader completes any membership change that is in its log. A server that missed its removal is notified when it
+asks for votes, and only `reconfigure` adds it again.
+"""
 
 from __future__ import annotations
 

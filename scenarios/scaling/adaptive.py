@@ -1,4 +1,10 @@
-"""Adaptive routing: a bandit chooses a routing rule for each task, and learns from how long the task took."""
+"""Adaptive routing: a bandit chooses a routing rule for each task, and learns from how long the task took.
+
+With `routing=adaptive`, or after `switch routing adaptive`, a UCB1 bandit chooses one of the other five per-worker
+rules for each task. Its reward is the task's work divided by its time in the system, so tasks shift towards the rule
+with the lowest slowdown. The title of the worker pool names the most used rule and its share. The bandit does not
+forget, so it reacts slowly when another rule becomes the best.
+"""
 
 from __future__ import annotations
 

@@ -12,7 +12,7 @@ GUIDE = Guide(
         "expires."
     ),
     main_view=(
-        "The title compares the arrival rate with the capacity of the ready workers. The chart shows the queued "
+        "The first line compares the arrival rate with the capacity of the ready workers. The chart shows the queued "
         "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
         "workers. The axis counts tasks, and the numbers on the lines count workers.\n\n"
         "Below the chart, each worker has a timeline. Per-worker routing and teams add a tile for each worker, and "

@@ -1,4 +1,8 @@
-"""The speed, price and capabilities of each worker."""
+"""The speed, price and capabilities of each worker.
+
+In `capabilities`, commas separate the workers, and the list repeats. As in a task file, spaces, `;` or `+` separate the
+capabilities of one worker. With `-p 'capabilities=gpu ssd,none'`, every second worker has both `gpu` and `ssd`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,21 @@
-"""The policies that decide from the ready tasks alone. heft.py has the one that plans ahead."""
+"""The policies that decide from the ready tasks alone. heft.py has the one that plans ahead.
+
+- `fifo`, `priority` and `edf` take the oldest task, the highest priority and the earliest deadline. The task goes to
+  the idle worker that finishes it first. With `workload=periodic`, the first task in `periodic` has the highest
+  priority.
+- `rate-monotonic` does the same with the shortest period, or the shortest time from arrival to deadline.
+- `heft` plans in advance, by the longest remaining path. It chooses the worker that finishes the task first, using gaps
+  in the plan.
+- `optimal` takes the oldest tasks, one for each idle worker, and finds the matching with the least total time
+  (Hungarian method).
+- `work-stealing` takes the newest task in the worker's own queue. An idle worker steals the oldest task of a random
+  other. In Blumofe and Leiserson's version, all work starts on one worker and tasks spawn others. Here new tasks are
+  dealt to the workers in turn, and a task that waited for others goes to the worker that finished the last of them.
+
+With `objective=cost`, a task waits for the cheapest worker that still meets its deadline, and `optimal` minimizes the
+total cost of each matching. A worker's price is charged for each busy second. A policy passes over at most 200 ready
+tasks that no idle worker can run.
+"""
 
 from __future__ import annotations
 

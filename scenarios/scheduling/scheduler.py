@@ -1,6 +1,8 @@
 """The scheduler: it admits tasks, assigns them by a policy, and takes them back from dead and slow workers.
 
 Arrivals and deadlines belong to the outside world, so they are true times. A drifting clock affects only the timers.
+
+A task is taken from a slow worker at most twice.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""The sources of tasks. Each has its own random stream, so one seed gives the same tasks under every policy."""
+"""The sources of tasks. Each has its own random stream, so one seed gives the same tasks under every policy.
+
+With `workload=assignment`, each task has an Exp(1) cost on each worker, which is also its run time in seconds. The
+workload allows up to 300 workers. The optimal assignment of n tasks has a mean `cost` of Σ 1/k², which is 1.5498 for
+`-p workload=assignment -p policy=optimal -p workers=10`.
+"""
 
 from __future__ import annotations
 

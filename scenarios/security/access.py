@@ -1,4 +1,8 @@
-"""Access control: the permissions of each role, and the caveats of tokens."""
+"""Access control: the permissions of each role, and the caveats of tokens.
+
+A token is a macaroon whose caveats name its holder and role. A nurse may read, and a doctor may also write and delete.
+For each task, the client adds caveats for the operation, the record and the expiry time.
+"""
 
 from __future__ import annotations
 

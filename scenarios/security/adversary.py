@@ -2,6 +2,8 @@
 
 It works only with the bytes that pass through the broker, keys of its own, and the credentials that it steals. It
 interferes with every second request or handshake on a link and relays the others, so that retries get through.
+
+A forged task reuses the token of the real one if the adversary can read it.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""The auditor, which checks that every audit log only grows (RFC 6962, sections 5.3 and 5.4)."""
+"""The auditor, which checks that every audit log only grows (RFC 6962, sections 5.3 and 5.4).
+
+Every second, it asks for the signed tree head, a consistency proof from the previous head, and an inclusion proof for
+each new entry.
+"""
 
 from __future__ import annotations
 

@@ -110,7 +110,18 @@ def breach_counts(sim: Simulation) -> dict[str, int]:
 
 
 def report(sim: Simulation) -> dict[str, Records]:
-    """Return the report as the tables `compliance`, `controls`, `accesses` and `breaches`."""
+    """Return the report as the tables `compliance`, `controls`, `accesses` and `breaches`.
+
+    `run --json` lists these tables. The report names controls only to illustrate them. Its times and ages are true
+    ones, whatever a worker's clock says.
+
+    Keys:
+        compliance: One summary, with `notice`, `accesses`, `breaches`, `accesses_omitted` and `breaches_omitted`.
+        controls: The access, encryption, retention and audit rules, with `rule`, `requirement`, `hipaa`, `soc2` and
+            `breaches`.
+        accesses: The newest 1,000 accepted requests, with `time`, `who`, `what`, `where`, `right` and `log_entry`.
+        breaches: The newest 1,000 breaches, and data that is still overdue, with `time`, `rule`, `agent` and `detail`.
+    """
     evidence, counts = evidence_of(sim), breach_counts(sim)
     breaches = [*evidence.breaches, *_overdue_records(sim)]
     summary = {

@@ -1,4 +1,8 @@
-"""The base class of agents that have a certificate: requests over secure channels, and an audit log."""
+"""The base class of agents that have a certificate: requests over secure channels, and an audit log.
+
+Each loss costs a timeout, and a round trip crosses four links. After five timeouts in a row, the caller starts a new
+handshake and backs off.
+"""
 
 from __future__ import annotations
 

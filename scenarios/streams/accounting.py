@@ -1,6 +1,9 @@
 """Tracks which commands are finished and which records are lost, in memory that does not grow with the length of a run.
 
 The state is in `sim.meters`, so that checkpoints include it.
+
+`retention` bounds the memory of a run, except for two bits per command in each block of 1,024 that has a lost or
+expired command.
 """
 
 from __future__ import annotations

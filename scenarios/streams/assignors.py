@@ -1,4 +1,11 @@
-"""Kafka's strategies for dividing partitions among the members of a consumer group."""
+"""Kafka's strategies for dividing partitions among the members of a consumer group.
+
+The preset `unequal` sets `partition_counts` and `subscriptions`, so that the three consumers subscribe to one, two and
+three topics. While consumers only join, the zoomed Metrics pane shows the expected moves and revocations.
+
+On random subscriptions, the tests compare `range` and `round-robin` with kafka-python and aiokafka partition by
+partition. They compare the sticky assignor with kafka-python by its balance and its number of moves.
+"""
 
 from __future__ import annotations
 

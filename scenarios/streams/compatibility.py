@@ -1,4 +1,7 @@
-"""Decides whether one Avro schema can read the data of another, as in "Schema Resolution" of the specification."""
+"""Decides whether one Avro schema can read the data of another, as in "Schema Resolution" of the specification.
+
+The tests compare its verdicts with what fastavro can read.
+"""
 
 from __future__ import annotations
 

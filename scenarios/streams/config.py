@@ -1,4 +1,8 @@
-"""The fixed layout of a run, derived from its parameters: topics, addresses and intervals."""
+"""The fixed layout of a run, derived from its parameters: topics, addresses and intervals.
+
+Heartbeats, commits, retries and fetches repeat every 500 ms, or every six `latency` on a slow network, but at least
+three times per `session_timeout`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The consumer: a worker that processes the commands of its partitions, and writes a result for each."""
+"""The consumer: a worker that processes the commands of its partitions, and writes a result for each.
+
+`max_poll_interval` applies to each attempt at a poison record.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,15 @@
-"""The invariants of the streams scenario."""
+"""The invariants of the streams scenario.
+
+`lost` and `no-acknowledged-loss` cover commands, results and dead letters. These settings give up a guarantee. If the
+invariant then fails, `run` reports it as `? unknown`, with a `detail`:
+
+- `acks=0` gives up `no-acknowledged-loss`. The detail has the number of records found to be lost so far, and their
+  partitions.
+- `acks=0`, `idempotent=no` and `unclean_election=yes` give up `ordered-without-duplicates`. The detail has the latest
+  duplicate or reordered command.
+- `unclean_election=yes` gives up `no-skipped-records` and `results-before-commit`. The detail has the latest such
+  offset.
+"""
 
 from __future__ import annotations
 

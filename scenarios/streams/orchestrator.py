@@ -1,4 +1,7 @@
-"""The orchestrator, which produces keyed commands and reads their results."""
+"""The orchestrator, which produces keyed commands and reads their results.
+
+It keeps its unacknowledged commands across a crash, and pauses at 10,000 of them.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The producer library, which batches records and sends them until they are acknowledged."""
+"""The producer library, which batches records and sends them until they are acknowledged.
+
+A producer has one batch in flight per partition, and retries it without a limit.
+"""
 
 from __future__ import annotations
 

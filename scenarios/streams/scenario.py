@@ -1,4 +1,13 @@
-"""The streams scenario: its roles, presets and commands."""
+"""The streams scenario: its roles, presets and commands.
+
+- `orchestrator` produces commands to the input topics `t0`, `t1` and so on, and reads the results. A key goes to
+  partition `(murmur2(key) & 0x7fffffff) mod partitions`.
+- `b-1`, `b-2` and so on are the brokers.
+- `controller` fences brokers that miss their heartbeats, and elects leaders.
+- `coordinator` runs the consumer group and stores its committed offsets.
+- `registry` accepts or rejects new schemas, by Avro's rules of schema resolution.
+- `c-01`, `c-02` and so on are the consumers. `join` adds one whose name sorts last.
+"""
 
 from __future__ import annotations
 

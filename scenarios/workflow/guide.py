@@ -11,8 +11,8 @@ GUIDE = Guide(
     main_view=(
         "Each box is a state, with the number of times that it was entered. The branches of a Parallel (`fork`) or "
         "a Map follow that state in line. The states that only a Catch leads to are in the lower rows. A large "
-        "graph scrolls to the oldest execution, or to the state that you select with the arrow keys. Below it are "
-        "the running executions, and the history of one of them."
+        "graph scrolls to the oldest execution, or to the state that you select with the arrow keys. Zoom the view "
+        "for the running executions, and the history of one of them."
     ),
     symbols={
         "●3": "execution e-3 has a task on a worker, or a vote in progress",

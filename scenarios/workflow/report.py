@@ -46,7 +46,21 @@ def duration_of(sim: Simulation, number: int) -> int:
 
 
 def execution_records(sim: Simulation) -> list[dict[str, Any]]:
-    """Return the entries of `executions`, in the order in which they started."""
+    """Return the entries of `executions`, in the order in which they started.
+
+    `run --json` lists `executions`, and so does `sim.result_tables()` in Python. With the parameter `executions=0`, the
+    list has the running executions and the last 100 that ended, and at most 200 run at once.
+
+    Keys:
+        id, definition: Such as `e-1` and `order`.
+        status: `SUCCEEDED`, `FAILED`, `TIMED_OUT`, `ABORTED` or `RUNNING`.
+        states: The states in the order entered, including those in branches. A retry does not enter its state again.
+        output, error, cause: The output, or the error and its cause. None is present while the execution runs.
+        generated_input, generated_results: With generated data, the input and the states whose task results were
+            generated.
+        unknown_result_shapes, hint: If any, the states whose AWS action is unknown, and advice on an error.
+        started, ended: Virtual seconds, whatever the orchestrator's clock shows.
+    """
     orchestrator = orchestrator_of(sim)
     summaries = {number: summarize(execution) for number, execution in orchestrator.running.items()}
     summaries |= orchestrator.ended
@@ -75,7 +89,11 @@ def _record(sim: Simulation, number: int, summary: Summary) -> dict[str, Any]:
 
 
 def unreached_records(sim: Simulation) -> list[dict[str, str]]:
-    """Return the entries of `unreached`: the states, and then the transitions."""
+    """Return the entries of `unreached`: the states, and then the transitions.
+
+    `unreached` lists what no execution has reached in the current definition. An entry has the `type` `state`,
+    `transition` or `catch`, a `state`, and for the last two the `next` state.
+    """
     states, transitions = unreached(sim)
     return [
         *({"type": "state", "state": state} for state in states),

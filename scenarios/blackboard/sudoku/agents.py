@@ -1,4 +1,14 @@
-"""The board of a Sudoku, and its knowledge sources."""
+"""The board of a Sudoku, and its knowledge sources.
+
+Four sources deduce digits, and the guesser assumes one when they cannot. After a contradiction, the checker retracts
+the first entry behind it that does not follow from its support. If all do, it retracts the latest guess behind it and
+excludes that digit. Retracting an entry also retracts every entry that rests on it.
+
+If the contradiction rests only on clues, the run reports that the puzzle has no solution. A puzzle with several
+solutions gets one of them. `puzzle` may have spaces or line breaks, and dots for empty cells.
+
+Naked singles alone solve the default puzzle with 51 entries, in rounds of 4, 5, 7, 6, 5, 3, 2, 7, 10 and 2.
+"""
 
 from __future__ import annotations
 

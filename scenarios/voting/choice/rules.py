@@ -1,7 +1,22 @@
 """Voting rules, as defined in W. Zwicker, Introduction to the Theory of Voting (Handbook of Computational Social
-Choice, chapter 2, 2016). Each rule is a function from a profile to a count.
+Choice, chapter 2, 2016). Each rule is a function from a profile to a count. Ties are broken by the order of the
+profile's candidates: the first tied candidate wins, and the last is eliminated.
 
-Ties are broken by the order of the profile's candidates: the first tied candidate wins, and the last is eliminated.
+The rules follow Zwicker, *Introduction to the Theory of Voting* (2016).
+
+- `simple` and `two-thirds` need more than half, or at least two thirds, of the votes cast, ignoring abstentions.
+- `absolute` and `unanimous` need more than half, or all, of the eligible voters.
+- `weighted` needs more than half of the total weight. Only the four rules above ignore `weights`.
+- `plurality` counts first places. Tied favourites share a vote.
+- `borda` gives a point per rival ranked lower, and half a point for a tie.
+- `copeland` counts head-to-head wins, and half for a draw.
+- `irv` eliminates last places until a candidate has a majority of the ballots that are not exhausted.
+- `schulze` compares the strongest paths of wins, by margin.
+- `kemeny` elects the top of the order that agrees with the ballots on the most pairs.
+- `approval` gives a point to the upper half of a ranking, including the middle. `A=B=C>D` approves three.
+
+The first five are majority rules. They decide between `yes` and `no`, and `no` wins unless `yes` has its majority. With
+other candidates they count first places, and may elect none.
 """
 
 from __future__ import annotations

@@ -1,4 +1,11 @@
-"""The tally of an election: the votes that count, their weights, and the result under each rule."""
+"""The tally of an election: the votes that count, their weights, and the result under each rule.
+
+The quorum counts weight, including abstentions. The default weight is 1. Delegated votes follow their chain, and are
+lost in a cycle or at a voter without a ballot. Unranked candidates share last place.
+
+Ties go to the alphabetically first candidate, and `irv` eliminates the last. The outcome and the metric `tied` report
+them.
+"""
 
 from __future__ import annotations
 
