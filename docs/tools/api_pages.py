@@ -51,7 +51,15 @@ VALUES = {
 """The page and the text of each exported name that has no docstring of its own."""
 
 INTERNAL_MEMBERS = {
-    "Context": "__init__ reset_streams state load",
+    "Context": "__init__ reset_streams state load faults set_pace stop_work resume_timer skip_to_deadline",
+    "Experiment": "is_by_hand",
+    "Field": "path applies_to value_in",
+    "Ignored": "applies_to warning",
+    "Misbehaviour": "is_at_border is_for",
+    "NetworkParams": "parameter_name unused_degree_rule",
+    "Note": "is_shown sentence mark",
+    "StageView": "zoomed for_pane useful_heights",
+    "Step": "has_task location",
     "CounterexampleRow": "__init__",
     "HuntResult": "__init__",
     "SweepRows": "__init__",

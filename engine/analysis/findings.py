@@ -31,8 +31,12 @@ class Finding(Struct, frozen=True):
 class Recommendation(Struct, frozen=True):
     """A parameter change that `Scenario.recommend` proposes.
 
-    Setting `parameter` to `value` should improve `metric`. `reason` states the problem in one sentence without a full
-    stop, and `evidence` holds the numbers behind it.
+    Attributes:
+        parameter: The name of the parameter.
+        value: Its new value.
+        metric: The metric that should improve.
+        reason: The problem, in one sentence without a full stop.
+        evidence: The numbers behind it.
     """
 
     parameter: str
@@ -45,8 +49,10 @@ class Recommendation(Struct, frozen=True):
 class Observations(Struct, frozen=True):
     """Recent measurements of a run, for `Scenario.recommend`.
 
-    The latencies are one-way message delays in µs. `loss` is the share of messages that links lost. `saturated_roles`
-    names the roles whose agents cannot keep up with their work.
+    Attributes:
+        latency_p50, latency_p95: The median and the 95th percentile of one-way message delays, in µs.
+        loss: The share of messages that links lost.
+        saturated_roles: The roles whose agents cannot keep up with their work.
     """
 
     latency_p50: int

@@ -66,8 +66,17 @@ def read_your_writes() -> InvariantSpec:
     """Require that a client reads its own last write, or a later one.
 
     This is one of the four session guarantees (Terry et al. 1994), which apply to `read` and `write` on a register.
-    Writes are ordered by the `version` that clients pass to `ctx.returned`. Without versions, only writes that do not
-    overlap in time are ordered. A value that no client wrote is older than every write.
+    Writes are ordered by the `version` that clients pass to `ctx.returned`: a higher integer means a later write of
+    that key. All four treat these cases alike:
+
+    | In the history | The checker |
+    |---|---|
+    | No versions | Orders only writes that do not overlap in time, and skips a read of a value written twice |
+    | A read of a value that no client wrote | Takes it for the initial value, which is older than every write |
+    | A read of a second such value | Has no verdict |
+    | A read of a value that was not written at the read's version | Has no verdict |
+    | Other names for reads and writes, such as `get` and `put` | Reports an error |
+    | Further operations, such as `delete` | Skips them, and has no verdict if one of them may explain a read |
     """
     return _guarantee_invariant(Guarantee("read-your-writes"), "a client reads its own last write, or a later one")
 

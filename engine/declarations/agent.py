@@ -26,25 +26,46 @@ ENGINE_ATTRIBUTES = frozenset({"ctx", "id", "name", "role", "rng"})
 
 
 class Agent:
-    """Base class of all agents. A subclass keeps its state in attributes, which must be picklable.
+    """Base class of all agents. An agent is one process of a protocol, written as a state machine.
 
-    The engine sets these attributes before `on_start`:
+        class Replica(Agent):
+            durable = ("value",)
 
-    - `ctx`: the agent's interface to the network, timers and notes;
-    - `rng`: its own random stream, which a restart does not rewind;
-    - `id`, `name`, `role`: its identity;
-    - `mode`: `honest`, or the name of one of the scenario's misbehaviours.
+            def __init__(self, params):
+                self.value = None
 
-    A crash discards every attribute that is not named in `durable`.
+            def on_write(self, sender, write):
+                self.value = write.value
+                self.ctx.send(sender, Ack())
+
+    The engine calls one handler for each event. A handler changes the agent's attributes, acts through `ctx` and
+    returns. It cannot wait, so it cannot be `async` or use `yield`. Attributes must be picklable.
+
+    `__init__` sets the initial state, and runs again at each restart. It must store the parameters that the agent needs
+    later. The engine then sets `ctx`, `rng`, `id`, `name`, `role` and `mode`, before it calls `on_start`. These names
+    and `state` are reserved.
+
+    Attributes:
+        durable: The names of the attributes that survive a crash. All others are discarded.
+        renamed_attributes: Maps former attribute names to current ones, so that existing conditions, selectors and
+            programs keep working.
+        display: The state that the inspector shows first, and the labels of timers. Without it, all attributes are
+            shown.
+        shown_as: An alias for the `formats` of `display`.
+        ctx: The agent's interface to the network, timers and notes.
+        rng: The agent's own random stream, which a restart does not rewind. It has `below(n)`, `between(low, high)`,
+            `uniform()`, `chance(probability)`, `exponential(mean)`, `choice(items)`, `sample(items, k)` and
+            `shuffle(items)`.
+        id: The integer by which other agents address it. It is also its index in `sim.agents`.
+        name: Its name in commands and on the screen.
+        role: The name of its role, such as `replica`.
+        mode: `honest`, or the name of one of the scenario's misbehaviours.
     """
 
     durable: ClassVar[tuple[str, ...]] = ()
     renamed_attributes: ClassVar[Mapping[str, str]] = {}
-    """Maps former attribute names to current ones, so that existing conditions, selectors and programs keep working."""
     display: ClassVar[AgentDisplay]
-    """The state that the inspector shows first, and the labels of timers. Without it, all attributes are shown."""
     shown_as: ClassVar[Mapping[str, str]] = {}
-    """An alias for the `formats` of `display`."""
 
     ctx: Context
     rng: Stream
@@ -63,12 +84,16 @@ class Agent:
         """Set the initial state from the run's `params`. This also runs at each restart."""
 
     def on_start(self) -> None:
-        """Handle the start of the run, or the agent's joining it."""
+        """Handle the start of the run, or the agent's joining it.
+
+        By default this also runs after a restart. A crash cancels timers, so set them here.
+        """
 
     def on_message(self, sender: int, message: Any) -> None:
         """Dispatch `message` from `sender` to the method for its type, such as `on_request_vote` for a RequestVote.
 
-        Raise CommunicationError if there is no such method.
+        Override it to filter messages, or to handle them all in one place. It raises CommunicationError if there is no
+        such method.
         """
         kind: Any = type(message)
         try:
@@ -101,10 +126,16 @@ class Agent:
         """Handle a change to the Byzantine `mode` by the `byzantine` command."""
 
     def on_reseed(self) -> None:
-        """Redraw any random values that were drawn in advance, after the `reseed` command."""
+        """Redraw any random values that were drawn in advance, after the `reseed` command.
+
+        The time at which mining will succeed is an example.
+        """
 
     def on_request(self, sender: int, message: Any, request: IncomingRequest) -> None:
-        """Handle a request. Answer it with `ctx.reply(request, …)`, now or later. Retries may repeat it."""
+        """Handle a request. Answer it with `ctx.reply(request, …)`, now or later. Retries may repeat it.
+
+        The default calls `on_message`.
+        """
         self.on_message(sender, message)
 
     def on_reply(self, correlation: int, sender: int, message: Any) -> None:
@@ -120,7 +151,7 @@ class Agent:
         """Handle a message that got no ack after all its retries. It may still have been delivered."""
 
     def on_topic(self, topic: str, sender: int, message: Any) -> None:
-        """Handle a message that was published to a subscribed `topic`."""
+        """Handle a message that was published to a subscribed `topic`. The default calls `on_message`."""
         self.on_message(sender, message)
 
     def state(self) -> dict[str, Any]:

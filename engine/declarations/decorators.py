@@ -46,10 +46,14 @@ NoteFilter = Callable[[Any, Any], bool]
 
 
 class Title(Struct, frozen=True):
-    """A role selector: a name for the agents for which `holds(sim, agent)` is true at the moment, as in `crash
-    primary`.
+    """A role selector: a name for the agents that meet a condition at the moment, as in `crash primary`.
 
     The Agents pane shows the first matching title as an agent's state.
+
+    Attributes:
+        name: The word that selects the agents.
+        help: A few words that explain it.
+        holds: A function `(sim, agent)` that returns whether the agent has the title.
     """
 
     name: str
@@ -58,19 +62,33 @@ class Title(Struct, frozen=True):
 
 
 class MetricSpec(Struct, frozen=True):
-    """The declaration of a metric. `name` is its key in `--json`."""
+    """The declaration of a metric. `name` is its key in `--json`.
+
+    Attributes:
+        name: Its key in `--json`.
+        help: What it measures.
+        unit: The unit of its value.
+        theory: The theoretical value and its source, if any.
+        is_share: Whether it is shown as a percentage.
+        of: The distribution in `sim.meters` whose percentile it is.
+        is_name: Whether the value is a word, not a number.
+        counts: The note kind that it counts.
+        cumulative: Whether it covers the whole run, unlike a current value such as a queue's length.
+        recent: Its value over the recent window, which the Metrics pane shows instead.
+        counts_operations: Whether the evidence of a run reports it as completed operations.
+    """
 
     name: str
     help: str
     unit: str = ""
-    theory: str = ""  # the theoretical value and its source, if any
-    is_share: bool = False  # shown as a percentage
-    of: str = ""  # the distribution in `sim.meters` whose percentile it is
-    is_name: bool = False  # the value is a word, not a number
-    counts: str = ""  # the note kind that it counts
-    cumulative: bool = False  # it covers the whole run, unlike a current value such as a queue's length
-    recent: Recent | None = None  # its value over the recent window, which the Metrics pane shows instead
-    counts_operations: bool = False  # the evidence of a run reports it as completed operations
+    theory: str = ""
+    is_share: bool = False
+    of: str = ""
+    is_name: bool = False
+    counts: str = ""
+    cumulative: bool = False
+    recent: Recent | None = None
+    counts_operations: bool = False
 
 
 class LiveMetricSpec(Struct, frozen=True):
@@ -132,10 +150,25 @@ class ObserverSpec(Struct, frozen=True):
 
 
 class Experiment(Struct, frozen=True):
-    """A prepared run: parameters, a script, and a description of what to `watch` for.
+    """A prepared run, which `--experiment NAME` starts. With `steps`, it is a tutorial.
 
-    With `steps` it is a tutorial. A tutorial uses its own `seed` and `speed` (virtual seconds per second; 0 is the
-    scenario's default), and ends by suggesting what to try `then`.
+    If any step has a `command`, the tutorial starts without `script`. If the exact time of a fault matters, leave it to
+    the script.
+
+    Attributes:
+        name: Its name on the command line.
+        title: Its name on the screen.
+        watch: A description of what to watch for.
+        params: Parameter values, which override those of a preset.
+        script: Commands, one per line.
+        keys: A description of the keys to press.
+        steps: The steps of the tutorial.
+        seed: The seed of the tutorial.
+        speed: The tutorial's virtual seconds per second. With 0, it has the scenario's default.
+        then: What the tutorial suggests trying next, when it ends.
+        strict: Whether a step fails when the user gives a command that it does not ask for, even a step without a
+            command. The user can then retry the step. Otherwise the user may give further commands once the step's own
+            are done.
     """
 
     name: str
@@ -149,7 +182,6 @@ class Experiment(Struct, frozen=True):
     speed: float = 0.0
     then: str = ""
     strict: bool = False
-    """Whether a step fails when the user gives a command that it does not ask for, even a step without a command."""
 
     @property
     def is_by_hand(self) -> bool:
@@ -160,9 +192,16 @@ class Experiment(Struct, frozen=True):
 class Role(Struct, frozen=True):
     """A group of agents of one class.
 
-    `names` is their name pattern: `p{}` gives p1, p2 and so on. `count` is their initial number, or the name of the
-    parameter that holds it. Numbers are padded with zeros to `digits`, or to the width of the highest number if that is
-    larger; `digits=0` disables padding.
+    `Role("r{}", Replica, "replicas")` creates `r1`, `r2` and so on, as many as the parameter `replicas` says. Commands
+    call this role `replica`, after its class.
+
+    Attributes:
+        names: The pattern of the agents' names. A name without `{}` is that of a single agent.
+        kind: The agents' class.
+        count: Their initial number, or the name of the parameter that holds it.
+        digits: The width to which numbers are padded with zeros, unless the highest number is wider. 0 disables
+            padding.
+        first: The number of the first agent.
     """
 
     names: str
@@ -237,11 +276,18 @@ def metric(
 ) -> Any:
     """Declare a method `(sim)` as a metric. It returns a number, or None if there is no value yet.
 
-    For a percentile of values passed to `sim.meters.observe`, `of` names the distribution, which is then drawn too.
-    With `is_name`, the method returns a word, which conditions test as in `winner = A` or `winner = none`.
-    With `cumulative`, the Metrics pane says that the value covers the whole run. With `recent`, the pane shows the
-    value over the last `rate_window` seconds instead: a `Ratio`, or a function `(sim)`.
-    With `counts_operations`, the evidence of a run reports the value as its completed operations.
+    Args:
+        unit: The unit of the value, such as `s`.
+        theory: A constant theoretical value, such as `"24"`, which is drawn beside the measured one. To compute one,
+            override `Scenario.theories`.
+        is_share: Whether the value is a fraction of 1, which is shown as a percentage.
+        of: For a percentile of values passed to `sim.meters.observe`, the name of the distribution, which is then drawn
+            too.
+        is_name: Whether the method returns a word, which conditions test as in `winner = A` or `winner = none`.
+        cumulative: Whether the value covers the whole run. The Metrics pane then labels it `so far`.
+        recent: A `Ratio` or a function `(sim)` for the value over the last `rate_window` seconds. The Metrics pane
+            shows that value, and `--json` keeps the whole run's.
+        counts_operations: Whether the evidence of a run reports the value as its completed operations.
     """
     spec = MetricSpec(
         "", "", unit, theory, is_share, of, is_name, "", cumulative or bool(of or recent), recent, counts_operations
@@ -292,7 +338,7 @@ def percentile(
 ) -> Callable[[Any, Simulation], float | None]:
     """Return a metric for the percentile `share` (0 to 1) of the distribution `of` in `sim.meters`.
 
-    latency_p95 = percentile("latency", 0.95, "95th percentile of request latency")
+        latency_p95 = percentile("latency", 0.95, "95th percentile of request latency")
 
     The Metrics pane shows the percentile of the recent window.
     """
@@ -303,10 +349,20 @@ def percentile(
 def safety(*notes: NoteKind, of_correct: bool = False, only_if: NoteFilter | None = None) -> Callable[[M], M]:
     """Declare a method `(sim, noted, memory)` as a safety invariant that is checked for each of these `notes`.
 
-    It returns a description of the violation, or an empty string. Without `notes`, it is called as `(sim, event,
-    memory)` after every event. `memory` is a dict that persists between calls. With `of_correct`, notes of agents that
-    were ever Byzantine are skipped. With `only_if`, so are notes for which `only_if(sim, noted)` is false; consecutive
-    invariants with the same function share one call.
+    It returns a description of the violation, or an empty string. `memory` is a dict that persists between calls. The
+    invariant has the method's name with hyphens: `in_order` is `in-order` in the output, in `--invariant` and in
+    `breaks`.
+
+    It may also fail by raising an exception, as `assert` does. An invariant that forgets to return its result would
+    always pass. So if neither the method nor your functions that it calls have a `return` with a value, an `assert` or
+    a `raise`, it gets the warning "returns no value", and a pass becomes inconclusive. If you rely on a library to
+    raise the exception, end the method with `return ""`.
+
+    Args:
+        notes: The note classes. Without any, the method is called as `(sim, event, memory)` after every event.
+        of_correct: Whether to skip the notes of agents that were ever Byzantine.
+        only_if: A function `(sim, noted)`. Notes for which it is false are skipped. Consecutive invariants with the
+            same function share one call.
     """
     if method := _bare_method(notes):
         raise ScenarioError(
@@ -327,6 +383,8 @@ def durability(method: Any = None) -> Any:
 
     Each fact is a phrase such as "its vote in term 3". The method is called before `on_crash` and after `on_restart`,
     and a fact that is missing the second time is a violation. Agents that were ever Byzantine are skipped.
+
+    List only what `on_restart` may not change.
     """
     decorator = _attach_spec(
         lambda function: InvariantSpec(
@@ -417,12 +475,31 @@ def liveness(method: Any = None, *, work: Callable[[Any], Any] | None = None) ->
 
 
 def arg(kind: ArgKind, help: str, *choices: str, may_have_left: bool = False) -> ArgSpec:
-    """Describe an argument for `@command`. The method's signature supplies its name and whether it is optional."""
+    """Describe an argument for `@command`. The method's signature supplies its name and whether it is optional.
+
+    Args:
+        kind: `agent` for one name, `who` for a selector, `word`, `text` for the rest of the line, `int`, `number`,
+            `duration`, or `factor` for a multiple such as `x3`.
+        help: A few words that explain it.
+        choices: The values that a `word` may have.
+        may_have_left: Whether an `agent` may be one that has left the run.
+    """
     return ArgSpec("", kind, help, choices=choices, may_have_left=may_have_left)
 
 
 def command(example: str, **args: ArgSpec) -> Callable[[M], M]:
-    """Declare a method `(sim, …)` as a command of the scenario. It receives agents as ids and durations in µs."""
+    """Declare a method `(sim, …)` as a command of the scenario, for scripts and the list of actions.
+
+    `example` is a valid command, and `args` has an `arg` for each further parameter of the method. The method receives
+    agents as ids and durations in µs. It raises `CommandError` with an explanation if the command cannot run, and calls
+    `sim.warn(text)` if it can do only part of its work. If the command's name is a Python keyword, add an underscore to
+    the method's: `assert_`.
+
+    The command is a fault if it crashes an agent or changes a link, or if the guide suggests it alone as a fault.
+    Otherwise the control run gets it too, as work. If it disturbs the run in another way, call `sim.start_fault("jam")`
+    in it, and `sim.end_fault("jam")` in the command that repairs it. With a duration in µs, as in
+    `sim.start_fault("jam", 5 * SECOND)`, the fault ends by itself. With 0, it is over at once.
+    """
 
     def spec(method: Callable[..., Any]) -> CommandSpec:
         parameters = list(inspect.signature(method).parameters.values())[2:]  # skip `self` and `sim`

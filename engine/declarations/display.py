@@ -29,14 +29,21 @@ NUMBER_FORMATS = ("agent", "time", "duration", "percent")
 
 
 class Field(Struct, frozen=True):
-    """A displayed value of a message, a note or an agent, with its `label` and a few words of `meaning`.
+    """A displayed value of a message, a note or an agent.
 
-    `source` is the attribute that holds the value (default: `label`), a dotted path, or a function of the message or
-    agent. `format` is `agent`, `time`, `duration` (both in µs), `percent`, a combination as in `AgentDisplay`, or
-    a function of the value and a `Formatter`. With `count`, a collection is shown as its size, and `format` applies to
-    its items. The field is displayed only if `when(message or agent)` is true.
+    A class whose objects occur in messages or state can format them with a method `display_text(self, formatter)`.
 
-    A message's one-line summary omits the field if `summary` is false, or if it is `optional` and empty, zero or false.
+    Attributes:
+        label: The name on the screen.
+        meaning: A few words that explain it.
+        source: The attribute that holds the value, a dotted path, or a function of the message or agent. Default:
+            `label`.
+        format: `agent`, `time`, `duration` (both in µs), `percent`, a combination as in `AgentDisplay`, or a function
+            of the value and a `Formatter`.
+        count: Whether a collection is shown as its size. The details then list its items, to which `format` applies.
+        when: A function of the message or agent. The field is displayed only if it returns true.
+        optional: Whether a message's one-line summary omits the field if it is empty, zero or false.
+        summary: If false, the field appears only in the message's details.
     """
 
     label: str
@@ -63,9 +70,14 @@ class Field(Struct, frozen=True):
 
 
 class MessageDisplay:
-    """How a message class is displayed: its `label`, its `fields` with the most important first, and the `rule` that
-    its receiver applies. A narrow pane shows the `short_label` instead of a label that does not fit. A wide pane adds
-    the `meaning` of a label that is an abbreviation.
+    """How a message class is displayed. `swarmscope check` reports a field that does not exist.
+
+    Args:
+        label: The name on the screen.
+        fields: The `Field` objects, with the most important first, because a narrow pane drops fields from the end.
+        rule: What the receiver does with the message. Its details show this.
+        short_label: Replaces a label that does not fit. At 80 columns, that is one of more than 11 characters.
+        meaning: Explains a label that is an abbreviation. A wide pane adds it, as in `cfp (call for bids)`.
     """
 
     def __init__(self, label: str, *fields: Field, rule: str = "", short_label: str = "", meaning: str = "") -> None:
@@ -81,6 +93,8 @@ class NoteDisplay:
 
     Other fields are shown by name. A class inherits the fields and the hidden attributes of its bases, but not the
     `label`, which defaults to the note's kind.
+
+        display = NoteDisplay(Field("latency", "since the request", "waited", "duration"), hidden=["nonce"])
     """
 
     def __init__(self, *fields: Field, label: str = "", hidden: Iterable[str] = ()) -> None:
@@ -102,6 +116,9 @@ class AgentDisplay:
 
     A class inherits the timer labels, the aliases and the formats of its bases. If it declares `formats` but no fields,
     it also inherits their fields.
+
+    The inspector lists the remaining attributes under "Other state", except those that start with `_`. Five to ten
+    fields fit a small terminal.
     """
 
     def __init__(

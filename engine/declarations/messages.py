@@ -15,10 +15,24 @@ M = TypeVar("M", bound="Message")
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
 class Message(Struct, frozen=True):
-    """Base class of messages. An agent handles a `RequestVote` in its method `on_request_vote(sender, message)`."""
+    """Base class of messages. An agent handles a `RequestVote` in its method `on_request_vote(sender, message)`.
+
+        class RequestVote(Message):
+            term: int
+
+    A message is immutable, because the sender and the receiver share one object. `but` returns a changed copy.
+
+    A message class cannot be called `Start`, `Restart`, `Crash`, `Timer`, `Misbehave` or `Message`, because its handler
+    would replace a hook. `Request` and `Reply` work with `on_request(self, sender, message)` and
+    `on_reply(self, sender, message)`, unless you also use `ctx.request`, which calls these hooks with their own
+    arguments. Beside your own `Reply`, write the rule of that name as `swarmscope.Reply`.
+
+    Attributes:
+        display: The label, the fields and the receiver's rule. Without it, the screen shows the class name and all
+            fields.
+    """
 
     display: ClassVar[MessageDisplay]
-    """The label, the fields and the receiver's rule. Without it, the screen shows the class name and all fields."""
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)

@@ -39,22 +39,31 @@ class Misbehaviour(Struct):
     """A Byzantine behaviour: `byzantine AGENT NAME` starts it, and `byzantine AGENT honest` ends it.
 
         class Deaf(Misbehaviour):
-            \"""will drop every incoming message\"""
+            \"\"\"will drop every incoming message\"\"\"
 
             def incoming(self, agent, sender, message):
                 return None
 
-    A subclass takes its name from the class and its help from the docstring. Its fields are its own state, which
-    survives a crash. If the agent implements the behaviour itself by testing `self.mode`, declare it as
-    `Misbehaviour("deaf", "will drop every incoming message")`.
+    List an instance in the scenario's `misbehaviours`. A subclass declares annotated fields instead of `__init__`. Each
+    Byzantine agent gets its own copy, which survives a crash. `world_of(agent)` gives it the whole simulation. If the
+    agent implements the behaviour itself by testing `self.mode`, declare it as `Misbehaviour("deaf", "will drop every
+    incoming message")`.
 
-    The screen quotes the help up to its first semicolon. If that has the form "will ACTION" or "will ACTION when
-    CONDITION", the status line shows it until the behaviour acts. It acts when it calls `say`, or when a hook changes
-    a message, an answer, a timer or the length of work. Events then says that the agent "starts to ACTION".
+    The screen quotes the help up to its first semicolon. Write that as "will ACTION" or "will ACTION when CONDITION",
+    in about 50 characters. The status line then shows it until the behaviour acts. It acts when it calls `say`, or when
+    a hook changes a message, an answer, a timer or the length of work. Events then says that the agent "starts to
+    ACTION".
 
-    `breaks` lists the invariants that it can violate: () means none, and None means unknown. `role` restricts it to one
-    role; other agents are skipped with a warning. `shows_with`, such as `"reads=lease partition"`, gives the parameters
-    and faults that `hunt --faults deaf` combines it with.
+    Unless `--faults` names it, `hunt` tries it only on the roles that `max_byzantine` allows, and warns if there is
+    none. The evidence of a run lists the fault once one of its hooks has run.
+
+    Attributes:
+        name: Its name in commands. Default: the class name in lower case, with hyphens.
+        help: What the agent will do. Default: the class docstring.
+        breaks: The invariants that it can violate. `()` means none, and None means unknown.
+        role: The only role to which it applies. Other agents are skipped with a warning.
+        shows_with: The parameters and faults that `hunt --faults NAME` combines it with, such as
+            `"reads=lease partition"`.
     """
 
     name: str = ""

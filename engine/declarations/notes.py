@@ -60,11 +60,24 @@ class Note(Struct, frozen=True):
             event_text = "{who} won the election with number {number}."
             key_event = "♛ {who} won"
 
-    An agent records one with `self.ctx.note(Won(7))`. In both texts, {who} is the agent's name, and other placeholders
-    are fields or properties. A note without `event_text` appears only in the log. `key_event` starts with a glyph and
-    puts the note on the timeline. To compute the texts or the tone from the fields, override `get_event_text`,
-    `get_key_event` and `get_tone`. If `shown_if` names a parameter, the texts appear only in runs in which it is true.
-    A `NoteDisplay` in `display` gives the labels and units for the log. A note can also be read like a dict.
+    An agent records one with `self.ctx.note(Won(7))`. Invariants, metrics, the Events pane, the timeline and causal
+    traces read it. A note can also be read like a dict.
+
+    In both texts, `{who}` is the agent's name, and other placeholders are fields or properties. A field of type
+    `AgentId` is shown as the agent's name. To compute the texts or the tone from the fields, override `get_event_text`,
+    `get_key_event` and `get_tone`. The log of the Messages pane shows the note's kind and fields, and a `NoteDisplay`
+    in `display` gives them labels and units. `Quiet` and `Repeated` are subclasses for frequent events.
+
+    The engine records notes of its own, so no note class can be called `Broken`, `Byzantine`, `ByzantineFirstAction`,
+    `Clock`, `CommandEffect`, `CommandWarning`, `Crash`, `Failed`, `Freeze`, `Heal`, `Join`, `Leave`, `Link`,
+    `Partition`, `Refused`, `Restart`, `Slowed`, `Standstill` or `Thaw`.
+
+    Attributes:
+        event_text: The sentence in the Events pane. Without it, the note appears only in the log.
+        key_event: A glyph and a few words, which put the note on the timeline.
+        tone: `plain`, `good`, `bad`, `warn`, `accent` or `dim`. Give routine work the tone `dim` and a text without
+            numbers. The Events pane then keeps one line for it, with a count.
+        shown_if: The name of a parameter. The texts then appear only in runs in which it is true.
     """
 
     event_text: ClassVar[str] = ""
@@ -145,10 +158,11 @@ class AnomalyNote(Note):
 
 
 class Repeated(Note, kw_only=True):
-    """A note whose text depends on how often it has occurred.
+    """A note whose text depends on how often it has occurred, so that `get_event_text` can report only the first.
 
-    Unless `times` is given, the engine sets it to the number of occurrences so far, from 1 and across all agents. If
-    `per` names a field, each value of that field is counted separately.
+    Attributes:
+        times: The number of occurrences so far, from 1 and across all agents. The engine sets it unless it is given.
+        per: The name of a field. Each value of that field is then counted separately.
     """
 
     times: int = 0

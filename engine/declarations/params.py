@@ -44,7 +44,15 @@ def param(help: str, *, unit: str = "", low: float | None = None, high: float | 
 
 
 class NetworkParams(Struct, frozen=True, kw_only=True):
-    """The network parameters that every scenario has."""
+    """The network parameters that every scenario has.
+
+    A scenario's `Params` class extends it, and declares each parameter with `param`. To change the default of an
+    inherited parameter, declare it again. The class can also set these two attributes:
+
+    - `renamed_params = {"old": "new"}` keeps the old name of a parameter working.
+    - `ignored_params = (Ignored("k", unless={"protocol": "rumour"}),)` warns a user who changes `k` while it has no
+      effect, here with any other `protocol`.
+    """
 
     topology: Annotated[str, param("shape of the graph of links between agents")] = "mesh"
     topology_degree: Annotated[
@@ -100,7 +108,25 @@ class NetworkParams(Struct, frozen=True, kw_only=True):
         return ()
 
     def with_derived_defaults(self, explicit: Collection[str]) -> Self:
-        """Return the parameters with any defaults that depend on other values. `explicit` names those that were set."""
+        """Return the parameters with any defaults that depend on other values. `explicit` names those that were set.
+
+        Here the timeout is ten times the latency, unless the user has set it:
+
+        ```python
+        from typing import Annotated
+
+        from msgspec.structs import replace
+
+        from swarmscope import NetworkParams, param
+
+
+        class Params(NetworkParams, frozen=True, kw_only=True):
+            timeout: Annotated[float, param("time to wait for a reply", unit="s", low=0.0)] = 0.5
+
+            def with_derived_defaults(self, explicit):
+                return self if "timeout" in explicit else replace(self, timeout=10 * self.latency)
+        ```
+        """
         return self
 
 

@@ -63,31 +63,106 @@ class ComparedSide(NamedTuple):
 class Scenario(compat.DeprecatedScenario):
     """Base class of all scenarios. A subclass sets the class attributes and overrides the methods that it needs.
 
+        class Election(Scenario):
+            \"\"\"The process with the largest number becomes the leader.\"\"\"
+
+            name = "election"
+            title = "Leader election"
+            roles = (Role("p{}", Process, 5),)
+
+            @liveness
+            def elected(self, sim):
+                return "" if any(one.is_leader for one in sim.alive(Process)) else "there is no leader"
+
+    Unlike an agent, a scenario can read the whole `Simulation`, which its methods receive as `sim`. If `roles` cannot
+    describe the agents, for example because an input file names them, override `population`, `create` and `next_name`.
+
     An instance serves one run, but holds no state except `params`. State lives in the agents, so that a checkpoint is
     complete without the scenario.
+
+    Attributes:
+        name: The name on the command line and in results.
+        title: The name on the screen.
+        family: The group under which `swarmscope list` shows the scenario.
+        question: The question that a run answers, which is the heading in `describe` and on worksheets. Default: the
+            start of `description`.
+        description: What the scenario shows. Default: the class docstring.
+        goal: If set, the run ends with this text when every liveness invariant holds. An invariant that reads only
+            `sim.alive(…)` also holds when all those agents have crashed, so read `sim.agents` if the goal is about all
+            of them.
+        sources: The references, such as the protocol's paper.
+        guide: The text of the help screen, and the faults to try. A built-in scenario has it in guide.py.
+        Params: The class of the parameters. Without it, a role whose count is `"agents"` gets that parameter
+            automatically.
+        presets: Named sets of parameter values for `--preset`, as in `{"demo": {"replicas": 9}}`. An experiment's
+            parameters override the preset, and `-p` overrides both. The menu runs `demo`, or the defaults if there is
+            none.
+        horizon: The virtual seconds after which a headless run stops. If it depends on parameters, assign
+            `self.horizon` in `__init__(self, params)`, after `super().__init__(params)`.
+        default_speed: The virtual seconds per real second on the screen. Use 0.1 for messages that take 50 ms.
+        preview_at: The virtual time in seconds that the menu's preview shows.
+        preview_params: The parameters of the preview, instead of the defaults.
+        commands: The scenario's own commands. `@command` adds one.
+        external_commands: The names of the `commands` that report what real programs did. Lists of the user's commands
+            omit them.
+        roles: The groups of agents. Agent ids count from 0, in this order.
+        size_params: The parameters that a topology file sets, in order. `"buyers sellers"` sets two to the same value.
+            Default: the integer parameters that change the number of agents.
+        numbered_per_role: Whether an agent that joins is numbered within its own role.
+        titles: Names for the agents that meet a condition, such as `leader`. The fault search aims at these agents.
+        misbehaviours: The behaviours that the `byzantine` command can start.
+        metrics: The metrics. `@metric`, `counter` and `percentile` add one, after those of the base classes.
+        foremost: The metrics to list first, even before those of a base class.
+        live_metrics: The rows that only the Metrics pane has. `@live_metric` adds one.
+        metric_labels: Labels of up to 13 characters by metric name, in the order of the Metrics pane. Other metrics
+            follow under their own names. The pane shows the first six until it is zoomed, so put work done, work failed
+            and delay first.
+        key_event_labels: The labels of key events in the timeline's legend, by note kind, as in
+            `{"won": "leader elected"}`. Default: the kind.
+        rate_window: The virtual seconds that `sim.meters.rate` and the recent values of metrics cover.
+        invariants: The consistency checkers, such as `(linearizable(),)`. This replaces the inherited invariants. The
+            class's own decorated methods are added to it.
+        observers: The methods that observe notes and messages. `@hears` and `@sees` add one.
+        experiments: The prepared runs and the tutorials.
+        columns: The attributes that the Agents pane shows. With them, the default main view omits its table of
+            attributes.
+        renamed_states: Maps the former wording of agent states to the current one, so that existing `state:` selectors
+            keep working. Words that follow are kept: with `{"hides": "hiding"}`, `"state:hides 2"` selects an agent
+            that is `hiding 2`.
+        message_kinds: The colour of each message kind in diagrams, as in `MessageKind("vote", tone="good")`.
+        background_work: The names of `ctx.work` timers that never run out, such as mining. Findings do not count them
+            as load.
+        reports_pattern: Whether the findings name the communication pattern.
+        phases: The message kinds of one round, in order. The keys `)` and `(` step by them.
+        protocol_spec: The messages that each role may send. By default, any role may send a message to each role that
+            has a handler for it.
+        profile_spec: How `swarmscope profile` gives the scenario its load.
+        switchable: The parameters that the `switch` command can change. See `apply_switch`.
+        side_labels: A label for each of `list_sides`. An only side has none.
+        params: The run's parameters, an instance of `Params`.
+        is_endless: Whether the parameters ask for continuous load. The run then does not end while all agents are down,
+            and a liveness invariant may keep failing again. Set it to True, or define it as a property.
     """
 
     name: ClassVar[str]
     title: ClassVar[str]
     family: ClassVar[str] = "Your own"
-    question: ClassVar[str] = ""  # the one-line question that a run answers; default: the start of `description`
-    description: ClassVar[str] = ""  # default: the class docstring
-    goal: ClassVar[str] = ""  # if set, the run ends with this message once all liveness invariants hold
+    question: ClassVar[str] = ""
+    description: ClassVar[str] = ""
+    goal: ClassVar[str] = ""
     sources: ClassVar[tuple[str, ...]] = ()
-    guide: ClassVar[Guide | None] = None  # for the help screen; a built-in scenario has it in guide.py
+    guide: ClassVar[Guide | None] = None
     Params: ClassVar[type[NetworkParams]] = NetworkParams
-    presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {}  # named sets of parameter values; the menu runs "demo"
-    horizon: float = 60.0  # virtual seconds after which a headless run stops
-    default_speed: ClassVar[float] = 1.0  # virtual seconds per real second on the screen
-    preview_at: ClassVar[float] = 2.5  # virtual time in seconds that the menu's preview shows
-    preview_params: ClassVar[Mapping[str, Any]] = {}  # parameters for the preview, instead of the defaults
+    presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
+    horizon: float = 60.0
+    default_speed: ClassVar[float] = 1.0
+    preview_at: ClassVar[float] = 2.5
+    preview_params: ClassVar[Mapping[str, Any]] = {}
     commands: ClassVar[tuple[CommandSpec, ...]] = ()
     external_commands: ClassVar[frozenset[str]] = frozenset()
-    """The names of the `commands` that report what real programs did. Lists of the user's commands omit them."""
     roles: ClassVar[tuple[Role, ...]] = ()
-    # parameters that a topology file sets, in order; "buyers sellers" sets two alike. Default: any that count agents
     size_params: ClassVar[tuple[str, ...]] = ()
-    numbered_per_role: ClassVar[bool] = False  # whether agents that join are numbered within their own role
+    numbered_per_role: ClassVar[bool] = False
     titles: ClassVar[tuple[Title, ...]] = ()
     misbehaviours: ClassVar[tuple[Misbehaviour, ...]] = ()
     max_byzantine: ClassVar[Mapping[str, int | str]] = {}  # the Byzantine agents that the protocol tolerates, by role
@@ -98,26 +173,24 @@ class Scenario(compat.DeprecatedScenario):
     hunt_roles: ClassVar[tuple[str, ...]] = ()  # if set, `hunt` affects only these roles and the links among them
     hunt_window: float = 0.0  # if set, the virtual seconds after which the scenario ends all faults and accepts none
     metrics: tuple[MetricSpec, ...] = ()
-    foremost: ClassVar[tuple[str, ...]] = ()  # metrics to list first, even before those of a base class
+    foremost: ClassVar[tuple[str, ...]] = ()
     live_metrics: ClassVar[tuple[LiveMetricSpec, ...]] = ()
-    metric_labels: ClassVar[Mapping[str, str]] = {}  # short labels by metric name, in the order of the Metrics pane
-    key_event_labels: ClassVar[Mapping[str, str]] = {}  # labels in the timeline's legend, by note kind
-    rate_window: float = 10.0  # virtual seconds that `sim.meters.rate` and the recent values of metrics cover
+    metric_labels: ClassVar[Mapping[str, str]] = {}
+    key_event_labels: ClassVar[Mapping[str, str]] = {}
+    rate_window: float = 10.0
     invariants: ClassVar[tuple[InvariantSpec, ...]] = ()
     observers: ClassVar[tuple[ObserverSpec, ...]] = ()
     experiments: ClassVar[tuple[Experiment, ...]] = ()
     columns: ClassVar[tuple[Column, ...]] = ()
     renamed_states: ClassVar[Mapping[str, str]] = {}
-    """Maps the former wording of agent states to the current one, so that existing `state:` selectors keep working.
-    Words that follow are kept: with `{"hides": "hiding"}`, `"state:hides 2"` selects an agent that is `hiding 2`."""
-    message_kinds: ClassVar[tuple[MessageKind, ...]] = ()  # the colours of the main message kinds
-    background_work: ClassVar[tuple[str, ...]] = ()  # names of work that never runs out, so is no bottleneck
-    reports_pattern: ClassVar[bool] = True  # whether the findings name the communication pattern
-    phases: ClassVar[tuple[str, ...]] = ()  # the message kinds of one round, in order, for stepping by phase
-    protocol_spec: ClassVar[ProtocolSpec | None] = None  # default: derived from the agents' handlers
-    profile_spec: ClassVar[ProfileSpec | None] = None  # how `swarmscope profile` loads it
-    switchable: ClassVar[tuple[str, ...]] = ()  # the parameters that the `switch` command can change
-    side_labels: ClassVar[tuple[str, ...]] = ("",)  # a label for each of `list_sides`; an only side has none
+    message_kinds: ClassVar[tuple[MessageKind, ...]] = ()
+    background_work: ClassVar[tuple[str, ...]] = ()
+    reports_pattern: ClassVar[bool] = True
+    phases: ClassVar[tuple[str, ...]] = ()
+    protocol_spec: ClassVar[ProtocolSpec | None] = None
+    profile_spec: ClassVar[ProfileSpec | None] = None
+    switchable: ClassVar[tuple[str, ...]] = ()
+    side_labels: ClassVar[tuple[str, ...]] = ("",)
 
     def __init__(self, params: Any = None) -> None:
         self.params: Any = self.Params() if params is None else params
@@ -156,7 +229,10 @@ class Scenario(compat.DeprecatedScenario):
         return (ComparedSide("", self),)
 
     def population(self) -> Sequence[tuple[str, str]]:
-        """Return the (name, role) of each initial agent, in id order."""
+        """Return the name and the role of each initial agent, in id order.
+
+        For example, `[("boss", "leader"), ("f1", "follower")]`.
+        """
         return [
             (role.named(number, count), role.name)
             for role in declared_by(self).roles
@@ -172,9 +248,10 @@ class Scenario(compat.DeprecatedScenario):
         return role.count if isinstance(role.count, int) else int(getattr(self.params, role.count))
 
     def create(self, name: str, role: str) -> Agent:
-        """Return a new agent in its initial state, for the start, a join or a restart.
+        """Return a new agent in its initial state. The default passes the parameters to the role's class.
 
-        The default passes the parameters to the role's class.
+        This is called at the start, for a join, for each restart and sometimes once more, so it must have no other
+        effect.
         """
         return declared_by(self)._role_named(role).kind(self.params)
 
@@ -195,7 +272,10 @@ class Scenario(compat.DeprecatedScenario):
         return role if can_grow.get(role, True) else next((other for other, grows in can_grow.items() if grows), role)
 
     def next_name(self, role: str, number: int) -> str:
-        """Return the name of an agent that joins with `role`. `number` counts all agents so far, including this one."""
+        """Return the name of an agent that joins or is spawned with `role`.
+
+        `number` counts all agents so far, including this one. Without `roles`, the default is `f"{role}-{number}"`.
+        """
         declared = declared_by(self)
         if not declared.roles:
             return f"{role}-{number}"
@@ -244,7 +324,10 @@ class Scenario(compat.DeprecatedScenario):
         return False
 
     def default_partition(self, sim: Simulation) -> ProposedPartition:
-        """Return the partition that the partition dialog preselects. The base class splits each role in half."""
+        """Return the partition that the partition dialog preselects. The base class splits each role in half.
+
+        return ProposedPartition([0, 1], "the leader is in the minority")
+        """
         return split_by_role(sim)
 
     def program_states(self, sim: Simulation) -> tuple[str, ...]:
@@ -294,9 +377,11 @@ class Scenario(compat.DeprecatedScenario):
         return b""
 
     def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow | None:
-        """Return the row of `agent` in the Agents pane.
+        """Return the row of `agent` in the Agents pane, with a text in `cells` for each of `columns`.
 
-        With None, the pane shows its title and the attributes in `columns`.
+            return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, cells)
+
+        With None, the pane shows the agent's title and the attributes that `columns` names.
         """
         return None
 
@@ -316,23 +401,28 @@ class Scenario(compat.DeprecatedScenario):
         return None
 
     def detail(self, sim: Simulation, key: str) -> Words | None:
-        """Return the details of the main view's selected item `key`, such as a block or a task.
+        """Return the `Words` that describe the main view's selected item `key`, such as a block or a task.
 
-        Return None if the item no longer exists or has no details.
+        If they have `dialog_lines`, `enter` shows those in a dialog. Return None if the item no longer exists or has no
+        details.
         """
         return None
 
     def item_event(self, sim: Simulation, key: str) -> int:
         """Return the index of the event that created or last changed the main view's item `key`, for a causal trace.
 
-        With 0, the trace starts from the first note that names the item.
+        An observer can save the `index` of a note for this. With 0, the trace starts from the first note that names the
+        item.
         """
         return 0
 
     def headlines(self, sim: Simulation) -> Iterable[Headline]:
-        """Return the candidates for the status line, such as `2 of 4 replicas requested view 1`.
+        """Return the candidates for the status line. Without any, it shows the latest key event.
 
-        This is called many times a second, so it must be fast.
+            yield Headline(("2 of 3 have voted; one more is needed", "2 of 3"), "warn")
+
+        During a stall, the highest one with the tone `warn` or `bad` follows as its cause. This is called many times a
+        second, so it must be fast.
         """
         return ()
 
@@ -351,7 +441,22 @@ class Scenario(compat.DeprecatedScenario):
     def recommend(self, sim: Simulation, observed: Observations) -> Iterable[Recommendation]:
         """Return the parameter changes that would improve this run, given the `observed` traffic and the metrics.
 
-        This is called at intervals while the run is analyzed, and must not change it.
+        ```python
+        from swarmscope import Recommendation, Scenario
+
+
+        class Tunable(Scenario):
+            def recommend(self, sim, observed):
+                round_trip = 2 * observed.latency_p95 / 1_000_000
+                if sim.params.timeout < round_trip:
+                    reason = f"The timeout is shorter than a round trip of {round_trip:.2f}s"
+                    evidence = {"round_trip": round_trip}
+                    yield Recommendation("timeout", round(2 * round_trip, 2), "retries", reason, evidence)
+        ```
+
+        This is called at intervals and at the end of an analyzed run, and must not change the run. The first
+        recommendation for each parameter becomes a finding. So does an exception, an unknown metric or an invalid
+        value.
         """
         return ()
 

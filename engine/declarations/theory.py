@@ -29,20 +29,23 @@ _NUMBER = re.compile(r"(?:about )?(-?[0-9][0-9,]*(?:\.[0-9]+)?)(%?)")
 
 
 class Theory(Struct, frozen=True):
-    """The theoretical value of a metric in the current run.
+    """The theoretical value of a metric in the current run, which `Scenario.theories` returns.
 
-    `value` is in the metric's unit. `words` is shown instead if a number is not enough. `withheld` is the reason why
-    no theory applies, and is shown after "no theory: ".
+    After a command has changed the conditions, a formula may no longer fit the whole run, but still predict the value
+    that the metric now tends to. `Theory(withheld="latency since 3s", trend=0.5)` continues the line at that value.
+
+    Attributes:
+        value: The value, in the metric's unit.
+        withheld: The reason why no theory applies, such as "messages are lost". It is shown after "no theory: ".
+        words: A text that is shown instead of `value`, if a number is not enough.
+        trend: The value that the metric tends to under the current conditions. It is drawn but not compared with the
+            metric, which also covers the time before a command changed the conditions.
     """
 
     value: float | None = None
     withheld: str = ""
     words: str = ""
     trend: float | None = None
-    """The value that the metric tends to under the current conditions.
-
-    It is drawn but not compared with the metric, which also covers the time before a command changed the conditions.
-    """
 
     @property
     def drawn(self) -> float | None:

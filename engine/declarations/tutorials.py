@@ -29,8 +29,10 @@ _ACTIONS_ON_SELECTION = ("crash", "restart", "misbehave")
 class Question(Struct, frozen=True):
     """A prediction that the user makes before a step runs.
 
-    `answers` maps each of two or three answers to a condition. The first answer whose condition
-    holds at the end of the step is correct.
+    Attributes:
+        text: The question.
+        answers: Maps each of two or three answers to a condition. The first answer whose condition holds at the end of
+            the step is correct.
     """
 
     text: str
@@ -38,38 +40,59 @@ class Question(Struct, frozen=True):
 
 
 class Step(Struct, frozen=True):
-    """A tutorial step. docs/writing-scenarios.md lists the placeholders that its explanation and conditions can use."""
+    """A tutorial step. It asks the user to do or to watch something, runs until `when` holds, and then shows `seen`.
+
+    `seen` can use these placeholders. X is a numeric metric or `AGENT.ATTRIBUTE`.
+
+    | Placeholder | Value |
+    |---|---|
+    | `{time}`, `{agents}` | The virtual time, and the number of agents |
+    | `{took}` | The time since the step's last command, or since its start |
+    | `{METRIC}`, `{AGENT.ATTRIBUTE}` | The value at the end of the step. A metric includes its unit |
+    | `{who}` | The agent of the note that completed the step |
+    | `{FIELD}` | A field of that note. It hides a metric of the same name |
+    | `{start.X}`, `{end.X}`, `{change.X}` | X at the start of the step, at its end, and the difference |
+
+    Conditions can use `{start.X}` and `{start.X + N}`, as in `preempted < {start.preempted + 3}`. Use them for
+    cumulative metrics, so that earlier steps cannot change an answer.
+
+    Attributes:
+        goal: The step's name, in a few words: "heal the network".
+        says: The former name of `text`. It keeps this position for programs that pass the text without a keyword.
+        when: The condition that completes the step, as in `stop when`, or `press ID` with an action id. Notes are named
+            by class and counted from the start of the step, as in `replica stored 4 times`. Without a condition, the
+            run stays paused until the user continues.
+        seen: The explanation that appears when the step is complete.
+        keys: The action ids of the keys to show, separated by spaces. Default: the key that gives `command`, if any.
+            With `""`, the tutorial gives the command itself.
+        command: The command that the user must give, or several, one per line. The run waits for them, and the dialog
+            opens filled in; if it cannot give the command, the command prompt does. Targets and arguments must match,
+            in any spelling.
+        look: The pane to highlight: `agents`, `messages`, `stage` (the main view), `metrics` or `story` (Events).
+        select: The agent to select: a name, or a selector such as `leader`, whose first match is used. With a
+            comma-separated list, the next agent is selected after each command. Default: the target of `crash`,
+            `restart` or `byzantine`.
+        ask: A question for the user to answer first.
+        figure: The metric to list first in the Metrics pane, before those that `seen` and `when` use.
+        accepts: A glob pattern for commands that count in place of `command`, such as `rumour a-01 *`.
+        text: The instruction: what to do, or what is about to happen.
+        is_automatic: Whether the tutorial gives `command` itself, as soon as the user has answered the step's question.
+    """
 
     goal: str
-    """The step's name, in a few words: "heal the network"."""
     says: str = ""
-    """The former name of `text`. It keeps this position for programs that pass the text without a keyword."""
     when: str = ""
-    """The condition that completes the step, or `press ID` with an action id.
-    Notes count from the start of the step. Without a condition, the run stays paused until the user continues."""
     seen: str = ""
-    """The explanation that appears when the step is complete."""
     keys: str = DERIVED
-    """The action ids of the keys to show, separated by spaces. Default: the key that gives `command`, if any."""
     command: str = ""
-    """The command that the user must give, or several, one per line. A tutorial with commands runs without its
-    experiment's script."""
     look: str = "stage"
-    """The pane to highlight: `agents`, `messages`, `stage` (the main view), `metrics` or `story` (Events)."""
     select: str = DERIVED
-    """The agent to select: a name, or a selector such as `leader`, whose first match is used. With a comma-separated
-    list, the next agent is selected after each command. Default: the target of `crash`, `restart` or `byzantine`."""
     ask: Question | None = None
     figure: str = ""
-    """The metric to list first in the Metrics pane, before those that `seen` and `when` use."""
     accepts: str = ""
-    """A glob pattern for commands that count in place of `command`, such as `rumour a-01 *`."""
     text: str = ""
-    """The instruction: what to do, or what is about to happen."""
     is_automatic: bool = False
-    """Whether the tutorial gives `command` itself, as soon as the user has answered the step's question."""
-    location: ScriptLocation | None = None
-    """The first line of `command` in an exercise file, for error messages."""
+    location: ScriptLocation | None = None  # the first line of `command` in an exercise file, for error messages
 
     def __post_init__(self) -> None:
         force_setattr(self, "text", self.text or self.says)

@@ -28,18 +28,23 @@ LONGEST_EXPONENTIAL = 12
 
 
 class Harm(Struct, frozen=True):
-    """A count of something that went wrong since the start of a run, as in "3 tasks expired"."""
+    """A count of something that went wrong since the start of a run, as in "3 tasks expired".
+
+    Attributes:
+        noun: The name of what is counted, in the singular.
+        verb: The words that follow the noun. They must suit any count.
+        count: The number since the start.
+        is_fraud: Whether it is a successful attack, which ranks with a violated invariant. Otherwise it is failed work.
+        origins: The times (µs) at which the latest ones became possible, such as the start of the fork that reverted a
+            block. Give them if healthy runs have this harm too. One that originates after a repair is not charged to
+            the fault.
+    """
 
     noun: str
-    """The name of what is counted, in the singular."""
     verb: str
-    """The words that follow the noun. They must suit any count."""
     count: int
     is_fraud: bool = False
-    """Whether it is a successful attack, which ranks with a violated invariant. Otherwise it is failed work."""
     origins: tuple[int, ...] | None = None
-    """The times (µs) at which the latest ones became possible, such as the start of the fork that reverted a block.
-    One that originates after a repair is not charged to the fault."""
 
     def __post_init__(self) -> None:
         if not isinstance(self.count, int):
@@ -47,23 +52,46 @@ class Harm(Struct, frozen=True):
 
 
 class Work(Struct, frozen=True):
-    """The work of a run at one moment, as in "24 requests committed, 2 unfinished"."""
+    """The work of a run at one moment, as in "24 requests committed, 2 unfinished".
+
+    The status line reports a stall when work waits and none is completed. To say what counts as work, give a liveness
+    invariant a function that measures it. The function is called often, so it must be fast.
+
+        def measure_work(sim):
+            waiting = sum(client.request is not None for client in sim.alive(Client))
+            return Work("request", "committed", sim.meters.value("committed"), waiting)
+
+        class Bank(Scenario):
+            @liveness(work=measure_work)
+            def requests_commit(self, sim): ...
+
+    `noun` and `verb` name the work in a stall ("no request committed for 24 s"), and in the cost of a fault ("11
+    requests fewer").
+
+    Without such a function, the work is the operations that clients record with `ctx.invoked`. If there are none, it is
+    the metrics with `counts_operations=True`, and work waits while a liveness invariant is pending.
+
+    Attributes:
+        noun: The name of a unit of work, in the singular.
+        verb: The past participle that says that a unit is complete.
+        done: The units that have been completed since the start. Work that failed, expired or was refused does not
+            count.
+        waiting: The units that have arrived and are not complete. None means that there is work but no queue to count,
+            as in mining. With 0 the system has no work, and is never stalled.
+        longest_gap: The seconds for which a healthy run may complete nothing while work waits, if that exceeds
+            `rate_window`.
+        harms: The counts of failed work and of frauds, the worst first, such as `Harm("request", "timed out", 3)`. The
+            verdict on a fault compares them.
+        delay: The name of the distribution in `sim.meters` that has the seconds for which each unit has waited.
+    """
 
     noun: str
-    """The name of a unit of work, in the singular."""
     verb: str
-    """The past participle that says that a unit is complete."""
     done: int
-    """The units that have been completed since the start. Work that failed, expired or was refused does not count."""
     waiting: int | None
-    """The units that have arrived and are not complete. None means that there is work but no queue to count, as in
-    mining. With 0 the system has no work, and is never stalled."""
     longest_gap: float = 0.0
-    """The seconds for which a healthy run may complete nothing while work waits, if that exceeds `rate_window`."""
     harms: tuple[Harm, ...] = ()
-    """The counts of failed work and of frauds, the worst first. The verdict on a fault compares them."""
     delay: str = ""
-    """The name of the distribution in `sim.meters` that has the seconds for which each unit has waited."""
 
     def __post_init__(self) -> None:
         if not isinstance(self.done, int) or not isinstance(self.waiting, int | None):

@@ -37,7 +37,10 @@ class Detector(Protocol):
 
 
 class TimeoutDetector:
-    """A failure detector that suspects an agent after a fixed time without a heartbeat."""
+    """A failure detector that suspects an agent after a fixed time without a heartbeat.
+
+    Keep one for each observed agent. Call `heartbeat` when a heartbeat arrives, and `suspects` from a timer.
+    """
 
     def __init__(self, timeout: int, now: int) -> None:
         """Start monitoring at `now`. `timeout` is the longest tolerated silence in µs, at least 1."""

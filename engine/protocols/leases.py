@@ -14,7 +14,12 @@ K = TypeVar("K", bound=Hashable)
 
 
 class Lease(Struct, frozen=True):
-    """A lease's holder, and the times at which it was granted and expires."""
+    """A lease that has been granted.
+
+    Attributes:
+        holder: The id of the agent that holds it.
+        granted, expires: The times in µs on the granting agent's clock.
+    """
 
     holder: int
     granted: int
@@ -22,7 +27,13 @@ class Lease(Struct, frozen=True):
 
 
 class Leases(Generic[K]):
-    """The leases that one agent has granted, by key, oldest grant first."""
+    """The leases that one agent has granted, by key, oldest grant first.
+
+    self.leases = Leases(10 * SECOND)
+
+    if self.leases.holder("lock", self.ctx.steady) is None:
+        self.leases.grant("lock", sender, self.ctx.steady)
+    """
 
     def __init__(self, length: int) -> None:
         """Create an empty table. Each grant or renewal lasts `length` µs, at least 1."""

@@ -29,12 +29,19 @@ class Entry(Struct, frozen=True, dict=True):
 
 
 class Log(Struct):
-    """A log whose indices start at 1. The entries up to and including `start` have been compacted."""
+    """A log whose indices start at 1. The entries up to and including `start` have been compacted.
+
+    Attributes:
+        start: The index of the last compacted entry; 0 if there is none.
+        start_term: The term of the entry at `start`.
+        entries: The entries after `start`.
+        last: The highest index; 0 if the log never had an entry.
+    """
 
     start: int = 0
-    start_term: int = 0  # the term of the entry at `start`
+    start_term: int = 0
     entries: list[Entry] = field(default_factory=list)
-    last: int = 0  # the highest index; 0 if the log never had an entry
+    last: int = 0
 
     add = deprecation.Renamed("Log", "append")
     begin_after = deprecation.Renamed("Log", "reset")

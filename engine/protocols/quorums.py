@@ -14,7 +14,14 @@ MAX_VOTES_PER_VOTER = 2  # votes stored per voter and round: a correct voter has
 
 
 class Votes(dict[tuple[int, bytes], int]):
-    """A vote table that maps (round or view, digest) to a bitmask of voters."""
+    """A vote table that maps (round or view, digest) to a bitmask of voters.
+
+    It counts each voter once, even if the network duplicates its message:
+
+        votes.add(7, b"commit", sender)
+        if votes.count(7, b"commit") >= 2 * f + 1:
+            ...
+    """
 
     def add(self, round: int, digest: bytes, voter: int) -> bool:
         """Count a vote. Return False if it is a duplicate, or if `voter` already has two votes in this `round`."""

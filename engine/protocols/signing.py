@@ -19,7 +19,11 @@ MAC_SIZE = 10  # bytes, like the truncated MD5 MACs of Castro & Liskov 1999, sec
 
 
 def secret_key(seed: int, name: str) -> bytes:
-    """Return the 32-byte secret key of the agent `name` in a run with this seed."""
+    """Return the 32-byte secret key of the agent `name` in a run with this seed.
+
+    secret = secret_key(self.ctx.seed, self.name)
+    signature = sign(secret, b"commit")
+    """
     return blake2b(f"{seed}/key/{name}".encode(), digest_size=32).digest()
 
 

@@ -15,7 +15,15 @@ REGISTER = Register()
 
 
 class Command(Struct, frozen=True):
-    """A client command, such as `write x 5`. Each client gives its commands consecutive serial numbers."""
+    """A client command, such as `write x 5`. Each client gives its commands consecutive serial numbers.
+
+    Attributes:
+        client: The client's id.
+        serial: The command's number among those of the client.
+        call: `read`, `write` or `cas`.
+        key: The key to which it applies.
+        argument: The value of a `write`, or the old and the new value of a `cas`.
+    """
 
     client: int
     serial: int
@@ -44,10 +52,15 @@ _NO_SESSION = (0, _UNWRITTEN)
 
 
 class Store(Struct):
-    """Values by key, and a session per client so that a retried command executes only once (Ongaro 2014, §6.3)."""
+    """Values by key, and a session per client so that a retried command executes only once (Ongaro 2014, §6.3).
+
+    Attributes:
+        values: The value and the version of each key.
+        sessions: The last serial number of each client, and its outcome.
+    """
 
     values: dict[str, Outcome] = field(default_factory=dict)
-    sessions: dict[int, tuple[int, Outcome]] = field(default_factory=dict)  # the last serial number and its outcome
+    sessions: dict[int, tuple[int, Outcome]] = field(default_factory=dict)
 
     carry_out = deprecation.Renamed("Store", "apply")
 

@@ -1,4 +1,4 @@
-"""Building blocks for protocols, exported as `swarmscope.protocols`. docs/writing-scenarios.md describes them.
+"""Building blocks for protocols, exported as `swarmscope.protocols`. docs/reference/toolbox.md describes them.
 
 The main classes are available directly (`protocols.Log`), and everything else through its module
 (`protocols.signing.sign`).

@@ -31,7 +31,17 @@ _MILLION = 1_000_000
 class Context(compat.DeprecatedContext):
     """An agent's interface to the simulation, available as `self.ctx`.
 
-    Call its methods from a handler. They take effect at the time of the event that is being handled.
+        for replica in self.ctx.peers("replica"):
+            self.ctx.send(replica, Write(42))
+        self.ctx.set_timer("retry", SECOND)
+
+    Call its methods from a handler. They take effect at the time of the event that is being handled, and none of them
+    blocks: a result arrives as a later event. Agents are given by their integer ids, and durations are integer
+    microseconds. The network can lose, duplicate and reorder messages.
+
+    Attributes:
+        protocol_version: The version of the protocol that the agent runs, which the `upgrade` command sets. See
+            `Change`.
     """
 
     __slots__ = (
@@ -404,8 +414,16 @@ class Context(compat.DeprecatedContext):
     def crash_point(self, name: str) -> None:
         """Mark a point in a handler at which `crash WHO at NAME`, or a fault search, can crash the agent.
 
-        The messages, notes and writes before the point have then happened, and nothing after it happens, not even in a
-        `finally` block. Without such a crash, the call has no effect.
+        The messages, notes and writes before the point have then happened, and nothing after it happens, not even in an
+        `except` or `finally` block. `on_crash` then runs, as for any crash. Without such a crash, the call has no
+        effect. It works in `on_restart` too, but not in `on_crash`.
+
+        The command waits until one of the selected agents reaches the point, and crashes only that one.
+        `crash WHO at never` and `cancel` end the wait. A headless run warns about a crash that is still waiting at its
+        end.
+
+        A crash takes the first mark of its name. In a loop, give each mark its own name, as in `f"sent-to-{peer}"`. The
+        default search knows such a computed name only if the run without faults reaches it within 400 events.
         """
         if type(name) is not str or not name:
             raise TypeError(f"a crash point needs a name, such as 'after-send', not {name!r:.40}")
@@ -442,7 +460,11 @@ class Context(compat.DeprecatedContext):
         self._sim.operations.failed(operation)
 
     def gave_up(self, operation: int) -> None:
-        """Record for the consistency checkers that the outcome of `operation` is unknown."""
+        """Record for the consistency checkers that the outcome of `operation` is unknown.
+
+        The operation may take effect at any later time. So may the operation of a client that crashes, which stays open
+        and counts as not completed. To finish it after a restart, keep its number in a `durable` attribute.
+        """
         self._sim.operations.gave_up(operation)
 
     def name_of(self, agent: int) -> str:

@@ -40,7 +40,19 @@ def protocols(scenarios: tuple[str, ...], as_json: bool) -> None:
 
 
 def _entries(kind: type[Scenario]) -> Iterator[Data]:
-    """Yield the description of the scenario's protocol, or one for each side of a side-by-side scenario."""
+    """Yield the description of the scenario's protocol, or one for each side of a side-by-side scenario.
+
+    `--json` prints a list with one object per scenario, or per side of a side-by-side scenario.
+
+    Keys:
+        scenario, side: The scenario, and the label of the side or `null`.
+        name, version, roles: The protocol, its latest version and its roles.
+        derived: `true` if the scenario declares no protocol.
+        messages: Each message's `kind`, `label`, `help`, `fields`, `routes` (`from` and `to` roles), the kinds that it
+            `answers`, and the version that introduced it (`since`).
+        changes: The `version`, `kind`, `compatible` and `help` of each change.
+        switchable: The parameters that `switch` can change.
+    """
     from engine.declarations.authoring.overrides import declared_by
     from engine.declarations.compliance.derivation import protocol_of
     from engine.declarations.compliance.description import describe_protocol

@@ -16,23 +16,36 @@ from engine.base.errors import ScenarioError
 class FaultToTry(Struct, frozen=True):
     """A fault for the user to inject, and its effect in the `demo` preset, or with the defaults if there is none.
 
-    The help derives the keys from `command`. `swarmscope check` tests `causes` and `stops`.
+    On the live screen, `N` runs the faults of a guide in order in one run. It shows the first sentence of `effect`, or
+    more if it fits. After a fault's last step, it repairs the common commands, such as `crash`. Repair a command of
+    your own with `then`.
+
+    `swarmscope check` tests each fault in a run of its own, with seed 7. It gives the command when the run would have
+    been on the screen for 10 s, and watches for another 30 s. What the fault `stops` must be absent from the last 15 s.
+    A step may violate a safety invariant only if `causes` says `NAME broken`.
+
+    Attributes:
+        title: The fault's name.
+        command: The command, from which the help derives the keys. `crash` alone applies to the selected agent, and
+            `partition` alone is the dialog's default. Further lines may hold commands of the scenario that add work, so
+            that the fault has something to affect.
+        effect: The effect that the user will see. `{target}` stands for the agent that `1 of state:STATE` selects, and
+            `{params.NAME}` for the value of a parameter.
+        causes: A condition that becomes true after the command, and not without it. It lets `check` test `effect`, so
+            cover all of that sentence and name the agents, as in `lease-lost about c-01`. `{start.X}` is the metric X
+            before the command, as in `shed > {start.shed + 100}`, and `{start.time}` is the time. A semicolon separates
+            conditions that are tested separately. In a side-by-side scenario, `LABEL: ` before one names its side.
+        stops: A condition that keeps becoming true without the command, and not with it. The syntax is that of
+            `causes`.
+        then: The next step, such as a heal.
     """
 
     title: str
     command: str
-    """The command. `crash` alone applies to the selected agent, and `partition` alone is the dialog's default.
-    Further lines may hold commands of the scenario that add work, so that the fault has something to affect."""
     effect: str
-    """The effect that the user will see. `{target}` stands for the agent that `1 of state:STATE` selects, and
-    `{params.NAME}` for the value of a parameter."""
     causes: str = ""
-    """A condition that becomes true after the command, and not without it. A semicolon
-    separates conditions that are tested separately. In a side-by-side scenario, `LABEL: ` before one names its side."""
     stops: str = ""
-    """A condition that keeps becoming true without the command, and not with it. The syntax is that of `causes`."""
     then: FaultToTry | None = None
-    """The next step, such as a heal."""
 
     def __post_init__(self) -> None:
         _require_texts(self, "title", "command", "effect", "causes", "stops")
@@ -55,20 +68,26 @@ class ChartGuide(Struct, frozen=True):
 
 
 class Guide(Struct, frozen=True):
-    """The explanation of a scenario. The help fills in the parts that are empty."""
+    """The explanation of a scenario, which `?` opens. The help fills in the parts that are empty.
+
+    In its texts, backticks mark code and a blank line starts a paragraph. An action id in braces, such as `{why}`,
+    becomes the user's key.
+
+    Attributes:
+        summary: The purpose and the mechanism of the protocol. Default: the scenario's description.
+        main_view: How to read the main view.
+        symbols: The meaning of each symbol that the main view draws. Spaces separate symbols that share a meaning.
+        faults: Default: a crash, a partition and message loss.
+        charts: The shared charts of the main view. The help adds any others that are on the screen.
+        selected_agent: The name of the agent that is selected when the screen opens. Default: the first agent.
+    """
 
     summary: str = ""
-    """The purpose and the mechanism of the protocol. Default: the scenario's description."""
     main_view: str = ""
-    """How to read the main view."""
     symbols: Mapping[str, str] = {}
-    """The meaning of each symbol that the main view draws. Spaces separate symbols that share a meaning."""
     faults: tuple[FaultToTry, ...] = ()
-    """Default: a crash, a partition and message loss."""
     charts: tuple[ChartGuide, ...] = ()
-    """The shared charts of the main view. The help adds any others that are on the screen."""
     selected_agent: str = ""
-    """The name of the agent that is selected when the screen opens. Default: the first agent."""
 
     def __post_init__(self) -> None:
         _require_texts(self, "summary", "main_view")

@@ -21,11 +21,18 @@ HOLD_GLYPH = "▷"
 
 
 class Column(Struct, frozen=True):
-    """A column that the scenario adds to the Agents pane. `key` is the attribute that it shows by default.
+    """A column that the scenario adds to the Agents pane. It appears once it has had a value.
 
-    A column is at least `width` cells wide, and appears once it has had a value. One that `is_pinned` follows the
-    agent's state, and stays when the pane has no room for the others. If it is aligned to the left, its values must be
-    clear without the title. One that `is_secondary` appears only in a wide pane, and during a tutorial.
+    Attributes:
+        key: The attribute that it shows, unless `Scenario.agent_row` supplies the cells.
+        title: Its heading.
+        align: The side to which its values are aligned.
+        width: Its least width in cells.
+        help: A few words that explain it.
+        is_pinned: Whether it follows the agent's state, and stays when the pane has no room for the others. Use it for
+            the value that shows which agents are behind. Align it to the right if it has bare numbers, so that it keeps
+            its heading.
+        is_secondary: Whether it appears only when the pane is zoomed or wide, and during a tutorial.
     """
 
     key: str
@@ -38,7 +45,20 @@ class Column(Struct, frozen=True):
 
 
 class AgentRow(Struct, frozen=True):
-    """An agent's row in the Agents pane. `cells` follow the view's columns, and `load` is 0 to 1 or None."""
+    """An agent's row in the Agents pane, which `Scenario.agent_row` returns.
+
+    Attributes:
+        id: The agent's id.
+        name: The name that is shown.
+        role: The agent's role.
+        health: The agent's health, from `sim.health`.
+        state: Its state, in a word or two.
+        cells: A text for each of the scenario's `columns`.
+        load: Its load from 0 to 1, or None.
+        tone: Its colour.
+        is_first: Whether it is listed above the other agents, as a coordinator is; constant for an agent.
+        selector_state: The state that `state:` selects by, if that is not `state`.
+    """
 
     id: int
     name: str
@@ -48,8 +68,8 @@ class AgentRow(Struct, frozen=True):
     cells: tuple[str, ...] = ()
     load: float | None = None
     tone: Tone = "plain"
-    is_first: bool = False  # whether it is listed above the other agents, as a coordinator is; constant for an agent
-    selector_state: str = ""  # the state that `state:` selects by, if that is not `state`
+    is_first: bool = False
+    selector_state: str = ""
 
 
 class AgentsView(Struct, frozen=True):
@@ -155,10 +175,15 @@ class Layout(Struct, frozen=True):
 
 
 class News(Struct, frozen=True):
-    """The spread of an update, for the network diagram. `words` follows the count, as in `19 of 40 informed`."""
+    """The spread of an update, for the network diagram. `words` follows the count, as in `19 of 40 informed`.
+
+    Attributes:
+        words: The words after the count.
+        tellers: The id of the sender of the update, by that of its receiver; -1 for its origin.
+    """
 
     words: str
-    tellers: Mapping[int, int]  # receiver → sender of the update; -1 for its origin
+    tellers: Mapping[int, int]
 
 
 class NetworkNode(Struct, frozen=True):
@@ -274,13 +299,21 @@ class LogView(Struct, frozen=True):
 
 
 class NarrationLine(Struct, frozen=True):
-    """A line of the Events pane."""
+    """A line of the Events pane.
+
+    Attributes:
+        time: The virtual time, in µs.
+        text: The sentence.
+        tone: Its colour.
+        index: The index of the event that it describes; 0 for the run's setup.
+        is_summary: Whether it sums up many events, and is highlighted.
+    """
 
     time: int
     text: str
     tone: Tone = "plain"
-    index: int = 0  # of the event that it describes; 0 for the run's setup
-    is_summary: bool = False  # whether it sums up many events, and is highlighted
+    index: int = 0
+    is_summary: bool = False
 
 
 class ControlHeading(Struct, frozen=True):
@@ -421,14 +454,23 @@ class StatusView(Struct, frozen=True):
 
 
 class Headline(Struct, frozen=True):
-    """A candidate for the status line: one sentence, without a full stop, about the run's current state."""
+    """A candidate for the status line: one sentence, without a full stop, about the run's current state.
 
-    texts: tuple[str, ...]  # longest first; the first that fits is shown
+    Attributes:
+        texts: Its wordings, longest first. The first that fits is shown.
+        tone: Its colour.
+        rank: The highest rank is shown; ranks above 60 are for errors.
+        answer: The id of the action to suggest, such as `heal`; `cause` traces the event.
+        index: The index of the event at which it became true; 0 if unknown.
+        invariant: The pending liveness invariant of a stalled run, which `cause` explains instead.
+    """
+
+    texts: tuple[str, ...]
     tone: Tone = "accent"
-    rank: int = 40  # the highest rank is shown; ranks above 60 are for errors
-    answer: str = ""  # the id of the action to suggest, such as `heal`; `cause` traces the event
-    index: int = 0  # of the event at which it became true; 0 if unknown
-    invariant: str = ""  # the pending liveness invariant of a stalled run, which `cause` explains instead
+    rank: int = 40
+    answer: str = ""
+    index: int = 0
+    invariant: str = ""
 
 
 class Frame(Struct, frozen=True):
@@ -448,13 +490,22 @@ class Frame(Struct, frozen=True):
 
 
 class KeyEvent(Struct, frozen=True):
-    """A key event on the timeline, just after the event `index` (0 is the run's setup)."""
+    """A key event on the timeline, just after the event `index` (0 is the run's setup).
+
+    Attributes:
+        index: The index of the event.
+        time: The virtual time, in µs.
+        kind: A short name for legends, such as crash, fork or view change.
+        glyph: A character that is one cell wide.
+        text: A few words: `m-3 crashes`, `fork at 12`.
+        tone: Its colour.
+    """
 
     index: int
     time: int
-    kind: str  # a short name for legends, such as crash, fork or view change
-    glyph: str  # one cell
-    text: str  # a few words: `m-3 crashes`, `fork at 12`
+    kind: str
+    glyph: str
+    text: str
     tone: Tone = "plain"
 
 

@@ -38,20 +38,35 @@ class MessageSummary(Protocol):
 
 
 class Passage(Struct, frozen=True):
-    """A message between two agents, in flight or completed."""
+    """A message between two agents, in flight or completed.
+
+    Attributes:
+        sent: The time at which it was sent, in µs.
+        due: The time of its delivery or loss.
+        source: The id of the sender.
+        target: The id of the receiver.
+        kind: The kind of message.
+        fate: What became of it, such as `arrived` or `lost`.
+        index: The index of its delivery or loss event; 0 while it is in flight.
+        cause: The event during which it was sent.
+        number: Identifies it in commands.
+        label: The name to display; by default its kind.
+        summary: For a view that also shows its fields.
+        is_past: It was dropped by a fault that has ended, or because its receiver had left.
+    """
 
     sent: int
-    due: int  # the time of its delivery or loss
+    due: int
     source: int
     target: int
     kind: str
     fate: Fate = "arrived"
-    index: int = 0  # of its delivery or loss event; 0 while it is in flight
-    cause: int = 0  # the event during which it was sent
-    number: int = 0  # identifies it in commands
-    label: str = ""  # the name to display; by default its kind
-    summary: MessageSummary | None = None  # for a view that also shows its fields
-    is_past: bool = False  # it was dropped by a fault that has ended, or because its receiver had left
+    index: int = 0
+    cause: int = 0
+    number: int = 0
+    label: str = ""
+    summary: MessageSummary | None = None
+    is_past: bool = False
 
 
 class Lane(Struct, frozen=True):

@@ -24,6 +24,8 @@ class Sends:
     """Allows the roles `senders` to send messages of the classes `kinds` to the roles `receivers`.
 
     Several roles are separated by spaces, or given as a tuple. A class does not include its subclasses.
+
+    For a `Wrapped` message, list the wrapper and the classes of its content.
     """
 
     def __init__(self, senders: str | tuple[str, ...], receivers: str | tuple[str, ...], *kinds: type) -> None:
@@ -37,6 +39,8 @@ class Reply:
 
     `key` names a field that a reply copies from its request. Set `deferred` if a reply can be sent later than in the
     handler of its request.
+
+    These classes need no `Sends` rule.
     """
 
     def __init__(self, *kinds: type, to: type | tuple[type, ...], key: str = "", deferred: bool = False) -> None:
@@ -53,6 +57,11 @@ class Change:
     """A message kind that `version` of the protocol introduces. It takes the routes and replies of the kind `replaces`.
 
     Agents on earlier versions can read it only if it is `compatible`.
+
+        Change(2, VoteV2, "a vote gives its reason", replaces=Vote, compatible=True)
+
+    A change enables the `upgrade` command. Agents read their version from `ctx.protocol_version`, and must themselves
+    drop what they cannot read.
     """
 
     def __init__(self, version: int, kind: type, help: str, *, compatible: bool, replaces: type | None = None) -> None:
@@ -69,6 +78,8 @@ class ProtocolSpec:
     """The declaration of a protocol: its name, followed by any number of `Sends`, `Reply` and `Change` rules.
 
     Raises ScenarioError if a rule refers to a message kind that has no route.
+
+    The fields and their types come from the message classes.
     """
 
     def __init__(self, name: str, *rules: Sends | Reply | Change) -> None:

@@ -30,6 +30,14 @@ class Noted(Struct, Generic[NoteT], frozen=True, gc=False):
 
     `serial` numbers the notes of a run. `ENGINE_NOTE_KINDS` lists the engine's own kinds. Write
     `Noted[Won]` to let a type checker see the fields of `data`.
+
+    Attributes:
+        serial: Its number among the notes of the run.
+        index: The index of the event.
+        time: The virtual time in µs.
+        agent: The id of the agent that recorded it.
+        kind: The name of its class in lower case, with hyphens.
+        data: The `Note`, or a mapping for the engine's own kinds.
     """
 
     serial: int
@@ -37,7 +45,7 @@ class Noted(Struct, Generic[NoteT], frozen=True, gc=False):
     time: int
     agent: int
     kind: str
-    data: NoteT  # a Note, or for the engine's own kinds a mapping
+    data: NoteT
 
 
 class TraceEvent(Struct, frozen=True):

@@ -17,15 +17,26 @@ EntryStatus = Literal["given", "derived", "assumed", "conflicting", "retracted"]
 
 
 class BlackboardEntry(Struct, frozen=True):
-    """An entry of a blackboard. If it has a `cell`, the grid shows its `digit` there."""
+    """An entry of a blackboard. If it has a `cell`, the grid shows its `digit` there.
+
+    Attributes:
+        number: Its unique number.
+        text: What it states.
+        author: The author's name.
+        agent: The author's id, which gives the entry's colour.
+        status: How it came about, or whether it still holds.
+        support: The numbers of the entries that it rests on.
+        cell: Its cell in the grid, from 0 to 80, row by row.
+        digit: The digit that the grid shows there.
+    """
 
     number: int
     text: str
     author: str
-    agent: int  # the author's id, which gives the entry's colour
+    agent: int
     status: EntryStatus = "derived"
-    support: tuple[int, ...] = ()  # the numbers of the entries that it rests on
-    cell: int | None = None  # 0 to 80, row by row
+    support: tuple[int, ...] = ()
+    cell: int | None = None
     digit: int = 0
 
     @property
@@ -35,13 +46,24 @@ class BlackboardEntry(Struct, frozen=True):
 
 
 class Blackboard(MainViewPart, frozen=True):
-    """A blackboard: the state of its problem, its entries, and the agenda of its knowledge sources."""
+    """A blackboard: the state of its problem, its entries, and the agenda of its knowledge sources.
+
+    `w` marks the entries that the selected one was derived from. For `w` to find the event that posted an entry, record
+    a note whose field `entry` is that entry's number.
+
+    Attributes:
+        title: The heading of the part.
+        entries: The entries, oldest first.
+        agenda: The agents that want to write next, by rank.
+        beliefs: A bar chart that replaces the Sudoku grid.
+        host: The agent that stores the entries.
+    """
 
     title: str
-    entries: tuple[BlackboardEntry, ...]  # oldest first
+    entries: tuple[BlackboardEntry, ...]
     agenda: Bars
-    beliefs: Bars | None = None  # shown in place of the Sudoku grid
-    host: int = 0  # the agent that stores the entries
+    beliefs: Bars | None = None
+    host: int = 0
 
     colours_agents: ClassVar[bool] = True
 

@@ -24,47 +24,83 @@ agents; or waiting for a parent that its holders lack."""
 
 
 class ChainBlock(Struct, frozen=True):
-    """A block in the block tree."""
+    """A block in the block tree.
 
-    id: str  # the hash, in hex
-    parent: str  # the parent's id; empty for the genesis block
+    Attributes:
+        id: The hash, in hex.
+        parent: The parent's id; empty for the genesis block.
+        height: Its distance from the genesis block.
+        label: The displayed prefix of the id.
+        status: Its status, such as `canonical` or `stale`.
+        maker: The agent that mined or proposed it, whose colour it has; −1 for the genesis block.
+        mark: That agent's name in one to three characters.
+        note: A short remark, such as "left by 6 and 7 at 176.3s".
+        signs: The miner's name and the time. Blocks that have them get larger tiles while the open fork fits.
+        side: The index in `Chain.sides` of the side whose branch it is on; −1 if it precedes the partition.
+        by_attacker: In an open fork, its branch is drawn below the honest ones.
+    """
+
+    id: str
+    parent: str
     height: int
-    label: str  # the displayed prefix of the id
+    label: str
     status: BlockStatus
-    maker: int = -1  # the agent that mined or proposed it, whose colour it has; −1 for the genesis block
-    mark: str = ""  # that agent's name in one to three characters
-    note: str = ""  # a short remark, such as "left by 6 and 7 at 176.3s"
-    signs: tuple[str, str] = ("", "")  # the miner and the time, for the large tiles of a short chain
-    side: int = -1  # the index in `Chain.sides` of the side whose branch it is on; −1 if it precedes the partition
-    by_attacker: bool = False  # in an open fork, its branch is drawn below the honest ones
+    maker: int = -1
+    mark: str = ""
+    note: str = ""
+    signs: tuple[str, str] = ("", "")
+    side: int = -1
+    by_attacker: bool = False
 
 
 class ChainSide(Struct, frozen=True):
-    """A side of a partition, which has its own band of rows in the block tree."""
+    """A side of a partition, which has its own band of rows in the block tree.
+
+    Attributes:
+        agents: The ids of its agents.
+        label: Its letter in the other panes.
+    """
 
     agents: tuple[int, ...]
-    label: str = ""  # its letter in the other panes
+    label: str = ""
 
 
 class Tip(Struct, frozen=True):
-    """A block that `agents` regard as the head of the chain."""
+    """A block that `agents` regard as the head of the chain.
+
+    Attributes:
+        block: The block's id.
+        agents: The agents' ids.
+        marks: The agents' names in one to three characters each.
+        note: A remark.
+        group: The side of a partition that the agents are on.
+    """
 
     block: str
     agents: tuple[int, ...]
-    marks: tuple[str, ...]  # the agents' names in one to three characters each
+    marks: tuple[str, ...]
     note: str = ""
-    group: int = 0  # the side of a partition that the agents are on
+    group: int = 0
 
 
 class Reorganisation(Struct, frozen=True):
-    """A switch of `agents` from one branch to another."""
+    """A switch of `agents` from one branch to another.
+
+    Attributes:
+        time: The virtual time, in µs.
+        left: The id of the old tip.
+        joined: The id of the new tip.
+        depth: The number of reverted blocks.
+        agents: The ids of the agents that switched.
+        age: The number of blocks mined since.
+    """
 
     time: int
-    left: str  # the id of the old tip
-    joined: str  # the id of the new tip
-    depth: int  # the number of reverted blocks
+    left: str
+    joined: str
+    depth: int
     agents: tuple[int, ...]
-    age: int = 0  # the number of blocks mined since
+    age: int = 0
 
     @property
     def is_recent(self) -> bool:
@@ -77,21 +113,39 @@ class Chain(MainViewPart, frozen=True):
 
     `blocks` is sorted by height, and then by age. It must contain each block's parent, unless that parent is below the
     lowest height.
+
+    During a partition, each of `sides` gets a band of rows, which holds the blocks whose `side` is its index. With
+    `checkpoint_every`, the `justified` and `finalised` checkpoints are marked.
+
+    Attributes:
+        title: The heading of the part.
+        blocks: The blocks.
+        tips: The blocks that agents regard as the head of the chain.
+        reorganisations: The latest few, oldest first.
+        final: The height up to which blocks cannot be reverted; −1 without finality.
+        hidden_note: Describes the withheld branch, such as "1 ahead".
+        checkpoint_every: The checkpoint interval in blocks; if set, a line is drawn after `final`.
+        justified: The ids of justified checkpoints.
+        finalised: The ids of checkpoints that any agent has finalized, on any branch.
+        now: Deprecated, and not drawn.
+        role: The word before marks that are numbers, such as "miner".
+        sides: The sides, from the top. If empty, the groups of the tips are the sides.
+        is_healed: The partition into `sides` has ended, but its fork is still of interest.
     """
 
     title: str
     blocks: tuple[ChainBlock, ...]
     tips: tuple[Tip, ...]
-    reorganisations: tuple[Reorganisation, ...] = ()  # the latest few, oldest first
-    final: int = -1  # the height up to which blocks cannot be reverted; −1 without finality
-    hidden_note: str = ""  # describes the withheld branch, such as "1 ahead"
-    checkpoint_every: int = 0  # the checkpoint interval in blocks; if set, a line is drawn after `final`
-    justified: frozenset[str] = frozenset()  # the ids of justified checkpoints
-    finalised: frozenset[str] = frozenset()  # the ids of checkpoints that any agent has finalized, on any branch
-    now: int = 0  # deprecated, and not drawn
-    role: str = ""  # the word before marks that are numbers, such as "miner"
-    sides: tuple[ChainSide, ...] = ()  # from the top; if empty, the groups of the tips are the sides
-    is_healed: bool = False  # the partition into `sides` has ended, but its fork is still of interest
+    reorganisations: tuple[Reorganisation, ...] = ()
+    final: int = -1
+    hidden_note: str = ""
+    checkpoint_every: int = 0
+    justified: frozenset[str] = frozenset()
+    finalised: frozenset[str] = frozenset()
+    now: int = 0
+    role: str = ""
+    sides: tuple[ChainSide, ...] = ()
+    is_healed: bool = False
 
     is_comparable: ClassVar[bool] = True
     colours_agents: ClassVar[bool] = True

@@ -29,43 +29,79 @@ STANDARD_ERROR = "Standard error"
 
 
 class CallMessage(Struct, frozen=True, omit_defaults=True):
-    """A message of a call, such as its request, its reply or an event of its stream."""
+    """A message of a call, such as its request, its reply or an event of its stream.
+
+    Attributes:
+        title: Its heading.
+        time: The virtual time, in µs.
+        body: A JSON value, or a text that may hold JSON.
+        headers: Its headers, by name.
+        note: A remark, such as `dropped by a fault`.
+        tone: The tone of the note.
+        is_cut: Whether the body is incomplete.
+        full_size: The bytes of the original of a body that is cut, if they are known.
+        summary: Shown while the message is folded; by default the start of the body.
+        attachment: The key in `CallList.attachments` of a longer body, which replaces `body` while it is kept.
+    """
 
     title: str
     time: int
-    body: Any = ""  # a JSON value, or a text that may hold JSON
+    body: Any = ""
     headers: dict[str, str] = {}
-    note: str = ""  # such as `dropped by a fault`
-    tone: Tone = "plain"  # of the note
+    note: str = ""
+    tone: Tone = "plain"
     is_cut: bool = False
-    full_size: int = 0  # the bytes of the original of a body that is cut, if they are known
-    summary: str = ""  # shown while the message is folded; by default the start of the body
-    attachment: str = ""  # the key in `CallList.attachments` of a longer body, which replaces `body` while it is kept
+    full_size: int = 0
+    summary: str = ""
+    attachment: str = ""
 
 
 class CallRow(Struct, frozen=True, omit_defaults=True):
-    """A call. `end` is None while it waits for its reply."""
+    """A call. `end` is None while it waits for its reply.
 
-    key: str  # the unique selection key
+    Attributes:
+        key: The unique selection key.
+        start: Its start, in µs.
+        end: The time of its reply in µs, or None.
+        caller: The caller's name.
+        name: The tool, or else the method.
+        arguments: The arguments in a short form.
+        status: Whether it is pending, or how it ended.
+        outcome: Replaces the status in the row, as in `HTTP 429`.
+        result: The reply in a short form.
+        messages: Its messages, oldest first.
+        method: The method, if `name` is a tool.
+        fault: What an injected fault did, as in `reply dropped`.
+        progress: The latest report, as in `3/5`.
+        attempt: Its number among the attempts of one call.
+        first_attempt: The key of the call that this one repeats.
+        parent: The key of the call during which this one was made.
+        depth: The number of its ancestors in the list.
+        agent: The owner, which is the target of fault keys.
+        event: The index of its latest event, for the causal trace.
+        is_internal: Whether the list folds it, and shows its children in its place.
+    """
+
+    key: str
     start: int
     end: int | None
     caller: str
-    name: str  # the tool, or else the method
-    arguments: str = ""  # in a short form
+    name: str
+    arguments: str = ""
     status: CallStatus = "ok"
-    outcome: str = ""  # replaces the status in the row, as in `HTTP 429`
-    result: str = ""  # the reply in a short form
-    messages: tuple[CallMessage, ...] = ()  # oldest first
-    method: str = ""  # if `name` is a tool
-    fault: str = ""  # what an injected fault did, as in `reply dropped`
-    progress: str = ""  # the latest report, as in `3/5`
+    outcome: str = ""
+    result: str = ""
+    messages: tuple[CallMessage, ...] = ()
+    method: str = ""
+    fault: str = ""
+    progress: str = ""
     attempt: int = 1
-    first_attempt: str = ""  # the key of the call that this one repeats
-    parent: str = ""  # the key of the call during which this one was made
-    depth: int = 0  # the number of its ancestors in the list
-    agent: int = -1  # the owner, which is the target of fault keys
-    event: int = 0  # the index of its latest event, for the causal trace
-    is_internal: bool = False  # whether the list folds it, and shows its children in its place
+    first_attempt: str = ""
+    parent: str = ""
+    depth: int = 0
+    agent: int = -1
+    event: int = 0
+    is_internal: bool = False
 
     @property
     def title(self) -> str:
@@ -98,18 +134,30 @@ class CallList(MainViewPart, frozen=True):
     """Calls on a shared time axis, oldest first. The calls that are made during another one follow it.
 
     Only the visible rows are drawn, so there may be very many.
+
+    List a nested call after its parent, with a greater `depth`. `enter` opens a row's `messages` as foldable JSON.
+
+    Attributes:
+        rows: The calls.
+        now: The current virtual time, in µs.
+        notes: Shown below the rows.
+        placeholder: The lines to show while there are no rows.
+        noun: The word for a row, in the singular.
+        attachments: The longer bodies of messages.
+        unfiltered: All rows, while a filter applies. The engine sets it.
+        filter: The filter, which remembers its matches from frame to frame. The engine sets it.
+        has_internal: Whether any row may be internal.
     """
 
     rows: tuple[CallRow, ...]
     now: int
-    notes: tuple[tuple[str, Tone], ...] = ()  # shown below the rows
-    placeholder: tuple[str, ...] = ("No calls yet.",)  # the lines to show while there are no rows
+    notes: tuple[tuple[str, Tone], ...] = ()
+    placeholder: tuple[str, ...] = ("No calls yet.",)
     noun: str = "call"
     attachments: Attachments | None = None
-    # The next two are set by the engine, not by the scenario.
-    unfiltered: tuple[CallRow, ...] = ()  # all rows, while a filter applies
-    filter: CallFilter | None = None  # remembers its matches from frame to frame
-    has_internal: bool = False  # whether any row may be internal
+    unfiltered: tuple[CallRow, ...] = ()
+    filter: CallFilter | None = None
+    has_internal: bool = False
 
     guide: ClassVar[ChartGuide] = chart_guides.CALL_LIST
 

@@ -15,7 +15,13 @@ from engine.base.viewdata.main_view.part import MainViewPart
 
 
 class Curve(Struct, frozen=True):
-    """A line of a plot. `theory` marks a prediction rather than a measurement."""
+    """A line of a plot. `theory` marks a prediction rather than a measurement.
+
+    Attributes:
+        label: The text that is shown.
+        xs, ys: The coordinates of its points.
+        theory: Whether it is a prediction.
+    """
 
     label: str
     xs: tuple[float, ...]
@@ -24,7 +30,16 @@ class Curve(Struct, frozen=True):
 
 
 class Plot(MainViewPart, frozen=True):
-    """Curves on common axes. An axis without a range is fitted to the data."""
+    """Curves on common axes. An axis without a range is fitted to the data.
+
+    Attributes:
+        title: The heading of the part.
+        x_label, y_label: The labels of the axes.
+        curves: The lines.
+        x_range, y_range: The lowest and the highest value of each axis.
+        percent: Y values are fractions, labelled as percentages.
+        other_curves: Not drawn, but covered by the axes; set when two runs are compared.
+    """
 
     title: str
     x_label: str
@@ -32,8 +47,8 @@ class Plot(MainViewPart, frozen=True):
     curves: tuple[Curve, ...]
     x_range: tuple[float, float] | None = None
     y_range: tuple[float, float] | None = None
-    percent: bool = False  # y values are fractions, labelled as percentages
-    other_curves: tuple[Curve, ...] = ()  # not drawn, but covered by the axes; set when two runs are compared
+    percent: bool = False
+    other_curves: tuple[Curve, ...] = ()
 
     yields_to_details: ClassVar[bool] = True
     guide: ClassVar[ChartGuide] = chart_guides.LINE_CHART
@@ -47,7 +62,13 @@ class Plot(MainViewPart, frozen=True):
 
 
 class MatrixCell(Struct, frozen=True):
-    """A legend entry: a glyph, its meaning and its tone."""
+    """A legend entry: a glyph, its meaning and its tone.
+
+    Attributes:
+        glyph: The character that stands for it.
+        meaning: The words beside the glyph in the legend.
+        tone: Its colour.
+    """
 
     glyph: str
     meaning: str
@@ -58,6 +79,19 @@ class Matrix(MainViewPart, frozen=True):
     """A grid with a row per agent and a column per item, such as which agents have which updates.
 
     `cells[row][column]` is an index into `legend`. If the rows do not fit, the pane merges them and draws shades.
+
+    Attributes:
+        title: The heading of the part.
+        rows, columns: The headings of the rows and the columns.
+        cells: One `bytes` object for each row.
+        legend: The meaning of each symbol.
+        column_notes: A second heading for each column, such as "87 %".
+        row_ids: The agent id of each row.
+        min_width: The width that it keeps when another part is beside it; 0 for the default.
+        fills_pane: Whether it grows into a ruled table if all rows and columns fit. Its cells then show their meanings,
+            except for dim ones.
+        is_selectable: Whether the user can select its cells. `cell_names` returns the row and the column of a selected
+            cell.
     """
 
     title: str
@@ -65,11 +99,11 @@ class Matrix(MainViewPart, frozen=True):
     columns: tuple[str, ...]
     cells: tuple[bytes, ...]
     legend: tuple[MatrixCell, ...]
-    column_notes: tuple[str, ...] = ()  # a second heading for each column, such as "87 %"
-    row_ids: tuple[int, ...] = ()  # the agent id of each row
-    min_width: int = 0  # cells that it keeps when another part is beside it; 0 for the default
-    fills_pane: bool = False  # whether it grows into spare room, as a table with larger cells
-    is_selectable: bool = False  # whether the user can select its cells; `cell_key` gives their keys
+    column_notes: tuple[str, ...] = ()
+    row_ids: tuple[int, ...] = ()
+    min_width: int = 0
+    fills_pane: bool = False
+    is_selectable: bool = False
 
     @staticmethod
     def cell_key(row: str, column: str) -> str:
@@ -89,11 +123,17 @@ class Matrix(MainViewPart, frozen=True):
 
 
 class Words(MainViewPart, frozen=True):
-    """A titled block of text, with a tone for each line."""
+    """A titled block of text, with a tone for each line.
+
+    Attributes:
+        title: The heading of the part.
+        lines: Each line, with its tone.
+        dialog_lines: In the details of an item: what `enter` shows in a dialog.
+    """
 
     title: str
     lines: tuple[tuple[str, Tone], ...]
-    dialog_lines: tuple[tuple[str, Tone], ...] = ()  # in the details of an item: what `enter` shows in a dialog
+    dialog_lines: tuple[tuple[str, Tone], ...] = ()
 
     is_text: ClassVar[bool] = True
     yields_to_details: ClassVar[bool] = True
@@ -104,47 +144,83 @@ class Words(MainViewPart, frozen=True):
 
 
 class BarRow(Struct, frozen=True):
-    """A bar of a bar chart."""
+    """A bar of a bar chart.
+
+    Attributes:
+        name: The name that is shown.
+        value: The length of the bar.
+        text: The formatted value.
+        about: A remark after the value.
+        agent: The agent whose colour the bar has if its tone is "plain"; −1 for none.
+        tone: Its colour.
+        grows: The value is still increasing.
+    """
 
     name: str
     value: float
-    text: str  # the formatted value
-    about: str = ""  # a remark after the value
-    agent: int = -1  # the agent whose colour the bar has if its tone is "plain"; −1 for none
+    text: str
+    about: str = ""
+    agent: int = -1
     tone: Tone = "plain"
-    grows: bool = False  # the value is still increasing
+    grows: bool = False
 
 
 class Bars(MainViewPart, frozen=True):
-    """A horizontal bar chart, with the most important rows first."""
+    """A horizontal bar chart, with the most important rows first.
+
+    Attributes:
+        title: The heading of the part.
+        rows: The bars.
+        note: Shown beside the title.
+        full: The value of a full-length bar; 0 for the largest value.
+        others: The number of rows that are not included.
+    """
 
     title: str
     rows: tuple[BarRow, ...]
-    note: str = ""  # shown beside the title
-    full: float = 0.0  # the value of a full-length bar; 0 for the largest value
-    others: int = 0  # the number of rows that are not included
+    note: str = ""
+    full: float = 0.0
+    others: int = 0
 
     guide: ClassVar[ChartGuide] = chart_guides.BAR_CHART
 
 
 class BarSegment(Struct, frozen=True):
-    """A segment of a stacked bar. If it belongs to an agent, its name is its selection key."""
+    """A segment of a stacked bar. If it belongs to an agent, its name is its selection key.
+
+    Attributes:
+        name: The name that is shown.
+        value: Its amount.
+        agent: The agent whose colour it has; −1 for none.
+        mark: A short form of the name for a narrow segment, such as "3" for "miner-3".
+        side: The label of its side of a partition, as in the Agents pane.
+        is_faulty: Whether the agent is Byzantine. Its segment then has a `☠`, and comes first.
+    """
 
     name: str
     value: float
-    agent: int = -1  # the agent whose colour it has; −1 for none
-    mark: str = ""  # a short form of the name for a narrow segment, such as "3" for "miner-3"
-    side: str = ""  # the label of its side of a partition, as in the Agents pane
-    is_faulty: bool = False  # the agent is Byzantine
+    agent: int = -1
+    mark: str = ""
+    side: str = ""
+    is_faulty: bool = False
 
 
 class StackedBar(MainViewPart, frozen=True):
-    """One bar that divides a total among its segments. The segments of each side of a partition are drawn together."""
+    """One bar that divides a total among its segments. The segments of each side of a partition are drawn together.
+
+    Each side has a bracket with its total. Unless the bar is the first part, it takes the last two rows of the view.
+
+    Attributes:
+        title: The heading of the part.
+        segments: The parts of the total.
+        threshold: A share of the total to mark, from 0 to 1, such as 0.5 for a majority.
+        note: Shown above the bar if there is room.
+    """
 
     title: str
     segments: tuple[BarSegment, ...]
-    threshold: float | None = None  # a share of the total to mark, from 0 to 1, such as 0.5 for a majority
-    note: str = ""  # shown above the bar if there is room
+    threshold: float | None = None
+    note: str = ""
 
     is_traceable: ClassVar[bool] = False
     guide: ClassVar[ChartGuide] = chart_guides.STACKED_BAR

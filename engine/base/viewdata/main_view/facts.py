@@ -18,18 +18,29 @@ FactStatus = Literal["stated", "overruled", "inferred", "new"]
 
 
 class GraphFact(Struct, frozen=True):
-    """A fact of a knowledge graph: an edge from its subject to its object."""
+    """A fact of a knowledge graph: an edge from its subject to its object.
+
+    Attributes:
+        subject, relation, object: Its three terms.
+        status: Its status, such as `stated` or `new`.
+        origin: The name of its source, or of the rule that inferred it.
+        confidence: Its confidence, from 0 to 1.
+        premises: The `text` of the facts that the rule was applied to.
+        holders: The agents that accept it.
+        time: When it, or its newest premise, was stated.
+        agent: The id of its source, if it is stated.
+    """
 
     subject: str
     relation: str
     object: str
     status: FactStatus = "stated"
-    origin: str = ""  # the name of its source, or of the rule that inferred it
+    origin: str = ""
     confidence: float = 1.0
-    premises: tuple[str, ...] = ()  # the `text` of the facts that the rule was applied to
-    holders: tuple[int, ...] = ()  # the agents that accept it
-    time: int = 0  # when it, or its newest premise, was stated
-    agent: int = -1  # the id of its source, if it is stated
+    premises: tuple[str, ...] = ()
+    holders: tuple[int, ...] = ()
+    time: int = 0
+    agent: int = -1
 
     @property
     def text(self) -> str:
@@ -48,13 +59,23 @@ class GraphFact(Struct, frozen=True):
 
 
 class FactGraph(MainViewPart, frozen=True):
-    """A knowledge graph with labelled edges, beside a list of its inferences. A causal trace shows a proof tree."""
+    """A knowledge graph with labelled edges, beside a list of its inferences. A causal trace shows a proof tree.
+
+    For `w` to find the event of a fact, record a note whose field `fact` is that fact's text.
+
+    Attributes:
+        title: The heading of the part.
+        facts: The facts, newest first.
+        agents: The number of agents that could hold a fact.
+        summary: Shown above the inferences.
+        is_brief: Whether it shows only the newest inference and the latest contradictions.
+    """
 
     title: str
-    facts: tuple[GraphFact, ...]  # newest first
-    agents: int = 0  # the number of agents that could hold a fact
-    summary: Words | None = None  # shown above the inferences
-    is_brief: bool = False  # it has only the newest inference and the latest contradictions
+    facts: tuple[GraphFact, ...]
+    agents: int = 0
+    summary: Words | None = None
+    is_brief: bool = False
 
     def find(self, key: str) -> GraphFact | None:
         """Return the fact with this selection key, or None."""

@@ -18,7 +18,14 @@ if TYPE_CHECKING:
 
 
 class LifeState(Struct, frozen=True):
-    """A state that an agent can be in. Its glyph is repeated while it lasts or, with `once`, drawn at its start."""
+    """A state that an agent can be in. Its glyph is repeated while it lasts or, with `once`, drawn at its start.
+
+    Attributes:
+        glyph: The character that stands for it.
+        meaning: The words beside the glyph in the legend.
+        tone: Its colour.
+        once: Whether the glyph is drawn only at the start.
+    """
 
     glyph: str
     meaning: str
@@ -27,34 +34,64 @@ class LifeState(Struct, frozen=True):
 
 
 class StateSpan(Struct, frozen=True):
-    """An interval, in µs, that an agent spent in one state."""
+    """An interval, in µs, that an agent spent in one state.
+
+    Attributes:
+        start: Its start, in µs.
+        end: Its end, in µs.
+        state: An index into the legend.
+        name: A label, which is also the selection key.
+        about: A word or two after the label.
+        outcome: A text such as "✓ 2.60". It starts with a glyph, which is drawn alone if the rest does not fit.
+        tone: The tone of the outcome.
+    """
 
     start: int
     end: int
-    state: int  # an index into the legend
-    name: str = ""  # a label, which is also the selection key
-    about: str = ""  # a word or two after the label
-    outcome: str = ""  # such as "✓ 2.60"; it starts with a glyph, which is drawn alone if the rest does not fit
-    tone: Tone = "good"  # the tone of the outcome
+    state: int
+    name: str = ""
+    about: str = ""
+    outcome: str = ""
+    tone: Tone = "good"
 
 
 class Lifeline(Struct, frozen=True):
-    """An agent's row of states over time. A row without a name holds overlapping spans of the agent `id`."""
+    """An agent's row of states over time. A row without a name holds overlapping spans of the agent `id`.
+
+    Attributes:
+        id: The agent's id.
+        name: The name that is shown.
+        stretches: Its states, oldest first.
+        note: The current status, in a few words.
+        tone: The tone of the note.
+        weight: If not all rows fit, those with the lowest weight are hidden.
+        timer: A timer, which is drawn after the note.
+        side: The label of its side of a partition, as in the Agents pane.
+        is_byzantine: Whether the agent is Byzantine.
+        bar: The length of a bar before the note, from 0 to 1, if the part `has_bars`.
+    """
 
     id: int
     name: str
-    stretches: tuple[StateSpan, ...]  # oldest first
-    note: str = ""  # the current status, in a few words
-    tone: Tone = "dim"  # the tone of the note
-    weight: int = 0  # if not all rows fit, those with the lowest weight are hidden
-    timer: Countdown | None = None  # drawn after the note
-    side: str = ""  # the label of its side of a partition, as in the Agents pane
+    stretches: tuple[StateSpan, ...]
+    note: str = ""
+    tone: Tone = "dim"
+    weight: int = 0
+    timer: Countdown | None = None
+    side: str = ""
     is_byzantine: bool = False
-    bar: float | None = None  # 0 to 1: the length of a bar before the note, if the part `has_bars`
+    bar: float | None = None
 
 
 class Period(Struct, frozen=True):
-    """A highlighted interval in µs, such as a load spike, with the label `words`."""
+    """A highlighted interval in µs, such as a load spike, with the label `words`.
+
+    Attributes:
+        start: Its start, in µs.
+        end: Its end, in µs.
+        words: Its label.
+        tone: Its colour.
+    """
 
     start: int
     end: int
@@ -66,6 +103,24 @@ class Lifelines(MainViewPart, frozen=True):
     """The states of agents over the last `window` µs, below curves on the same time axis.
 
     The first curve is filled, and has an axis. The others are step lines that carry their values.
+
+    Attributes:
+        title: The heading of the part.
+        legend: The meaning of each symbol.
+        lines: The rows.
+        now: The current virtual time, in µs.
+        window: The length of the time axis, in µs.
+        curves: Step functions of time in seconds.
+        periods: The intervals to highlight.
+        others: For each legend entry, the number of agents in that state that have no row.
+        head: The heading of the notes column.
+        notes: Remarks for the bottom line, most important first.
+        note_width: The width of the notes column in cells, for constant notes that must not be clipped.
+        waits: The timers that progress depends on, most important first. They are drawn below the lines.
+        has_bars: Whether the notes column keeps room for bars.
+        spaced_lines: The most lines that it can have. If that many fit, blank rows separate them.
+        other_curves: Not drawn, but covered by the axes; set when two runs are compared.
+        unit: The unit of the first curve, such as "tasks", in up to five cells.
     """
 
     title: str
@@ -73,17 +128,17 @@ class Lifelines(MainViewPart, frozen=True):
     lines: tuple[Lifeline, ...]
     now: int
     window: int
-    curves: tuple[Curve, ...] = ()  # step functions of time in seconds
+    curves: tuple[Curve, ...] = ()
     periods: tuple[Period, ...] = ()
-    others: tuple[int, ...] = ()  # for each legend entry, the number of agents in that state that have no row
-    head: str = ""  # the heading of the notes column
-    notes: tuple[tuple[str, Tone], ...] = ()  # remarks for the bottom line, most important first
-    note_width: int = 0  # the width of the notes column in cells, for constant notes that must not be clipped
-    waits: tuple[Wait, ...] = ()  # the timers that progress depends on, most important first
-    has_bars: bool = False  # whether the notes column keeps room for bars
-    spaced_lines: int = 0  # the most lines that it can have. If that many fit, blank rows separate them
-    other_curves: tuple[Curve, ...] = ()  # not drawn, but covered by the axes; set when two runs are compared
-    unit: str = ""  # of the first curve, such as "tasks"; up to five cells
+    others: tuple[int, ...] = ()
+    head: str = ""
+    notes: tuple[tuple[str, Tone], ...] = ()
+    note_width: int = 0
+    waits: tuple[Wait, ...] = ()
+    has_bars: bool = False
+    spaced_lines: int = 0
+    other_curves: tuple[Curve, ...] = ()
+    unit: str = ""
 
     def with_axes_of(self, other: Self) -> Self:
         return replace(self, other_curves=other.curves)

@@ -69,12 +69,19 @@ class Fold(Struct, frozen=True):
 
 
 class MessageKind(Struct, frozen=True):
-    """The glyph and tone with which messages of one kind are drawn."""
+    """The glyph and tone with which messages of one kind are drawn.
+
+    Attributes:
+        kind: The name of the message class in lower case, with hyphens.
+        glyph: The character that stands for it.
+        tone: Its colour.
+        quiet: Whether it is background traffic, such as heartbeats, which is drawn only if there is no other.
+    """
 
     kind: str
     glyph: str = "●"
     tone: Tone = "accent"
-    quiet: bool = False  # background traffic, such as heartbeats, which is hidden in favour of other messages
+    quiet: bool = False
 
 
 class SpaceTime(MainViewPart, frozen=True):
@@ -82,24 +89,43 @@ class SpaceTime(MainViewPart, frozen=True):
 
     A silence longer than half of `window` µs is marked. The selection key of a message has the form `message 17`, and
     that of an agent is its name.
+
+    Attributes:
+        title: The heading of the part.
+        lanes: The agents.
+        passages: The messages, oldest first.
+        marks: The events that are marked on the lanes.
+        kinds: How each kind of message is drawn.
+        now: The current virtual time, in µs.
+        window: Twice the longest silence that is not marked, in µs.
+        cut: When the current partition started, in µs; −1 if there is none.
+        agents: The number of agents in the run, which may exceed the number of lanes.
+        tags: The message number and the tag of each false or conflicting message. Such a message has its own arrow,
+            which starts with a version's letter, or with `✗` if it is false.
+        label_gap: Cells between the labels of messages; long labels need more.
+        work: The work that is drawn as bars on the lanes.
+        folds: The repeated exchanges that are folded, oldest first.
+        is_compact: The part below it may have the free rows between its lanes.
+        leader_title: What the legend calls an agent that leads.
+        manual_times: When commands delivered messages, in µs; each such message has its own arrow.
     """
 
     title: str
     lanes: tuple[TimeLane, ...]
-    passages: tuple[Passage, ...]  # the messages, oldest first
+    passages: tuple[Passage, ...]
     marks: tuple[TimeMark, ...]
     kinds: tuple[MessageKind, ...]
     now: int
     window: int
-    cut: int = -1  # when the current partition started, in µs; −1 if there is none
-    agents: int = 0  # the number of agents in the run, which may exceed the number of lanes
-    tags: tuple[tuple[int, str], ...] = ()  # (message number, tag) of each false or conflicting message
-    label_gap: int = 1  # cells between the labels of messages; long labels need more
+    cut: int = -1
+    agents: int = 0
+    tags: tuple[tuple[int, str], ...] = ()
+    label_gap: int = 1
     work: tuple[WorkSpan, ...] = ()
-    folds: tuple[Fold, ...] = ()  # oldest first
-    is_compact: bool = False  # the part below it may have the free rows between its lanes
-    leader_title: str = "leader"  # what the legend calls an agent that leads
-    manual_times: tuple[int, ...] = ()  # when commands delivered messages, in µs; each such message has its own arrow
+    folds: tuple[Fold, ...] = ()
+    is_compact: bool = False
+    leader_title: str = "leader"
+    manual_times: tuple[int, ...] = ()
 
     row_field: ClassVar[str] = "lanes"
     shows_traffic: ClassVar[bool] = True
@@ -119,14 +145,23 @@ class SpaceTime(MainViewPart, frozen=True):
 
 
 class Hearing(Struct, frozen=True):
-    """An agent's first receipt of an update."""
+    """An agent's first receipt of an update.
+
+    Attributes:
+        agent: The agent's id.
+        name: The name that is shown.
+        time: When the update arrived, in µs.
+        teller: The sender; −1 if the update originated at this agent.
+        told: When the update was sent, in µs.
+        down: The agent is currently down or has left.
+    """
 
     agent: int
     name: str
-    time: int  # when the update arrived, in µs
-    teller: int = -1  # the sender; −1 if the update originated at this agent
-    told: int = 0  # when the update was sent, in µs
-    down: bool = False  # the agent is currently down or has left
+    time: int
+    teller: int = -1
+    told: int = 0
+    down: bool = False
 
 
 class RingMember(Struct, frozen=True):
@@ -140,19 +175,38 @@ class RingMember(Struct, frozen=True):
 
 
 class Spread(MainViewPart, frozen=True):
-    """The propagation of an update: the share of informed agents over time and, with `members`, a ring of agents."""
+    """The propagation of an update: the share of informed agents over time and, with `members`, a ring of agents.
+
+    The ring is beside the curve, and the Messages pane then leaves out its own picture of the agents. Each new hearing
+    moves through the ring as a bright trail `⠒▶`, which remains for half a second of real time. A ring of more than 20
+    agents has only the four newest bright trails, and names only if each agent has its own row.
+
+    Attributes:
+        title: The heading of the part.
+        hearings: When each agent first received the update, sorted by time.
+        agents: The total number of agents to inform.
+        now: The current virtual time, in µs.
+        theory: The predicted share of informed agents over time in seconds.
+        cuts: (start, end) of each partition, in µs; the end is −1 while it lasts.
+        members: The agents of the ring.
+        fade_time: How long a bright trail remains, in µs of virtual time; 0 for the default.
+        other: Not drawn, but covered by the time axis; set when two runs are compared.
+        messages: The latest messages and those in flight. They add faint trails to the ring, and make all trails
+            clickable.
+        infecting: The numbers of the messages in flight that will inform their receivers.
+    """
 
     title: str
-    hearings: tuple[Hearing, ...]  # sorted by time
-    agents: int  # the total number of agents to inform
+    hearings: tuple[Hearing, ...]
+    agents: int
     now: int
-    theory: Curve | None = None  # the predicted share of informed agents over time in seconds
-    cuts: tuple[tuple[int, int], ...] = ()  # (start, end) of each partition, in µs; the end is −1 while it lasts
+    theory: Curve | None = None
+    cuts: tuple[tuple[int, int], ...] = ()
     members: tuple[RingMember, ...] = ()
-    fade_time: int = 0  # how long the trail of an infection remains, in µs; by default as long as any other
-    other: Spread | None = None  # not drawn, but covered by the time axis; set when two runs are compared
-    messages: tuple[Passage, ...] = ()  # the latest ones and those in flight, which move in the ring
-    infecting: frozenset[int] = frozenset()  # the numbers of those in flight that will inform their receivers
+    fade_time: int = 0
+    other: Spread | None = None
+    messages: tuple[Passage, ...] = ()
+    infecting: frozenset[int] = frozenset()
 
     @property
     def draws_network(self) -> bool:
@@ -178,33 +232,61 @@ class Spread(MainViewPart, frozen=True):
 
 
 class Stay(Struct, frozen=True):
-    """A labelled time interval in µs. `end` is −1 while it lasts."""
+    """A labelled time interval in µs. `end` is −1 while it lasts.
+
+    Attributes:
+        start: Its start, in µs.
+        end: Its end, in µs.
+        text: Its label.
+        tone: Its colour.
+        agent: The agent whose colour it has; −1 to use the tone.
+    """
 
     start: int
     end: int = -1
     text: str = ""
     tone: Tone = "dim"
-    agent: int = -1  # the agent whose colour it has; −1 to use the tone
+    agent: int = -1
 
 
 class Journey(Struct, frozen=True):
-    """The delivery of one message: its attempts, their acks, and its processing after delivery."""
+    """The delivery of one message: its attempts, their acks, and its processing after delivery.
 
-    key: str  # the selection key
-    source: int  # the sender's id
+    Attributes:
+        key: The selection key.
+        source: The sender's id.
+        sender, receiver: The names of the two agents.
+        begun: The time of the first attempt, in µs.
+        passages: Oldest first; those from `source` are attempts, and the others are acks.
+        outcome: Two or three words, such as "delivered twice".
+        why: The reason for the outcome, such as "ack lost".
+        tone: Its colour.
+        kept: The interval in which the sender awaits an ack and would retry.
+        stays: The intervals spent at the receiver and at the agents that it forwards to.
+    """
+
+    key: str
+    source: int
     sender: str
     receiver: str
-    begun: int  # the time of the first attempt, in µs
-    passages: tuple[Passage, ...]  # oldest first; those from `source` are attempts, and the others are acks
-    outcome: str  # two or three words, such as "delivered twice"
-    why: str = ""  # the reason for the outcome, such as "ack lost"
+    begun: int
+    passages: tuple[Passage, ...]
+    outcome: str
+    why: str = ""
     tone: Tone = "plain"
-    kept: Stay | None = None  # the interval in which the sender awaits an ack and would retry
-    stays: tuple[Stay, ...] = ()  # the intervals spent at the receiver and at the agents that it forwards to
+    kept: Stay | None = None
+    stays: tuple[Stay, ...] = ()
 
 
 class Share(Struct, frozen=True):
-    """The number of items with one outcome, and the label and glyph of that outcome."""
+    """The number of items with one outcome, and the label and glyph of that outcome.
+
+    Attributes:
+        text: The label of the outcome.
+        count: The number of items.
+        tone: Its colour.
+        glyph: The character that stands for it.
+    """
 
     text: str
     count: int
@@ -213,15 +295,25 @@ class Share(Struct, frozen=True):
 
 
 class Journeys(MainViewPart, frozen=True):
-    """Message deliveries from the first attempt to the last ack, each with a sender's and a receiver's line."""
+    """Message deliveries from the first attempt to the last ack, each with a sender's and a receiver's line.
+
+    Attributes:
+        title: The heading of the part.
+        journeys: The deliveries, the most important first.
+        shares: The outcomes of all messages in the run.
+        now: The current virtual time, in µs.
+        window: The most time shown after a first attempt, in µs.
+        outages: The intervals in which an agent or a link was down.
+        longest: The longest recent delivery in µs, which keeps the axis steady after it scrolls out of view.
+    """
 
     title: str
-    journeys: tuple[Journey, ...]  # the most important first
-    shares: tuple[Share, ...]  # the outcomes of all messages in the run
+    journeys: tuple[Journey, ...]
+    shares: tuple[Share, ...]
     now: int
-    window: int  # the most time shown after a first attempt, in µs
+    window: int
     outages: tuple[Stay, ...] = ()
-    longest: int = 0  # the longest recent delivery in µs, which keeps the axis steady after it scrolls out of view
+    longest: int = 0
 
     row_field: ClassVar[str] = "journeys"
 

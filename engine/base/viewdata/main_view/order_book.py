@@ -8,36 +8,64 @@ from engine.base.viewdata.main_view.part import MainViewPart
 
 
 class BookOrder(Struct, frozen=True):
-    """An order that rests in the book."""
+    """An order that rests in the book.
 
-    key: str  # the selection key
+    Attributes:
+        key: The selection key.
+        trader: The trader's name.
+        agent: The trader's id, which gives its colour.
+        price, quantity: The limit price, and the number of units.
+    """
+
+    key: str
     trader: str
-    agent: int  # the trader's id, which gives its colour
+    agent: int
     price: int
     quantity: int
 
 
 class TapeTrade(Struct, frozen=True):
-    """A trade between two named traders."""
+    """A trade between two named traders.
 
-    key: str  # the selection key
+    Attributes:
+        key: The selection key.
+        time: The virtual time, in µs.
+        price, quantity: The price, and the number of units.
+        buyer, seller: The traders' names.
+        is_old: It is from an earlier period, and is dimmed.
+        limits: The prices of its bid and its ask, which the book lists as filled.
+    """
+
+    key: str
     time: int
     price: int
     quantity: int
     buyer: str
     seller: str
-    is_old: bool = False  # it is from an earlier period, and is dimmed
-    limits: tuple[int, int] | None = None  # the prices of its bid and its ask, which the book lists as filled
+    is_old: bool = False
+    limits: tuple[int, int] | None = None
 
 
 class OrderBook(MainViewPart, frozen=True):
-    """A limit order book, beside the tape of its trades and the supply and demand curves."""
+    """A limit order book, beside the tape of its trades and the supply and demand curves.
+
+    A narrow pane drops the curves, and then the tape.
+
+    Attributes:
+        title: The heading of the part.
+        bids, asks: The resting orders, best first.
+        trades: The latest trades, newest first.
+        demand: The value of each unit, highest first.
+        supply: The cost of each unit, lowest first.
+        equilibrium: The quantity and the price.
+        prices: The prices of this period's trades, oldest first. They are marked between the curves.
+    """
 
     title: str
-    bids: tuple[BookOrder, ...]  # best first, as are the asks
+    bids: tuple[BookOrder, ...]
     asks: tuple[BookOrder, ...]
-    trades: tuple[TapeTrade, ...] = ()  # newest first
-    demand: tuple[int, ...] = ()  # the value of each unit, highest first
-    supply: tuple[int, ...] = ()  # the cost of each unit, lowest first
-    equilibrium: tuple[int, float] | None = None  # the quantity and the price
-    prices: tuple[int, ...] = ()  # of this period's trades, oldest first; they are marked between the curves
+    trades: tuple[TapeTrade, ...] = ()
+    demand: tuple[int, ...] = ()
+    supply: tuple[int, ...] = ()
+    equilibrium: tuple[int, float] | None = None
+    prices: tuple[int, ...] = ()

@@ -8,15 +8,26 @@ from engine.base.tone import Tone
 
 
 class Countdown(Struct, frozen=True):
-    """A running timer, in µs of virtual time. It has expired if nothing remains."""
+    """A running timer, in µs of virtual time. It has expired if nothing remains.
+
+    Attributes:
+        remaining: The time until it expires.
+        duration: The time from its latest reset to its expiry.
+    """
 
     remaining: int
-    duration: int  # from its latest reset to its expiry
+    duration: int
 
 
 class Wait(Struct, frozen=True):
-    """A timer that progress depends on, and what happens when it expires."""
+    """A timer that progress depends on, and what happens when it expires.
 
-    texts: tuple[str, ...]  # longest first; each leads up to the remaining time, as in "r1 requests view 1 in"
+    Attributes:
+        texts: Its wordings, longest first. Each leads up to the remaining time, as in "r1 requests view 1 in".
+        timer: The timer.
+        tone: Its colour.
+    """
+
+    texts: tuple[str, ...]
     timer: Countdown
     tone: Tone = "warn"

@@ -18,29 +18,53 @@ if TYPE_CHECKING:
 
 
 class TreeNode(Struct, frozen=True):
-    """A tree node. `marks` and `outcome` summarize its subtree, so that it is informative when collapsed."""
+    """A tree node. `marks` and `outcome` summarize its subtree, so that it is informative when collapsed.
 
-    key: str  # the unique selection key
+    Attributes:
+        key: The unique selection key.
+        label: The text that is shown.
+        value: Its value.
+        marks: The values below this node.
+        outcome: The result of combining those values.
+        tone: The tone of the outcome.
+        children: The nodes below it.
+        more: The number of children that are not included.
+        agent: The owner, which colours the label's first word and is the target of fault keys.
+        is_open: Expanded until the user toggles it.
+        events: The events that delivered the value, oldest first, for the causal trace.
+    """
+
+    key: str
     label: str
     value: MatrixCell
-    marks: tuple[MatrixCell, ...] = ()  # the values below this node
-    outcome: str = ""  # the result of combining those values
-    tone: Tone = "plain"  # the tone of the outcome
+    marks: tuple[MatrixCell, ...] = ()
+    outcome: str = ""
+    tone: Tone = "plain"
     children: tuple[TreeNode, ...] = ()
-    more: int = 0  # the number of children that are not included
-    agent: int = -1  # the owner, which colours the label's first word and is the target of fault keys
-    is_open: bool = False  # expanded until the user toggles it
-    events: tuple[int, ...] = ()  # the events that delivered the value, oldest first, for the causal trace
+    more: int = 0
+    agent: int = -1
+    is_open: bool = False
+    events: tuple[int, ...] = ()
 
 
 class Tree(MainViewPart, frozen=True):
-    """A collapsible outline of nodes."""
+    """A collapsible outline of nodes.
+
+    If the tree is the first part of the view, `←` and `→` collapse and expand a node, and `<` and `>` a whole subtree.
+
+    Attributes:
+        title: The heading of the part.
+        roots: The nodes at the top level.
+        heads: The headings of the value, marks and outcome columns.
+        more: The number of roots that are not included.
+        mark_names: If every node has the same kinds of marks: the heading of each, in order.
+    """
 
     title: str
     roots: tuple[TreeNode, ...]
-    heads: tuple[str, str, str] = ("", "", "")  # the headings of the value, marks and outcome columns
-    more: int = 0  # the number of roots that are not included
-    mark_names: tuple[str, ...] = ()  # if every node has the same kinds of marks: the heading of each, in order
+    heads: tuple[str, str, str] = ("", "", "")
+    more: int = 0
+    mark_names: tuple[str, ...] = ()
 
     guide: ClassVar[ChartGuide] = chart_guides.TREE
 

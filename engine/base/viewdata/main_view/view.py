@@ -25,22 +25,45 @@ def at_least(rows: int) -> range:
 
 
 class StageView(Struct, frozen=True):
-    """The main view of a scenario.
+    """The main view of a scenario, which `Scenario.stage` returns.
 
-    The first part is the primary picture and gets the remaining space. The others are placed beside or below it, and
-    the last ones are dropped first if they do not fit.
+        return StageView("Copies", (table,), zoomed_parts=(table, diagram))
+
+    The first part gets most of the space. The others go beside or below it, and the last ones are left out if they do
+    not fit. Most parts need five rows there, even if they fill fewer, so a small screen may show only the first part.
+    Keep the view to one idea, and put the rest in `zoomed_parts`.
+
+    By default, the pane has the full width of the screen, and 12 rows at 80×24 or 18 at 120×40.
+
+    Attributes:
+        title: The title of the pane.
+        parts: The parts, with the most important first.
+        wide: Has no effect; scenarios of earlier releases set it.
+        causes: The causal trace of the selection; set by the engine, not by the scenario.
+        height: The rows that the view needs, such as `9`. Of several, such as `(9, 16)` or `range(9, 40)`, it gets the
+            greatest that leaves room to list all agents, or else the least. The Agents, Messages and Metrics panes grow
+            into the rows that it leaves, to at most 17. Only the first view of a run sets the height, so the layout
+            does not change while the run plays.
+        zoomed_parts: The parts that replace `parts` while the pane is zoomed. Its title bar tells users how to see
+            them.
+        zoomed_title: The title above `zoomed_parts`; default: `title`.
+        draws_messages: Whether the view shows who sends to whom. A small Messages pane then has no picture of the
+            agents.
+        large_parts: The parts for a large pane, which has at least 19 rows and 2,400 cells. They need eight rows more
+            than the greatest `height`. Default: `zoomed_parts`.
+        wide_parts: The parts for a pane that is not large, but has at least 110 columns.
     """
 
     title: str
     parts: tuple[MainViewPart, ...]
-    wide: bool = True  # has no effect; scenarios of earlier releases set it
-    causes: tuple[Cause, ...] = ()  # the causal trace of the selection; set by the engine, not by the scenario
-    height: MainViewHeight = "usual"  # read once, when the screen opens, so that the layout does not change in a run
-    zoomed_parts: tuple[MainViewPart, ...] = ()  # if there are any, they replace `parts` while the pane is zoomed
-    zoomed_title: str = ""  # the title above `zoomed_parts`; default: `title`
-    draws_messages: bool = False  # if true, a small Messages pane has only lanes, and no picture
-    large_parts: tuple[MainViewPart, ...] = ()  # they replace `parts` in a large pane; default: `zoomed_parts`
-    wide_parts: tuple[MainViewPart, ...] = ()  # if there are any, they replace `parts` in a wide pane that is not large
+    wide: bool = True
+    causes: tuple[Cause, ...] = ()
+    height: MainViewHeight = "usual"
+    zoomed_parts: tuple[MainViewPart, ...] = ()
+    zoomed_title: str = ""
+    draws_messages: bool = False
+    large_parts: tuple[MainViewPart, ...] = ()
+    wide_parts: tuple[MainViewPart, ...] = ()
 
     def zoomed(self) -> StageView:
         """Return the view for a zoomed pane."""
