@@ -20,7 +20,8 @@ DOCS = ROOT / "docs"
 TOOLS = DOCS / "tools"
 SCENARIO_TABLES = DOCS / "reference" / "scenarios"
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "CHANGELOG.md", *sorted(DOCS.rglob("*.md"))]
-PAGES_WITH_EXACT_OUTPUT = ("finding-a-bug.md",)  # each line of their `text` blocks is printed by one of their commands
+# Each line of their `text` blocks is printed by one of their commands.
+PAGES_WITH_EXACT_OUTPUT = ("finding-a-bug.md", "writing-agents.md", "writing-invariants.md", "writing-scenarios.md")
 SAMPLE = re.compile(
     r"(?:Save (?:this|it) as `(?P<file>[\w.-]+)`[^\n]*\n\n|Add this to `\w+` in `(?P<extended>[\w.-]+)`:\n\n"
     r"|Change `(?P<changed>[\w.-]+)`:\n\n)?"

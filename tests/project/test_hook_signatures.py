@@ -11,20 +11,21 @@ from engine.declarations.notes import ENGINE_NOTE_KINDS
 from swarmscope import Agent, Misbehaviour, Scenario
 from tests.support.paths import ROOT
 
-MANUAL = (ROOT / "docs" / "writing-scenarios.md").read_text(encoding="utf-8")
+MANUAL = (ROOT / "docs" / "reference" / "author-api.md").read_text(encoding="utf-8")
 SCENARIO_HOOKS = ("abstract_state", "agent_row", "begin", "create", "finished", "next_name", "population")
 
 
 def signature(kind: type, name: str) -> str:
-    return f"{name}({', '.join(inspect.signature(getattr(kind, name)).parameters)})"
+    _, *parameters = inspect.signature(getattr(kind, name)).parameters
+    return f"### {kind.__name__}.{name}\n\n```text\n{name}({', '.join(parameters)})"
 
 
 @pytest.mark.parametrize(("kind", "hooks"), [(Agent, HANDLERS), (Misbehaviour, HOOKS), (Scenario, SCENARIO_HOOKS)])
 def test_the_manual_has_the_signature_of_every_hook(kind, hooks):
-    rows = "\n".join(line.split(" | ")[0] for line in MANUAL.splitlines() if line.startswith("| "))
-    assert [name for name in sorted(hooks) if f"`{signature(kind, name)}`" not in rows] == []
+    """The reference omits a method that has no docstring."""
+    assert [name for name in sorted(hooks) if signature(kind, name) not in MANUAL] == []
 
 
 def test_the_manual_lists_the_reserved_names_of_notes():
-    [sentence] = re.findall(r"no note class can be called [^.]*", MANUAL)
+    [sentence] = re.findall(r"no note class can be called [^.]*", " ".join(MANUAL.split()))
     assert re.findall(r"`(\w+)`", sentence) == sorted(kind.title().replace("-", "") for kind in ENGINE_NOTE_KINDS)

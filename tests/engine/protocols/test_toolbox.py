@@ -19,8 +19,8 @@ def test_it_exports_the_toolbox_and_nothing_else():
 
 
 def test_the_manual_lists_every_name():
-    page = (ROOT / "docs" / "writing-scenarios.md").read_text("utf-8")
-    assert set(toolbox.__all__) <= set(re.findall(r"`(\w+)`", page))
+    page = (ROOT / "docs" / "reference" / "toolbox.md").read_text("utf-8")
+    assert set(toolbox.__all__) <= set(re.findall(r"^#+ (?:protocols\.)?(\w+)$", page, re.MULTILINE))
 
 
 @pytest.mark.integration
