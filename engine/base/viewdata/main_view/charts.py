@@ -206,7 +206,7 @@ class BarSegment(Struct, frozen=True):
 
 
 class StackedBar(MainViewPart, frozen=True):
-    """One bar that divides a total among its segments. The segments of each side of a partition are drawn together.
+    """A bar that divides a total among its segments. The segments of each side of a partition are drawn together.
 
     Each side has a bracket with its total. Unless the bar is the first part, it takes the last two rows of the view.
 
