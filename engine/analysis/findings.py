@@ -16,8 +16,12 @@ FindingKind = Literal["bottleneck", "anomaly", "pattern", "recommendation", "vio
 class Finding(Struct, frozen=True):
     """A conclusion about a run.
 
-    `agents` holds names. `time` (virtual seconds) and `event` (an index) locate the earliest evidence. `evidence`
-    holds the measurements, with durations in seconds; its key `type` names the rule that applied.
+    Attributes:
+        kind: Its category, such as `violation`.
+        agents: The names of the agents concerned.
+        time, event: The virtual time in seconds, and the event's index, of the earliest evidence.
+        message: The conclusion in words.
+        evidence: The measurements, with durations in seconds. Its key `type` names the rule that applied.
     """
 
     kind: FindingKind

@@ -38,12 +38,14 @@ def unknown_operation(model: str, call: str, known: str = "") -> UnknownOperatio
 class Model(Struct, frozen=True):
     """The base class of sequential specifications. A subclass implements `apply`.
 
-    `initial` is the initial state of each key. The other fields name calls for which the search can take shortcuts:
+    `looks`, `floats` and `overwrites` name calls for which the search can take shortcuts.
 
-    - `looks`: read-only calls.
-    - `floats`: calls whose order is left open. `begins` and `ends` record their time interval in the state, so the
-      checker need not try their orders.
-    - `overwrites`: blind writes, which replace the state with their argument and have no result.
+    Attributes:
+        initial: The initial state of each key.
+        looks: The read-only calls.
+        floats: The calls whose order is left open. `begins` and `ends` record their time interval in the state, so the
+            checker need not try their orders.
+        overwrites: The blind writes, which replace the state with their argument and have no result.
     """
 
     initial: Hashable = None

@@ -151,7 +151,8 @@ def overridden_hooks(kind: type[Misbehaviour]) -> frozenset[str]:
 class Dictated(Misbehaviour):
     """A misbehaviour with a free-text argument, as in `byzantine g0 "says attack to g1"`.
 
-    `words` receives the text after the misbehaviour's name. The declared value is the example and the default.
+    Attributes:
+        words: The text after the misbehaviour's name. The declared value is the example and the default.
     """
 
     words: str = ""
@@ -161,6 +162,10 @@ class Dictated(Misbehaviour):
 
 
 class Acknowledgement(Struct, frozen=True):
-    """The ack that the engine sends for an acknowledged message, as a misbehaviour sees it."""
+    """The ack that the engine sends for an acknowledged message, as a misbehaviour sees it.
+
+    Attributes:
+        correlation: The correlation id of the message that it acknowledges.
+    """
 
     correlation: int

@@ -10,7 +10,12 @@ if TYPE_CHECKING:
 
 
 class ProposedPartition(NamedTuple):
-    """The ids of the agents on one side, and a description of up to 50 characters. All others form the other side."""
+    """A partition that `Scenario.default_partition` proposes.
+
+    Attributes:
+        side: The ids of the agents on one side. All others form the other side.
+        description: A description of up to 50 characters.
+    """
 
     side: Sequence[int]
     description: str

@@ -29,11 +29,17 @@ AUTHENTICATOR = Field("authenticator", "a MAC for each receiver, or a signature"
 
 
 class Authenticated(Message, kw_only=True):
-    """Base class of messages with an author. The last field, `auth`, holds the MACs or the signature."""
+    """Base class of messages with an author. The last field, `auth`, holds the MACs or the signature.
+
+    Attributes:
+        auth: The MACs or the signature.
+        signed: Whether it is signed even where other messages have MACs.
+        written_by: The field that has the author's id.
+    """
 
     auth: Annotated[bytes, Meta(max_length=MAC_SIZE * MAX_READERS)] = b""
-    signed: ClassVar[bool] = False  # whether it is signed even where others have MACs
-    written_by: ClassVar[str] = "replica"  # the field that has the author's id
+    signed: ClassVar[bool] = False
+    written_by: ClassVar[str] = "replica"
 
     @property
     def author(self) -> int:

@@ -14,6 +14,9 @@ class LamportClock(Struct):
     """A counter that gives a cause a smaller timestamp than its effects. The converse does not hold.
 
     L. Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 21(7), 1978.
+
+    Attributes:
+        time: The latest timestamp.
     """
 
     time: int = 0

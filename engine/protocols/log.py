@@ -14,7 +14,12 @@ from engine.declarations.display import Formatter
 
 
 class Entry(Struct, frozen=True, dict=True):
-    """A log entry. `what` is its payload, or None for a no-op. Never modify a payload."""
+    """A log entry.
+
+    Attributes:
+        term: The term in which it was created.
+        what: Its payload, or None for a no-op. Never modify a payload.
+    """
 
     term: int
     what: Any = None

@@ -38,7 +38,12 @@ class Command(Struct, frozen=True):
 
 
 class Outcome(Struct, frozen=True, gc=False):
-    """The result of a command. `version` is the log index of the write that it made or observed."""
+    """The outcome of a command.
+
+    Attributes:
+        result: What the command returns.
+        version: The log index of the write that it made or observed.
+    """
 
     result: Any = None
     version: int = 0

@@ -122,7 +122,13 @@ class ServiceParams(LoadParams, frozen=True, kw_only=True):
 
 
 class Task(NamedTuple):
-    """A task's arrival time in µs. A trace may also give its service time in µs and its priority (0 to 2)."""
+    """A task that has arrived.
+
+    Attributes:
+        time: Its arrival time in µs.
+        service: Its service time in µs if a trace gives one, or else 0.
+        priority: Its priority from 0 to 2 if a trace gives one, or else −1.
+    """
 
     time: int
     service: int = 0

@@ -20,6 +20,15 @@ class ArgSpec(Struct, frozen=True):
     The kind `agent` is one name, `who` a selector, `text` the rest of the line, and `factor` a multiple such as `x3`. A
     `word` with `choices` must be one of them. With a single choice it is a fixed keyword, such as `for` in `spike x3
     for 20s`.
+
+    Attributes:
+        name: The name of the method's parameter.
+        kind: The kind of value.
+        help: A few words that explain it.
+        optional: Whether it may be omitted.
+        choices: The values that a `word` may have.
+        may_have_left: Whether an `agent` argument may name an agent that has left.
+        has_quoted_words: Whether a `text` may begin with a quoted word, and continue after it.
     """
 
     name: str
@@ -27,8 +36,8 @@ class ArgSpec(Struct, frozen=True):
     help: str = ""
     optional: bool = False
     choices: tuple[str, ...] = ()
-    may_have_left: bool = False  # whether an `agent` argument may name an agent that has left
-    has_quoted_words: bool = False  # whether a `text` may begin with a quoted word, and continue after it
+    may_have_left: bool = False
+    has_quoted_words: bool = False
 
     @property
     def shown(self) -> str:
@@ -48,6 +57,12 @@ class CommandSpec(Struct, frozen=True):
 
     Creating one raises ScenarioError if the name is invalid or built in, if a required argument follows an optional
     one, or if any argument follows a `text`.
+
+    Attributes:
+        name: The command's first word.
+        args: Its arguments, in order.
+        help: What it does.
+        example: A valid command.
     """
 
     name: str

@@ -51,7 +51,19 @@ class Noted(Struct, Generic[NoteT], frozen=True, gc=False):
 class TraceEvent(Struct, frozen=True):
     """An event or a note, prepared for display.
 
-    `agent` is the receiver or author, and `peer` the sender of a message.
+    Attributes:
+        index: The index of the event.
+        time: The virtual time in µs.
+        kind: The kind of event or note.
+        agent, agent_id: The name and the id of the receiver or author.
+        peer, peer_id: The name and the id of the sender of a message.
+        summary: A short description.
+        cause: The index of the event that caused it, or None.
+        message: The payload of the message or note.
+        number: The number of the message or timer; 0 for a note.
+        sent: The time in µs at which a message was sent.
+        note: Whether it is a note.
+        envelope: The envelope in which the message travels, if any.
     """
 
     index: int
@@ -61,13 +73,13 @@ class TraceEvent(Struct, frozen=True):
     peer: str
     summary: str
     cause: int | None
-    message: Any = None  # the payload of the message or note
-    number: int = 0  # of the message or timer; 0 for a note
+    message: Any = None
+    number: int = 0
     sent: int = 0
     agent_id: int = NOBODY
     peer_id: int = NOBODY
     note: bool = False
-    envelope: Envelope | None = None  # if the message travels in one
+    envelope: Envelope | None = None
 
     @property
     def is_message(self) -> bool:
