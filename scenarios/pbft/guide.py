@@ -13,8 +13,9 @@ GUIDE = Guide(
     main_view=(
         "The main view shows the vote matrix above a sequence diagram like the paper's Figure 1. A replica that is "
         "not in the current view has its own view beside its row. A wide view adds the committed chain, in which each "
-        "block is one executed batch and is final at once. Zoom for the request latencies. The status line reports "
-        "a missing quorum, the progress of a view change, and the timer that a late request waits for."
+        "block is one executed batch and is final at once. In a large terminal, zoom for the request latencies. The "
+        "status line reports a missing quorum, the progress of a view change, and the timer that a late request waits "
+        "for."
     ),
     symbols={
         "! △": "in the sequence diagram: a client retransmits, a replica times out",
