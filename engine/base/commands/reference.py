@@ -80,7 +80,7 @@ BUILTIN: tuple[Usage, ...] = (
     Usage(
         "byzantine",
         "byzantine WHO MUTATION",
-        "alter the messages that agents send; see docs/fault-search.md",
+        "alter the messages that agents send; see docs/reference/fault-model.md",
         "byzantine r0 withhold:commit:r1",
     ),
     Usage("upgrade", "upgrade WHO VERSION", "move agents to a protocol version, one at a time", "upgrade 50% 2"),
