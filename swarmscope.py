@@ -71,19 +71,26 @@ def simulate(
 ) -> Simulation:
     """Run a scenario headless and return the finished `Simulation`.
 
-    `scenario` is a name (`"gossip"`), the path of a Python file (`"./mine.py"`) or of a workflow definition
-    (`"order.asl.json"`), or a `Scenario` class. `params` maps parameter names to values; the others keep their
-    defaults. `preset` names a set of parameter values, such as `"demo"`; `params` overrides them. `seed` must satisfy
-    0 <= seed < 2**64. `script` holds commands, one per line.
+        sim = simulate("raft", {"servers": 3}, seed=7, until=2, script="at 1s crash leader", strict=True)
 
-    The run stops at the virtual time `until` (seconds) or after `events` events. By default it stops when the scenario
-    finishes or reaches its `horizon`. The same arguments always give exactly the same run.
+    The same arguments always give exactly the same run. Each of `sim.warnings` is issued as a UserWarning.
 
-    With `findings`, the run is analyzed as it runs, so that `sim.findings()` does not have to repeat it.
-    With `strict`, a violation, an exception, an inconclusive run or a workflow's evaluation error raises StrictError.
+    Args:
+        scenario: A name (`"gossip"`), the path of a Python file (`"./mine.py"`) or of a workflow definition
+            (`"order.asl.json"`), or a `Scenario` class.
+        params: Parameter values by name. The other parameters keep their defaults.
+        seed: The random seed, with 0 <= seed < 2**64.
+        until, events: Stop at this virtual time in seconds, or after this many events. By default, the run stops when
+            the scenario finishes or reaches its `horizon`.
+        script: Commands, one per line.
+        preset: The name of a set of parameter values, such as `"demo"`. `params` overrides them.
+        findings: Analyze the run as it runs, so that `sim.findings()` does not have to repeat it.
+        strict: Raise StrictError unless the run passes.
 
-    Raises ScenarioError, ParameterError or CommandError for an invalid scenario, parameter or command. Each of
-    `sim.warnings` is issued as a UserWarning.
+    Raises:
+        ScenarioError, ParameterError, CommandError: The scenario, a parameter or a command is invalid.
+        StrictError: With `strict`, the run has a violation, an exception or a workflow's evaluation error, or is
+            inconclusive.
     """
     _check_not_shadowed()
     from engine.runtime.observers.evidence import require_pass
@@ -131,18 +138,21 @@ def sweep(
         rows = sweep("gossip", {"agents": "10..100:4", "k": [1, 2, 4]}, seeds=50)
         frame = rows.to_frame()
 
-    A parameter takes a value, a list of values, or a range such as `"5..60:12"`, `"log 1..1000:4"` or
-    `"sample 0..1:50"`. Every point is run with `seeds` seeds, starting at `seed`. `lhs` samples that number of points
-    from all ranges with a Latin hypercube; `latin` is its deprecated name. `preset` names a set of parameter values,
-    such as `"demo"`; `params` overrides them.
-
-    A row has `params`, `seed`, `digest`, `metrics`, `invariants` (whether each holds), `events`, `failures` (the number
-    of exceptions) and `theory`. `rows.summary("coverage")` returns means with confidence intervals, and a notebook
+    The result is a `SweepRows`. `rows.summary("coverage")` returns means with confidence intervals, and a notebook
     shows a chart.
 
-    The runs use `jobs` processes, by default one per core, or the Dask scheduler at the address `cluster`. The folder
-    `out` stores the rows, and stored runs are not repeated. If the stored rows cannot be reproduced, or an input file
-    has changed, they are returned with a warning and no runs are added. `sweep("FOLDER")` resumes a stored sweep.
+    Args:
+        scenario, script, preset: As in `simulate`. `sweep("FOLDER")` resumes a stored sweep.
+        params: For each parameter, a value, a list of values, or a range such as `"5..60:12"`, `"log 1..1000:4"` or
+            `"sample 0..1:50"`.
+        seeds, seed: Every point is run with `seeds` seeds, starting at `seed`.
+        until: Stop each run at this virtual time in seconds.
+        lhs: Sample this number of points from all ranges with a Latin hypercube.
+        jobs: The number of processes. The default is one per core.
+        out: A folder that stores the rows. Stored runs are not repeated. If the stored rows cannot be reproduced, or an
+            input file has changed, they are returned with a warning and no runs are added.
+        cluster: The address of a Dask scheduler that executes the runs.
+        latin: The deprecated name of `lhs`.
     """
     _check_not_shadowed(_PACKAGES)
     from app.runs.sweeps.api import sweep as run_sweep
@@ -177,26 +187,29 @@ def hunt(
         result = hunt("./mine.py", budget=2_000, strict=True)
         assert not result, result.report
 
-    `budget` is a duration such as `"60s"`, or a number of runs, which makes the result reproducible from `seed`.
-    `invariant` limits the search to one invariant, and `faults` to some fault kinds. `byzantine` is the maximum number
-    of Byzantine agents per role; `liars` is its deprecated name. `jobs` is the number of processes, by default one per
-    core. `preset` names a set of parameter values, such as `"demo"`; `params` overrides them.
+    The result is a `HuntResult`, and a counterexample is a `CounterexampleRow`. No file is written.
 
-    `exclude` names faults to leave out, besides those that the scenario excludes. `max_down` is the most agents that
-    are crashed at once.
+    Args:
+        scenario, params, preset: As in `simulate`.
+        seed: The random seed of the search.
+        budget: A duration such as `"60s"`, or a number of runs, which makes the result reproducible from `seed`.
+        invariant: Check only this invariant.
+        faults: Inject only these kinds of fault.
+        exclude: Leave out these kinds of fault, besides those that the scenario excludes.
+        max_down: The most agents that are crashed at once.
+        byzantine: The most Byzantine agents per role.
+        jobs: The number of processes. The default is one per core.
+        exhaustive: Try every combination of up to this many faults. The result's `exhaustive["complete"]` says whether
+            the budget was enough.
+        script, until: With `exhaustive`, place the faults after these commands, and before this virtual time in
+            seconds.
+        strict: Raise StrictError if a search without a counterexample does not pass.
+        liars: The deprecated name of `byzantine`.
 
-    `exhaustive=K` tries every combination of up to K faults, after the commands of `script` and before the virtual time
-    `until` (seconds). The result's `exhaustive["complete"]` says whether the budget was enough.
-
-    The result's `report` has the invariant, the script, the options that repeat it and the explanation, as text.
-    Its `evidence` says what was checked. With `strict`, a search without a counterexample raises StrictError
-    if it is inconclusive, if it is exhaustive and ran out of budget, or if a workflow had an evaluation error.
-
-    A counterexample is a dict with `invariant`, the lines of the minimized `script`, `seed`, `params`, `digest`, the
-    `explanation` that `W` shows, and the `runs` and `events` of the search. Its attribute `sim` is the simulation at
-    the violation. No file is written.
-
-    Raises ScenarioError or ParameterError for an invalid argument.
+    Raises:
+        ScenarioError, ParameterError: An argument is invalid.
+        StrictError: With `strict`, the search found no counterexample, and it is inconclusive, it is exhaustive and ran
+            out of budget, or a workflow had an evaluation error.
     """
     _check_not_shadowed(_PACKAGES)
     from app.runs.hunts.api import exhaustive_options, run_hunt

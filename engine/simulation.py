@@ -71,10 +71,39 @@ A = TypeVar("A", bound=Agent)
 class Simulation(compat.DeprecatedSimulation):
     """A run of a scenario. `now` is the virtual time in microseconds, and `events` the number of events so far.
 
-    With `record`, the scenario's metrics are sampled into `series`; this costs time but does not change the run.
-    `digest=False` makes a run faster, for bulk runs whose digest is not needed.
-    `twins` are the scenarios of other runs that get the same commands; random selectors pick the same agents in all.
-    `network_graph` is that of an earlier run, so that a copy of the run does not read the topology file again.
+    `simulate` returns a simulation, which you can inspect and continue. With `events=0` it has not started, so you can
+    choose each fault from the state that you see. A checkpoint lets you go back and try something else:
+
+    ```python
+    from swarmscope import simulate
+
+    sim = simulate("raft", seed=7, events=0)
+    sim.run(until=1)
+    before = sim.checkpoint()
+    sim.apply("crash leader")
+    sim.run(until=2)
+    assert sim.metrics()["leader_changes"] == 1
+
+    sim.restore(before)  # back at 1 s, and the leader is up
+    sim.run(until=2)
+    assert sim.metrics()["leader_changes"] == 0
+    ```
+
+    A notebook displays a simulation as charts, and `print` shows a summary. Use a simulation from one thread at a time.
+
+    Args:
+        record: Sample the scenario's metrics into `series`. This costs time, but does not change the run.
+        digest: False makes a run faster, for bulk runs whose digest is not needed.
+        twins: The scenarios of other runs that get the same commands. Random selectors pick the same agents in all.
+        network_graph: The graph of an earlier run, so that a copy of the run does not read the topology file again.
+
+    Attributes:
+        agents: All agents by id, including those that are down or have left.
+        names: The name of each agent, by id.
+        ids: The id of each agent, by name.
+        scenario: The instance of the scenario.
+        params: The parameters at the start of the run.
+        seed: The random seed.
     """
 
     def __init__(
@@ -365,8 +394,11 @@ class Simulation(compat.DeprecatedSimulation):
     def to_frame(self, library: str | None = None) -> Any:
         """Return the numeric metrics over time as a data frame, with the virtual `time` in seconds as its first column.
 
-        There are up to 512 evenly spaced rows, and a last one for the current time. `library` is `"pandas"` or
-        `"polars"`; the default is whichever is installed, and pandas if both are. Raises ImportError if neither is.
+        There are up to 512 evenly spaced rows, and a last one for the current time. A metric is null until it has a
+        value. The first call on a result of `simulate` repeats the run to sample its metrics.
+
+        `library` is `"pandas"` or `"polars"`; the default is whichever is installed, and pandas if both are. Raises
+        ImportError if neither is.
         """
         from engine.views.data_frame import data_frame, sample_rows
 
@@ -468,8 +500,8 @@ class Simulation(compat.DeprecatedSimulation):
     def run(self, until: float | None = None, events: int | None = None) -> None:
         """Run until the virtual time `until` (seconds), for at most `events` more events, or until none are left.
 
-        The clock then stands at `until`, unless the event limit was reached first. A scenario that never runs out of
-        events needs one of the two limits.
+        The clock then stands at `until`, unless the event limit was reached first. The run ignores the scenario's goal,
+        so a scenario that never runs out of events needs one of the two limits.
         """
         self.run_to(NEVER if until is None else _to_micros(until), events)
 
@@ -551,7 +583,7 @@ class Simulation(compat.DeprecatedSimulation):
         return False
 
     def finish(self, until: float | None = None, events: int | None = None) -> None:
-        """Run to the end that `stop_at(until, events)` sets."""
+        """Run as `simulate` does: to these limits, or else to the scenario's goal or horizon. See `stop_at`."""
         self.stop_at(until, events)
         while self.advance(1 << 20):
             pass

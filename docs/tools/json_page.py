@@ -1,7 +1,7 @@
 """The reference of JSON output, from the functions that build it.
 
-A section has the function's docstring without its first paragraph, which addresses the caller. Its table has the
-entries of the `Keys:` section, followed by any other key of a dict that the function returns literally.
+A section has the function's docstring without its first paragraph, which addresses the caller. Its `Keys:` section
+must describe every key of a dict that the function returns literally.
 """
 
 from __future__ import annotations
@@ -12,11 +12,12 @@ import pkgutil
 import textwrap
 from typing import Any
 
-from docstrings import docstring_of, entry_table, section_entries, to_markdown
-from formatting import generated_page, paragraphs, sections
+from docstrings import docstring_of, section_entries, to_markdown
+from formatting import generated_page, sections
 
 BUILDERS = {
     "run": "app.base.reports.output:run_result_data",
+    "Finding": "engine.analysis.findings:Finding",
     "Evidence": "engine.runtime.observers.evidence:Evidence.as_data",
     "Evidence of a search": "engine.runtime.observers.evidence:SearchEvidence.as_data",
     "check": "app.entry.commandline.check:check_result_data",
@@ -25,27 +26,36 @@ BUILDERS = {
     "Exhaustive search": "app.runs.hunts.exhaustive:ExhaustiveHunt.coverage_data",
     "odds": "app.entry.commandline.odds:_result_data",
     "sweep": "app.runs.sweeps.report:SweepReport.as_data",
+    "Point of a sweep": "app.runs.sweeps.report:_point_data",
+    "Comparison in a sweep": "app.runs.sweeps.report:_comparison_data",
     "analyze": "app.entry.commandline.analyze:_result_data",
+    "Cost of a fault": "app.runs.control_run.report:_period_data",
+    "bench": "app.entry.commandline.bench:measure",
     "node": "app.runs.real_programs.node.report:result_data",
+    "Search of real nodes": "app.entry.commandline.node_hunt:ClusterHuntCommand.confirm",
     "watch": "app.runs.real_programs.watch.coverage:coverage_data",
+    "list": "app.base.reports.output:scenario_list_data",
     "describe": "app.base.reports.output:scenario_description_data",
 }
-"""The function that builds each JSON object, by the heading of its section."""
+"""The function or class that builds each JSON object, by the heading of its section."""
+
+INTRODUCTION = """\
+`--json` prints a subcommand's result to standard output. Warnings go to standard error. Times and durations are in
+seconds. A number that is not finite is null."""
 
 
 def json_page() -> str:
     """Return the text of the page."""
     bodies = {heading: _output_reference(pkgutil.resolve_name(name)) for heading, name in BUILDERS.items()}
-    introduction = "`--json` prints a subcommand's result to standard output. Warnings go to standard error."
-    return generated_page("JSON output", introduction, sections(bodies))
+    return generated_page("JSON output", INTRODUCTION, sections(bodies))
 
 
 def _output_reference(builder: Any) -> str:
     docstring = docstring_of(builder)
-    entries = section_entries(docstring, "Keys")
-    described = {key for names in entries for key in names.split(", ")}
-    entries |= {key: "" for key in _literal_keys(builder) if key not in described}
-    return paragraphs(to_markdown(docstring.partition("\n\n")[2], without="Keys"), entry_table("Keys", entries))
+    described = {key for names in section_entries(docstring, "Keys") for key in names.split(", ")}
+    if missing := [key for key in _literal_keys(builder) if key not in described]:
+        raise ValueError(f"add {', '.join(missing)} to the `Keys:` section of {builder.__qualname__}")
+    return to_markdown(docstring.partition("\n\n")[2])
 
 
 def _literal_keys(function: Any) -> list[str]:

@@ -55,7 +55,31 @@ def _replace_non_finite(value: Any) -> Any:
 
 
 def run_result_data(sim: Simulation) -> Data:
-    """Return the results of a finished run, as `run --json` prints them."""
+    """Return the results of a finished run, as `run --json` prints them. `run` adds `findings` and `evidence`.
+
+    Keys:
+        scenario, params, seed: The inputs, with every parameter.
+        time, events: The virtual time and the number of events at the end.
+        messages: The numbers `sent`, `delivered`, `dropped` and `duplicated`.
+        digest: The hash of the run's events.
+        metrics: Each metric by name; null if it has no value.
+        invariants: The `name`, `kind`, `holds` and `detail` of each invariant.
+        failed: The `agent`, `event`, `time` and `error` of each exception in scenario code.
+        commands: The commands that ran.
+        stopped: Only in a run with a breakpoint: the `condition`, `time` and `event` of the last one that was hit, or
+            null.
+        findings: The run's [findings](#finding).
+        evidence: [What the run checked](#evidence).
+        executions, unreached: Only for `workflow`: the `status`, `states`, and `output` or `error` of each execution,
+            and what none has reached. Other scenarios can add their own lists of results.
+
+    `holds` is true if the invariant holds, and false if it is violated or, for liveness, still pending. It is null,
+    shown as `? unknown` in text, if the check is inconclusive, or if the invariant failed under settings or faults for
+    which the protocol does not guarantee it. `detail` gives the reason. Null fails only with `--strict`.
+
+    For a side-by-side scenario, the top-level keys are the labels of the sides, such as `Central` and `Hierarchy`. Each
+    has these keys, for the scenario that runs on that side.
+    """
     invariants = sim.invariants()
     metrics, raised = _collect_metrics(sim)
     return {
@@ -131,7 +155,13 @@ def _liveness_failures(sim: Simulation, invariants: Sequence[Data]) -> Iterable[
 
 
 def scenario_list_data(scenario_classes: Iterable[type[Scenario]]) -> list[Data]:
-    """Return the scenarios as `list --json` prints them."""
+    """Return the scenarios as `list --json` prints them.
+
+    The output is a list with an object for each scenario.
+
+    Keys:
+        name, title, family, question, teaches: As in [`describe`](#describe).
+    """
     keys = "name", "title", "family", "question"
     return [
         {key: getattr(declared_by(scenario_class), key) for key in keys}
@@ -141,7 +171,25 @@ def scenario_list_data(scenario_classes: Iterable[type[Scenario]]) -> list[Data]
 
 
 def scenario_description_data(scenario_class: type[Scenario]) -> Data:
-    """Return a scenario's description as `describe --json` prints it."""
+    """Return a scenario's description as `describe --json` prints it.
+
+    Keys:
+        name, title: The scenario's name on the command line, and on the screen.
+        family: The group of scenarios to which it belongs.
+        question, teaches: The question that it answers, and its description.
+        sources: The publications on which it is based.
+        horizon: The virtual time at which a headless run stops at the latest.
+        parameters: The `name`, `type`, `default`, `unit` and `help` of each parameter. `low`, `high` and `choices` give
+            its valid values, and `range` says them in words.
+        presets: The parameter values of each preset, by its name.
+        commands: The scenario's own commands, each with its `name`, `syntax`, `args`, `help` and `example`.
+        titles: The `name` and `help` of each role that passes from one agent to another, such as `leader`.
+        language: The built-in commands and selectors, as `commands --json` prints them.
+        misbehaviours: The Byzantine modes, each with the fields of its `Misbehaviour`.
+        metrics: The declaration of each metric, with its `name`, `help` and `unit`.
+        invariants: The `name`, `kind` and `help` of each invariant.
+        experiments: The experiments and tutorials, each with the fields of its `Experiment`.
+    """
     from app.base.reports.command_reference import reference_data
 
     return {

@@ -73,6 +73,18 @@ def _analyze(
 
 
 def _result_data(recording: Recording, sim: Simulation, findings: Sequence[Finding], costs: Costs) -> dict[str, Any]:
+    """Return the result for one side, as `--json` prints it.
+
+    For a side-by-side recording without `--side`, the top-level keys are the labels of the sides.
+
+    Keys:
+        scenario, seed, time, events, digest, failed: As in [`run`](#run).
+        violated: The safety invariants that the run violated, in the form of `invariants` in `run`.
+        findings: The run's [findings](#finding).
+        fault_costs: The [cost](#cost-of-a-fault) of each period from a fault to its repair. The list is empty for real
+            programs and side-by-side runs.
+        blind_spots, part: Only for a recording of [`watch`](#watch).
+    """
     from app.base.reports.output import run_result_data
     from app.runs.real_programs.watch.coverage import coverage_data
 

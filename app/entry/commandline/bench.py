@@ -72,7 +72,17 @@ def bench(
 
 
 def measure(new_simulation: Callable[[], Simulation], until: float | None) -> dict[str, Any]:
-    """Return the speed, the CPU share of each handler and the memory use of a run of up to `until` virtual seconds."""
+    """Return the speed, the CPU share of each handler and the memory use of a run of up to `until` virtual seconds.
+
+    Keys:
+        scenario, params, seed: The inputs.
+        events, time, agents: The number of events, the virtual time and the number of agents at the end.
+        cpu, events_per_second: The median CPU time of a run, and the speed that it gives.
+        peak_memory, checkpoint: The most bytes that a run allocates, and the bytes of a checkpoint at its end.
+        handlers: The `name` of each handler and scenario method, with its `share` of the CPU time, its `calls`, and the
+            CPU time of `each`. The largest share comes first.
+        parts: The shares of the CPU time that `the scenario`, `the engine` and `Python` take.
+    """
     from statistics import median
 
     from app.entry.commandline.profiling import peak_memory, profile_cpu

@@ -455,7 +455,17 @@ CHECKS = (
 
 
 def check_result_data(check: Check, problem: Problem | None) -> Data:
-    """Return the result of one check in the form that `check --json` prints."""
+    """Return the result of one check in the form that `check --json` prints.
+
+    For a scenario, the output has its name as `scenario`, the [`evidence`](#evidence), and the list `checks`. Each
+    check has these keys.
+
+    Keys:
+        name, promise: The name of the check, and the property that it tests.
+        passed: Whether the scenario has that property.
+        problem: What went wrong; empty if the check passed.
+        seed, params, script: The inputs that reproduce the problem; null or empty if the check passed.
+    """
     result: Data = {"name": check.name, "promise": check.promise, "passed": problem is None}
     if problem is None:
         return {**result, "problem": "", "seed": None, "params": {}, "script": []}

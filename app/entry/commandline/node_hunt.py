@@ -76,7 +76,20 @@ class ClusterHuntCommand(HuntCommand):
         return [warning] if warning else []  # `node` has printed those about its options.
 
     def confirm(self, counterexample: TrialResult | None) -> dict[str, Any]:
-        """Raise ProgramError if the program has ended the test without a verdict."""
+        """Return the further keys of `--json`. Raise ProgramError if the program has ended the test without a verdict.
+
+        The output has the keys of [`hunt`](#hunt), and these.
+
+        Keys:
+            command: The command that repeats the failed test, or null.
+            nondeterminism: As in [`node`](#node). It is always null in real time.
+            time_factor: How many times longer than usual the tests were.
+            real_time: Only with `--real-time`. `repetitions` and `reproduced` say how often the minimized script was
+                run again, and how often it failed. `clusters` is the most clusters that ran at once, and `late_runs`
+                the number of late tests. `dismissed` has, by invariant, the number of doubted violations that did not
+                recur.
+            doubted_recordings: Only with `--real-time`: the files of the doubted tests.
+        """
         data = {"nondeterminism": None, "time_factor": self._calibration.factor}
         if counterexample is None or counterexample.violation is None:
             return {"command": None, **data}

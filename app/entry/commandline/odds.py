@@ -62,6 +62,9 @@ def odds(
     the share that meets the condition, and narrows the largest change down to one event. FILE#2 selects the second
     branch of a recording. The result does not depend on --jobs.
 
+    Sample runs last 1.5 times as long as the recorded run took to meet the condition, or as long as the whole run if it
+    never did. For a liveness violation, the default condition is that the invariant holds.
+
     Exit status: 0 on success, 2 for a usage error, 130 after Ctrl+C, which prints the partial result.
     """
     from app.base.reports.output import as_json as format_json
@@ -97,7 +100,17 @@ def odds(
 
 
 def _result_data(baseline: BaselineRun, search: OddsSearch) -> dict[str, Any]:
-    """Return the result in the form that `--json` prints. Times are in seconds."""
+    """Return the result in the form that `--json` prints. Times are in seconds.
+
+    Keys:
+        condition: The outcome that was analyzed.
+        happened: The `event` and the `time` at which the recorded run met the condition, or null.
+        decisive: The deciding `event`, with its `time` and `text`, and the probability `before` and `after` it. It is
+            null if no single event changes the probability significantly.
+        futures: The number of sample runs.
+        odds: The points of the curve. Each has an `event`, a `time`, the `share` of sample runs that met the condition,
+            and the ends `low` and `high` of its 95% interval.
+    """
     change = search.largest_significant_change
     decisive = None
     if change is not None and change.is_single_event:

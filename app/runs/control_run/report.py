@@ -30,6 +30,18 @@ def fault_costs(history: History, on_progress: Callable[[int], None] = lambda no
 
 
 def _period_data(period: FaultPeriod, verdicts: list[Verdict]) -> dict[str, Any]:
+    """Return the cost of one fault period, as `analyze --json` prints it.
+
+    Keys:
+        faults: The commands that the control run leaves out, other than repairs.
+        start, repaired: The times of the first fault and of the repair. `repaired` is null if a fault remains.
+        verdicts: Each [verdict](verdicts.md#the-cost-of-a-fault) in turn; the last one stands. It has its `time`, its
+            `text`, and its `effects`, the worst first. `unknown` is null, or the reason why there is no comparison.
+            Only the JSON lists a verdict that is unknown because the scenario measures no work.
+
+    An effect has a `text`, an `amount` (a count, or seconds) and a `kind`: `violation`, `fraud`, `exception`, `stall`,
+    `failed work`, `less work`, `delay` or `backlog`.
+    """
     return {
         "faults": list(period.faults),
         "start": seconds(period.start.time),

@@ -35,7 +35,14 @@ DIAGRAM_SIZE = 110, 20  # columns, rows
 
 
 class CounterexampleRow(dict[str, Any]):
-    """A counterexample with the keys of `hunt --json`. `sim` is its simulation, stopped at the violation."""
+    """A counterexample, as a dict with the keys of `hunt --json`.
+
+    They include `invariant`, the lines of the minimized `script`, `seed`, `params`, `digest`, the `explanation` that
+    `W` shows, and the `runs` and `events` of the search.
+
+    Attributes:
+        sim: The simulation, stopped at the violation.
+    """
 
     def __init__(self, row: dict[str, Any], violation: Violation, sim: Simulation) -> None:
         super().__init__(row)
@@ -54,11 +61,14 @@ class CounterexampleRow(dict[str, Any]):
 
 
 class HuntResult(list[CounterexampleRow]):
-    """The result of `hunt`: an empty list, or a list with one counterexample. `runs` is the number of runs searched.
+    """The result of `hunt`: an empty list, or a list with one counterexample.
 
-    After an exhaustive search, `exhaustive` is what it covered, with the keys of `hunt --json`. Otherwise it is None.
-    `evidence` is what the runs have checked, also as in `hunt --json`. `report` is the result as text: for a
-    counterexample, what `hunt` prints.
+    Attributes:
+        report: The result as text. For a counterexample it is what `hunt` prints: the invariant, the script, the
+            options that repeat it and the explanation.
+        runs: The number of runs that were searched.
+        evidence: What the runs have checked, as in `hunt --json`.
+        exhaustive: What an exhaustive search covered, as in `hunt --json`. It is None after any other search.
     """
 
     def __init__(

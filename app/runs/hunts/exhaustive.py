@@ -102,7 +102,22 @@ class ExhaustiveHunt(BaseHunt):
         return {**super().as_data(recording, digest), "exhaustive": self.coverage_data()}
 
     def coverage_data(self) -> dict[str, Any]:
-        """Return what the search has covered, as `--json` prints it under `exhaustive`. Times are in seconds."""
+        """Return what the search has covered, as `--json` prints it under `exhaustive`. Times are in seconds.
+
+        In Python, the result of `hunt` has the same dict as its attribute `exhaustive`.
+
+        Keys:
+            faults: K, the most faults in one run.
+            runs: The number of runs so far.
+            complete: Whether every run was executed without a violation.
+            complete_faults, complete_runs: The largest K for which the search is complete, and its number of runs.
+            runs_cut_short: The number of runs that reached the event limit or the scenario's horizon before their end.
+            until: The virtual time at which each run stops, or null if it goes to the scenario's end.
+            faults_until: For real nodes, the virtual time after which no fault was placed, or null.
+            actions: The faults that were tried.
+            outages: The lengths of the short and the long outage.
+            injected: The faults of the counterexample, in words.
+        """
         search = self.search
         enumeration = search.enumeration
         faults_until = enumeration.options.faults_until

@@ -120,7 +120,14 @@ def _explanation_lines(explanation: ViolationReport) -> list[str]:
 
 
 def explanation_data(explanation: ViolationReport | None) -> dict[str, Any] | None:
-    """Return the summary of `explanation` in the form that `--json` prints. Times are in seconds."""
+    """Return the summary of `explanation` in the form that `--json` prints. Times are in seconds.
+
+    Keys:
+        steps: The events of the explanation. Each has an `event`, a `time`, a `text`, and `main`, which is true if the
+            heuristic selected it.
+        scope: Which events the steps include; empty if they are only the selection.
+        remark: The closing sentences.
+    """
     if explanation is None:
         return None
     steps = [

@@ -175,7 +175,18 @@ class BaseHunt(ABC):
         return not self.is_interrupted
 
     def as_data(self, recording: str = "", digest: str = "") -> dict[str, Any]:
-        """Return the result in the form that `--json` prints."""
+        """Return the result in the form that `--json` prints. The caller adds `explanation`.
+
+        Keys:
+            invariant: The name of the violated invariant, or null.
+            script: The lines of the minimized fault script; empty without a violation.
+            seed, params: The seed and the parameters of the counterexample, or else of the search.
+            runs, events: The numbers of runs and events that were searched.
+            recording, digest: The file in which the counterexample was recorded, and the hash of its events, or null.
+            evidence: [What the search checked](#evidence), with the [further keys of a search](#evidence-of-a-search).
+            explanation: The [explanation](#explanation) of the violation, or null.
+            exhaustive: Only with `--exhaustive`: [what the search covered](#exhaustive-search).
+        """
         result = self.counterexample
         return {
             "invariant": result.violation.invariant if result and result.violation else None,

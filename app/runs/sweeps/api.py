@@ -34,7 +34,22 @@ DEFAULT_SEEDS = 10  # of swarmscope.sweep
 
 
 class SweepRows(list[Row]):
-    """The rows of a sweep, one dict per run, ordered by seed and then by point."""
+    """The rows of a sweep, one dict per run, ordered by seed and then by point.
+
+    A notebook displays them as a chart. With pandas, this gives the mean time that gossip needs for each size:
+
+        rows = sweep("gossip", {"agents": [10, 20, 40], "mode": ["push", "pull"]}, seeds=5)
+        rows.to_frame().groupby("params.agents")["metrics.time_to_all"].mean()
+
+    Keys:
+        params, seed: The inputs of the run.
+        digest, events: The hash and the number of its events.
+        metrics: Each metric by name.
+        invariants: Whether each invariant holds; None without a verdict.
+        exercised: Whether each invariant checked anything.
+        failures: The number of exceptions.
+        theory: The theoretical value of each metric that has one for this run.
+    """
 
     def __init__(self, wanted: SweepResults, rows: list[Row]) -> None:
         super().__init__(rows)
@@ -55,6 +70,8 @@ class SweepRows(list[Row]):
 
     def to_frame(self, library: str | None = None) -> Any:
         """Return a data frame with a row per run and the columns of `results.csv`, such as `params.agents`.
+
+        The columns include `seed`, `digest`, `events`, `failures`, `params.NAME`, `metrics.NAME` and `invariants.NAME`.
 
         `library` is `"pandas"` or `"polars"`; the default is whichever is installed, and pandas if both are. Raises
         ImportError if neither is.

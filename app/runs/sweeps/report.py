@@ -91,7 +91,22 @@ class SweepReport:
         return _points_table(self.samples)
 
     def as_data(self) -> dict[str, Any]:
-        """Return the report in the form that `--json` prints."""
+        """Return the statistics that `--json` prints. The caller adds the definition, `runs`, `warnings` and `rows`.
+
+        The output begins with the sweep's definition, as in `sweep.toml`: `scenario`, `source`, `until`, `script`,
+        `seeds`, `seed`, `latin` (the value of `--lhs`), `params`, `safety`, `inputs` and `version`. It omits those that
+        have their default values. These keys follow.
+
+        Keys:
+            runs: The number of finished runs.
+            figure: The name of the metric or invariant that the statistics describe.
+            points: The [statistics of each point](#point-of-a-sweep).
+            comparisons: The [differences between settings](#comparison-in-a-sweep).
+            broken: The number of runs with each failure, under the keys `broke INVARIANT` and `raised an error`.
+            undecided: By safety invariant, the number of runs in which it has no verdict.
+            warnings: The sweep's warnings.
+            rows: A [row](python-api.md#sweeprows) for each run.
+        """
         return {
             "figure": self.samples.metric.name,
             "points": [_point_data(point) for point in self.samples.summaries()],
@@ -229,6 +244,17 @@ def _format_play_commands(report: SweepReport, play: PlayCommand) -> str:
 
 
 def _point_data(point: PointSummary) -> dict[str, Any]:
+    """Return the statistics of one point, as `--json` prints them.
+
+    If no run of a point has a value, its statistics are null.
+
+    Keys:
+        params: The point's parameter values.
+        value, low, high: The mean or the proportion, and the ends of its 95% confidence interval.
+        median, tenth, ninetieth: The median, and the 10th and 90th percentiles.
+        theory: The theoretical value, or null.
+        runs, missing: The number of runs with a value, and without one.
+    """
     spread = point.percentiles
     return {
         "params": point.params,
@@ -243,6 +269,15 @@ def _point_data(point: PointSummary) -> dict[str, Any]:
 
 
 def _comparison_data(comparison: Comparison) -> dict[str, Any]:
+    """Return the difference between two settings, as `--json` prints it.
+
+    Keys:
+        name, base, other: The parameter, and the two values that are compared.
+        value, low, high: The mean difference with `other` instead of `base`, and the ends of its 95% confidence
+            interval.
+        runs, missing: The number of pairs in which both runs have a value, and in which one has none.
+        seeds: The number of seeds on which the interval is based.
+    """
     return {
         "name": comparison.name,
         "base": comparison.base,

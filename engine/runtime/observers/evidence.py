@@ -116,7 +116,18 @@ class SearchEvidence(Struct, frozen=True):
         return f"; the whole run without faults lasts {brief_duration(self.whole_run_time)}{beyond}"
 
     def as_data(self) -> dict[str, Any]:
-        """Return the keys that `--json` adds to the evidence of a search. Times are in seconds."""
+        """Return the keys that `--json` adds to the evidence of a search. Times are in seconds.
+
+        A search adds these keys to its `evidence`.
+
+        Keys:
+            abandoned_runs: The number of runs that reached the event limit.
+            undecided_runs: The number of runs that stayed undecided.
+            undecided_run: One of those: its pending invariant as `text`, with its `seed`, `params` and `script`, or
+                null.
+            last_fault_end: The virtual time by which the faults of all runs had ended, or null.
+            whole_run_time: The length of the run without faults, or null.
+        """
         whole_run_time = self.whole_run_time if self.is_whole_run_complete else None
         return {
             "abandoned_runs": self.abandoned_runs,
@@ -230,7 +241,24 @@ class Evidence(Struct, frozen=True):
         return f"no {kind} invariant was exercised ({name}: {one.reason}); {one.advice}"
 
     def as_data(self) -> dict[str, Any]:
-        """Return the evidence as `--json` prints it."""
+        """Return the evidence as `--json` prints it.
+
+        `run`, `check`, `hunt` and `node` state [what they checked](cli.md#evidence-and-ci) under the key `evidence`.
+
+        Keys:
+            inconclusive: The reason why the result is inconclusive and what to change, or null.
+            runs, messages: The numbers of runs and of delivered messages.
+            exercised: The names of the invariants that were exercised.
+            undecided, never_exercised: The reason for each invariant that has no verdict, or had nothing to check.
+            operations: The clients' completed requests: the sum of the metrics with `counts_operations=True`, or else
+                the calls of `ctx.returned`. It is null if the scenario has neither.
+            incomplete_operations: The `ctx.invoked` operations that failed, were abandoned or are still open. It is 0
+                if metrics count the operations.
+            faults, commands: The kinds of fault that affected a message or an agent, and the scenario's own commands
+                that ran.
+            evaluation_error: A workflow's evaluation error as `text`, with the `seed`, `params` and `script` that
+                repeat it, or null.
+        """
         return {
             "inconclusive": self.inconclusive or None,
             "runs": self.runs,

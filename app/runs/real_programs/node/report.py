@@ -32,7 +32,23 @@ OVERLOADED_BUSY_SHARE = 0.9
 
 
 def result_data(sim: Simulation, standard_error: Mapping[str, Sequence[str]]) -> output.Data:
-    """Return the keys of `run --json`, with the verdict `valid` and the end of each node's standard error."""
+    """Return the keys of `run --json`, with the verdict `valid` and the end of each node's standard error.
+
+    The output has the keys of [`run`](#run) except `findings`, and these.
+
+    Keys:
+        valid: True, false, or null if the result is inconclusive.
+        workload: The name of the workload.
+        violations: The `invariant`, `anomaly`, `explanation` and `evidence` of each violation. The evidence is a list
+            of requests with their replies.
+        unanswered: By node: the `requests` that timed out, and the last `error` that it logged.
+        logged_errors: Each node's last logged error.
+        stderr: The last 20 lines of each node's standard error.
+        warnings: The warnings, which are also printed on standard error.
+        tests: The number of tests that ran.
+        nondeterminism: Only in virtual time. If a node acted differently when a failed test was repeated, it has the
+            `node`, the `time`, and what the node did in the `first` and the `second` run. Otherwise it is null.
+    """
     data = output.run_result_data(sim)
     evidence = node_evidence(sim, data)
     valid = False if output.has_failed(data) else not evidence.inconclusive or None

@@ -17,7 +17,17 @@ MAX_NAME_CHARS = 255
 
 
 def coverage_data(recording: Recording, sim: Simulation) -> dict[str, Any]:
-    """Return the JSON key `part` if `recording` lacks some of its session. `sim` has replayed it to its end."""
+    """Return the JSON key `part` if `recording` lacks some of its session. `sim` has replayed it to its end.
+
+    `watch` prints the keys of [`run`](#run) except `findings` and `evidence`, with lists of results that depend on what
+    it watches. `analyze` prints these two keys for its recordings.
+
+    Keys:
+        blind_spots: The `kind`, `text` and `remedy` of each of the first 20 warnings about traffic that Swarmscope
+            could not see. `watch` prints it too.
+        part: Only if the recording lacks some of its session. It has the `start` and the `end` of the part that it
+            covers, the name of the `previous` file or null, and whether it is `continued` in another file.
+    """
     start = history_start(sim)
     if not (start or recording.is_continued):
         return {}
