@@ -111,6 +111,20 @@ class Scenario(compat.DeprecatedScenario):
         numbered_per_role: Whether an agent that joins is numbered within its own role.
         titles: Names for the agents that meet a condition, such as `leader`. The fault search aims at these agents.
         misbehaviours: The behaviours that the `byzantine` command can start.
+        max_byzantine: The most Byzantine agents that the protocol tolerates, by role, as a number or a parameter name:
+            `{"replica": "f"}`. By default, the fault search makes none.
+        unsafe: The faults and parameter values that the protocol need not tolerate, which the fault search skips. A
+            list that names a kind of fault replaces the default, so repeat `leave` in it. [Fault
+            models](fault-model.md#the-forms-of-unsafe) has the forms of an entry.
+        hunt_params: Parameter values for the fault search. Small runs are faster and expose most bugs. A value that
+            conflicts with `-p` is dropped.
+        hunt_variations: Parameters that half of the search's runs, and all of its fault chains, choose at random unless
+            `-p` sets them: `"reads"` from all choices, `"batch=1,4"` from the listed values. A value that is listed
+            twice is twice as likely.
+        hunt_roles: The search's faults affect only the agents of these roles, and the links among them. Default: all
+            agents.
+        hunt_window: If set, the virtual seconds after which the scenario ends all faults itself, accepts none, and then
+            finishes. The search injects none later, and runs each trial to its end.
         metrics: The metrics. `@metric`, `counter` and `percentile` add one, after those of the base classes.
         foremost: The metrics to list first, even before those of a base class.
         live_metrics: The rows that only the Metrics pane has. `@live_metric` adds one.
@@ -165,13 +179,12 @@ class Scenario(compat.DeprecatedScenario):
     numbered_per_role: ClassVar[bool] = False
     titles: ClassVar[tuple[Title, ...]] = ()
     misbehaviours: ClassVar[tuple[Misbehaviour, ...]] = ()
-    max_byzantine: ClassVar[Mapping[str, int | str]] = {}  # the Byzantine agents that the protocol tolerates, by role
-    # faults and values outside the fault model; `hunt` skips them by default
+    max_byzantine: ClassVar[Mapping[str, int | str]] = {}
     unsafe: ClassVar[tuple[str, ...]] = ("leave",)
-    hunt_params: ClassVar[Mapping[str, Any]] = {}  # the parameters of the small runs that `hunt` uses
-    hunt_variations: ClassVar[tuple[str, ...]] = ()  # parameters that `hunt` varies: "reads", "batch=1,4"
-    hunt_roles: ClassVar[tuple[str, ...]] = ()  # if set, `hunt` affects only these roles and the links among them
-    hunt_window: float = 0.0  # if set, the virtual seconds after which the scenario ends all faults and accepts none
+    hunt_params: ClassVar[Mapping[str, Any]] = {}
+    hunt_variations: ClassVar[tuple[str, ...]] = ()
+    hunt_roles: ClassVar[tuple[str, ...]] = ()
+    hunt_window: float = 0.0
     metrics: tuple[MetricSpec, ...] = ()
     foremost: ClassVar[tuple[str, ...]] = ()
     live_metrics: ClassVar[tuple[LiveMetricSpec, ...]] = ()
@@ -213,7 +226,7 @@ class Scenario(compat.DeprecatedScenario):
     def has_enough_agents(params: Any) -> bool:
         """Return False if `params` has too few agents for the protocol's guarantees.
 
-        `hunt` does not minimize below that.
+        An example is three generals. `hunt` does not minimize below that.
         """
         return True
 
