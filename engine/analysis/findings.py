@@ -16,12 +16,16 @@ FindingKind = Literal["bottleneck", "anomaly", "pattern", "recommendation", "vio
 class Finding(Struct, frozen=True):
     """A conclusion about a run.
 
-    Attributes:
-        kind: Its category, such as `violation`.
-        agents: The names of the agents concerned.
-        time, event: The virtual time in seconds, and the event's index, of the earliest evidence.
-        message: The conclusion in words.
-        evidence: The measurements, with durations in seconds. Its key `type` names the rule that applied.
+    In Python, a finding has these keys as attributes.
+
+    Keys:
+        kind: `bottleneck`, `anomaly`, `pattern`, `recommendation` or `violation`.
+        agents: The names of the agents concerned; empty if the finding is about the whole run.
+        time, event: The virtual time in seconds and the event index of the earliest evidence. For a recommendation,
+            they say when it was made.
+        message: One sentence.
+        evidence: The measurements, with durations in seconds. `type` names the [type of
+            finding](detectors.md#types-of-finding).
     """
 
     kind: FindingKind
