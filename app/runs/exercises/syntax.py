@@ -1,4 +1,6 @@
-"""Splits the text of an exercise into its header and its steps. docs/exercises.md describes the format.
+"""Splits the text of an exercise into its header and its steps.
+
+docs/reference/exercise-format.md specifies the format.
 
 A line is blank, a comment, a field such as `title: Forks`, or a command. No command starts with a word and a colon,
 so neither a new field nor a scenario's own command can change the meaning of an existing file.

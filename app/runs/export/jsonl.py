@@ -1,4 +1,4 @@
-"""Export every event and note as JSON Lines. docs/exports.md lists the keys.
+"""Export every event and note as JSON Lines. docs/reference/export-formats.md lists the keys.
 
 Each key has one type and is never null, and contents are JSON text. Polars and DuckDB infer a schema from the first
 lines, and would fail on, or drop, the fields of a message type that first occurs later.

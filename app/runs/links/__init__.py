@@ -1,1 +1,4 @@
-"""Links: web addresses whose fragment names a demo or holds a whole run. docs/links.md specifies the format."""
+"""Links: web addresses whose fragment names a demo or holds a whole run.
+
+docs/reference/link-format.md specifies the format.
+"""

@@ -1,4 +1,6 @@
-"""Recordings: text files that replay a run with all its branches. docs/recordings.md specifies the format.
+"""Recordings: text files that replay a run with all its branches.
+
+docs/reference/recording-format.md specifies the format.
 
 Writing: `recorder` follows a run, `header` describes its setup and `writer` writes the lines.
 Reading: `loader` is the entry point. It uses `reader` to parse the file into a `Recording`, `trust` to find the

@@ -1,4 +1,7 @@
-"""Syntax that the reader and the writer of recordings share. docs/recordings.md specifies the format."""
+"""Syntax that the reader and the writer of recordings share.
+
+docs/reference/recording-format.md specifies the format.
+"""
 
 from __future__ import annotations
 

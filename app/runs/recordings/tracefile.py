@@ -1,4 +1,7 @@
-"""Write the trace of a run as JSON Lines, with one line per event or note. docs/recordings.md lists the fields."""
+"""Write the trace of a run as JSON Lines, with one line per event or note.
+
+docs/reference/recording-format.md lists the fields.
+"""
 
 from __future__ import annotations
 
