@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.execution.conditions import agents_selected_by
+from engine.runtime.execution.role_selectors import attribute_values
 from engine.simulation import Simulation
 
 _WORD = re.compile(r"(?P<noun>[^\W\d][\w-]*)(?: (?P<number>\d{1,9})(?![\w%.]))?")
@@ -27,11 +29,12 @@ def find_named_agent(sim: Simulation, query: str, selected: int) -> NamedAgent:
     Several names are replaced by their number.
     """
     query = " ".join([word if word in sim.ids else word.casefold() for word in query.split()])
+    states = _states_of(sim)
     by_name: list[tuple[int, str]] = []  # each agent with the words that name it
     by_role: list[NamedAgent] = []
     for match in _WORD.finditer(query):
         noun = match["noun"]
-        agents = agents_selected_by(sim, noun) or agents_selected_by(sim, f"state:{noun}")
+        agents = agents_selected_by(sim, noun) or (agents_selected_by(sim, f"state:{noun}") if noun in states else [])
         if noun in sim.ids and agents:
             by_name.append((agents[0], noun))
         elif match["number"] and (agents or noun in _ANY_AGENT):
@@ -49,6 +52,14 @@ def find_named_agent(sim: Simulation, query: str, selected: int) -> NamedAgent:
         word = f"id{agent}x"  # a search would split `miner-3`, and match `r1` with `r10`
         return NamedAgent(agent, word, query.replace(name, word, 1))
     return next(iter(by_role), NamedAgent(selected, "", query))
+
+
+def _states_of(sim: Simulation) -> set[str]:
+    """Return the current states of the agents, so that a large run is not searched for each other word."""
+    try:
+        return {state.partition(" ")[0] for state in attribute_values(sim, "state")}
+    except SCENARIO_ERRORS:  # the Agents pane reports this
+        return set()
 
 
 def _number_of(name: str) -> int | None:
