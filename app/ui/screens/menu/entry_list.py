@@ -125,7 +125,7 @@ class EntryList(CachedDrawing, can_focus=True):
             return " ", "plain"
         size = max(1, height * height // self.row_count)
         start = round(self._top * (height - size) / hidden)
-        return ("▐", "dim") if start <= y < start + size else ("│", "faint")
+        return ("▐", "dim") if start <= y < start + size else (" ", "plain")
 
     # Scrolling
 

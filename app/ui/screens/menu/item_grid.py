@@ -51,7 +51,7 @@ class ItemGrid(Pane):
         self._rows.set_max_rows(rows)
 
     def on_click(self, event: events.Click) -> None:
-        if event.screen_offset in self._rows.region:
+        if self._rows.region.contains(*event.screen_offset):
             self.post_message(self.Clicked(self, self._rows.name_at(event.screen_offset - self._rows.region.offset)))
 
 
