@@ -30,6 +30,7 @@ from engine.declarations.partitions import ProposedPartition, running_agents
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
 from engine.declarations.work import Work
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.paxos import headlines, notes, recommendations, theory, views
@@ -37,7 +38,7 @@ from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.fast import FastProposer
 from scenarios.paxos.faults import MISBEHAVIOURS
 from scenarios.paxos.learner import Learner
-from scenarios.paxos.messages import NO_OP, Chosen, Missing, Truncated, Value
+from scenarios.paxos.messages import NO_OP, Accept, Accepted, Chosen, Missing, Truncated, Value
 from scenarios.paxos.multi import MultiProposer
 from scenarios.paxos.params import PaxosParams
 from scenarios.paxos.proposer import IDLE, MAX_BACKOFF_DOUBLINGS, PREPARING, PROPOSING, Proposer
@@ -402,12 +403,25 @@ def _remaining_work(sim: Simulation) -> str:
     for agent in sim.agents:  # This runs after every event, and usually returns at the first agent.
         if isinstance(agent, Proposer) and is_alive(agent.id) and agent.has_work:
             return f"{agent.name} still has values to propose"
-    # Not `highest_slot`: a value that only a minority has accepted may never be chosen.
-    highest_chosen = max([max(one.chosen, default=one.first_unchosen - 1) for one in sim.alive(Learner)], default=0)
+    last_slot = _last_slot_to_learn(sim)
     for learner in sim.alive(Learner):
-        if not isinstance(learner, Proposer) and learner.first_unchosen <= highest_chosen:
+        if not isinstance(learner, Proposer) and learner.first_unchosen <= last_slot:
             return f"{learner.name} has not learned every value yet"
     return ""
+
+
+def _last_slot_to_learn(sim: Simulation) -> int:
+    """Return the highest slot that is known to be chosen, or else in use while that can still be decided.
+
+    A value that only a minority has accepted is never chosen unless a running proposer hears of its slot.
+    """
+    learners = sim.alive(Learner)
+    chosen = max([max(one.chosen, default=one.first_unchosen - 1) for one in learners], default=0)
+    in_use = max([one.highest_slot for one in learners], default=0)
+    if in_use <= chosen or any(one.highest_slot > chosen for one in sim.alive(Proposer)):
+        return max(in_use, chosen)
+    in_flight = (event[MESSAGE] for event in sim.calendar if event[KIND] in IN_FLIGHT)
+    return in_use if any(isinstance(one, Accept | Accepted) for one in in_flight) else chosen
 
 
 def _per_decision(sim: Simulation, count: int) -> float | None:

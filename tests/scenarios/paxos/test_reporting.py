@@ -96,6 +96,17 @@ def test_a_value_that_only_one_acceptor_has_accepted_need_not_be_learned():
     assert (sim.over, unmet(sim)) == (GOAL, set())
 
 
+def test_a_run_waits_for_the_slot_of_a_crashed_proposer_that_another_one_will_finish():
+    sim = launch(
+        "paxos",
+        {"variant": "fast", "proposers": 3, "requests": 1},
+        932,
+        "at 65ms crash a-1\nat 478ms crash p-1\nloss 10%",
+    )
+    sim.finish(until=8)
+    assert sim.over == GOAL
+
+
 UNLEARNED = """
 at 0s crash p-2
 at 0s propose p-1 tea
