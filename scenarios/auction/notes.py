@@ -350,6 +350,14 @@ class Distrusts(Recurring):
         return "⊘ {other} is distrusted" if self.times == 1 else ""
 
 
+class TaskAdded(Note):
+    """The `announce` command gave a manager a task."""
+
+    task: str
+    event_text = "{who} gets the extra task {task}."
+    tone = "accent"
+
+
 class Deviates(Note):
     """The `deviate` command changed a contractor's bid factor."""
 

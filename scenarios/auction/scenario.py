@@ -214,6 +214,7 @@ class Auction(AuctionMetrics, AuctionInvariants):
         task = workload.make_task(params, sim.seed, number, owner, sim.now, workload.extra_task_name(params, count))
         if not params.is_sale:
             task = replace(task, size=size, needs=capability or task.needs)
+        sim.note(agent, notes.TaskAdded(task.id))
         for other in [market] if params.is_peer_trading else cluster.managers(sim):  # the client knows both managers
             if other.market == market.market and sim.lifecycle.is_alive(other.id):
                 sim.guarded(other.id, partial(other.accept_task, task))

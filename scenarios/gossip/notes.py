@@ -192,6 +192,17 @@ class Agreed(Note):
     tone = "good"
 
 
+class ConcurrentVersion(Note):
+    """The `update` command gave a version the number of one that `other` has published."""
+
+    key: str
+    version: int
+    other: AgentId
+    winner: AgentId
+    event_text = "{other} has also published a version {version} of {key}; agents will keep the text of {winner}."
+    tone = "warn"
+
+
 class Cold(Note):
     """A rumour died out; `left` of `of` live agents never received it."""
 

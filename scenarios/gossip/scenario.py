@@ -111,7 +111,9 @@ class Gossip(GossipMetrics, GossipInvariants):
             raise CommandError(
                 f"{publisher.name} has the maximum version of {fact}, {held.version:,}; use rumour to publish a new key"
             )
-        _publish(sim, publisher, Entry(fact, _next_version(sim, fact, held.version), agent, text))
+        entry = Entry(fact, _next_version(sim, fact, held.version), agent, text)
+        _publish(sim, publisher, entry)
+        _note_concurrent_version(sim, entry)
 
     @command(
         "delete a-03 f1",
@@ -234,6 +236,14 @@ def _stored_entry(agent: Gossiper, key: str) -> Entry:
         known = ", ".join(agent.facts) or "none yet"
         raise CommandError(f"{agent.name} has no update {key!r}; it has {known}")
     return agent.facts[key]
+
+
+def _note_concurrent_version(sim: Simulation, entry: Entry) -> None:
+    """Say which text will prevail if a running agent holds another one with the version of `entry`."""
+    held = [agent.facts[entry.key] for agent in sim.alive(Gossiper) if entry.key in agent.facts]
+    origins = [one.origin for one in held if one.version == entry.version and one.deleted_at < 0]
+    if others := set(origins) - {entry.origin}:
+        sim.note(entry.origin, notes.ConcurrentVersion(entry.key, entry.version, max(others), max(origins)))
 
 
 def _next_version(sim: Simulation, key: str, held: int) -> int:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import takewhile
+from operator import attrgetter
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
@@ -17,13 +18,14 @@ from scenarios.pow.miner import Miner
 RACE_RANK = 50  # above a fork, which is routine
 OUTCOME_RANK = COST + 1
 OUTCOME_TIME_S = 10  # real seconds at the default speed, as long as a cost stays in the status line
-SELFISH_BLOCKS = 100  # the most recent blocks in which a selfish miner's share is counted
+COUNTED_BLOCKS = 100  # the most recent blocks in which a miner's share is counted
 
 
 def attack_headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield a headline for each eclipsed node and each attacker, and for a double spend that has just ended."""
     if sim.lifecycle.misbehaved:
         yield from _double_spend_outcome(sim)
+    yield from _hash_power_headline(sim)
     for node in live_miners(sim):
         if node.eclipsed_by:
             behind = plural(blocks_behind(sim, node), "block")
@@ -61,17 +63,34 @@ def _double_spend_texts(sim: Simulation, node: Miner, attack: faults.DoubleSpend
     return f"Double spend: {node.name} has {score}; {merchant}", f"Double spend: {score}"
 
 
+def _revenue_texts(sim: Simulation, node: Miner, start_height: int) -> tuple[str, ...]:
+    """Compare the share of `node` in the blocks above `start_height` with its hash power; () if there are none."""
+    chain = canonical_chain(sim)
+    blocks = list(chain.miner.tree.ancestors(chain.tip, min(COUNTED_BLOCKS, chain.tip.height - start_height)))
+    if not blocks:
+        return ()
+    own = sum([record.body.miner == node.id for record in blocks])
+    brief = f"{node.name} has {own} of the last {plural(len(blocks), 'block')}"
+    return f"{brief} ({own / len(blocks):.0%}), with {_describe_hash_power(sim, node)}", brief
+
+
+def _hash_power_headline(sim: Simulation) -> Iterator[Headline]:
+    """Yield the revenue of the strongest miner while the `hashpower` command is the only active fault."""
+    period = sim.fault_log.open_period
+    if period is None or period.repair or period.before.work is None:
+        return
+    if live_miners(sim) and all(fault.startswith("hashpower ") for fault in period.faults):
+        strongest = max(live_miners(sim), key=attrgetter("power"))
+        if texts := _revenue_texts(sim, strongest, period.before.work.done):
+            yield Headline(texts, "accent", ATTACK)
+
+
 def _score_texts(sim: Simulation, node: Miner) -> tuple[str, ...]:
     """Say what the attack of `node` has achieved so far, longest text first. Return () if that is unknown."""
     match node.strategy:
         case faults.Selfish(start_height=start_height):
-            chain = canonical_chain(sim)
-            blocks = list(chain.miner.tree.ancestors(chain.tip, min(SELFISH_BLOCKS, chain.tip.height - start_height)))
-            own = sum([record.body.miner == node.id for record in blocks])
-            brief = f"{node.name} has {own} of the last {plural(len(blocks), 'block')}"
-            if blocks:
-                power = _describe_hash_power(sim, node)
-                return f"Selfish mining: {brief} ({own / len(blocks):.0%}), with {power}", brief
+            texts = _revenue_texts(sim, node, start_height)
+            return texts and (f"Selfish mining: {texts[0]}", *texts)
         case faults.Withholder():
             brief = f"{node.name} withholds {plural(len(node.hidden), 'block')}"
             return f"{brief}; the chain grows without its hash power", brief
