@@ -1,4 +1,4 @@
-"""The limits of `watch` on message size and on history. Its options and docs/watch.md state them."""
+"""The limits of `watch` on message size and on history. Its options and docs/reference/proxies.md state them."""
 
 from __future__ import annotations
 

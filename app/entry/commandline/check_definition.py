@@ -116,6 +116,22 @@ def _load_data(values: Mapping[str, str]) -> RunData:
 
 
 def _as_data(file: str, verdicts: Sequence[_Verdict]) -> dict[str, Any]:
+    """Return the result as `--json` prints it.
+
+    For a template, each entry of a list also names its `state_machine`, and each problem its `file`.
+
+    Keys:
+        definition: The name of the file.
+        valid: Whether the definition has no errors.
+        errors, warnings: The `line`, `column` and `message` of each.
+        evaluation_errors: The same for each path or expression that failed with the generated data.
+        unreached: Each `state` that no case reached.
+        unknown_result_shapes: Each `state` that calls an action whose result Swarmscope does not know.
+        state_machines: Only for a template: the names of its state machines.
+        evidence: [What the runs have checked](#evidence).
+        mocks, test_cases: Only with `--write-mocks`: the name of the mock file, and the cases that it holds.
+    """
+
     def entries(problems: Sequence[Problem], machine: str) -> list[dict[str, Any]]:
         return [
             {"line": problem.line, "column": problem.column, "message": problem.message}

@@ -76,6 +76,14 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 
 def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
+    """Return the lists that `--json` adds.
+
+    `watch otlp` adds these lists to the keys of [`watch`](#watch).
+
+    Keys:
+        calls: For each `caller` and `callee`: the callee's `role`, and the numbers of `calls` and `errors`.
+        problems: The `kind`, `text`, `trace` and `span` of each of the first 100 findings.
+    """
     receiver = receiver_of(sim)
     return {
         "calls": [

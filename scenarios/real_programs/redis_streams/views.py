@@ -176,6 +176,17 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 
 def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
+    """Return the lists that `--json` adds.
+
+    `watch redis` adds these lists to the keys of [`watch`](#watch).
+
+    Keys:
+        streams: Each `stream` and its `length`.
+        groups: For each `stream` and `group`: its `lag` and its number of `pending` entries. `consumers` has that
+            number for each consumer.
+        pending: For each pending entry: its `stream`, `group`, `id` and `consumer`, the number of its `deliveries`, how
+            long it has been `idle`, whether it is `stuck`, and its `fields`.
+    """
     server = server_of(sim)
     return {
         "streams": [{"stream": stream, "length": info.length} for stream, info in server.streams.items()],

@@ -1,4 +1,8 @@
-"""Finds the span in which a failure began. An exception also marks every span through which it passes."""
+"""Finds the span in which a failure began. An exception also marks every span through which it passes.
+
+A failed span only passes on a failure if it has its descendant's message, or if no work followed the descendant's
+failure. It then shows `child failed`, and is not counted again.
+"""
 
 from __future__ import annotations
 

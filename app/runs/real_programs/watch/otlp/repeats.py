@@ -1,7 +1,10 @@
 """Finds the calls of tools that a trace makes again, or that another trace makes after a timeout.
 
 Several instrumentations may report one execution, as a span and its descendants. Spans arrive in any order, so a
-decision waits until it is known whether one span is inside the other.
+decision waits until it is known whether one span is inside the other. If it is, the call is not repeated.
+
+Some frameworks use a call id such as `call_0` again in each turn, so equal ids count only until the next request to a
+model.
 
 A repetition is intended if the earlier call succeeded, no span around only that call failed, and a model was asked in
 between. That verdict waits for the ancestors of both calls.

@@ -86,7 +86,7 @@ async def test_the_list_folds_internal_spans_until_their_agent_is_expanded():
 
 @pytest.mark.parametrize("name", SETUPS)
 def test_the_manual_names_the_captured_versions(name):
-    manual = (ROOT / "docs" / "watch-otlp.md").read_text(encoding="utf-8")
+    manual = (ROOT / "docs" / "reference" / "opentelemetry.md").read_text(encoding="utf-8")
     assert all(f"`{package}` {version}" in manual for package, version in read(name)[0]["versions"].items())
 
 
