@@ -43,12 +43,11 @@ class ProgressLine:
             self._bar = _start_bar()
         self._bar.console.width = max(1, shutil.get_terminal_size().columns - RIGHT_MARGIN)
         if not self._bar.tasks:
-            self._bar.add_task(text, total=1.0, completed=share)
+            self._bar.add_task(text, total=1.0)
         [task] = self._bar.tasks
         if share < task.completed:
-            self._bar.reset(task.id, completed=share, description=text)  # type: ignore[arg-type]
-        else:
-            self._bar.update(task.id, completed=share, description=text, refresh=True)
+            self._bar.reset(task.id)
+        self._bar.update(task.id, completed=share, description=text, refresh=True)
 
     def clear(self) -> None:
         """Erase the bar. The next update draws it again."""

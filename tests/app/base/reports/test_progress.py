@@ -56,7 +56,7 @@ def test_each_phase_has_its_own_time_remaining(open_terminal, monkeypatch):
             now += 8
             line.update(share, "working")
             shown.append(re.search(r"(\S+) left", terminal.drawn_lines()[-1])[1])
-    assert shown == ["-:--:--", "-:--:--", "0:00:08", "0:00:00", "-:--:--", "-:--:--", "0:00:48"]
+    assert shown == ["-:--:--", "0:00:16", "0:00:08", "0:00:00", "-:--:--", "-:--:--", "0:00:48"]
 
 
 def test_a_long_text_stays_text_on_one_line_and_the_cursor_stays_visible(open_terminal, capsys):
