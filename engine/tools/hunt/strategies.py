@@ -1,4 +1,4 @@
-"""Search strategies that generate fault schedules. CONTRIBUTING.md names a bug that needs each of them."""
+"""Search strategies that generate fault schedules. docs/reference/checklists.md names a bug that needs each one."""
 
 from __future__ import annotations
 
