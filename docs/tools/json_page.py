@@ -36,6 +36,7 @@ BUILDERS = {
     "watch": "app.runs.real_programs.watch.coverage:coverage_data",
     "list": "app.base.reports.output:scenario_list_data",
     "describe": "app.base.reports.output:scenario_description_data",
+    "protocols": "app.entry.commandline.protocols:_entries",
 }
 """The function or class that builds each JSON object, by the heading of its section."""
 
