@@ -43,7 +43,7 @@ def _attack_headlines(sim: Simulation) -> Iterator[Headline]:
             texts = (f"Fake bids have cost the contractors {loss}", f"Fake bids cost contractors {loss}")
         elif agent.mode == "doubler":
             bids = plural(count("duplicate"), "duplicate bid")
-            texts = (f"The manager counts one bid per contractor, and has ignored {bids}", f"{bids} ignored so far")
+            texts = (f"The manager counts the bid that arrives first, and has ignored {bids}", f"{bids} ignored so far")
         elif agent.mode == "late":
             bids = plural(count("late"), "late bid")
             texts = (f"The manager has rejected {bids} so far", f"{bids} rejected so far")
