@@ -32,6 +32,7 @@ _BLOCK = re.compile(
     rf"|(?<=\n\n)(?P<code>{_INDENTED})",
     re.MULTILINE,
 )
+_CODE_OR_GAP = re.compile(r"(?P<code>^```(?s:.*?)^```$)|\n{3,}", re.MULTILINE)  # code keeps its blank lines
 
 
 class Field(NamedTuple):
@@ -77,7 +78,7 @@ def to_markdown(docstring: str, without: str = "") -> str:
             return "" if section == without else f"\n{entry_table(section, _parse_entries(block['entries']))}\n\n"
         return f"```text\n{textwrap.dedent(block['code'])}```\n" if block["code"] else block[0]
 
-    return re.sub(r"\n{3,}", "\n\n", _BLOCK.sub(convert, docstring)).strip()
+    return _CODE_OR_GAP.sub(lambda found: found["code"] or "\n\n", _BLOCK.sub(convert, docstring)).strip()
 
 
 def signature(name: str, function: Any) -> str:
