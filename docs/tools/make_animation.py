@@ -1,4 +1,4 @@
-"""Record the README's animation by pressing keys in the application: proof of work, partition, heal, slow motion."""
+"""Record the README's animation by pressing keys in the application: a forked chain, the heal, slow motion."""
 
 from __future__ import annotations
 
@@ -8,17 +8,17 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from msgspec.structs import replace
 from textual.pilot import Pilot
 
 from app.entry.pictures.gif import GifAnimation
 from app.runs.live.session import Session
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.live.screen import LiveScreen
-from app.ui.screens.menu.screen import MenuScreen
 from app.ui.settings.settings import Settings
 from app.ui.textual_internals import render_screen
 from engine.base.duration import NEVER, SECOND
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
 
 FILE = Path(__file__).parents[1] / "pictures" / "partition.gif"
 SIZE = (120, 40)
@@ -26,16 +26,6 @@ FPS = 10  # a message's trail lasts about five frames
 # With this seed both sides mine during the partition, and one reverts several blocks after it. The control run has no
 # fork of its own, so the `no fault` column of Metrics shows no stale block and no reorg.
 SEED = 428
-
-
-class SeededApp(SwarmscopeApp):
-    """The application with a fixed seed and a clock that only the recorder advances."""
-
-    def __init__(self) -> None:
-        super().__init__(settings=Settings(), clock=lambda: 0.0)
-
-    def play(self, session: Session) -> bool:
-        return super().play(replace(session, seed=SEED))
 
 
 class ScreenRecorder:
@@ -51,40 +41,46 @@ class ScreenRecorder:
         await self.capture(seconds)
 
     async def capture(self, seconds: float) -> None:
-        screen = self._pilot.app.screen
-        while isinstance(screen, MenuScreen) and not screen.complete:
-            await self._pilot.pause(0.05)
         for _ in range(round(seconds * FPS)):
-            if isinstance(screen, LiveScreen):
-                step = round((screen.driver.speed or 1.0) * SECOND / FPS)
-                screen.driver.history.advance(screen.sim.now + step, NEVER)
-                screen.draw(everything=True)
-            await self._pilot.pause()
-            self.gif.add(render_screen(screen))
+            await self.play(1 / FPS)
+            self.gif.add(render_screen(self.screen))
+
+    async def play(self, seconds: float) -> None:
+        """Let the run play for `seconds` of real time, without capturing it."""
+        screen = self.screen
+        screen.driver.history.advance(screen.sim.now + round((screen.driver.speed or 1.0) * SECOND * seconds), NEVER)
+        screen.control.finish()
+        screen.draw(everything=True)
+        await self._pilot.pause()
+
+    @property
+    def screen(self) -> LiveScreen:
+        screen = self._pilot.app.screen
+        assert isinstance(screen, LiveScreen)
+        return screen
 
     def hold(self, seconds: float) -> None:
         """Repeat the current frame for `seconds`, so that it can be read."""
-        frame = render_screen(self._pilot.app.screen)
+        frame = render_screen(self.screen)
         for _ in range(round(seconds * FPS)):
             self.gif.add(frame)
 
 
 async def record() -> GifAnimation:
-    async with SeededApp().run_test(size=SIZE) as pilot:
+    session = Session("pow", with_preset(find("pow"), DEMO, {}), SEED)
+    app = SwarmscopeApp(session, settings=Settings(), clock=lambda: 0.0)  # only the recorder advances the run
+    async with app.run_test(size=SIZE) as pilot:
+        await pilot.pause()
         recorder = ScreenRecorder(pilot)
-        await recorder.capture(1.2)
-        await recorder.press("down", 0.6)
-        await recorder.press("down", 1.6)
-        await recorder.press("enter", 4)
-        await recorder.press("p", 1.6)
-        await recorder.press("enter", 7)
+        await recorder.play(4)
+        await pilot.press("p", "enter")
+        await recorder.play(4)  # until both sides have a block of their own
+        await recorder.capture(3)
         await recorder.press("h", 0.2)
         await recorder.press("underscore", 4)  # slow motion, while the two sides exchange their blocks
         await recorder.press("underscore", 4)
         recorder.hold(3)
-        screen = pilot.app.screen
-        assert isinstance(screen, LiveScreen)
-        assert screen.sim.metrics()["max_reorg_depth"] >= 2, "choose a seed that has a reorg"
+        assert recorder.screen.sim.metrics()["max_reorg_depth"] >= 2, "choose a seed that has a reorg"
     return recorder.gif
 
 
