@@ -19,7 +19,7 @@ WRITTEN = {
     "full_stop": ".", "comma": ",", "colon": ":", "slash": "/", "question_mark": "?", "plus": "+", "equals_sign": "=",
     "minus": "-", "left_square_bracket": "[", "right_square_bracket": "]", "less_than_sign": "<",
     "greater_than_sign": ">", "escape": "esc", "left_parenthesis": "(", "right_parenthesis": ")",
-    "left_curly_bracket": "{", "right_curly_bracket": "}", "exclamation_mark": "!",
+    "left_curly_bracket": "{", "right_curly_bracket": "}", "exclamation_mark": "!", "underscore": "_",
 }  # fmt: skip
 """The label of each key whose name in Textual differs from it."""
 

@@ -158,7 +158,8 @@ class Pbft(PbftMetrics, PbftInvariants):
         if lagging:
             names = abbreviate_list([replica.name for replica in lagging])
             return f"{self._count_requests(sim)}; {names} missed some without noticing"
-        return self._count_requests(sim, " and were executed by every live honest replica")
+        verb = "was" if self.requests(sim) == 1 else "were"
+        return self._count_requests(sim, f" and {verb} executed by every live honest replica")
 
     def _count_requests(self, sim: Simulation, if_all: str = "") -> str:
         """Say how many requests completed, and what became of those of clients that are down or have left."""

@@ -38,7 +38,7 @@ from scenarios.registry import REAL_TIME_SCENARIOS
 
 DEFAULT_DIAGRAM_EVENTS = 200
 _RASTER_FORMATS = ("png", "gif")  # They need Pillow, which the browser lacks.
-_DICTATING = c.Hold | c.Fire | c.DropMessage | c.DeliverMessage | c.DuplicateMessage | c.EditMessage
+_DICTATING = c.Hold | c.Fire | c.MessageStep | c.DropMessage | c.DeliverMessage | c.DuplicateMessage | c.EditMessage
 
 
 class ExportController:
