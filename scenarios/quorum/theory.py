@@ -1,7 +1,8 @@
 """The expected staleness, availability and balance of a quorum system.
 
-- With random quorums and no repair, as in `--preset staleness`, `stale_rate` is p = C(n − w, r) / C(n, r), there 2/3.
-  The table `staleness` gives the share of gets within k versions, which is 1 − pᵏ (Bailis et al. 2012).
+- With random quorums and no repair, as in `--preset staleness`, `stale_rate` is p = C(n − w, r) / C(n, r). That is
+  2/3 in the preset. The table `staleness` gives the share of gets within k versions, which is 1 − pᵏ (Bailis et al.
+  2012).
 - With `-p uptime=0.9 -p read_repair=no` and `r` = `w` = 1, 2 or 3, `availability` is 0.999, 0.972 or 0.729.
 - Over many seeds, the root mean square of `imbalance` is √((nodes − 1) / (nodes × tokens + 1)). For ten nodes, that is
   0.095 with 100 tokens, and 0.905 with one.

@@ -1,8 +1,8 @@
 """Autoscaling: decides how many workers the pool needs, and starts or drains them.
 
 The default policy is the Horizontal Pod Autoscaler of Kubernetes. Its tolerance is fixed at 10%, for both directions.
-These of its settings are not modelled: a stabilization window for scaling up, rate policies for scaling down, other
-rate policies for scaling up than the default pair, `selectPolicy`, several metrics, custom and external metrics, and
+The following settings are not modelled: a stabilization window for scaling up, rate policies for scaling down, rate
+policies for scaling up other than the default pair, `selectPolicy`, several metrics, custom and external metrics, and
 the readiness delays for CPU metrics.
 
 At zero workers, the next scaling decision after an arrival starts the pool. Each team keeps at least one worker. The
