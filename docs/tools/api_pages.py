@@ -41,7 +41,7 @@ VALUES = {
     "MILLISECOND": (AUTHORS, "One millisecond, in microseconds."),
     "SECOND": (AUTHORS, "One second, in microseconds."),
     "AgentId": (AUTHORS, "The type of a note field that holds an agent's id."),
-    "Tone": (VIEWS, "The type of a semantic colour: `plain`, `good`, `bad`, `warn`, `accent` or `dim`."),
+    "Tone": (VIEWS, "The type of a [semantic colour](views.md#tones), such as `good` or `bad`."),
     "Finds": (RUNS, "A former name of `HuntResult`."),
     "Bid": (VIEWS, "A former name of `BoardBid`."),
     "Block": (VIEWS, "A former name of `ChainBlock`."),

@@ -16,7 +16,7 @@ import sys
 import textwrap
 from collections.abc import Collection, Iterator
 from functools import cache, cached_property
-from itertools import takewhile, zip_longest
+from itertools import groupby, takewhile, zip_longest
 from typing import Any, NamedTuple
 
 from formatting import PARAMETER_COLUMNS, code, paragraphs, parameter_row, table
@@ -103,11 +103,12 @@ def class_reference(name: str, kind: type, internal: Collection[str] = ()) -> st
     constructor = vars(kind).get("__init__")
     bases = [code(base.__name__) for base in kind.__bases__ if _is_public_base(base)]
     methods = [paragraphs(f"### {name}.{member}", text) for member, text in _methods(kind) if member not in internal]
+    section = _field_section(kind)
     return paragraphs(
         signature(name, constructor) if _has_source(constructor) and "__init__" not in internal else "",
-        to_markdown(docstring_of(kind), without="Attributes"),
+        to_markdown(docstring_of(kind), without=section),
         f"A subclass of {' and '.join(bases)}." if bases else "",
-        _field_table(kind, internal),
+        _field_table(kind, section, internal),
         *methods,
     )
 
@@ -141,18 +142,37 @@ def _methods(kind: type) -> Iterator[tuple[str, str]]:
             yield name, function_reference(name, function)
 
 
-def _field_table(kind: type, internal: Collection[str]) -> str:
+def _field_section(kind: type) -> str:
+    """Return the section that describes the fields of a class. It is `Keys` if the JSON keys are the fields."""
+    keys = {name for names in section_entries(docstring_of(kind), "Keys") for name in names.split(", ")}
+    return "Keys" if keys and keys == set(inspect.get_annotations(kind)) else "Attributes"
+
+
+def _field_table(kind: type, section: str, internal: Collection[str]) -> str:
     if issubclass(kind, NetworkParams):
         own = [one for one in specs(kind) if one.name in inspect.get_annotations(kind)]
         return table(PARAMETER_COLUMNS, map(parameter_row, own))
     fields = {name: one for name, one in _declared_fields(kind).items() if name[0] != "_" and name not in internal}
-    for names, text in section_entries(docstring_of(kind), "Attributes").items():
+    entry_of = {}
+    for names, text in section_entries(docstring_of(kind), section).items():
         for name in names.split(", "):
             if name not in fields and not hasattr(kind, name) and name not in _assigned_attributes(kind):
-                raise ValueError(f"{kind.__name__} has no attribute {name!r}; correct its `Attributes:` section")
+                raise ValueError(f"{kind.__name__} has no attribute {name!r}; correct its `{section}:` section")
             fields[name] = fields.get(name, Field())._replace(text=text)
-    rows = [(code(name), code(one.annotation), code(one.default), one.text) for name, one in fields.items()]
+            entry_of[name] = names
+    groups = groupby(fields, key=lambda name: entry_of.get(name, name))
+    rows = [_field_row({name: fields[name] for name in group}) for _, group in groups]
     return table(("Attribute", "Type", "Default", "Meaning"), rows)
+
+
+def _field_row(fields: dict[str, Field]) -> tuple[str, str, str, str]:
+    """Return one row for consecutive fields that share an entry. A type or a default that all have appears once."""
+
+    def cell(values: tuple[str, ...]) -> str:
+        return code(values[0]) if len(set(values)) == 1 else ", ".join(code(one) or "none" for one in values)
+
+    annotations, defaults, texts = zip(*fields.values(), strict=True)
+    return cell(tuple(fields)), cell(annotations), cell(defaults), texts[0]
 
 
 @cache

@@ -114,6 +114,9 @@ class Register(Model, frozen=True):
 
     `read` returns the value and `write VALUE` sets it. `cas (OLD, NEW)` sets it if it equals OLD, and returns whether
     it did.
+
+    Attributes:
+        overwrites: The calls that replace the value with their argument, and have no result.
     """
 
     overwrites: frozenset[str] = frozenset({"write"})
@@ -138,7 +141,11 @@ class Register(Model, frozen=True):
 
 
 class Counter(Model, frozen=True):
-    """A number, initially 0. `add N` adds to it and `read` returns it."""
+    """A number, initially 0. `add N` adds to it and `read` returns it.
+
+    Attributes:
+        initial: The initial number of each key.
+    """
 
     initial: Hashable = 0
 
@@ -151,7 +158,12 @@ class Counter(Model, frozen=True):
 
 
 class Set(Model, frozen=True):
-    """A set, initially empty, with `add X`, `remove X`, `contains X` and `read`, which returns a sorted tuple."""
+    """A set, initially empty, with `add X`, `remove X`, `contains X` and `read`, which returns a sorted tuple.
+
+    Attributes:
+        initial: The initial members of each key, as a sorted tuple.
+        looks: The read-only calls.
+    """
 
     initial: Hashable = ()
     looks: frozenset[str] = frozenset({"read", "contains"})
@@ -173,6 +185,11 @@ class Queue(Model, frozen=True):
 
     Items that were put concurrently may be taken in any order. Instead of trying each order, the linearizability
     checker keeps a tuple (value, start of its put, end of its put) per item.
+
+    Attributes:
+        initial: The initial state of each key, which is an empty queue.
+        looks: The calls that are always read-only. A queue has none.
+        floats: The calls whose order is left open. See `Model`.
     """
 
     initial: Hashable = ()

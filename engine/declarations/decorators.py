@@ -114,15 +114,22 @@ class InvariantSpec(Struct, frozen=True):
     A `safety` invariant must always hold, and a `liveness` invariant must hold eventually, once faults stop. A
     `sometimes` invariant names a situation that a useful run must reach.
 
-    `method` names the scenario method that returns a description of the violation, or an empty string. For safety, it
-    is called as `method(sim, note, memory)` for each note of the kinds in `on` (separated by `|`). If `on` is empty, it
-    is called as `method(sim, event, memory)` after every event, which is slower. `memory` is a dict that checkpoints
-    keep. A `sometimes` method is called in the same way and returns whether the situation occurred. A liveness method
-    is called as `method(sim)` on demand. With `of_correct`, notes of agents that were ever Byzantine are skipped.
-    With `only_if`, so are notes for which `only_if(sim, note)` is false. With `lists_facts`, the method is called as
-    `method(sim, agent)` instead; see `durability`.
+    A safety method is called as `method(sim, note, memory)`, and returns a description of the violation, or an empty
+    string. `memory` is a dict that checkpoints keep. A `sometimes` method is called in the same way, and returns
+    whether the situation occurred. A liveness method is called as `method(sim)` on demand.
 
-    A consistency check has a `guarantee` instead of a method; see engine/checkers/guarantees.py.
+    Attributes:
+        name: Its name in the output and in `--invariant`.
+        kind: When it must hold.
+        help: What it guarantees.
+        method: The name of the scenario method that checks it; empty for a consistency checker.
+        on: The kinds of note for which the method is called, separated by `|`. If it is empty, the method is called
+            as `method(sim, event, memory)` after every event, which is slower.
+        of_correct: Whether to skip the notes of agents that were ever Byzantine.
+        guarantee: The check that a consistency checker, such as `linearizable`, runs instead of a method.
+        only_if: A function `(sim, note)`. Notes for which it is false are skipped.
+        lists_facts: Whether the method is called as `method(sim, agent)`, and yields facts. See `durability`.
+        work: For a liveness invariant, a function `(sim)` that measures its progress as `Work`.
     """
 
     name: str
@@ -134,7 +141,7 @@ class InvariantSpec(Struct, frozen=True):
     guarantee: Any = None
     only_if: NoteFilter | None = None
     lists_facts: bool = False
-    work: Callable[[Any], Any] | None = None  # of a liveness invariant: measures its progress as `Work`
+    work: Callable[[Any], Any] | None = None
 
 
 class ObserverSpec(Struct, frozen=True):
@@ -314,7 +321,9 @@ def counter(
 ) -> Callable[[Any, Simulation], int]:
     """Return a metric that counts the notes of the class `of`, or reads the counter of that name in `sim.meters`.
 
-    commits = counter(Committed, "committed transactions")
+    Assign it in the scenario class:
+
+        commits = counter(Committed, "committed transactions")
     """
     name = _join_note_kinds([of])
     spec = MetricSpec(

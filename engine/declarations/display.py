@@ -109,8 +109,9 @@ class AgentDisplay:
     A key of `timers` is a timer's name, the first item of a tuple name, or the class of a name. Each `{}` in a label
     shows the next item of the name, and may contain a format, as in `{"ack": "ack timeout for {agent}"}`.
 
-    `formats` says how to show the numbers in attributes and record fields, by name, as in `{"agent": "leader voters",
-    "time": "since"}`. The key `"agent: time"` describes a dict from agents to times, and `"agent, time"` a tuple.
+    Agent ids and times are plain integers, so the inspector cannot tell them from other numbers. `formats` lists the
+    attributes and record fields that have each format, as in `{"agent": "leader voters", "time": "since"}`. The key
+    `"agent: time"` describes a dict from agents to times, and `"agent, time"` a tuple.
 
     `timer_aliases` gives a timer a second name in the commands `fire` and `hold`, as in `{"tick": "find"}`.
 

@@ -337,9 +337,11 @@ class Scenario(compat.DeprecatedScenario):
         return False
 
     def default_partition(self, sim: Simulation) -> ProposedPartition:
-        """Return the partition that the partition dialog preselects. The base class splits each role in half.
+        """Return the partition that the partition dialog preselects.
 
-        return ProposedPartition([0, 1], "the leader is in the minority")
+        The base class splits each role in half. An override names one side, and describes the partition:
+
+            return ProposedPartition([0, 1], "the leader is in the minority")
         """
         return split_by_role(sim)
 

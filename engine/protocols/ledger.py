@@ -30,13 +30,22 @@ LONGEST_ADDRESS = MAX_ADDRESS_LENGTH
 
 
 class Transfer(Struct, frozen=True, cache_hash=True):
-    """A payment signed by the payer. Amounts are integers in the smallest unit."""
+    """A payment signed by the payer. Amounts are integers in the smallest unit.
 
-    key: Annotated[bytes, Meta(min_length=KEY_SIZE, max_length=KEY_SIZE)]  # the payer's public key
-    to: Annotated[str, Meta(max_length=MAX_ADDRESS_LENGTH)]  # the payee's address
-    amount: Amount  # ≥ 1
-    fee: Amount  # paid to the miner of the block
-    nonce: Amount  # the number of earlier transfers by the payer
+    Attributes:
+        key: The payer's public key.
+        to: The payee's address.
+        amount: The amount that the payee receives, which must be at least 1.
+        fee: The amount that the miner of the block receives.
+        nonce: The number of earlier transfers by the payer.
+        signature: The payer's Ed25519 signature of the other fields.
+    """
+
+    key: Annotated[bytes, Meta(min_length=KEY_SIZE, max_length=KEY_SIZE)]
+    to: Annotated[str, Meta(max_length=MAX_ADDRESS_LENGTH)]
+    amount: Amount
+    fee: Amount
+    nonce: Amount
     signature: Annotated[bytes, Meta(min_length=SIGNATURE_SIZE, max_length=SIGNATURE_SIZE)]
 
     display = MessageDisplay(

@@ -21,7 +21,11 @@ SEND_AGAIN = "send again"
 
 
 class Wire(Protocol):
-    """The part of an agent's context that links use."""
+    """The part of an agent's context that links use.
+
+    Attributes:
+        timers: The agent's running timers, by name.
+    """
 
     timers: Any
 
@@ -33,7 +37,11 @@ class Wire(Protocol):
 
 
 class Numbered(Wrapped, frozen=True):
-    """A message with its sequence number on the link, counted from 1."""
+    """A message with its sequence number on the link, counted from 1.
+
+    Attributes:
+        number: The sequence number. A retransmission has the same one.
+    """
 
     number: int
 
@@ -46,7 +54,11 @@ class Numbered(Wrapped, frozen=True):
 
 
 class Arrived(Message):
-    """A cumulative ack of all messages up to the number `last`."""
+    """A cumulative ack of all messages up to the number `last`.
+
+    Attributes:
+        last: The highest sequence number up to which every message has arrived.
+    """
 
     last: int
 

@@ -55,13 +55,15 @@ class TraceEvent(Struct, frozen=True):
         index: The index of the event.
         time: The virtual time in µs.
         kind: The kind of event or note.
-        agent, agent_id: The name and the id of the receiver or author.
-        peer, peer_id: The name and the id of the sender of a message.
+        agent: The name of the receiver or author.
+        peer: The name of the sender of a message.
         summary: A short description.
         cause: The index of the event that caused it, or None.
         message: The payload of the message or note.
         number: The number of the message or timer; 0 for a note.
         sent: The time in µs at which a message was sent.
+        agent_id: The id of `agent`.
+        peer_id: The id of `peer`.
         note: Whether it is a note.
         envelope: The envelope in which the message travels, if any.
     """
