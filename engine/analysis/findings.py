@@ -21,8 +21,8 @@ class Finding(Struct, frozen=True):
     Keys:
         kind: `bottleneck`, `anomaly`, `pattern`, `recommendation` or `violation`.
         agents: The names of the agents concerned; empty if the finding is about the whole run.
-        time, event: The virtual time in seconds and the event index of the earliest evidence. For a recommendation,
-            they say when it was made.
+        time: The virtual time of the earliest evidence, in seconds. For a recommendation, it is when that was made.
+        event: The index of the event at that time.
         message: One sentence.
         evidence: The measurements, with durations in seconds. `type` names the [type of
             finding](detectors.md#types-of-finding).

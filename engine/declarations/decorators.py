@@ -219,7 +219,7 @@ class Role(Struct, frozen=True):
 
     @property
     def name(self) -> str:
-        """The role's name in commands and panes: the class name in lower case."""
+        """The role's name in commands and panes: the class name in lower case, with hyphens between its words."""
         return kind_of_type(self.kind)
 
     def named(self, number: int, among: int) -> str:

@@ -165,6 +165,7 @@ class Lock:
         holder: The agent that holds the lock,
             or None.
         waiting: The queue.
+        since, until: The term of the lease.
 
     Use it like this:
 
@@ -173,6 +174,8 @@ class Lock:
 
     holder: int | None = None
     lease: float = 2.0  # in seconds
+    since: int = 0
+    until: int = -1
 
     def release(self, agent: int, *, force: bool = False) -> None:
         """Release the lock.
@@ -190,6 +193,7 @@ def test_the_reference_prints_the_fields_and_methods_of_a_class(monkeypatch):
     assert [line for line in lines if line.startswith("| `")] == [
         "| `holder` | `int \\| None` | `None` | The agent that holds the lock, or None. |",
         "| `lease` | `float` | `2.0` | in seconds |",
+        "| `since`, `until` | `int` | `0`, `-1` | The term of the lease. |",
         "| `waiting` |  |  | The queue. |",
         "| `agent`, `force` | Who asks, and how. |",
     ]
