@@ -9,6 +9,8 @@ from math import floor
 from operator import attrgetter
 from typing import TYPE_CHECKING
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.countdown_text import has_bar
@@ -77,7 +79,17 @@ def headline(
         if stall or has_later_fault or command:  # the header keeps the violation
             general, own = ([one for one in some if one.rank < BROKEN] for some in (general, own))
     candidates = [*general, *stall, *own, *version_headlines(sim), *news, _fallback_headline(sim, since, latest)]
-    return max([*candidates, command] if command else candidates, key=attrgetter("rank"))
+    return highest_ranking([*candidates, command] if command else candidates)
+
+
+def highest_ranking(candidates: Sequence[Headline]) -> Headline:
+    """Return the first of the `candidates` with the highest rank.
+
+    An answer to a command keeps the invariant of a stall that it hides, because the header names that too.
+    """
+    best = max(candidates, key=attrgetter("rank"))
+    hidden = next((one.invariant for one in candidates if one.invariant), "")
+    return replace(best, invariant=hidden) if hidden and COMMANDED <= best.rank < FAILED else best
 
 
 @memoize(lambda sim: (state_cache_key(sim), len(sim.pending), sim.failure_count))

@@ -18,6 +18,7 @@ from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.viewdata.panes import Frame
+from engine.views.headline import highest_ranking
 
 FINISH_SLICE_S = 0.1
 
@@ -56,7 +57,7 @@ class ControlRunController:
             frame = replace(frame, events=tuple(lines))
         if frame.headline is not None and self._host.tutorial is None:  # a tutorial's steps quote the status line
             candidates = [frame.headline, *verdict_headlines(self._run.sim, controls, driver.speed)]
-            frame = replace(frame, headline=max(candidates, key=attrgetter("rank")))
+            frame = replace(frame, headline=highest_ranking(candidates))
         if driver.paused and not self._has_requested_time and controls.has_work:
             self._has_requested_time = True
             self._host.app.call_after_refresh(driver.wake)  # the effect of a key reaches the terminal first

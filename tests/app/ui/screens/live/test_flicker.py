@@ -10,6 +10,7 @@ import pytest
 
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.viewdata.main_view import Journeys, Lifelines, SpaceTime, Spread
+from engine.views.headline import COMMANDED
 from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find
 from tests.support.app import open_live_screen, play_to, screen_text, within
@@ -57,12 +58,13 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
     main_view, rule = within(screen.panes.main_view, lines)[1:], "".join(within(screen.panes.messages, lines)[:1])
     has_legend = not isinstance(screen.panes.main_view._body._view.parts[0], SpaceTime | Spread)  # their labels move
     has_rows = isinstance(screen.panes.main_view._body._view.parts[0], Lifelines | Journeys)
+    rank = screen.renderer.headline.rank
     head = main_view[0].partition(" │ ")[0]  # of its first chart
     figures = [metric.name for metric in screen.panes.metrics.charts._order]
     tasks = [(found[1], found.start(), y) for y, line in enumerate(main_view) for found in re.finditer(TASK, line)]
     return {
         "header": places("✓|seed", lines[:1]),
-        "weight of the headline": bool(screen.renderer.headline.rank),
+        "weight of the headline": "answer to a command" if rank == COMMANDED else bool(rank),  # which cannot wait
         "panes": [pane.region for pane in screen.panes.by_number.values()],
         "keys": places("Crash|Heal|Quit", lines[-1:]),
         "rules and axes of the stage": [

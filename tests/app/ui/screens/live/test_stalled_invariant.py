@@ -23,7 +23,8 @@ async def test_the_stall_outranks_the_repaired_fault_and_w_explains_it(tmp_path)
             screen.driver.history.advance(seconds * SECOND, NEVER)
             screen.draw(everything=True)
             header, status_line = screen_text(pilot.app).splitlines()[:2]
-            assert "STALLED: complete" in header and "Stalled: complete pending for" in status_line
+            assert "STALLED: complete" in header
+            assert ("Stalled: complete pending for" in status_line) == (seconds > 15)  # the restart is answered first
         await press(pilot, "W")
         assert isinstance(pilot.app.screen, ViolationScreen)
         assert "invariant complete is still pending" in screen_text(pilot.app)
