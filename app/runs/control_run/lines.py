@@ -37,7 +37,7 @@ def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float | Non
         is_current = verdict.faults == period.faults and verdict.is_repaired == (period.repair is not None)
         if not is_current or sim.now - verdict.time > display_time:
             return
-        texts, command = describe_at_several_lengths(verdict), command_headline(sim, speed)
+        texts, command = describe_at_several_lengths(verdict, period.start.time), command_headline(sim, speed)
         if verdict.effects and command and period.repair and command.index == period.repair.events:
             yield Headline(_as_answer_to_repair(texts), tone_of(verdict), COMMANDED + 1, index=period.events + 1)
         elif rank := _rank(sim, period, verdict):

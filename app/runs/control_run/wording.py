@@ -28,9 +28,14 @@ def describe_for_events(verdict: Verdict) -> str:
     return whole if len(list_faults(verdict.faults)) <= MAX_NAMES_LENGTH else shorter
 
 
-def describe_at_several_lengths(verdict: Verdict) -> tuple[str, ...]:
-    """Return the sentence of `describe`, and then shorter ones. The names go first, and the worst effect last."""
-    return tuple(dict.fromkeys(_sentences(verdict)))
+def describe_at_several_lengths(verdict: Verdict, start: int | None = None) -> tuple[str, ...]:
+    """Return the sentence of `describe`, and then shorter ones. The names go first, and the worst effect last.
+
+    With the `start` (µs) of an active fault, they give the time compared in place of "so far", and so stay true.
+    """
+    if start is None:
+        return tuple(dict.fromkeys(_sentences(verdict)))
+    return tuple(dict.fromkeys(_sentences(verdict, f" in the first {format_seconds(verdict.time - start)}")))
 
 
 def tone_of(verdict: Verdict) -> Tone:
@@ -45,8 +50,8 @@ def _short_name(faults: Sequence[str]) -> str:
     return f"“{faults[0].split()[0]}”" if len(faults) == 1 else plural(len(faults), "fault")
 
 
-def _sentences(verdict: Verdict) -> Iterator[str]:
-    so_far = "" if verdict.unknown or verdict.is_repaired else " so far"
+def _sentences(verdict: Verdict, interim: str = " so far") -> Iterator[str]:
+    so_far = "" if verdict.unknown or verdict.is_repaired else interim
     whole, *shorter = _costs(verdict)
     yield f"Cost of {list_faults(verdict.faults)}{so_far}: {whole}"
     for cost in (whole, *shorter):
