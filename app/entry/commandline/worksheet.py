@@ -98,7 +98,7 @@ def _worksheet_lines(kind: type[Scenario], scenario: str, tutorial: Experiment) 
     for number, step in enumerate(tutorial.steps, 1):
         yield from _step_task_lines(number, step)
     yield from ("", "## Summary", "", "What did this tutorial show? Answer in your own words.", *ANSWER_LINES)
-    yield from ("", "Press `s` to save your run and `q` to quit. Submit the file with this sheet.")
+    yield from ("", "Press `s`, add your name to that of the file, and press `enter`. Submit the file with this sheet.")
 
 
 def _step_task_lines(number: int, step: Step) -> Iterator[str]:
