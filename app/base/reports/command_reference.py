@@ -129,6 +129,7 @@ _NOTES = (
     "  share, and random choices are the same in each run. When agents recover, and in link selectors, `*` means",
     "  all agents. A title or state applies to the runs in which an agent has it.",
     "- A scenario's own command called `hold`, `unhold`, `fire` or `when` replaces the built-in one.",
+    "- In `latency lognormal TIME SIGMA`, TIME is the median delay. A larger SIGMA gives a longer tail.",
     "- `reseed` does not change what the scenario derived from its seed before the run: keys, auction tasks, the",
     "  payments in `finality`, and voter preferences.",
     "- A run that executes a million events within one microsecond of virtual time reports a livelock and ends.",

@@ -125,7 +125,8 @@ def explanation_data(explanation: ViolationReport | None) -> dict[str, Any] | No
     Keys:
         steps: The events of the explanation. Each has an `event`, a `time`, a `text`, and `main`, which is true if the
             heuristic selected it.
-        scope: Which events the steps include; empty if they are only the selection.
+        scope: A sentence that says which events the steps include, such as "Includes all events that changed s1…". It
+            is empty if they are only the [selected events](verdicts.md#explanations).
         remark: The closing sentences.
     """
     if explanation is None:
