@@ -18,7 +18,7 @@ from tests.support.demos import partition_command
 
 STOPS = 5
 _SPARKLINE = r"[ ▁-▆▐│┃]*$"
-_ROW = re.compile(r"(?P<label>.+?)(?P<whole_run> so far)? +(?P<value>no data|n/a|[-<\d][^\s│]*)")
+_ROW = re.compile(r"(?P<label>.+?)(?:(?P<whole_run> so far)| since fault)? +(?P<value>no data|n/a|[-<\d][^\s│]*)")
 _ROW_WITH_CONTROL = re.compile(_ROW.pattern + r"(?: tx)? ?│ *(?P<control>no data|n/a|same|[-…?<\d]\S*)")
 
 
@@ -39,7 +39,7 @@ class Row(NamedTuple):
     def rounding(self):
         """The error that the drawn digits of the value allow. A narrow row rounds a value that is already rounded."""
         digits = re.match(r"[-\d,]*\.?(\d*)", self.value)[1]
-        return 0.55 * 10 ** -max(1, len(digits)) / (100 if self.value.endswith("%") else 1)
+        return 0.55 * 10 ** -(len(digits) + 2 if self.value.endswith("%") else max(1, len(digits)))
 
 
 class Drawn(NamedTuple):

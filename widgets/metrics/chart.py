@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import floor, isfinite, log10, nan
 
 from engine.base.tone import Tone
-from engine.base.viewdata.formatting import NO_VALUE, WHOLE_RUN, format_metric
+from engine.base.viewdata.formatting import NO_VALUE, format_metric
 from engine.base.viewdata.panes import MetricView
 from widgets.kit.area import Area
 from widgets.kit.glyphs import CURSOR, DIFFERS
@@ -13,7 +13,7 @@ from widgets.kit.numerals import NUMERALS, large_number
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, clip_words, fit, fit_line, line_cells, wrap
 from widgets.metrics.pairs import DIVIDER, control_forms, pair_forms
-from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, value_forms, with_unit
+from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, period_mark, value_forms, with_unit
 
 SMALL_FRACTION = 0.1  # a percentage that stays below this is scaled to its maximum, not to 100%
 ROUND_FACTORS = (1, 1.5, 2, 3, 4, 5, 6, 8, 10)  # an axis ends at one of these times a power of ten
@@ -129,7 +129,7 @@ def _values(metric: MetricView, width: int) -> Line:
 def _split_label(metric: MetricView, width: int, room: int, title_height: int) -> tuple[str, str]:
     """Return the label's part above the values, in `width` cells, and the part beside them, for which there is `room`.
 
-    `so far` stays in one piece, and is left out where it would displace the label or a value.
+    The `period_mark` stays in one piece, and is left out where it would displace the label or a value.
     """
     label, whole = clean(metric.label), full_label(metric)
     if title_height == 1:
@@ -137,5 +137,5 @@ def _split_label(metric: MetricView, width: int, room: int, title_height: int) -
     if cells(whole) <= width:
         return whole, ""
     above, *more = wrap(label, width)
-    beside = " ".join([*more, WHOLE_RUN])
-    return above, beside if metric.cumulative and cells(beside) <= room else " ".join(more)
+    beside = (" ".join(more) + period_mark(metric)).strip()
+    return above, beside if cells(beside) <= room else " ".join(more)

@@ -9,7 +9,7 @@ from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN
 from engine.base.viewdata.panes import MetricView
 from widgets.kit.text import cells, clean
 from widgets.metrics.pairs import DIVIDER
-from widgets.metrics.values import MAX_SYMBOL_LENGTH, full_label, with_unit
+from widgets.metrics.values import MAX_SYMBOL_LENGTH, SINCE_FAULT, full_label, with_unit
 
 THEORY = " theory "
 MIN_TEXT_WIDTH = 14  # cells for a label and its value
@@ -23,7 +23,9 @@ PREFERRED_SPARKLINE_WIDTH = 8
 MAX_SPARKLINE_WIDTH = 36
 COMPARISON_SIGN_WIDTH = 3  # cells for the sign between the values of two runs
 CONTROL_WIDTH = len(DIVIDER) + 6
-NARROW_CONTROL_WIDTH = 1 + VALUE_WIDTH  # the divider has no blanks
+TITLED_CONTROL_WIDTH = len(DIVIDER + NO_FAULT)
+MIN_CONTROL_WIDTH, NARROW_CONTROL_WIDTH = 1 + 4, 1 + 6  # the divider has no blanks
+TREND = "trend"  # above the sparklines, beside a control run
 
 
 class Widths(NamedTuple):
@@ -71,7 +73,7 @@ def fit_columns(needed: Widths, width: int) -> Widths:
 
     In order of priority: the value and the start of the label, the value in the other run or the control, a short
     sparkline, the rest of the label, `so far`, a longer sparkline, the unit, the theoretical value, the whole-run
-    value, and the full sparkline.
+    value, and the full sparkline. Beside a control, a sparkline follows the whole label and needs room for its title.
     """
     text = min(needed.text, MIN_TEXT_WIDTH, width)
     rest = width - text
@@ -87,12 +89,14 @@ def fit_columns(needed: Widths, width: int) -> Widths:
     if rival:  # in a comparison, the label is more useful than a sparkline
         text += reserve_column(min(needed.text - text, rest), 0)
     is_narrow = needed.short_text + needed.control > width
-    control = reserve_column(min(needed.control, NARROW_CONTROL_WIDTH) if is_narrow else needed.control, 0)
-    if control:  # the two values are more useful than a sparkline
-        text += reserve_column(max(0, min(needed.short_text - text, rest)), 0)
-    spark = reserve_column(MIN_SPARKLINE_WIDTH, 1)
+    control = reserve_column(min(needed.control, MIN_CONTROL_WIDTH) if is_narrow else needed.control, 0)
+    if control:
+        text += reserve_column(max(0, min(needed.short_text + is_narrow - text, rest)), 0)  # one more for a unit
+        control += reserve_column(min((NARROW_CONTROL_WIDTH if is_narrow else TITLED_CONTROL_WIDTH) - control, rest), 0)
+        text += reserve_column(min(needed.short_text + 1 + len(SINCE_FAULT) - text, rest), 0)
+    spark = reserve_column(1 + len(TREND) if control else MIN_SPARKLINE_WIDTH, 1)
     text += reserve_column(max(0, min(needed.short_text - text, rest)), 0)
-    text += reserve_column(min(needed.text - text, rest), 0)
+    text += reserve_column(max(0, min(needed.text - text, rest)), 0)
     spark += reserve_column(min(PREFERRED_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
     unit = reserve_column(needed.unit, 1)
     room = max(MIN_THEORY_WIDTH, min(rest - len(THEORY), max(MAX_VALUE_WIDTH, width // 4)))
@@ -100,6 +104,5 @@ def fit_columns(needed: Widths, width: int) -> Widths:
     whole_run = reserve_column(needed.whole_run, 0)
     spark += reserve_column(min(MAX_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
     if control and not spark:
-        control += reserve_column(len(DIVIDER + NO_FAULT) - control, 0) if not is_narrow else 0  # for its title
         text += rest
     return Widths(text, rival, unit, spark, theory, whole_run, control)

@@ -8,7 +8,7 @@ from math import isfinite
 from engine.base.viewdata.panes import ControlHeading, MetricView
 from widgets.kit.text import Line, line_cells
 from widgets.metrics.chart import control_line
-from widgets.metrics.notes import luck_caveat, period_notes
+from widgets.metrics.notes import luck_caveat
 from widgets.metrics.pairs import DIVIDER
 
 OTHER_RUN = THEORY_DOTS = "⠂"
@@ -55,8 +55,6 @@ def draw_legend(metrics: Sequence[MetricView], width: int, height: int) -> tuple
     for glyph, tone in {glyph: tone for _, glyph, tone in reversed(charted[0].marks)}.items():
         if _append(lines, _entry(glyph, f"{tone}!", MARK_LABELS.get(glyph, "command")), width, height):
             explained.add(glyph)
-    for note in period_notes(charted, width - 1, 1, names_windows=False):
-        _append(lines, [(note, "dim")], width, height)
     return lines, explained
 
 

@@ -1,12 +1,11 @@
-"""The notes below the metrics: the time that the recent values cover, and the part that luck plays."""
+"""What the Metrics pane says about its values: the time that the recent ones cover, and the part that luck plays."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
-from operator import attrgetter
+from collections.abc import Sequence
 
 from engine.base.viewdata.panes import MetricView
-from widgets.kit.text import cells, clean, clip, wrap
+from widgets.kit.text import clean
 
 
 def window_names(metrics: Sequence[MetricView]) -> list[str]:
@@ -14,36 +13,17 @@ def window_names(metrics: Sequence[MetricView]) -> list[str]:
     return list(dict.fromkeys([metric.window_name for metric in metrics if metric.window]))
 
 
-def period_notes(metrics: Sequence[MetricView], width: int, free_rows: int, *, names_windows: bool) -> list[str]:
-    """Return the lines that say which metrics cover the time since the fault and, with `names_windows`, each window.
+def window_titles(metrics: Sequence[MetricView], *, marks_totals: bool = True) -> list[str]:
+    """Return the ways to name the recent window in the title bar, longest first, or only "" if there is none.
 
-    Only the name of a window may take more than the `free_rows`. The delays are then listed under their window.
+    `last 3s` would seem to cover a total that is not marked `so far`. Unlike it, `3s avg` cannot describe a total.
     """
-    recent = [metric for metric in metrics if metric.window and (names_windows or metric.since_fault)]
-    by_window = _labels_by_period(recent, attrgetter("window_name")) if names_windows else {}
-    for groups in (_labels_by_period(recent, attrgetter("period")), by_window):
-        lines = [line for group in groups.items() for line in wrap(_note(*group), max(1, width))]
-        if len(lines) <= free_rows:
-            return lines
-    return [_one_line_note(*group, width) for group in by_window.items()]
-
-
-def _note(period: str, labels: Iterable[str]) -> str:
-    return f"{period}: {', '.join(labels)}"
-
-
-def _one_line_note(period: str, labels: Sequence[str], width: int) -> str:
-    """Return the note in `width` cells: whole, or with the first word of each label, or else cut."""
-    whole = _note(period, labels)
-    brief = _note(period, dict.fromkeys([label.partition(" ")[0].removesuffix(":") for label in labels]))
-    return brief if cells(brief) <= width < cells(whole) else clip(whole, width)
-
-
-def _labels_by_period(metrics: Sequence[MetricView], period_of: Callable[[MetricView], str]) -> dict[str, list[str]]:
-    labels: dict[str, list[str]] = {}
-    for metric in metrics:
-        labels.setdefault(period_of(metric), []).append(clean(metric.label))
-    return labels
+    names = window_names(metrics)
+    if not names:
+        return [""]
+    lengths = "/".join([name.removeprefix("last ") for name in names])
+    brief = [f"{lengths} avg", lengths]
+    return [" or ".join(names), *brief] if marks_totals else brief
 
 
 def luck_caveat(metrics: Sequence[MetricView]) -> tuple[str, ...]:

@@ -54,15 +54,18 @@ class _Number(NamedTuple):
 
 def control_forms(metric: MetricView) -> PairForms:
     """Return the ways to write the metric's value and its value without the fault."""
-    return pair_forms(metric.value, SAME if metric.control == metric.value else metric.control, metric.unit)
+    is_same = metric.control == metric.value != NO_VALUE
+    return pair_forms(metric.value, SAME if is_same else metric.control, metric.unit)
 
 
 @lru_cache(maxsize=256)
 def pair_forms(own: str, other: str, unit: str) -> PairForms:
-    """Return the ways to write two formatted values of one metric. They lose digits first, and then the unit."""
+    """Return the ways to write two formatted values of one metric. They lose digits first, and then their units."""
     own, other = clean(own), clean(other)
     first, second = _parse(own), _parse(other)
     separate = list(product(value_forms(own), value_forms(other)))
+    if own == other == NO_VALUE:
+        return PairForms(tuple([(text, text) for text in value_forms(own)]))
     if first is None or second is None or first.suffix != second.suffix:
         return PairForms(_with_and_without_unit(separate, unit))
     exact, *rounded = _in_one_format(first, second)
@@ -94,4 +97,5 @@ def _is_precise(pair: Pair) -> bool:
 
 def _with_and_without_unit(pairs: list[Pair], unit: str) -> tuple[Pair, ...]:
     with_unit = [(append_unit(own, unit), append_unit(other, unit)) for own, other in pairs]
-    return tuple(dict.fromkeys([*with_unit, *pairs]))
+    with_one_unit = [(append_unit(own, unit), other) for own, other in pairs]
+    return tuple(dict.fromkeys([*with_unit, *with_one_unit, *pairs]))

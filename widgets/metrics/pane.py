@@ -12,16 +12,14 @@ from textual.reactive import reactive
 from engine.base.viewdata.panes import FigureView, MetricView
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
-from widgets.kit.text import cells
 from widgets.metrics.charts import MIN_CHART_WIDTH, MIN_PANE_HEIGHT, MetricCharts, all_charts_fit
 from widgets.metrics.detail import MetricDetail
-from widgets.metrics.notes import window_names
+from widgets.metrics.notes import window_titles
 from widgets.metrics.table import MetricTable
 
 TABLE, CHARTS = VIEWS = ("table", "charts")
 MAX_MAIN_METRICS = 6
 ROOMY_WIDTH, ROOMY_HEIGHT = 60, 12  # from this size on, charts are the default if the main metrics all fit
-TITLE_BAR_WIDTH = 11  # cells of the title bar other than the heading and the corner text
 
 
 def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> tuple[MetricView, ...]:
@@ -83,7 +81,6 @@ class MetricsPane(Pane):
     def show(self, metrics: tuple[MetricView, ...]) -> None:
         """Draw `metrics`."""
         self._metrics = metrics
-        self.table.corner_width = self.outer_size.width - TITLE_BAR_WIDTH - cells(self.heading)
         self._update_visible_body()
         self._visible_body.show(self._listed)
         self._update_corner()
@@ -199,14 +196,15 @@ class MetricsPane(Pane):
             return
         shown, total = self.charts.counts if self.charts.display else self.table.counts
         count = f"{shown} of {total}" if shown < total else ""
-        window = " or ".join(window_names(self._listed)) if self.charts.display else self.table.corner_window
+        windows = window_titles(self._listed) if self.charts.display else self.table.window_titles
+        window = windows[0]
         has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
         more = f"`{self.zoom_key}` Show more" if has_more else ""
         variants = [
             *[(note, count, window, self._compare_hint) for note in self._control_notes()],
             *[(count, window, key) for key in (self._compare_hint, more) if key],
             (count, window),
-            (window or count.replace(" of ", "/"),),
+            *[(title or count.replace(" of ", "/"),) for title in windows],
         ]
         self.set_hint(*[" · ".join(filter(None, parts)) for parts in variants])
 

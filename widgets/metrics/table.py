@@ -18,17 +18,16 @@ from widgets.metrics.columns import (
     MAX_VALUE_WIDTH,
     MIN_SPARKLINE_WIDTH,
     THEORY,
+    TREND,
     Widths,
     fit_columns,
     needed_columns,
 )
-from widgets.metrics.notes import luck_caveat, period_notes, window_names
+from widgets.metrics.notes import luck_caveat, window_titles
 from widgets.metrics.pairs import DIVIDER, Pair, PairForms, control_forms, pair_forms
 from widgets.metrics.sparkline import sparkline, two_sparklines
-from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, value_forms, with_unit
+from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, period_mark, value_forms, with_unit
 
-TREND = "trend"  # above the sparklines
-TITLE_GAP = 2  # cells between two titles
 MIN_VALUE_WIDTH = 2
 MIN_ROWS = 3  # that remain when rows with long labels are left out
 
@@ -37,7 +36,7 @@ class _RowText(NamedTuple):
     """The text of a row. `other` is the value in the control or in the other run."""
 
     label: str
-    mark: str  # `so far`, after a blank, if the value covers the whole run and there is room
+    mark: str  # the `period_mark`, if there is room
     value: str
     other: str = ""
 
@@ -48,20 +47,18 @@ class MetricTable(LineList):
     ROWS_OPEN: ClassVar[bool] = False
 
     class LayoutChanged(Message):
-        """Posted when `counts` or `corner_window` changes."""
+        """Posted when `counts` or `window_titles` changes."""
 
     def __init__(self) -> None:
         super().__init__(has_cursor=False)
         self.pinned: tuple[str, ...] = ()
         """The names of the metrics to list before the others. The first one is marked."""
-        self.corner_width = 0
-        """The cells that the title bar has for the name of the recent window."""
-        self.corner_window = ""
-        """The window that the title bar must name. Empty if there is none, or if a note below the rows names it."""
+        self.window_titles = [""]
+        """The ways in which the title bar can name the recent window, longest first."""
         self._given: tuple[MetricView, ...] = ()
         self._metrics: tuple[MetricView, ...] = ()  # those that have a row
         self._widths = Widths()
-        self._reported = (0, 0), ""  # as of the latest `LayoutChanged`
+        self._reported = self.window_titles, (0, 0)  # as of the latest `LayoutChanged`
         self._footer_lines: list[Line] = []
 
     def show(self, metrics: tuple[MetricView, ...]) -> None:
@@ -113,25 +110,18 @@ class MetricTable(LineList):
             if self.has_cursor and self.cursor is not None:
                 self.reveal(self.cursor)
         self.rows_changed()
-        if (self.counts, self.corner_window) != self._reported:
-            self._reported = self.counts, self.corner_window
+        if (self.window_titles, self.counts) != self._reported:
+            self._reported = self.window_titles, self.counts
             self.post_message(self.LayoutChanged())
 
     def _lay_out(self, widths: Widths) -> None:
         self._widths = widths
         self._list_metrics()
-        self.corner_window = self._window_for_corner()
+        marks_totals = all(_row_text(metric, widths).mark for metric in self._metrics if metric.cumulative)
+        self.window_titles = window_titles(self._metrics, marks_totals=marks_totals)
         header = 1 if widths.control else 0
         self._footer_lines = self._draw_footer_lines(header)
         self.header, self.footer = header, len(self._footer_lines)
-
-    def _window_for_corner(self) -> str:
-        """Return the name of the window, unless the title bar has no room or would seem to apply it to a total."""
-        windows = window_names(self._metrics)
-        if len(windows) != 1 or cells(windows[0]) > self.corner_width:
-            return ""
-        has_unmarked_total = any(one.cumulative and not _row_text(one, self._widths).mark for one in self._metrics)
-        return "" if has_unmarked_total else windows[0]
 
     def _list_metrics(self) -> None:
         """Leave out the metrics whose labels have no room beside the control's values, and keep the selection."""
@@ -148,13 +138,14 @@ class MetricTable(LineList):
             self.cursor = names.index(selected) if selected in names else position
 
     def _draw_footer_lines(self, header: int) -> list[Line]:
-        """Return the notes, and with the focus the description of the selected metric. Free rows are used first."""
+        """Return the caveat about luck, or with the focus the description of the selected metric."""
         width, height = self.size.width - 1, self.size.height
         free = height - header - self.rows
         selected = self._metrics[self.cursor or 0] if self.has_cursor and self.selected_metric else None
         caveat = luck_caveat(self._metrics) if header and selected is None else ()
         texts = [_first_that_fits(caveat, width)] if caveat else []
-        texts += period_notes(self._metrics, width, free - len(texts), names_windows=not self.corner_window)
+        if selected is None and free > len(texts) and (left_out := len(self._given) - self.rows):
+            texts.insert(0, f"+{left_out} more")
         if selected is not None:
             lines = wrap(clean(selected.description), max(10, width - 1))
             texts += clip_lines(lines, max(1, height // 4, free - len(texts)), width - 1)
@@ -223,16 +214,15 @@ def _divider(widths: Widths) -> str:
 
 
 def _control_titles(heading: ControlHeading, widths: Widths) -> Line:
-    """Return the titles of the two columns of values. The second may extend above the sparklines."""
+    """Return the titles of the two columns of values and of the sparklines."""
     names = [*[f"{faults}: with" for faults in heading.omits], "last: with"] if heading.omits else ["with fault", "now"]
-    after = widths.control + (widths.sparkline and widths.sparkline + 1)  # the cells after the run's own value
-    overhang = max(0, cells(DIVIDER + heading.label) - after)
+    overhang = max(0, cells(DIVIDER + heading.label) - widths.control)
     divider = (" / ", "dim") if overhang or _divider(widths) != DIVIDER else (DIVIDER, "faint")
     room = widths.text - overhang  # titles that are not above their columns form a legend
-    titles = [(fit(_first_that_fits(names, room), 1 + room, "right"), "dim"), divider, (heading.label, "dim")]
-    free = after - cells(DIVIDER + heading.label)
-    if free >= TITLE_GAP + len(TREND) and not widths.unit:
-        titles.append((TREND.rjust(free), "dim"))
+    label = fit(heading.label, widths.control + overhang - len(DIVIDER), "right")
+    titles = [(fit(_first_that_fits(names, room), 1 + room, "right"), "dim"), divider, (label, "dim")]
+    if widths.sparkline:
+        titles.append((TREND.rjust((widths.unit and widths.unit + 1) + 1 + widths.sparkline), "dim"))
     return titles
 
 
@@ -246,7 +236,7 @@ def _first_that_fits(texts: Sequence[str], width: int) -> str:
 
 
 def _row_text(metric: MetricView, widths: Widths) -> _RowText:
-    """Return the text of a row. It loses `so far` first, then digits, and last the end of its label."""
+    """Return the text of a row. It loses its mark first, then digits, and last the end of its label."""
     name, width, other = clean(metric.label), widths.text, ""
     room = width - 1 - cells(name)
     if widths.control:
@@ -259,8 +249,8 @@ def _row_text(metric: MetricView, widths: Widths) -> _RowText:
         value = next((value for value in values if cells(value) <= room + borrowed), values[-1])
         width += borrowed
     value = clip(value, min(MAX_VALUE_WIDTH, width - 1 - min(cells(name), MIN_LABEL_WIDTH)))
-    is_marked = metric.cumulative and cells(full_label(metric) + value) < widths.text
-    return _RowText(_clip_label(name, width - 1 - cells(value)), f" {WHOLE_RUN}" if is_marked else "", value, other)
+    mark = period_mark(metric) if cells(full_label(metric) + value) < widths.text else ""
+    return _RowText(_clip_label(name, width - 1 - cells(value)), mark, value, other)
 
 
 def _fit_pair(forms: PairForms, own_width: int, other_width: int) -> Pair:
@@ -278,7 +268,7 @@ def _format_control(metric: MetricView, text: _RowText, widths: Widths) -> Line:
     return [
         (text.value, "title!" if differs else _value_ink(metric)),
         (divider, "faint"),
-        (fit(text.other, widths.control - len(divider)), "title" if differs else "dim"),
+        (fit(text.other, widths.control - len(divider), "right"), "title" if differs else "dim"),
     ]
 
 

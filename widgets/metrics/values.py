@@ -9,6 +9,7 @@ from widgets.kit.text import clean
 
 MAX_SYMBOL_LENGTH = 2  # a unit this short, such as s or /s, always follows its value
 MIN_LABEL_WIDTH = 6  # a value does not shorten its label further
+SINCE_FAULT = "since fault"
 NO_DATA = ("no data", "n/a")
 
 
@@ -23,9 +24,16 @@ def long_unit(metric: MetricView) -> str:
     return unit if len(unit) > MAX_SYMBOL_LENGTH else ""
 
 
+def period_mark(metric: MetricView) -> str:
+    """Return a blank and the time that the value covers, if that is the whole run or the time since the fault."""
+    if metric.since_fault:
+        return f" {SINCE_FAULT}"
+    return f" {WHOLE_RUN}" if metric.cumulative else ""
+
+
 def full_label(metric: MetricView) -> str:
-    """Return the metric's label, and `so far` if its value covers the whole run."""
-    return f"{clean(metric.label)} {WHOLE_RUN}" if metric.cumulative else clean(metric.label)
+    """Return the metric's label and its `period_mark`."""
+    return clean(metric.label) + period_mark(metric)
 
 
 def value_forms(value: str) -> list[str]:

@@ -129,7 +129,7 @@ def test_a_chart_of_any_width_has_the_value_without_the_fault(title_height):
     metric = replace(RISING, label="throughput", value="2.15", control="6.45", unit="/s", theory="7")
     for width in range(17, 50):
         title = drawn(metric, width, 6, title_height)[title_height - 1]
-        assert re.search(r"2\.15/s │ 6\.45/s$|2\.\d/s │ 6\.\d/s$|2\.15 │ 6\.45$|2\.\d │ 6\.\d$", title), title
+        assert re.search(r"2\.15(/s)? │ 6\.45(/s)?$|2\.\d(/s)? │ 6\.\d(/s)?$", title), title
 
 
 def test_a_long_label_wraps_onto_the_line_of_the_value() -> None:
@@ -394,8 +394,8 @@ async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_o
     async with without_box(pane, size=(24, 8)) as (_, pilot):
         pane.show(tuple(replace(RISING, name=label, label=label, control="9", luck="mining") for label in labels))
         await pilot.pause()
-        lines = [line.removesuffix("8│9").strip() for line in screen(pane.table)[1:] if line]
-        assert lines == ["height", "stale rate", "reorgs", "includes mining luck"]
+        lines = [line.removesuffix("8│   9").strip() for line in screen(pane.table)[1:] if line]
+        assert lines == ["height", "stale rate", "reorgs", "+1 more", "includes mining luck"]
         assert pane.corner == "3 of 4"
 
 
@@ -407,22 +407,30 @@ async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_o
             43,
             "last 3s",
             [
-                "with fault │ no fault trend",
-                "latency p50 1.01s │ 0.24s",
+                "with fault │ no fault",
+                "latency p50 since fault 1.01s │ 0.24s",
                 "committed so far 64 │ same",
                 "latency p95 no data │ 0.30s",
-                "since the fault: latency p50, latency p95",
             ],
         ),
         (
-            25,
-            "",
+            55,
+            "last 3s",
+            [
+                "with fault │ no fault trend",
+                "latency p50 since fault 1.01s │ 0.24s",
+                "committed so far 64 │ same",
+                "latency p95 no data │ 0.30s",
+            ],
+        ),
+        (
+            24,
+            "3s avg",
             [
                 "with fault / no fault",
-                "latency p50 1.01s│0.24s",
+                "latency p50 1.0s│0.2s",
                 "committed 64│same",
-                "latency p95 n/a│0.30s",
-                "last 3s: latency",
+                "latency p95 n/a│0.3s",
             ],
         ),
     ],
@@ -435,8 +443,9 @@ async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width,
     async with without_box(pane, size=(width, 6)) as (_, pilot):
         pane.show((delay, total, replace(delay, label="latency p95", value=NO_VALUE, control="0.30")))
         await pilot.pause()
-        assert [" ".join(re.sub("[▁-▆]", "", line).split()) for line in screen(pane.table)[:5]] == rows
+        assert [" ".join(re.sub("[▁-▆]", "", line).split()) for line in screen(pane.table) if line] == rows
         assert len({line.index("│") for line in screen(pane.table) if "│" in line}) == 1
+        assert len({len(re.sub("[▁-▆]", "", line).rstrip()) for line in screen(pane.table)[1:4]}) == 1
         assert pane.corner == corner
 
 
@@ -451,7 +460,7 @@ async def test_the_window_is_named_at_every_width_and_never_seems_to_cover_a_tot
                 pane.show((recent, *total))
                 await pilot.pause()
                 title, rows = pane.render_line(0).text, " ".join(" ".join(screen(pane.table)).split())
-                assert ("last 200s" in title) != ("last 200s: block time" in rows), width
+                assert "200s" in title and "200s" not in rows, width
                 assert not total or "last 200s" not in title or "so far" in rows
 
 

@@ -27,7 +27,8 @@ SYMBOL_CELLS = 7
 
 METRICS_LEGEND = (
     "Totals cover the whole run, and a wide pane marks them “so far”. Rates, latencies and utilization cover a recent "
-    "window of virtual time. The small chart beside a value shows its latest samples, on a scale that starts at zero."
+    "window of virtual time, which the title bar names: “last 10s”, or “10s avg” in a narrow pane. "
+    "The small chart beside a value shows its latest samples, on a scale that starts at zero."
 )
 CONTROL_LEGEND = (
     "After a fault, “no fault” shows the control run: the same run at the same moment, without the fault. After a "

@@ -112,7 +112,7 @@ async def test_a_second_fault_is_not_blamed_for_the_first():
         for seconds, control in ((8, "1"), (6, "0")):
             await frame_at(screen, pilot, seconds)
             assert (metric(screen, "view").value, metric(screen, "view").control) == ("1", control)
-            assert ("crash r3: with │ without" if seconds == 8 else "with fault │ no fault") in screen_text(pilot.app)
+            assert ("crash r3: with │  without" if seconds == 8 else "with fault │ no fault") in screen_text(pilot.app)
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE])
@@ -153,11 +153,11 @@ async def test_events_gives_the_cost_of_a_period_that_max_speed_has_skipped():
 @pytest.mark.parametrize("name", ["gossip", "auction", "pow", "pbft", "scaling"])
 async def test_a_narrow_pane_has_straight_columns_and_whole_labels(name):
     async with demo_screen(name, 1, NARROW, script=script("at 3s loss 60%")) as (screen, pilot):
-        lines = [line[1:] for line in (await frame_at(screen, pilot, 40)).metrics[1:]]
+        title, *lines = [line[1:] for line in (await frame_at(screen, pilot, 40)).metrics]
         assert len({line.index("│") for line in lines if "│" in line}) == 1
         text = "\n".join(lines)
         assert "no fault" in text and not re.search("….*│", text)
-        assert re.search(r"last \d+s: \w+", text)
+        assert re.search(r"\d+s avg", title)
         assert ("mining luck" in text) == (name == "pow")
 
 
