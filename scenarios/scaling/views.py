@@ -164,6 +164,7 @@ def timelines(sim: Simulation) -> Lifelines:
         part,
         curves=_size_curves(sim, samples),
         unit="tasks",
+        step_unit="workers",
         periods=_spike_periods(sim, samples),
         others=tuple([hidden_states.count(state) for state in range(1, len(STATES) + 1)]),
         notes=tuple([(text, tone) for text, tone in _pool_warnings(sim) if tone != "dim"][:2]),

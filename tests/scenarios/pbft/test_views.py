@@ -117,7 +117,7 @@ def test_a_wide_or_zoomed_view_has_the_committed_chain(script: str, size: tuple[
     lines = ["".join(text for text, _ in line) for line in picture.lines]
     assert "Committed chain" in lines[0].partition(" │ ")[2]
     cut = "" if has_diagram else "?"  # a small pane may cut the names beside the chain
-    assert any(re.search(f"pre-prep(are){cut} prepare commit exec(ute){cut}", line) for line in lines)
+    assert any(re.search(f"pre-prep(are){cut} +prepare +commit +exec(ute){cut}", line) for line in lines)
     assert any("Sequence diagram" in line for line in lines) is has_diagram
     assert {"r0", "r1", "r2", "r3"} <= {line.split()[0] for line in lines[:12] if line.strip()}
 

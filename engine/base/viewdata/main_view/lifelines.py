@@ -121,6 +121,7 @@ class Lifelines(MainViewPart, frozen=True):
         spaced_lines: The most lines that it can have. If that many fit, blank rows separate them.
         other_curves: Not drawn, but covered by the axes; set when two runs are compared.
         unit: The unit of the first curve, such as "tasks", in up to five cells.
+        step_unit: The unit of the other curves, such as "workers". With it, a tall chart gives them an axis.
     """
 
     title: str
@@ -139,6 +140,7 @@ class Lifelines(MainViewPart, frozen=True):
     spaced_lines: int = 0
     other_curves: tuple[Curve, ...] = ()
     unit: str = ""
+    step_unit: str = ""
 
     def with_axes_of(self, other: Self) -> Self:
         return replace(self, other_curves=other.curves)

@@ -15,6 +15,7 @@ from widgets.kit.text import clean, clip, format_count
 LEFT_MARGIN = 6  # for the axis
 RIGHT_MARGIN = 22  # for the legend
 _LEGEND_GAP = 2
+_LEGEND_TOP_BESIDE_AXIS = 4  # below the highest value of the steps, their unit and a blank row
 _FILL_TONE = "rose"
 _FILL_INK = "rose~50"  # dark enough for the step lines to be read on it
 _LINE_STYLES = (("━┃┏┓┗┛", "accent!"), ("╌╎╭╮╰╯", "title"), ("┈┊╭╮╰╯", "dim"))  # (glyphs, ink)
@@ -48,11 +49,12 @@ def draw(
     width: int,
     rows: int,
     unit: str,
+    step_unit: str,
 ) -> None:
     """Draw the chart in rows 1 to `rows` and in `width` columns from `left` on.
 
     `values` has the value of each curve in each column up to now. The scales also cover the values in `others`.
-    `unit` is that of the first curve.
+    `unit` is that of the first curve. With a `step_unit`, the steps have an axis at the right if there is room.
     """
     highest = _round_up(max([value for line in (values[0], *others[:1]) for value in line]))
     for x, value in enumerate(values[0], left):
@@ -65,6 +67,7 @@ def draw(
     _draw_axis(sheet, left - 1, rows, highest, unit)
     legend = [("█", _FILL_TONE, curves[0])]
     lines = list(zip(curves[1:], values[1:], _LINE_STYLES, strict=False))
+    legend_top = 1
     if lines:
         covered = [line for side in (values, others) for line in side[1 : 1 + len(lines)]]
         scale = _step_scale([value for line in covered for value in line], rows)
@@ -73,11 +76,14 @@ def draw(
         for _, line, (glyphs, ink) in lines:
             _label_steps(sheet, line, scale, left, glyphs[0], ink)
         legend += [(glyphs[0], ink, curve) for curve, _, (glyphs, ink) in lines]
+        if step_unit and rows >= _LEGEND_TOP_BESIDE_AXIS + len(legend):
+            _draw_step_axis(sheet, left + width, scale, step_unit)
+            legend_top = _LEGEND_TOP_BESIDE_AXIS
     x = left + width + _LEGEND_GAP
-    for y, (sample, ink, curve) in enumerate(legend[:rows], 1):
+    for y, (sample, ink, curve) in enumerate(legend[:rows], legend_top):
         now = f"{format_count(round(curve.ys[-1]))} " if curve.ys else ""
         sheet.put(x, y, clip(f"{sample} {now}{clean(curve.label)}", sheet.width - x), ink)
-    sheet.put(x, 1, "█", _FILL_INK)
+    sheet.put(x, legend_top, "█", _FILL_INK)
 
 
 def _round_up(value: float) -> float:
@@ -96,6 +102,15 @@ def _draw_axis(sheet: Sheet, x: int, rows: int, highest: float, unit: str) -> No
         sheet.put(x, y, "┤" if y in (1, rows) else "│", "faint")
     for y, label in ((1, _format_tick(highest)), (2, clip(clean(unit), x)), (rows, "0")):
         sheet.put(0, y, label.rjust(x), _FILL_TONE)
+
+
+def _draw_step_axis(sheet: Sheet, x: int, scale: _StepScale, unit: str) -> None:
+    """Draw the axis of the steps, with their `unit` below the highest value."""
+    for y in range(1, scale.rows + 1):
+        sheet.put(x, y, "├" if y in (1, scale.rows) else "│", "faint")
+    highest = scale.base + scale.per_row * (scale.rows - 1)
+    for y, label in ((1, _format_tick(highest)), (2, clean(unit)), (scale.rows, _format_tick(scale.base))):
+        sheet.put(x + 1, y, clip(label, sheet.width - x - 1), "accent")
 
 
 def _label_steps(sheet: Sheet, values: list[float], scale: _StepScale, left: int, glyph: str, ink: str) -> None:

@@ -80,9 +80,22 @@ def draw_labels(
         if span.outcome and max(1, left) <= limit <= right:  # the next span would cover the outcome
             right = limit - 1
         _draw_labelled_span(sheet, part.legend[span.state], span, row, axis, (left, right, limit), viewport)
+        if cells(clean(span.name)) >= right - left:
+            _name_interrupted_span(sheet, part, line, span, row, axis)
         if span.name and right > left:
             items.append(Hotspot(row, axis.left + left, right - left, span.name))
     return items
+
+
+def _name_interrupted_span(
+    sheet: Sheet, part: Lifelines, line: Lifeline, span: StateSpan, row: int, axis: LinearAxis
+) -> None:
+    """Write the name of a short `span` after the marker that ended it, such as that of a crash, if there is room."""
+    for marker in line.stretches:
+        if span.name and part.legend[marker.state].once and marker.start == span.end:
+            x, text = axis.column(marker.start) + 2, f"{clean(span.name)} "
+            if x + cells(text) <= min(axis.now + 1, axis.column(marker.end)):
+                sheet.put(axis.left + x, row, text, "title!")
 
 
 def _draw_labelled_span(

@@ -67,7 +67,7 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     shade_periods(sheet, part, axis, chart_rows or end_row - 1)
     if chart_rows:
         values, others = ([_sample_curve(one, axis) for one in curves] for curves in (part.curves, part.other_curves))
-        chart.draw(sheet, part.curves, values, others, left_margin, axis_width, chart_rows, part.unit)
+        chart.draw(sheet, part.curves, values, others, left_margin, axis_width, chart_rows, part.unit, part.step_unit)
     label_periods(sheet, part, axis, chart_rows, axis_row)
     items = _draw_lines(sheet, part, shown, rows, axis, viewport)
     drawn = {glyph for row in sheet.cells[axis_row + 1 : end_row] for glyph in row[left_margin:]}
@@ -119,7 +119,7 @@ def _draw_note(sheet: Sheet, line: Lifeline, x: int, y: int) -> None:
 
 def _chart_rows(part: Lifelines, room: int) -> int:
     """Return the height of the chart, or 0. It changes in steps, so that not every new agent moves the picture."""
-    spare = room - ceil((len(part.lines) + 1) / 4) * 4
+    spare = room - ceil((len(part.lines) + 1) / 2) * 2
     rows = round(min(_MAX_CHART_FRACTION * room, max(min(_MIN_CHART_FRACTION * room, _PREFERRED_CHART_ROWS), spare)))
     return rows if part.curves and rows >= _MIN_CHART_ROWS else 0
 

@@ -247,6 +247,8 @@ def _phase_widths(grid: PhaseGrid, plan: _Plan, detail: _Detail) -> tuple[int, .
         return (1,) * len(grid.phases)
     min_width = len(str(len(plan.hidden))) if plan.hidden else 1
     widths = [max(min_width, min(detail.heading_width, cells(clean(heading)))) for heading in grid.phases]
+    if detail == _FULL:  # a second blank keeps the names apart
+        widths[:-1] = [width + 1 for width in widths[:-1]]
     if widths and detail == _SHORTENED:  # the last phase is a single step, and its column is mostly blank
         widths[-1] = max(min_width, min(widths[-1], _MAX_ABBREVIATION))
     requests = range(len(grid.requests))

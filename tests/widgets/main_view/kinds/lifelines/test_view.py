@@ -62,6 +62,20 @@ def test_a_crash_is_marked_once_at_its_start() -> None:
     assert line == "w-1 " + 25 * "▅" + "✕ " + 23 * "·"
 
 
+def test_a_task_that_is_too_short_for_its_name_is_named_after_the_crash_that_ended_it() -> None:
+    task = StateSpan(round(4.6 * SECOND), 5 * SECOND, BUSY, name="t-06")
+    line = row_of(drawn(view(Lifeline(0, "w-1", (task, *spans((5, 10, DOWN))))), width=54), "w-1")
+    assert line.endswith(" ▅▅✕ t-06 " + 18 * "·")
+
+
+def test_steps_with_a_unit_have_an_axis_of_their_own() -> None:
+    curves = Curve("queued", (0.0,), (15.0,)), Curve("ready", (0.0,), (3.0,))
+    part = view(Lifeline(0, "w-1", spans((0, 10, BUSY))), curves=curves, unit="tasks", step_unit="workers")
+    chart = text_lines(drawn(part, 80, 18))[1:11]
+    assert chart[0].endswith("├9") and chart[1].endswith("│workers") and chart[-1].endswith("├0")
+    assert "━3━" in chart[-1 - 3]
+
+
 def test_a_row_is_blank_before_an_agent_joins_and_after_it_leaves() -> None:
     line = row_of(drawn(view(Lifeline(0, "w-1", spans((4, 6, BUSY)))), width=54), "w-1")
     assert line == "w-1 " + 20 * " " + 10 * "▅"

@@ -61,12 +61,12 @@ def drawn(part: PhaseGrid, width: int = 80, height: int = 9) -> list[str]:
 def test_each_replica_has_its_votes_for_each_phase_of_each_request() -> None:
     assert drawn(FOUR) == [
         f"view 0   {LEGEND}",
-        "      seq 7              │ seq 8",
-        "      pre prep comm exec │ pre prep comm exec",
-        "r0 ♛  ■   ■■■  ■■■  ✓    │ ■   ■■□  □□□  □",
-        "r1    ■   ■■■  ■□□  □    │ ■   □□□  □□□  □",
-        "r2    ■   ■■■  ■■■  ✓    │ ·   ·    ·    ·",
-        "r3 ✕  ·   ·    ·    ·    │ ·   ·    ·    ·",
+        "      seq 7                 │ seq 8",
+        "      pre  prep  comm  exec │ pre  prep  comm  exec",
+        "r0 ♛  ■    ■■■   ■■■   ✓    │ ■    ■■□   □□□   □",
+        "r1    ■    ■■■   ■□□   □    │ ■    □□□   □□□   □",
+        "r2    ■    ■■■   ■■■   ✓    │ ·    ·     ·     ·",
+        "r3 ✕  ·    ·     ·     ·    │ ·    ·     ·     ·",
     ]
 
 
@@ -81,9 +81,9 @@ def test_a_name_is_plain_and_health_is_a_glyph() -> None:
 def test_votes_for_a_large_quorum_are_counts() -> None:
     lines = drawn(grid(row(0, 12, need=67), row(1, 100, need=67), row(2, 134, need=67)))
     assert lines[3:] == [
-        "r0 ♛ ■   12/67 0/67  □",
-        "r1   ■   67✓   33/67 □",
-        "r2   ■   67✓   67✓   ✓",
+        "r0 ♛ ■    12/67 0/67  □",
+        "r1   ■    67✓   33/67 □",
+        "r2   ■    67✓   67✓   ✓",
     ]
 
 
@@ -93,7 +93,7 @@ def test_wrong_votes_are_marked() -> None:
     picture = phases.draw(part, 80, 20)
     assert "✗ false vote" in text_lines(picture)[0]
     assert text_lines(phases.draw(part, 28, 4))[0] == "replicas   ✗ false vote"
-    assert text_lines(picture)[3] == "r0 ☠ ■   ■□□✗ ■■□✗12 □✗"
+    assert text_lines(picture)[3] == "r0 ☠ ■    ■□□✗  ■■□✗12 □✗"
     assert inks_of(picture, "✗12") == {"bad"}
 
 
@@ -151,7 +151,7 @@ def test_shades_replace_votes_that_do_not_fit() -> None:
 def test_many_replicas_are_counted_below_the_first_ones() -> None:
     lines = drawn(large_grid(301), 120, 12)
     assert [line.split()[0] for line in lines[3:-2]] == [f"r{index}" for index in range(7)]
-    assert lines[-2].startswith("⋯ 294 more 294 294")
+    assert lines[-2].startswith("⋯ 294 more 294  294")
     assert lines[-2].endswith("have finished the phase")
     assert lines[-1].strip() == "all up"
 
@@ -176,8 +176,8 @@ def test_the_primary_and_unhealthy_replicas_stay_visible() -> None:
 def test_a_request_can_be_clicked_in_all_its_lines() -> None:
     items = phases.draw(FOUR, 80, 9).items
     assert {item.y for item in items if item.key == "seq 8"} == set(range(1, 7))
-    assert {(item.x, item.width) for item in items if item.key == "seq 7"} == {(6, 18)}
-    assert {(item.x, item.width) for item in items if item.key == "seq 8"} == {(27, 18)}
+    assert {(item.x, item.width) for item in items if item.key == "seq 7"} == {(6, 21)}
+    assert {(item.x, item.width) for item in items if item.key == "seq 8"} == {(30, 21)}
 
 
 def test_grids_without_replicas_requests_or_phases_are_drawn() -> None:
