@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
 MAX_LISTED_SIDES = 4
 MAX_LISTED_HOLDS = 2
+MAX_NAMED_AGENTS = 2
 LINK_GLYPH, CLOCK_GLYPH = GLYPHS["link"][0], GLYPHS["clock"][0]
 
 _AGENT_FAULTS = {
@@ -115,27 +116,31 @@ def _partition_fault(sim: Simulation) -> Iterator[ActiveFault]:
 
 
 def _agent_faults(sim: Simulation) -> Iterator[ActiveFault]:
-    counts = Counter(_agent_fault_names(sim))
+    affected: dict[str, list[int]] = {}
+    for name, agent in _faults_of_agents(sim):
+        affected.setdefault(name, []).append(agent)
     for name, (glyph, tone) in _AGENT_FAULTS.items():
-        if counts[name]:
-            text = f"{counts[name]:,} {name}"
-            yield ActiveFault(name, f"{glyph} {text}", text, f"{glyph} {counts[name]:,}", tone)
+        if agents := affected.get(name):
+            text, named = f"{len(agents):,} {name}", ""
+            if len(agents) <= MAX_NAMED_AGENTS:
+                named = f"{glyph} {', '.join([clean(sim.names[agent]) for agent in agents])} {name}"
+            yield ActiveFault(name, f"{glyph} {text}", text, f"{glyph} {len(agents):,}", tone, named=named)
 
 
-def _agent_fault_names(sim: Simulation) -> Iterator[str]:
-    """Yield a key of `_AGENT_FAULTS` for each fault of each agent. An agent that is down has no other fault."""
+def _faults_of_agents(sim: Simulation) -> Iterator[tuple[str, int]]:
+    """Yield a key of `_AGENT_FAULTS` and the agent's id for each fault. An agent that is down has no other fault."""
     health, up = sim.lifecycle.health, Health.UP
     for agent in map(sim.agents.__getitem__, sim.present()):
         if health[agent.id] is not up:
-            yield health[agent.id].value
+            yield health[agent.id].value, agent.id
             if sim.lifecycle.is_down(agent.id):
                 continue
         if agent.mode != HONEST:
-            yield "Byzantine"
+            yield "Byzantine", agent.id
         if agent.ctx.slowness > NORMAL_SLOWNESS:
-            yield "slow"
+            yield "slow", agent.id
         if agent.ctx.ahead or agent.ctx.drift:
-            yield "skewed"
+            yield "skewed", agent.id
 
 
 def _holds(sim: Simulation) -> Iterator[ActiveFault]:

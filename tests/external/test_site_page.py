@@ -229,4 +229,4 @@ def test_a_page_from_before_a_rebuild_asks_for_a_reload(window, web_root, tmp_pa
         tab.press("Enter")
         with tab.page.expect_navigation():
             tab.page.locator("#outdated", has_text="The site has changed").get_by_role("button").click()
-        tab.wait_for(r"pow · .*seed 7 .*PAUSED.*\n.* 1 crashed")
+        tab.wait_for(r"pow · .*seed 7 .*PAUSED.*\n.* ✕ \S+ crashed")

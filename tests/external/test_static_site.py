@@ -140,7 +140,7 @@ def test_the_application_runs_without_storage(window, site):
     window.route("**/storage.js", refuse_storage)
     tab = SiteTab(window, f"{site}#raft?seed=7&servers=3")
     tab.wait_for(r"(?s)raft · 5 agents.*The browser refused to store data")
-    tab.press("c", until="1 crashed")
+    tab.press("c", until=r"✕ \S+ crashed")
 
 
 @pytest.mark.slow

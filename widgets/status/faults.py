@@ -8,9 +8,11 @@ from engine.base.viewdata.panes import ActiveFault
 from widgets.kit.text import Line, clean, line_cells
 
 
-def fault_badges(faults: Sequence[ActiveFault], width: int) -> Line:
-    """Return a filled badge for each fault, for the status line."""
+def fault_badges(faults: Sequence[ActiveFault], width: int, *, with_names: bool = False) -> Line:
+    """Return a filled badge for each fault, for the status line. `with_names` names a few agents if there is room."""
     forms = [[fault.text for fault in faults], [fault.brief for fault in faults]]
+    if with_names:
+        forms.insert(0, [fault.named or fault.text for fault in faults])
     badges = [
         [
             (f" {clean(fault.run)}: {text} " if fault.run else f" {text} ", f"{fault.tone}!/reverse")

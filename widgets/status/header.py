@@ -148,7 +148,7 @@ def _pace_field(state: HeaderState, included: Sequence[str]) -> Line:
     if pace.endswith("×") and "agents" in included:
         pace += " speed"
     if state.paused:
-        return [(f"{PAUSE} PAUSED", "title"), (f" {pace}".rstrip(), "dim")]
+        return [(f"{PAUSE} PAUSED", "title/reverse"), (f" {pace}".rstrip(), "dim")]
     return [(f"{PLAY} {pace}", "plain")]
 
 

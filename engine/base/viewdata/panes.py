@@ -429,6 +429,7 @@ class ActiveFault(Struct, frozen=True):
     symbol: str
     tone: Tone
     run: str = ""  # in side-by-side runs, the run that has the fault, unless it is the selected one
+    named: str = ""  # `text` with the agents' names instead of their number, if they are few: `✕ r0, r1 crashed`
 
 
 class StatusView(Struct, frozen=True):

@@ -79,6 +79,21 @@ def test_badges_are_shortened_and_then_counted():
     assert all(line_cells(fault_badges(faults, width)) <= width for width in range(80))
 
 
+@pytest.mark.parametrize(
+    ("agents", "sentence_width", "badge"),
+    [
+        ("a-02", 61, " ✕ a-02 crashed "),
+        ("a-02", 62, " ✕ 1 crashed "),
+        ("a-02,a-05", 20, " ✕ a-02, a-05 crashed "),
+        ("a-01,a-02,a-05", 20, " ✕ 3 crashed "),
+    ],
+)
+def test_a_badge_names_one_or_two_agents_unless_that_cuts_the_sentence(agents, sentence_width, badge):
+    sentence = "x" * sentence_width
+    line = compose_status(active_faults(run_with(f"crash {agents}")), Headline((sentence,), "warn"), "", "", 80)
+    assert text_of(line) == f"{badge}  {sentence}"
+
+
 def test_the_status_line_marks_a_failure_once_and_is_never_green():
     def inks(tone, *commands):
         line = compose_status(active_faults(run_with(*commands)), Headline(("a sentence",), tone), "", "", 80)

@@ -9,17 +9,13 @@ from engine.views.headline import COMMANDED
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
 from tests.support.fault_answers import Demo
-from widgets.kit.text import cells
-from widgets.status.faults import fault_badges
-from widgets.status.line import compose_headline
+from widgets.status.line import compose_status
 
 DEMOS = [item.name for item in CATALOG]
 
 
 def status_at_80_columns(demo):
-    badges = fault_badges(demo.framer.status().faults, 80)
-    room = 80 - sum(cells(text) for text, _ in badges) - 1
-    return "".join(part[0] for part in compose_headline(demo.headline(), "", "", room)).strip()
+    return "".join(part[0] for part in compose_status(demo.framer.status().faults, demo.headline(), "", "", 80))
 
 
 @pytest.mark.integration

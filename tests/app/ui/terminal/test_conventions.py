@@ -160,7 +160,7 @@ def test_ascii_glyphs(terminal: Open, settings: Callable[[str], dict[str, str]],
     here = terminal(*GOSSIP, **(told or settings('[look]\nsigns = "plain"\n')))
     here.wait_for("PAUSED", "= 2 Agents", "- 1 Propagation")
     here.press("c")
-    here.wait_for("X a-01 crashed", "x 1 crashed")
+    here.wait_for("X a-01 crashed", "x a-01 crashed")
     assert here.settle().isascii()
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 from itertools import cycle, repeat
 
@@ -204,18 +205,18 @@ async def test_restarting_a_running_agent_says_why_not():
 
 
 FAULTS = [
-    ("c", "✕ 1 crashed", "r0  ✕ crashed", "r"),
+    ("c", "✕ r0 crashed", "r0  ✕ crashed", "r"),
     ("p1\r", "PARTITIONED 3|3", "r3  B", "h"),
     ("p2o\r", "PARTITIONED 1>5 one-way", "r0  A", "h"),
-    ("b\r", "☠ 1 Byzantine", "r0  ☠ Byzantine", ":byzantine r0 honest\r"),
+    ("b\r", "☠ r0 Byzantine", "r0  ☠ Byzantine", ":byzantine r0 honest\r"),
     ("l200ms\r", "≈ latency 200ms", "", ":latency default\r"),
     (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1  ≈ bad link", ":loss 0%\r"),
     (":duplicate 5%\r", "≈ duplicate 5%", "", ":duplicate 0%\r"),
     (":reorder 5%\r", "≈ reorder 5%", "", ":reorder 0%\r"),
     (":bandwidth 64kB/s\r", "≈ bandwidth 64kB/s", "", ":bandwidth off\r"),
-    (":freeze r1\r", "◐ 1 frozen", "r1  ◐ frozen", ":thaw r1\r"),
-    (":slow r1 3x\r", "◐ 1 slow", "r1  ◐ slow", ":slow r1 1x\r"),
-    (":skew r1 +2s\r", "◷ 1 skewed", "r1  ◷ skewed", ":skew r1 +0s\r"),
+    (":freeze r1\r", "◐ r1 frozen", "r1  ◐ frozen", ":thaw r1\r"),
+    (":slow r1 3x\r", "◐ r1 slow", "r1  ◐ slow", ":slow r1 1x\r"),
+    (":skew r1 +2s\r", "◷ r1 skewed", "r1  ◷ skewed", ":skew r1 +0s\r"),
 ]
 """The keys that start a fault, its text in the status line and in Agents, and the keys that repair it.
 
@@ -249,10 +250,10 @@ async def test_the_footers_fault_keys_work_in_every_scenario(scenario):
     async with open_live_screen({}, scenario=scenario, size=NARROW) as (screen, pilot):
         await advance(screen, pilot, screen.sim.scenario.default_speed)
         await press(pilot, "c", "p", "enter")
-        assert status_line(screen).startswith(" PARTITIONED ") and "✕ 1 crashed" in status_line(screen)
+        assert status_line(screen).startswith(" PARTITIONED ") and re.search(r"✕ \S+ crashed", status_line(screen))
         assert "✕ crashed" in pane_text(screen, AGENTS) and " A " in pane_text(screen, AGENTS)
         await press(pilot, "r", "h")
-        assert "PARTITIONED" not in screen_text(pilot.app) and "1 crashed" not in screen_text(pilot.app)
+        assert "PARTITIONED" not in screen_text(pilot.app) and not re.search(r"✕ \S+ crashed", status_line(screen))
         assert not pilot.app.errors
 
 
@@ -262,7 +263,7 @@ async def test_faults_stay_in_the_status_line_and_follow_a_rewind():
         screen.run_command("partition miner-1,miner-2,miner-3,miner-4 | *")
         screen.run_command("crash miner-7,miner-8")
         await advance(screen, pilot, 60)
-        assert status_line(screen).startswith(" PARTITIONED 4|4   ✕ 2 crashed")
+        assert status_line(screen).startswith(" PARTITIONED 4|4   ✕ miner-7, miner-8 crashed")
         await press(pilot, "home")
         assert "PARTITIONED" not in screen_text(pilot.app) and "crashed" not in screen_text(pilot.app)
 
@@ -352,9 +353,9 @@ async def test_a_comparison_shows_the_selected_branch_and_labels_the_other_ones_
         comparison = pilot.app.screen
         assert "Messages: branch 2" in pane_text(comparison, MESSAGES)
         assert "a-03 informed ≠ crash" in pane_text(comparison, AGENTS)
-        assert status_line(comparison).startswith(" ✕ 1 crashed")
+        assert status_line(comparison).startswith(" ✕ a-03 crashed")
         await press(pilot, "x")
         assert "Messages: branch 1" in pane_text(comparison, MESSAGES)
         assert "a-03 informed ≠ crash" in pane_text(comparison, AGENTS)
-        assert status_line(comparison).startswith(" branch 2: ✕ 1 crashed")
+        assert status_line(comparison).startswith(" branch 2: ✕ a-03 crashed")
         assert "crashed" not in pane_text(comparison, METRICS)
