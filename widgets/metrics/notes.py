@@ -1,4 +1,4 @@
-"""What the Metrics pane says about its values: the time that the recent ones cover, and the part that luck plays."""
+"""The name of the metrics' recent window, and the caveat about luck."""
 
 from __future__ import annotations
 

@@ -188,8 +188,10 @@ def numbers_elsewhere(name, frame):
     if "coverage" in frame.rows and re.search(r"All (\d+ )?(live (agents )?)?informed", " ".join(frame.main_view)):
         yield "coverage", frame.rows["coverage"].value, "100%", "All informed"
     elif informed and "coverage" in frame.rows:
-        share = f"{100 * int(informed[1]) / int(informed[2]):.1f}".removesuffix(".0")
-        yield "coverage", frame.rows["coverage"].value, f"{share}%", informed[0]
+        drawn = frame.rows["coverage"].value
+        decimals = int("." in drawn or not frame.has_control)  # a narrow column rounds both values
+        share = f"{100 * int(informed[1]) / int(informed[2]):.{decimals}f}".removesuffix(".0")
+        yield "coverage", drawn.replace(".0%", "%"), f"{share}%", informed[0]
 
 
 async def check(name, seed, size):
