@@ -332,8 +332,33 @@ class ControlHeading(Struct, frozen=True):
 class MetricView(Struct, frozen=True):
     """A row of the Metrics pane: the formatted value, the theoretical value and their time series.
 
-    All series cover the first `span` µs of the run, which end about now. NaN marks a sample without a value. In a
-    comparison, `rival` and `rival_series` are the same metric in the other run.
+    All series cover the first `span` µs of the run, which end about now. NaN marks a sample without a value.
+
+    Attributes:
+        name: The name of the metric.
+        label: The name that is shown.
+        value: The formatted value.
+        theory: The formatted theoretical value; empty if there is none.
+        unit: The unit of the value.
+        help: What the metric measures.
+        series: The samples of the value, oldest first.
+        theory_series: The samples of the theoretical value.
+        rival: In a comparison, the formatted value of the same metric in the other run.
+        rival_series: The samples of that value.
+        span: The time that the series cover, in µs.
+        marks: The time in µs, the glyph and the tone of each command.
+        is_share: Whether the values are fractions of 1.
+        window: The time that a recent value covers, in µs.
+        cumulative: Whether the value covers the whole run.
+        whole_run: The value for the whole run, if the row shows a recent one.
+        earlier: Accepted for compatibility, and not drawn.
+        trend: The samples of the sparkline. Default: `series`.
+        secondary: Whether only a large pane lists the row, because it does not apply or repeats another.
+        control: The value without the fault, `NOT_READY` or `UNKNOWN`; empty if there is no control run.
+        control_series: The samples of the control run, which are NaN before the fault.
+        control_heading: The heading of the control run's column.
+        luck: The name of a random process, such as mining, that any fault changes. `control` then differs by chance.
+        since_fault: Whether the value leaves out the part of its `window` before the fault.
     """
 
     name: str
@@ -347,19 +372,19 @@ class MetricView(Struct, frozen=True):
     rival: str = ""
     rival_series: tuple[float, ...] = ()
     span: int = 0
-    marks: tuple[tuple[int, str, Tone], ...] = ()  # the time (µs), glyph and tone of each command
-    is_share: bool = False  # whether the values are fractions of 1
-    window: int = 0  # the µs that a recent value covers
-    cumulative: bool = False  # whether the value covers the whole run
-    whole_run: str = ""  # the whole-run value of a row that shows a recent one
-    earlier: str = ""  # accepted for compatibility, and not drawn
-    trend: tuple[float, ...] | None = None  # the samples of the sparkline; default: `series`
-    secondary: bool = False  # whether only a large pane lists the row, as it does not apply or repeats another
-    control: str = ""  # the value without the fault, NOT_READY or UNKNOWN; empty if there is no control run
-    control_series: tuple[float, ...] = ()  # NaN before the fault
+    marks: tuple[tuple[int, str, Tone], ...] = ()
+    is_share: bool = False
+    window: int = 0
+    cumulative: bool = False
+    whole_run: str = ""
+    earlier: str = ""
+    trend: tuple[float, ...] | None = None
+    secondary: bool = False
+    control: str = ""
+    control_series: tuple[float, ...] = ()
     control_heading: ControlHeading = ControlHeading()
-    luck: str = ""  # a random process, such as mining, that any fault changes, so that `control` differs by chance
-    since_fault: bool = False  # whether the value leaves out the part of its `window` before the fault
+    luck: str = ""
+    since_fault: bool = False
 
     @property
     def period(self) -> str:
