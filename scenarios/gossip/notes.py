@@ -193,13 +193,13 @@ class Agreed(Note):
 
 
 class ConcurrentVersion(Note):
-    """The `update` command gave a version the number of one that `other` has published."""
+    """The `update` command gave a version the number of one that `publisher` has published."""
 
     key: str
     version: int
-    other: AgentId
+    publisher: AgentId
     winner: AgentId
-    event_text = "{other} has also published a version {version} of {key}; agents will keep the text of {winner}."
+    event_text = "{publisher} has also published a version {version} of {key}; agents will keep the text of {winner}."
     tone = "warn"
 
 

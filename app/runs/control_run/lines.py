@@ -38,7 +38,7 @@ def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float | Non
         if not is_current or sim.now - verdict.time > display_time:
             return
         texts, command = describe_at_several_lengths(verdict, period.start.time), command_headline(sim, speed)
-        if verdict.effects and command and period.repair and command.index == period.repair.events:
+        if command and period.repair and command.index == period.repair.events:
             yield Headline(_as_answer_to_repair(texts), tone_of(verdict), COMMANDED + 1, index=period.events + 1)
         elif rank := _rank(sim, period, verdict):
             yield Headline(texts, tone_of(verdict), rank, index=period.events + 1)
