@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left
+from itertools import takewhile
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -34,8 +35,8 @@ def echo_line(sim: Simulation, given: UserCommand) -> NarrationLine | None:
 
 def command_headline(sim: Simulation, speed: float) -> Headline | None:
     """Return a headline for the user's latest command, if it is recent at `speed` virtual seconds per second."""
-    commands = sim.series.latest_commands
-    if not commands or sim.now - (given := commands[-1]).time > DISPLAY_TIME_S * speed * SECOND:
+    given = _command_to_answer(sim)
+    if given is None or sim.now - given.time > DISPLAY_TIME_S * speed * SECOND:
         return None
     if _is_answered_elsewhere(sim, given.command):
         return None
@@ -48,6 +49,20 @@ def command_headline(sim: Simulation, speed: float) -> Headline | None:
     if others := sum([other.kind == note.kind for other, _ in described[1:]]):
         texts = (*[f"{text} (and {others:,} more)" for text in texts], texts[-1])
     return Headline(texts, "accent" if line.tone == "plain" else line.tone, COMMANDED, index=given.index)
+
+
+def _command_to_answer(sim: Simulation) -> UserCommand | None:
+    """Return the latest command, or once time has passed the fault that came with it.
+
+    A suggested fault is often followed at once by a scenario's command that adds work.
+    """
+    commands = sim.series.latest_commands
+    if not commands:
+        return None
+    latest = commands[-1]
+    together = takewhile(lambda given: given.time == latest.time < sim.now, reversed(commands))
+    built_in = next((given for given in together if not isinstance(given.command, c.ScenarioCommand)), None)
+    return built_in if built_in and asks_for_fault(sim, built_in.command) else latest
 
 
 def _is_answered_elsewhere(sim: Simulation, command: c.Command) -> bool:

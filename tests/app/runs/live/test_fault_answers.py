@@ -111,6 +111,16 @@ def test_a_command_is_answered_after_an_old_violation_but_not_instead_of_a_new_o
     assert demo.status() == "a-02 is frozen and does not respond"
 
 
+def test_work_that_comes_with_a_fault_does_not_hide_it():
+    demo = Demo("pbft", 11)
+    demo.play(2)
+    demo.give("byzantine r0 equivocator")
+    demo.give("pay c-1 c-2 5")
+    assert demo.status().startswith("Command “pay")
+    demo.play(0.2)
+    assert demo.status().startswith("r0 will send conflicting messages")
+
+
 def test_a_behaviour_names_its_condition_until_it_first_acts():
     demo = Demo("raft", 11)
     demo.play(6)
