@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -12,6 +11,7 @@ from textual.widgets import Button, Input, Select
 
 from app.ui.guides.repairs import link_command, link_resets
 from app.ui.screens.dialog import CommandDialog
+from app.ui.screens.fields import ChoiceOrPathInput
 from app.ui.screens.form import Dropdown, Form, FormRow
 from engine.base.commands.grammar import parse
 from engine.base.commands.values import quote
@@ -38,18 +38,14 @@ FIELDS = (
 )
 
 
-class LinkScope(NamedTuple):
-    """A set of links, with its text in a command. `pairs` has the ids of their ends, and is None for all links."""
-
-    label: str
-    text: str
-    pairs: Sequence[tuple[int, int]] | None = None
+ALL_LINKS, AGENT_LINKS, OUTGOING_LINKS, ONE_LINK, ONE_WAY = "all", "agent", "outgoing", "link", "one-way"
+"""The scopes: the sets of links that the dialog can change."""
 
 
 class LinkDialog(CommandDialog):
-    """Asks for faults on all links of `sim`, on those of the `selected` agent, or on one `link`.
+    """Asks for faults on all links of `sim`, on those of one agent, or on one `link`.
 
-    It opens on the `field` of that command, and with `is_for_selected` on the links of the agent.
+    It opens on the `field` of that command and the `selected` agent, and with `is_for_selected` on that agent's links.
     `prefill` is a link command whose value is filled in.
     """
 
@@ -69,28 +65,24 @@ class LinkDialog(CommandDialog):
         super().__init__()
         self._sim = sim
         self._initial_field, _, self._initial_value = str(prefill or field).partition(" ")
-        self.scopes: list[LinkScope] = []
+        self._link = link or (selected, selected)
+        scopes = [
+            ("all links", ALL_LINKS),
+            ("the agent's links, both ways", AGENT_LINKS),
+            ("the agent's outgoing links", OUTGOING_LINKS),
+        ]
         if link is not None:
             first, second = map(quote, link)
-            pair = sim.ids[link[0]], sim.ids[link[1]]
-            self.scopes += [
-                LinkScope(f"the link {first} – {second}, both ways", f"{first} - {second}", [pair, pair[::-1]]),
-                LinkScope(f"only {first} to {second}", f"{first} > {second}", [pair]),
-            ]
-        agent = sim.ids[selected]
-        outgoing = [(agent, other) for other in sim.others(agent)]
-        incoming = [(other, agent) for other in sim.others(agent)]
-        self.scopes += [
-            LinkScope("all links", ""),
-            LinkScope(f"the links of {selected}, both ways", f"{quote(selected)} - *", outgoing + incoming),
-            LinkScope(f"the outgoing links of {selected}", f"{quote(selected)} > *", outgoing),
-        ]
-        self._initial_scope = f"{quote(selected)} - *" if is_for_selected else None
+            scopes[:0] = [(f"the link {first} – {second}, both ways", ONE_LINK), (f"only {first} to {second}", ONE_WAY)]
+        self._scope_field = Dropdown(scopes, AGENT_LINKS if is_for_selected else None, id="link-scope")
+        self._agent_name = selected
+        names = tuple(sim.names[agent] for agent in sim.present())
+        self._agent_field = ChoiceOrPathInput(names, selected, id="link-agent")
 
     def fields(self) -> ComposeResult:
-        options = [(scope.label, scope.text) for scope in self.scopes]
         with Form():
-            yield FormRow("on", Dropdown(options, self._initial_scope, id="link-scope"))
+            yield FormRow("on", self._scope_field)
+            yield FormRow("agent", self._agent_field, "←/→ or type a name")
             for field in FIELDS:
                 value = self._initial_value if field.command == self._initial_field else ""
                 yield FormRow(field.label, Input(value, id=f"link-{field.command}", compact=True), field.examples)
@@ -103,10 +95,42 @@ class LinkDialog(CommandDialog):
     def on_mount(self) -> None:
         self.query_one(f"#link-{self._initial_field}", Input).focus()
 
+    @on(Input.Changed, "#link-agent")
+    def _follow_agent(self) -> None:
+        """Limit the scope to the agent's links when the user chooses another agent."""
+        name = self._agent_field.value.strip()
+        if name != self._agent_name:
+            self._agent_name = name
+            if self._scope_field.value != OUTGOING_LINKS:
+                self._scope_field.value = AGENT_LINKS
+            self._show_current_values()
+
+    def _chosen_links(self) -> tuple[str, list[tuple[int, int]] | None]:
+        """Return the chosen links as a command writes them, and the ids of their ends, or None for all links.
+
+        Raises CommandError if the agent is unknown.
+        """
+        sim, scope, name = self._sim, self._scope_field.value, self._agent_name
+        if scope == ALL_LINKS:
+            return "", None
+        if scope in (ONE_LINK, ONE_WAY):
+            first, second = self._link
+            ends, pairs = (quote(first), quote(second)), [(sim.ids[first], sim.ids[second])]
+        elif name in sim.ids:
+            ends, pairs = (quote(name), "*"), [(sim.ids[name], other) for other in sim.others(sim.ids[name])]
+        else:
+            raise CommandError(f"There is no agent {name!r}. Type a name such as {sim.names[sim.present()[0]]}.")
+        if scope in (ONE_WAY, OUTGOING_LINKS):
+            return " > ".join(ends), pairs
+        return " - ".join(ends), [*pairs, *[(target, source) for source, target in pairs]]
+
     @on(Select.Changed, "#link-scope")
-    def _show_current_values(self, event: Select.Changed) -> None:
+    def _show_current_values(self) -> None:
         network = self._sim.network
-        pairs = next(scope.pairs for scope in self.scopes if scope.text == event.value)
+        try:
+            _, pairs = self._chosen_links()
+        except CommandError:  # the user is still typing the name
+            return
         links = [network.link_settings(*pair) for pair in (network.links if pairs is None else pairs)]
         if not pairs:
             links.append(network.default_link)
@@ -120,7 +144,8 @@ class LinkDialog(CommandDialog):
 
     def commands(self) -> list[str]:
         """Return a command for each field that is filled in."""
-        scope = str(self.query_one("#link-scope", Select).value)
+        self._follow_agent()  # The message about the latest change may not have arrived yet.
+        scope, _ = self._chosen_links()
         commands = []
         for field in FIELDS:
             value = self.query_one(f"#link-{field.command}", Input).value.strip()

@@ -28,7 +28,7 @@ async def test_the_link_dialog_shows_the_current_values_and_resets_them():
         await press(pilot, "l")
         dialog = screen.app.screen
         assert "5% or 80%" in screen_text(screen.app)
-        dialog.query_one(Select).value = "a-01 > *"
+        dialog.query_one(Select).value = "outgoing"
         await settle(pilot)
         assert dialog.query_one("#link-loss", Input).placeholder == "5%"
         await pilot.click("#reset-links")

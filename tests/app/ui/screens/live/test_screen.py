@@ -904,10 +904,21 @@ async def test_links_of_all_or_of_the_selected_agent() -> None:
             await press(pilot, "l")
             dialog = screen.app.screen
             assert isinstance(dialog, LinkDialog)
-            dialog.query_one(Select).value = dialog.scopes[where][1]
+            dialog.query_one(Select).value = ("all", "agent", "outgoing")[where]
             dialog.query_one("#link-loss", Input).value = "50"
             await press(pilot, "enter")
             assert commands(screen)[where:] == [command]
+
+
+@pytest.mark.integration
+async def test_the_link_dialog_takes_any_agent() -> None:
+    async with open_live_screen({"agents": 1000}) as (screen, pilot):
+        names = screen.sim.names
+        await press(pilot, "l", *"800ms", "up", "right", "enter")
+        await press(pilot, "l", *"9ms", "up", "x", "enter")
+        assert "There is no agent 'x'" in screen_text(screen.app)
+        await press(pilot, "backspace", *names[776], "enter")
+        assert commands(screen) == [f"latency 800ms {names[1]} - *", f"latency 9ms {names[776]} - *"]
 
 
 @pytest.mark.integration
