@@ -8,6 +8,7 @@ from typing import Any
 
 from textual.app import App, SystemCommand
 from textual.screen import Screen
+from textual.theme import Theme
 
 from app.ui.bindings.actions import UNBOUND, Action
 from app.ui.bindings.entries import ActionEntry
@@ -38,13 +39,21 @@ def unbound_entries(app: App[Any], screen: Screen[Any]) -> Iterator[ActionEntry]
             yield ActionEntry(binding.description, binding.tooltip, "", partial(app.run_action, binding.action, node))
 
 
+def sorted_themes(app: App[Any]) -> list[Theme]:
+    """Return the themes by name, Swarmscope's own first."""
+    return sorted(app.available_themes.values(), key=lambda one: (not one.name.startswith("swarmscope"), one.name))
+
+
+def theme_label(theme: Theme) -> str:
+    """Return the name of `theme`, and whether it is dark or light."""
+    return f"{'Dark' if theme.dark else 'Light'} theme: {theme.name}"
+
+
 def theme_entries(app: App[Any]) -> Iterator[ActionEntry]:
-    """Yield an entry for each theme, Swarmscope's own first."""
-    for theme in sorted(
-        app.available_themes.values(), key=lambda one: (not one.name.startswith("swarmscope"), one.name)
-    ):
-        shade, background = ("Dark", "black") if theme.dark else ("Light", "white bright")
+    """Yield an entry for each theme."""
+    for theme in sorted_themes(app):
+        background = "black" if theme.dark else "white bright"
         help_text = "The current theme" if theme.name == app.theme else "Change the colours"
         keywords = f"{background} colours background appearance mode"
         run = partial(setattr, app, "theme", theme.name)
-        yield ActionEntry(f"{shade} theme: {theme.name}", help_text, "", run, keywords=keywords)
+        yield ActionEntry(theme_label(theme), help_text, "", run, keywords=keywords)

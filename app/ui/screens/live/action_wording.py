@@ -104,7 +104,7 @@ PARAMETERS = Wording(
 PICTURE = Wording(
     "Save a picture",
     "Write this moment to an image file: the whole screen or one pane",
-    "slide slides screenshot image png svg photo snapshot figure capture take export",
+    "slide slides screenshot image png svg photo snapshot figure capture take export light dark",
 )
 SWITCH_KEYWORDS = "switch protocol variant algorithm strategy another different"
 

@@ -132,7 +132,9 @@ class ExportController:
         app, run = self._host.app, self._run
         limits = zip(app.size, MIN_SIZE, MAX_SIZE, strict=True)
         columns, rows = (min(max(cells, low), high) for cells, low, high in limits)
-        options = ["--size", f"{columns}x{rows}", f"--theme={app.theme}"]
+        options = ["--size", f"{columns}x{rows}"]
+        if "--theme" not in job.options:
+            options.append(f"--theme={app.theme}")
         options += ["--focus", self._focused_pane, f"--agent={self._selection.agent_name}"]
         if job.options[job.options.index("--pane") + 1] in (ALL_PANES, "messages"):
             options += ["--view", self._panes.messages.view_name]

@@ -110,12 +110,17 @@ async def test_times_are_shown_rounded_and_stay_exact(typed, end, jobs):
 
 
 @pytest.mark.integration
-async def test_the_list_saves_a_picture_of_any_pane_in_the_theme():
+async def test_the_list_saves_a_picture_of_any_pane_in_any_theme():
     async with open_live_screen() as (screen, pilot):
         screen.sim.run_to(3 * SECOND)
-        pilot.app.theme = "swarmscope-light"
-        await choose_action(pilot, "slide")
+        theme = pilot.app.theme
+        await choose_action(pilot, "a light picture")
+        assert field(pilot, "file").value == "gossip-7.png"
+        themes = pilot.app.screen.query_one("#export-theme")
+        assert themes.value == theme
+        themes.value = "swarmscope-light"
         await press(pilot, "down", "left", "enter")
+        assert pilot.app.theme == theme
         assert "gossip-7.png: Events at 3 s" in await wait_for_exports(pilot)
     with Image.open("gossip-7.png") as image:
         assert (image.format, max(image.getcolors(100_000))[1]) == ("PNG", (0xF7, 0xF8, 0xFA))
