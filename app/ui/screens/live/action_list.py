@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import cache, partial
 
 from app.runs.live.named_agent import find_named_agent
-from app.ui.bindings.actions import BY_ID, LIST_ID, UNDO_ID, Action
+from app.ui.bindings.actions import BY_ID, LIST_ID, TUTORIAL, UNDO_ID, Action
 from app.ui.bindings.entries import ActionEntry, search
 from app.ui.screens.live.action_wording import CONTROL_WORDING, KEYWORDS, PARAMETERS, PICTURE, Wording, keyed_entry
 from app.ui.screens.live.command_entries import NETWORK, REPAIRS, CommandEntries, agent_group
@@ -20,6 +20,7 @@ from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.value_entries import parameter_entries
 from app.ui.screens.parameter_rules import FormParameters
+from engine.declarations.params import specs
 
 CONTROLS = "Controls"
 
@@ -51,10 +52,12 @@ class ActionListController:
         `unavailable` has the ids of the actions that would have no effect now.
         """
         selected = self._selection.agent
+        if self._host.tutorial is None:
+            actions = [action for action in actions if action.group != TUTORIAL]
         commands = None
         if not self._run.driver.runs.refusal:
             commands = CommandEntries(self._host, self._run, self._commands, self._faults, selected)
-        general = [*(commands.general() if commands else ()), *self._controls(), *self._parameters()]
+        general = [*(commands.general() if commands else ()), *self._controls(), *self._parameters(), self._vary()]
         if BY_ID["export"] in actions:
             general.append(PICTURE.entry(CONTROLS, self._export.open_picture_dialog))
         general = [_hide_if_unavailable(entry, unavailable) for entry in (*general, *others)]
@@ -119,6 +122,13 @@ class ActionListController:
         for action_id, wording in CONTROL_WORDING.items():
             if action_id != UNDO_ID or self._host.tutorial is None:
                 yield keyed_entry(self._host.app, BY_ID[action_id], CONTROLS, wording)
+
+    def _vary(self) -> ActionEntry:
+        """Return the entry of the Vary form, which a search also finds by the choices that it can compare."""
+        action = BY_ID["same"]
+        choices = [choice for spec in specs(type(self._run.sim.params)) for choice in spec.choices]
+        wording = Wording(action.label, action.help, " ".join([KEYWORDS[action.id], *choices]))
+        return keyed_entry(self._host.app, action, "", wording)
 
     def _parameters(self) -> Iterator[ActionEntry]:
         if self._lifecycle.can_change_parameters:

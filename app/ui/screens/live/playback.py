@@ -11,6 +11,8 @@ from app.runs.live.side_by_side_frames import RunsFramer
 from app.runs.live.steps import Stepper
 from app.runs.rewinding.history import History
 from app.runs.rewinding.lookahead import Lookahead
+from app.ui.bindings.actions import BY_ID
+from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.dialogs.branches import ChooseBranchDialog, NewBranchDialog, describe_branch
 from app.ui.screens.live.dialogs.go_to import GoToDialog
 from app.ui.screens.live.host import ScreenHost
@@ -26,7 +28,10 @@ from engine.views.messages.lanes import typical_flight_time_s
 from widgets.kit.text import format_seconds
 
 ONLY_ONE_BRANCH = "There is only one branch. Press n, or rewind and inject a fault, to start another."
-NOTHING_TO_COMPARE = "There is only one branch, and no fault. Inject a fault, or press n to start another branch."
+NOTHING_TO_COMPARE = (
+    "There is only one branch, and no fault. Press {key} to compare with another value of a parameter, "
+    "inject a fault, or press n to start another branch."
+)
 RECOVERED = "The run has recovered from its last fault. To compare it, rewind into the fault period."
 NO_EARLIER_KEY_EVENT = "No earlier key event. This is the start of the run."
 
@@ -275,7 +280,8 @@ class PlaybackController:
                 choices[number] = describe_branch(branch)
         if not choices:
             has_recovered = any(period.end is not None for period in history.sim.fault_log.periods[-1:])
-            self._host.refuse(RECOVERED if has_recovered else NOTHING_TO_COMPARE)
+            vary_key = displayed_key(self._host.app, BY_ID["same"])
+            self._host.refuse(RECOVERED if has_recovered else NOTHING_TO_COMPARE.format(key=vary_key))
         elif len(choices) == 1:
             on_chosen(*choices)
         else:

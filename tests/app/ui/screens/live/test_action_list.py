@@ -81,6 +81,14 @@ WISHES = {
         "light": "Light theme: swarmscope-light",
         "a run that students can repeat": "Save",
     },
+    "gossip": {
+        "compare push with push-pull": "Vary",
+        "compare": "Vary",
+        "versus": "Vary",
+        "rounds": "Set timing: rounds",
+        "how many rounds": "Set timing: rounds",
+        "a light picture": "Save a picture",
+    },
     "pow": {
         "speed": "Slower",
         "double spend": "Double spend",
@@ -99,7 +107,8 @@ WISHES = {
 async def test_ordinary_words_find_the_right_entry_first(name):
     async with open_live_screen(find(name).presets["demo"], scenario=name) as (screen, pilot):
         forward(screen, 50)
-        await choose_action(pilot, "freeze")
+        if name != "gossip":
+            await choose_action(pilot, "freeze")
         dialog = await action_list(pilot)
         assert {wish: dialog.find(wish)[0].title for wish in WISHES[name]} == WISHES[name]
 
@@ -109,7 +118,8 @@ async def test_both_keys_open_one_list_which_has_every_action():
         entries = await entries_of(pilot)
         await press(pilot, "i", "ctrl+p")
         assert [entry[:3] for entry in pilot.app.screen.entries] == [entry[:3] for entry in entries]
-        assert {action.id for action in LIVE} - {entry.action.id for entry in entries if entry.action} == {"own"}
+        missing = {action.id for action in LIVE} - {entry.action.id for entry in entries if entry.action}
+        assert missing == {"own", "tour.on", "tour.leave"}  # the last two need a tutorial
 
 
 async def test_a_search_opens_the_form_on_the_agent_the_field_or_the_value_that_it_names():
