@@ -244,7 +244,7 @@ def test_several_managers_share_the_tasks_and_compete_for_the_contractors() -> N
     sim = play(managers=3, tasks=30, gap=0.05, contractors=4)
     by = Counter(sim.names[note.agent] for note in notes(sim, "paid"))
     assert by == {"m-1": 10, "m-2": 10, "m-3": 10}
-    assert any("busy" in note.data["why"] for note in notes(sim, "nobody"))
+    assert any("no free slot" in note.data["why"] for note in notes(sim, "nobody"))
     assert broken(sim) == []
 
 

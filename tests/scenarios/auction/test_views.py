@@ -285,7 +285,7 @@ def test_the_agents_pane_shows_the_leader() -> None:
         ({}, "at 0s byzantine c-01 late", ["Ignored a late bid"]),
         ({}, "at 0s byzantine c-0* doubler", ["Ignored a duplicate bid"]),
         ({"contractors": 1, "skills": 1}, "", ["no contractor has the required skill"]),
-        ({"contractors": 1, "capacity": 1, "deadline": 3}, "", [" expired: 1 of 1 are busy.", "No award for"]),
+        ({"contractors": 1, "capacity": 1, "deadline": 3}, "", [" expired: 1 of 1 has no free slot.", "No award for"]),
         ({"mode": "neighbours"}, "", ["to the cheaper"]),
         (
             {},
