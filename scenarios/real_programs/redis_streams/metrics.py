@@ -27,7 +27,7 @@ LABELS = {
 class RedisMetrics(ObservedSystem):
     @metric()
     def lag(self, sim: Simulation) -> int | None:
-        """Entries that have not been delivered yet, summed over all groups. Unknown if the lag of one is."""
+        """Entries that have not been delivered yet, summed over all groups. Unknown if any group's lag is unknown."""
         lags = [group.lag for group in server_of(sim).groups()]
         return sum(filter(None, lags)) if lags and None not in lags else None
 
