@@ -126,7 +126,7 @@ class ActionListController:
     def _vary(self) -> ActionEntry:
         """Return the entry of the Vary form, which a search also finds by the choices that it can compare."""
         action = BY_ID["same"]
-        choices = [choice for spec in specs(type(self._run.sim.params)) for choice in spec.choices]
+        choices = [choice for spec in specs(self._run.scenario.Params) for choice in spec.choices]
         wording = Wording(action.label, action.help, " ".join([KEYWORDS[action.id], *choices]))
         return keyed_entry(self._host.app, action, "", wording)
 
