@@ -77,9 +77,9 @@ class StatusLine(Drawing):
 
 
 def compose_status(faults: tuple[ActiveFault, ...], headline: Headline, key: str, label: str, width: int) -> Line:
-    """Return the status line. The badges name their agents, unless the shortest headline would then be cut."""
+    """Return the status line. The badges name their agents, unless a ranked headline would then be cut."""
     badges = fault_badges(faults, width, with_names=True)
-    shortest = cells(clean(headline.texts[-1])) + 3 if headline.texts else 0
+    shortest = cells(clean(headline.texts[-1])) + 3 if headline.rank and headline.texts else 0
     if width - line_cells(badges) < max(MIN_HEADLINE_WIDTH, shortest):
         badges = fault_badges(faults, width)
     room = width - line_cells(badges)
