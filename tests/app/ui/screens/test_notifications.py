@@ -1,10 +1,10 @@
-"""Clicks on notifications."""
+"""The border of notifications, and clicks on them."""
 
 import pytest
 from textual import events
 from textual.widgets._toast import Toast
 
-from tests.support.app import mouse, open_live_screen, press, settle, toasts
+from tests.support.app import mouse, open_live_screen, press, screen_text, settle, toasts, within
 
 
 @pytest.mark.integration
@@ -29,3 +29,14 @@ async def test_a_second_click_on_a_dismissed_notification_does_nothing(keys):
             await settle(pilot)
         assert not toasts(screen.app)
         assert not screen.app.errors
+
+
+@pytest.mark.integration
+async def test_a_notification_of_each_severity_is_a_closed_box():
+    async with open_live_screen(notifications=True) as (live, pilot):
+        for severity in ("information", "warning", "error"):
+            live.notify(severity, severity=severity)
+        await settle(pilot)
+        lines = screen_text(live.app).splitlines()
+        boxes = [within(toast, lines) for toast in live.query(Toast)]
+        assert [[line[0] + line[-1] for line in box] for box in boxes] == [["╭╮", "││", "╰╯"]] * 3
