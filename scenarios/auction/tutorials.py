@@ -479,7 +479,7 @@ SHILL = Experiment(
     ),
     params={"mode": "single-item", "contractors": 5, "tasks": 160},
     script="at 10s byzantine m-1 shill",
-    keys="the chart of the mean price leaves its theoretical value",
+    keys="the chart of the mean payment rises after 10 s",
     speed=2.0,
     strict=True,
     steps=(

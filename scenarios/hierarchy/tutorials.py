@@ -12,7 +12,7 @@ AMDAHL = Experiment(
         "take time."
     ),
     params={"span": 4, "parallel_share": 0.9, "work": 3.0, "latency": 0.2, "order_cost": 0.1},
-    keys="▼ is an order and ▲ a result; compare the speedup with its theory line",
+    keys="▼ is an order and ▲ a result; zoom Metrics to compare the speedup with theory",
     strict=True,
     steps=(
         Step(

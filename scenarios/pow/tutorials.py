@@ -9,8 +9,8 @@ FORK = Experiment(
     watch=(
         "A block takes a fifth of the block interval to propagate, so a miner sometimes finds a block before it "
         "receives a rival's. The chain forks, and each miner extends the block that it saw first. The next block "
-        "decides the fork, and the losing block becomes stale. The chart shows the stale rate, which theory puts at "
-        "one in seven."
+        "decides the fork, and the losing block becomes stale. The Metrics pane shows the stale rate, which theory "
+        "puts at one in seven."
     ),
     params={"latency": 2.0, "latency_model": "constant", "topology": "mesh", "relay": "direct", "blocks": 100},
     keys="select a block to see when each miner received it; l raises the latency, for more forks",
@@ -208,8 +208,8 @@ CONFIRMATIONS = Experiment(
     title="How many confirmations are enough?",
     watch=(
         "An attacker with 20% of the hash power repeatedly tries to revert a payment that has one confirmation. Theory "
-        "predicts that two attempts in five succeed, or one in forty with six confirmations. The Metrics pane shows "
-        "the exact value and Nakamoto's estimate beside the measured one."
+        "predicts that two attempts in five succeed, or one in forty with six confirmations. Zoom Metrics and "
+        "select frauds to compare the measured number with theory."
     ),
     params={
         "attacker": "double-spend",
@@ -305,7 +305,7 @@ SELFISH = Experiment(
         "transactions": 0,
         "blocks": 1500,
     },
-    keys="▒ marks private blocks; the chart compares the attacker's revenue with theory and with its hash power",
+    keys="▒ marks private blocks; zoom Metrics and select attacker to compare its revenue with theory",
     seed=34,
     strict=True,
     steps=(

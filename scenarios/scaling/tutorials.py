@@ -266,7 +266,7 @@ WAVE = Experiment(
         "startup": 8.0,
         "horizon": 300.0,
     },
-    keys="the dashed line is the forecast; i, then policy target-utilisation, turns it off",
+    keys="the lower chart shows the forecast; i, then policy target-utilisation, turns it off",
     speed=4.0,
     strict=True,
     steps=(
