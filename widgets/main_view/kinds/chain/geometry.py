@@ -12,8 +12,8 @@ from widgets.main_view.kinds.chain.order import OrderedTree
 
 LEFT_MARGIN = 2
 RIGHT_MARGIN = 22  # for the names of the agents at a tip
+MIN_HEIGHT_FOR_NAMED_TILES = 8
 _MIN_HEIGHT_FOR_HEADER = 6
-_MIN_HEIGHT_FOR_NAMED_TILES = 8
 _MIN_COLUMNS = 4
 _MIN_NAMED_COLUMNS = 6  # with fewer, most forks would not fit, so the tiles would often change their size
 _AMPLE_BAND_ROWS = 6  # bands of this height leave rows to the fork summary
@@ -201,7 +201,7 @@ def _named_tiles(chain: Chain, room: int, height: int) -> list[TileSize]:
 
     A chain with checkpoints must fit whole. Otherwise its tiles would change size whenever finality lags.
     """
-    if height < _MIN_HEIGHT_FOR_NAMED_TILES or not any(block.signs[0] for block in chain.blocks):
+    if height < MIN_HEIGHT_FOR_NAMED_TILES or not any(block.signs[0] for block in chain.blocks):
         return []
     heights = chain.blocks[-1].height - chain.blocks[0].height + 1
     columns = heights if chain.checkpoint_every else min(heights, _MIN_NAMED_COLUMNS)

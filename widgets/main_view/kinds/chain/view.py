@@ -17,6 +17,7 @@ from widgets.kit.viewport import CAUSE_INK, DEFAULT_VIEWPORT, Hotspot, Picture, 
 from widgets.main_view.kinds.chain.forks import REORG, block_ink, fork_summary
 from widgets.main_view.kinds.chain.geometry import (
     LEFT_MARGIN,
+    MIN_HEIGHT_FOR_NAMED_TILES,
     RIGHT_MARGIN,
     TILE_SIZES,
     ChainGeometry,
@@ -181,7 +182,7 @@ def _without_repeated_title(chain: Chain, height: int, view_title: str) -> Chain
 
 
 def _room_below(chain: Chain, room: Room) -> int:
-    """Leave the usual share to the other parts, or more if the tree has few branches."""
+    """Leave the usual share to the other parts, or more if the tree has few branches and its tiles stay large."""
     if room.height < _MIN_HEIGHT_TO_SHARE:
         return 0
     if chain.sides:  # the bands keep their height, however many branches they hold
@@ -190,7 +191,7 @@ def _room_below(chain: Chain, room: Room) -> int:
     needed = used_height(alone)
     # Ignore the line of lagging agents, which appears briefly after every block.
     needed -= any(LAGGING_TIP in text for text, _ in alone.lines[needed - 1])
-    return max(room.share, room.height - 1 - max(_MIN_HEIGHT, needed))
+    return max(room.share, room.height - 1 - max(MIN_HEIGHT_FOR_NAMED_TILES, needed))
 
 
 RENDERER = Renderer(
