@@ -34,8 +34,8 @@ WIDE_TILE_WIDTHS = (6, 4)  # used while all entries fit
 LEGEND = (
     (" 1 ", "plain/reverse", ("committed entry of term 1", "committed")),
     (f"{EDGE}1{EDGE}", "plain", ("not known to be committed", "unconfirmed")),
-    (MATCH_INDEX, "accent!", ("matchIndex", "matchIndex")),
 )
+MATCH_LEGEND = (MATCH_INDEX, "accent!", ("matchIndex", "matchIndex"))
 TIMER_LEGEND = (countdown.SAMPLE, countdown.INK, ("election timer", "election timer"))
 MEMBERSHIP_LEGEND = ("⇄", "plain", ("membership change", "members"))
 TIMER_WIDTHS = ((100, 28), (70, 19), (50, 10))  # the least width of the view, and the width of a timer in it
@@ -70,7 +70,7 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
     shown = (width - left) // pitch
     first = max(oldest, last - shown + 1 - viewport.back, 1)
     leaders = dict(part.leaders)
-    _draw_legend(sheet, part, has_timers=bool(timer_width))
+    _draw_legend(sheet, part, has_timers=bool(timer_width), has_match=any(row.matched >= first for row in rows))
     for position, row in enumerate(rows):
         y = 1 + row_height * position
         is_darker = row_height == 1 and position % 2 == 1
@@ -120,14 +120,16 @@ def _visible_rows(part: Logs, room: int, selected: str) -> list[LogRow]:
     return [row for row in part.rows if row.id in visible]
 
 
-def _draw_legend(sheet: Sheet, part: Logs, *, has_timers: bool) -> None:
+def _draw_legend(sheet: Sheet, part: Logs, *, has_timers: bool, has_match: bool) -> None:
     """Draw the legend, or the banner of a membership change while one is in progress."""
     if part.banner:
         sheet.put(0, 0, clip(clean(part.banner), sheet.width), "warn!")
         return
     legend = [*[TIMER_LEGEND] * has_timers, *LEGEND]
     if any(row.signs for row in part.rows):
-        legend.insert(-1, MEMBERSHIP_LEGEND)  # before matchIndex, which gives way if the line is full
+        legend.append(MEMBERSHIP_LEGEND)
+    if has_match:
+        legend.append(MATCH_LEGEND)
     if side := min([row.side for row in part.rows if row.side], default=""):
         legend.append((*side_badge(side, len(side)), ("side", "side")))
     x = 0

@@ -98,3 +98,10 @@ def test_a_membership_change_is_in_the_legend() -> None:
 
 def test_a_log_that_ends_before_the_visible_range_does_not_look_empty() -> None:
     assert text(Logs("logs", (replace(ROWS[0], terms=(1,) * 50), ROWS[1]), ()), 58, 8)[3].endswith("◂ log ends earlier")
+
+
+@pytest.mark.parametrize(("matched", "is_drawn"), [(-1, False), (3, False), (50, True)])
+def test_the_legend_names_match_index_only_if_it_is_drawn(matched, is_drawn) -> None:
+    rows = tuple([replace(row, terms=(1,) * 50) for row in (ROWS[0], replace(ROWS[1], matched=matched))])
+    legend, *body = text(Logs("logs", rows, ()), 80, 8)
+    assert ("▴ matchIndex" in legend) == ("▴" in "".join(body)) == is_drawn

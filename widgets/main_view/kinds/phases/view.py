@@ -123,7 +123,7 @@ def draw(grid: PhaseGrid, width: int, height: int, viewport: Viewport = DEFAULT_
     if lines and not header.title:
         lines = [_with_legend(lines[0], visible, plan.detail, width)]
     lines += [_title(visible, plan.detail, 0 if header.legend else width)] if header.title else []
-    lines += [append_fitting([], _legend(visible, plan.detail), width)] if header.legend else []
+    lines += [_fitting_legend(visible, plan.detail, width)] if header.legend else []
     lines += [_request_headings(grid, plan)] if header.requests else []
     lines += [_phase_headings(grid, plan)] if header.phases else []
     is_spaced = not plan.hidden and height >= _MAX_HEADER_ROWS + 2 * len(plan.rows) - 1
@@ -294,11 +294,19 @@ def _title(grid: PhaseGrid, detail: _Detail, width: int) -> Line:
 
 def _with_legend(line: Line, grid: PhaseGrid, detail: _Detail, width: int) -> Line:
     """Return `line` followed by the legend entries that fit in `width` cells."""
-    legend = append_fitting([], _legend(grid, detail), width - line_cells(line) - 3) if grid.requests else []
+    legend = _fitting_legend(grid, detail, width - line_cells(line) - 3) if grid.requests else []
     return [*line, ("   ", "plain"), *legend] if legend else line
 
 
-def _legend(grid: PhaseGrid, detail: _Detail) -> list[Line]:
+def _fitting_legend(grid: PhaseGrid, detail: _Detail, width: int) -> Line:
+    """Return the legend entries that fit in `width` cells, with brief labels if the marks of the votes need room."""
+    legend = append_fitting([], _legend(grid, detail, is_brief=False), width)
+    if detail.votes and (NO_VOTE, "dim") not in legend:
+        return append_fitting([], _legend(grid, detail, is_brief=True), width)
+    return legend
+
+
+def _legend(grid: PhaseGrid, detail: _Detail, *, is_brief: bool) -> list[Line]:
     """Return the legend entries for this level of detail. Those that are hardest to guess come first."""
     drawn = {cell for row in grid.rows for phases in row.cells for cell in phases if cell is not None}
     parts: list[Line] = []
@@ -306,15 +314,18 @@ def _legend(grid: PhaseGrid, detail: _Detail) -> list[Line]:
         samples: Line = [(f"{letter} ", f"{tag_ink(letter)}!") for letter in sorted({"A", "B", *letters})]
         parts.append([*samples, ("versions", "dim")])
     if detail.votes and any(cell.is_kept for cell in drawn):
-        parts.append([(KEPT, "accent"), (" from an earlier view", "dim")])
+        parts.append([(KEPT, "accent"), (" earlier view" if is_brief else " from an earlier view", "dim")])
     if any(cell.wrong > 0 for cell in drawn):
         parts.append([(NO, "bad"), (" false vote", "dim")])
     if any(row.timer for row in grid.rows):
-        parts.append([(countdown.SAMPLE, countdown.INK), (" view-change timer", "dim")])
+        parts.append([(countdown.SAMPLE, countdown.INK), (" timer" if is_brief else " view-change timer", "dim")])
     if detail.votes and any(cell.others for cell in drawn):
         parts.append([(OTHER_VOTES, "plain"), (" for another version", "dim")])
     if detail.votes:
-        parts += [[(VOTE, "good"), (" vote", "dim")], [(NO_VOTE, "dim"), (" vote missing", "dim")]]
+        parts += [
+            [(VOTE, "good"), (" vote", "dim")],
+            [(NO_VOTE, "dim"), (" missing" if is_brief else " vote missing", "dim")],
+        ]
     else:
         parts.append([(SHADES, "plain"), (" 0–100% of votes", "dim")])
     if any(row.crowned for row in grid.rows):

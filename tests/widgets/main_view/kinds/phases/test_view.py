@@ -7,9 +7,10 @@ import re
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
 from engine.base.tone import Health, Tone
-from engine.base.viewdata.main_view import PhaseCell, PhaseGrid, PhaseRow
+from engine.base.viewdata.main_view import Countdown, PhaseCell, PhaseGrid, PhaseRow
 from tests.widgets.main_view.support import inks_of, text_lines
 from widgets.kit.text import line_cells
 from widgets.main_view.kinds.phases import view as phases
@@ -267,3 +268,13 @@ def test_abbreviated_phases_can_be_told_apart() -> None:
     rows = tuple(row(index, 6, note="→ view 1") for index in range(4))
     part = PhaseGrid("view 0", ("pre-prep", "prepare", "commit", "exec"), ("seq 7",), rows)
     assert ["pp", "pre", "com", "ex"] in [line.split() for line in drawn(part, 40)]
+
+
+@pytest.mark.parametrize(
+    ("width", "legend"),
+    [(78, "━╸─ timer  ■ vote  □ missing"), (90, "━╸─ view-change timer  ■ vote  □ vote missing")],
+)
+def test_the_legend_beside_a_banner_is_shortened_to_name_missing_votes(width, legend) -> None:
+    rows = [replace(row(number, 2), timer=Countdown(500_000, 1_000_000)) for number in range(4)]
+    lines = text_lines(phases.draw(grid(*rows, banner="view 0 → 1: 2 of 3 votes for r1"), width, 7))
+    assert lines[0].startswith(f"! view 0 → 1: 2 of 3 votes for r1   {legend}")
