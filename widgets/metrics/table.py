@@ -144,6 +144,8 @@ class MetricTable(LineList):
         selected = self._metrics[self.cursor or 0] if self.has_cursor and self.selected_metric else None
         caveat = luck_caveat(self._metrics) if header and selected is None else ()
         texts = [_first_that_fits(caveat, width)] if caveat else []
+        if selected is None and free > len(texts) and (left_out := len(self._given) - self.rows):
+            texts.insert(0, f"+{left_out} more")
         if selected is not None:
             lines = wrap(clean(selected.description), max(10, width - 1))
             texts += clip_lines(lines, max(1, height // 4, free - len(texts)), width - 1)

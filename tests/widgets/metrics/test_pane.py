@@ -395,7 +395,7 @@ async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_o
         pane.show(tuple(replace(RISING, name=label, label=label, control="9", luck="mining") for label in labels))
         await pilot.pause()
         lines = [line.removesuffix("8│   9").strip() for line in screen(pane.table)[1:] if line]
-        assert lines == ["height", "stale rate", "reorgs", "includes mining luck"]
+        assert lines == ["height", "stale rate", "reorgs", "+1 more", "includes mining luck"]
         assert pane.corner == "3 of 4"
 
 
