@@ -153,7 +153,7 @@ def test_touch_is_enough_for_the_main_job(browser, site):
         tab.tap("Proof of work", until="─ Proof of work")
         tab.tap("enter Run", until="Block tree")
         tab.tap("(?<=space )Pause", until="PAUSED")
-        tab.tap(r"(?<=\n )miner-3 +\w", until="▌ miner-3")
+        tab.tap(r"(?<=\n│ )miner-3 +\w", until="▌ miner-3")
         tab.tap("c Crash", until="miner-3 crashed")
         tab.tap("i Actions", until="Repairs")
         tab.tap("Restart miner-3(?= +Recover)", until="miner-3 restarted")
