@@ -75,12 +75,11 @@ def _listed_merges(part: Convergence, room: int, selected: str) -> list[Converge
 
 
 def _legend(part: Convergence, hidden: int) -> list[LegendEntry]:
-    entries = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
-    if any(row.differs for row in part.rows):
-        entries.append(LegendEntry(_DIFFERS, "warn", f"differs from {part.rows[0].name}"))
-    if not part.is_brief and len({row.clock for row in part.rows}) > 1:
-        entries.append(LegendEntry(_BEHIND, "warn", "lacks updates"))
-    return entries
+    """Return the legend. Its marks come and go with each update, so it names them even while they are not drawn."""
+    more = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
+    differs = [LegendEntry(_DIFFERS, "warn", f"differs from {row.name}") for row in part.rows[:1]]
+    behind = [] if part.is_brief else [LegendEntry(_BEHIND, "warn", "lacks updates")]
+    return [*more, *differs, *behind]
 
 
 def _merges_heading(part: Convergence, merges: list[ConvergenceMerge]) -> Line:

@@ -99,10 +99,13 @@ def _draw_votes(sheet: Sheet, part: Polls, poll: Poll, x: int, y: int, voter_wid
 
 
 def _draw_legend(sheet: Sheet, legend_cells: Sequence[MatrixCell], votes: bytes, title_width: int) -> None:
-    """Draw the legend of `votes`. If it does not fit, prefer the later entries, which are harder to guess."""
+    """Draw the legend. If it does not fit, prefer the entries in `votes`, and later ones, which are harder to guess.
+
+    Unused entries stay, because a legend that followed each vote would flicker.
+    """
     entries: dict[int, Line] = {}
     room = sheet.width - title_width - 1 if title_width else sheet.width + _GAP  # the first gap may be cut off
-    for index in reversed([index for index in range(len(legend_cells)) if index in votes]):
+    for index in sorted(range(len(legend_cells)), key=lambda index: (index not in votes, -index)):
         entry: Line = [
             ("  ", "plain"),
             (legend_cells[index].glyph, legend_cells[index].tone),
