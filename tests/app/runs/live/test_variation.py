@@ -109,6 +109,16 @@ async def test_key_same_asks_for_one_change_and_shows_both_runs(size: tuple[int,
     assert kept.about.startswith("without crash a-01, 2")
 
 
+async def test_an_empty_seed_is_reported_in_its_field() -> None:
+    async with open_live_screen() as (_, pilot):
+        await press(pilot, "V")
+        pilot.app.screen.query_one("#input-seed").focus()
+        await press(pilot, "backspace", "enter")
+        assert isinstance(pilot.app.screen, VaryDialog)
+        assert "✗ seed" in screen_text(pilot.app)
+        assert "random " not in screen_text(pilot.app)
+
+
 async def test_key_same_takes_enumerations_from_a_list() -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "V", "down", "down", "right", "enter")
