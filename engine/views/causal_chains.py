@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from engine.base.duration import brief_duration
 from engine.base.viewdata.passages import Fate
-from engine.runtime.events import KIND, NOBODY, NUMBER, TARGET, Continuation, Kind
+from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, TARGET, Continuation, Kind
 from engine.runtime.trace.trace import Noted, Trace, TraceEvent, event_label
 from engine.views.messages.sequence import describe_fate
 
@@ -85,6 +85,18 @@ def first_event_about(trace: Trace, key: str) -> int:
         for name, value in note.data.items():
             if (name == field and str(value) == number) if field else _refers_to(value, key):
                 return note.index
+    return 0
+
+
+def first_message_about(trace: Trace, key: str) -> int:
+    """Return the index of the first message with the field that `key` names, such as `seq 7`, or 0 if there is none.
+
+    Work that is still in progress has messages, but may have no note yet.
+    """
+    field, _, number = key.rpartition(" ")
+    for index, _, entry in trace.raw_entries() if field else ():
+        if not isinstance(entry, Noted) and str(getattr(entry[MESSAGE], field, "")) == number:
+            return index
     return 0
 
 

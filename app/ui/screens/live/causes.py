@@ -23,7 +23,7 @@ from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import CAUSE
 from engine.runtime.trace.trace import TraceEvent
 from engine.tools.explanation.symptom import Symptom, symptom_at, symptom_of, violated
-from engine.views.causal_chains import causal_chain, first_event_about, last_change_of_agent
+from engine.views.causal_chains import causal_chain, first_event_about, first_message_about, last_change_of_agent
 from engine.views.causes import events_of
 from engine.views.headline import BROKEN
 from widgets.inspector.message_details import item_lines, page_lines
@@ -194,7 +194,7 @@ class CauseController:
         except SCENARIO_ERRORS as error:
             self._host.inform(describe_scenario_error(sim.scenario, "item_event()", error))
             index = 0
-        return index or first_event_about(sim.trace, key)
+        return index or first_event_about(sim.trace, key) or first_message_about(sim.trace, key)
 
     def _list_traced_causes(self, target: TraceTarget) -> None:
         causes = self._run.framer.causes
