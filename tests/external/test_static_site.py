@@ -174,6 +174,8 @@ def test_every_export_downloads_except_png_and_gif(window, site, tmp_path):
         tab.click("gossip-7.")
         if name in ("png", "gif"):
             tab.press("Enter", until=f"{name.upper()} export is not available")
+            tab.press("Escape")
+            tab.wait_until(lambda: "Export the run" not in tab.text)
         else:
             assert (b"coverage" if name == "csv" else b"a-0") in tab.download(tmp_path).read_bytes()
 

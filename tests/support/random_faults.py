@@ -39,7 +39,8 @@ class Row(NamedTuple):
     def rounding(self):
         """The error that the drawn digits of the value allow. A narrow row rounds a value that is already rounded."""
         digits = re.match(r"[-\d,]*\.?(\d*)", self.value)[1]
-        return 0.55 * 10 ** -(len(digits) + 2 if self.value.endswith("%") else max(1, len(digits)))
+        least = 0 if re.match(r" *\d\d(?![\d.])", self.control) else 1  # both values have the format of the larger
+        return 0.55 * 10 ** -(len(digits) + 2 if self.value.endswith("%") else max(least, len(digits)))
 
 
 class Drawn(NamedTuple):

@@ -35,7 +35,7 @@ def test_an_unchanged_file_is_continued(tmp_path):
     assert autosave.reopen() == ""
     driver.apply(parse("crash a-03"))
     autosave.close()
-    assert "crash a-03" in file.read_text()
+    assert "crash a-03" in file.read_text(encoding="utf-8")
 
 
 @pytest.mark.posix
