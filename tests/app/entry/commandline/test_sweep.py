@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import json
+import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -211,8 +212,9 @@ def test_an_invariant_can_be_charted(capsys: pytest.CaptureFixture[str], relay: 
     ],
 )
 def test_invalid_options_give_a_one_line_error(
-    capsys: pytest.CaptureFixture[str], relay: str, args: list[str], message: str
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, relay: str, args: list[str], message: str
 ) -> None:
+    monkeypatch.setitem(sys.modules, "pyarrow", None)  # as if it were not installed
     error = error_of(capsys, relay, *args)
     assert message in error
     assert error.count("\n") == 1
