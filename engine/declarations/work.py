@@ -1,13 +1,4 @@
-"""The progress of a run: how much work it has completed, and how much waits.
-
-def measure_work(sim):
-    waiting = sum(client.request is not None for client in sim.alive(Client))
-    return Work("request", "committed", sim.meters.value("committed"), waiting)
-
-class Bank(Scenario):
-    @liveness(work=measure_work)
-    def requests_commit(self, sim): ...
-"""
+"""The progress of a run: how much work it has completed, and how much waits."""
 
 from __future__ import annotations
 
