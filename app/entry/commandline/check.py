@@ -29,9 +29,11 @@ from engine.base.commands.grammar import parse
 from engine.base.commands.selection import suggest
 from engine.base.errors import CommandError, ParameterError, ScenarioError, StateError, SwarmscopeError
 from engine.base.streams import Stream
+from engine.base.viewdata.guide import FaultToTry
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.authoring.validation import errors_attributed_to
 from engine.declarations.compliance.derivation import protocol_of
+from engine.declarations.decorators import Experiment, InvariantSpec
 from engine.declarations.params import specs
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TARGET
@@ -92,11 +94,19 @@ class Subject(Struct, frozen=True):
 
 
 class Check(Struct, frozen=True):
-    """A check: its name, the property that it tests (`promise`), and the function that looks for a problem."""
+    """A check: its name, the property that it tests (`promise`), and the function that looks for a problem.
+
+    `examined` returns the declarations of a scenario that the check tests, if a scenario can have none.
+    """
 
     name: str
     promise: str
     find: Callable[[Subject], Problem | None]
+    examined: Callable[[type[Scenario]], Sequence[object]] | None = None
+
+    def applies_to(self, kind: type[Scenario]) -> bool:
+        """Return whether the scenario has anything that could fail this check."""
+        return self.examined is None or bool(self.examined(kind))
 
 
 def run_checks(subject: Subject, checks: Sequence[Check] | None = None) -> Iterator[tuple[Check, Problem | None]]:
@@ -164,7 +174,7 @@ def check_help_texts(subject: Subject) -> Problem | None:
 
 def check_guide(subject: Subject) -> Problem | None:
     """Check that each fault that the guide declares has its stated effect, with the demo preset and a fixed seed."""
-    for fault in declared_guide(subject.kind).faults:
+    for fault in _guide_faults(subject.kind):
         try:
             claim = next(false_claims(subject.kind, fault, GUIDE_SEED), "")
         except CommandError as error:
@@ -172,6 +182,10 @@ def check_guide(subject: Subject) -> Problem | None:
         if claim:
             return Problem(f"the fault {fault.title!r} of the guide: {claim}", GUIDE_SEED)
     return None
+
+
+def _guide_faults(kind: type[Scenario]) -> Sequence[FaultToTry]:
+    return declared_guide(kind).faults
 
 
 def check_displays(subject: Subject) -> Problem | None:
@@ -384,15 +398,8 @@ def _run_with_random_faults(
 
 
 def check_invariant_triggers(subject: Subject) -> Problem | None:
-    """Check that every safety invariant listens for a kind of note that occurs. Otherwise it could never fail.
-
-    An invariant that is inherited from a built-in scenario is checked there.
-    """
-    bases = [base for base in subject.kind.__mro__[1:] if _is_built_in(base)]
-    inherited = [spec for base in bases for spec in base.invariants]
-    untriggered = [
-        spec for spec in subject.kind.invariants if spec.kind == "safety" and spec.on and spec not in inherited
-    ]
+    """Check that every safety invariant listens for a kind of note that occurs. Otherwise it could never fail."""
+    untriggered = _invariants_on_notes(subject.kind)
     note_kinds: set[str] = set()
     for sim in chain((sim for sim, _ in _run_with_random_faults(subject)), _run_experiments(subject)):
         note_kinds.update([note.kind for note in sim.trace.notes], sim.typed_note_kinds())
@@ -404,18 +411,28 @@ def check_invariant_triggers(subject: Subject) -> Problem | None:
     return Problem(f"the invariant {untriggered[0].name} listens for {on!r} notes, which never occur{hint}")
 
 
+def _invariants_on_notes(kind: type[Scenario]) -> list[InvariantSpec]:
+    """Return the safety invariants that listen for notes. One inherited from a built-in scenario is checked there."""
+    inherited = [spec for base in kind.__mro__[1:] if _is_built_in(base) for spec in base.invariants]
+    return [spec for spec in kind.invariants if spec.kind == "safety" and spec.on and spec not in inherited]
+
+
 def _is_built_in(kind: type) -> TypeGuard[type[Scenario]]:
     return issubclass(kind, Scenario) and kind.__module__.startswith("scenarios.") and "name" in vars(kind)
 
 
 def check_tutorials(subject: Subject) -> Problem | None:
     """Return the problem of the first tutorial that does not complete, if any."""
-    for tutorial in [experiment for experiment in subject.kind.experiments if experiment.steps]:
+    for tutorial in _tutorials(subject.kind):
         try:
             play_headless(subject.kind, tutorial, tutorial.seed)
         except (ScenarioError, CommandError, StateError) as error:
             return Problem(str(error))
     return None
+
+
+def _tutorials(kind: type[Scenario]) -> list[Experiment]:
+    return [experiment for experiment in kind.experiments if experiment.steps]
 
 
 def _run_experiments(subject: Subject) -> Iterator[Simulation]:
@@ -445,9 +462,14 @@ CHECKS = (
         f"{FAULT_RUNS} runs with random faults violate no safety invariant; hunt tries more",
         check_safety,
     ),
-    Check("tours", "every tutorial can be completed", check_tutorials),
-    Check("guide", "every fault of the guide has its stated effect", check_guide),
-    Check("invariants", "every safety invariant listens for a note that occurs", check_invariant_triggers),
+    Check("tours", "every tutorial can be completed", check_tutorials, _tutorials),
+    Check("guide", "every fault of the guide has its stated effect", check_guide, _guide_faults),
+    Check(
+        "invariants",
+        "every safety invariant listens for a note that occurs",
+        check_invariant_triggers,
+        _invariants_on_notes,
+    ),
 )
 
 
@@ -462,7 +484,8 @@ def check_result_data(check: Check, problem: Problem | None) -> Data:
 
     Keys:
         name, promise: The name of the check, and the property that it tests.
-        passed: Whether the scenario has that property.
+        passed: Whether the scenario has that property. It is true if there is nothing to test, such as no tutorial;
+            the text output omits such a check.
         problem: What went wrong; empty if the check passed.
         seed, params, script: The inputs that reproduce the problem; null or empty if the check passed.
     """

@@ -130,6 +130,22 @@ def test_an_infinite_loop_is_reported_and_ends_the_checks(write: Write, capsys: 
     assert "is stuck in event" in last["problem"]
 
 
+@pytest.mark.parametrize(
+    ("name", "declaration"), [("tours", "experiments = "), ("guide", "guide = "), ("invariants", "invariants = ")]
+)
+def test_a_check_with_nothing_to_test_is_listed_only_in_json(name, declaration, write, capsys, monkeypatch):
+    [optional] = [one for one in CHECKS if one.name == name]
+    monkeypatch.setattr(check, "CHECKS", (optional,))
+    main(["check", write("whole.py", SOUND)])
+    assert f"✓ {optional.promise}" in capsys.readouterr().out
+
+    file = write("bare.py", SOUND.replace(declaration, f"# {declaration}"))
+    assert main(["check", file]) == 0
+    assert optional.promise not in capsys.readouterr().out
+    main(["check", file, "--json"])
+    assert [(one["name"], one["passed"]) for one in json.loads(capsys.readouterr().out)["checks"]] == [(name, True)]
+
+
 def test_two_runs_side_by_side_are_not_checked(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "finality"]) == 2
     assert "check each of its scenarios separately" in capsys.readouterr().err
