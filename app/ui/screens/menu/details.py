@@ -137,7 +137,8 @@ class EntryDetails(Vertical):
         if overrides is None and self.form is not None:
             return
         overrides = overrides or UNCHANGED
-        self.preview.play(launcher.kind, launcher.preview_params(overrides), launcher.seed(overrides))
+        params, seed = launcher.preview_params(overrides), launcher.seed(overrides)
+        self.preview.play(launcher.kind, params, seed, launcher.PREVIEW_TITLE)
         hints = [self._hint("menu.hunt"), self._hint("menu.copy")]
         self._command.update(Content.assemble(*hints, f"$ {launcher.command(overrides)}"))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 from msgspec.structs import replace
 
@@ -33,6 +33,8 @@ UNCHANGED = Overrides()
 
 class Launcher(ABC):
     """Starts one kind of run. Launchers with the same `key` share their overrides."""
+
+    PREVIEW_TITLE: ClassVar[str] = "preview"
 
     def __init__(self, scenario: str, key: str, seed: int | None = None) -> None:
         self.scenario = scenario
@@ -131,6 +133,8 @@ class ExperimentLauncher(Launcher):
 
 class SavedRunLauncher(Launcher):
     """Replays a saved run. With overrides, it starts a new run that has the saved run's other parameters."""
+
+    PREVIEW_TITLE = "preview without faults"  # The preview has the run's seed and parameters, but not its commands.
 
     def __init__(self, run: RecentRun) -> None:
         super().__init__(run.scenario, key=run.file or repr(run.inputs), seed=run.seed)

@@ -68,7 +68,7 @@ class PreviewRun:
         """The number of agents, the seed and the virtual time."""
         sim = self._sims[0]
         tenths = sim.now // (SECOND // 10) * (SECOND // 10)
-        return f"preview · {plural(len(sim.agents), 'agent')} · seed {self._seed} · {format_duration(tenths)}"
+        return f"{plural(len(sim.agents), 'agent')} · seed {self._seed} · {format_duration(tenths)}"
 
     def advance(self) -> None:
         """Run the simulation up to the next frame."""
@@ -93,7 +93,8 @@ class Preview(MainViewPane):
         super().__init__(number=None, id="menu-preview")
         self.disabled = True  # takes neither the focus nor clicks
         self.force_animation = False
-        self._key = ""  # identifies the scenario, parameters and seed on display
+        self._key = ""  # identifies the title, scenario, parameters and seed on display
+        self._corner_title = ""
         self._run: PreviewRun | None = None
         self._start_timer: TimerHandle | None = None  # set from `play` until the run starts
         self._frame_timer: Timer | None = None  # set while there is a run
@@ -110,14 +111,18 @@ class Preview(MainViewPane):
         app: Any = self.app
         return self.force_animation or not (app.is_headless or app.no_color or app.animation_level == "none")
 
-    def play(self, scenario: type[Scenario], params: Mapping[str, Any], seed: int | None) -> None:
-        """Start a run after `START_DELAY_S`, or show its last frame if it has been played before."""
+    def play(self, scenario: type[Scenario], params: Mapping[str, Any], seed: int | None, title: str) -> None:
+        """Start a run after `START_DELAY_S`, or show its last frame if it has been played before.
+
+        `title` precedes the run's caption, and replaces it in a narrow pane.
+        """
         run_seed = DEFAULT_SEED if seed is None else seed
-        key = f"{scenario.name} {run_seed} {sorted(params.items())}"
+        key = f"{title} {scenario.name} {run_seed} {sorted(params.items())}"
         if key == self._key:
             return
         self.clear()
         self._key = key
+        self._corner_title = title
         if key in self._last_frames:
             self._draw(*self._last_frames[key])
         else:
@@ -182,7 +187,8 @@ class Preview(MainViewPane):
         self.show_error("")
         self.remove_class("-empty")
         self.show(view)
-        self.set_corner(caption, caption.partition(" ")[0])
+        title = self._corner_title if caption else ""
+        self.set_corner(caption and f"{title} · {caption}", title)
 
     def _stop_with_error(self, message: str) -> None:
         self._stop()

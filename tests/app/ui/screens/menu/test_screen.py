@@ -605,6 +605,16 @@ async def test_a_run_started_from_the_shell_returns_to_a_complete_menu() -> None
         assert "1 Gossip" in screen_text(app) and "preview · " in screen_text(app)
 
 
+@pytest.mark.integration
+@pytest.mark.parametrize("size", [(80, 24), (200, 55)])
+async def test_the_preview_of_a_saved_run_says_that_it_has_no_faults(size) -> None:
+    remember_run(Session("gossip", {"agents": 6}, 7), "Gossip")
+    async with open_menu(size=size) as (_, pilot):
+        assert "preview · " in screen_text(pilot.app)
+        await press(pilot, "tab", "tab")
+        assert "preview without faults" in screen_text(pilot.app)
+
+
 FIRST_PAINT = """
 import asyncio, sys
 import app.entry.commandline.cli
