@@ -5,7 +5,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from textual.widgets import Button, OptionList, Select
+from textual.widgets import Button, Input, OptionList, Select
 
 from app.ui.screens.dialog import NOTHING_CHANGED
 from app.ui.screens.dialog_keys import DialogKeys
@@ -100,6 +100,22 @@ async def test_all_forms_obey_the_same_keys(name):
 
         await press(pilot, "escape")
         assert (pilot.app.screen, screen_state(screen), screen.sim.commands) == (screen, before, [])
+
+
+@pytest.mark.parametrize(
+    ("name", "key"),
+    [("LinkDialog", "1"), ("PartitionDialog", "space"), ("ExportDialog", "right"), ("CommandFormDialog", "1")],
+)
+async def test_an_error_stays_until_a_value_changes(name, key):
+    async with open_live_screen({"clients": 1}, scenario="pbft", size=NARROW) as (screen, pilot):
+        dialog = await open_form(screen, pilot, name)
+        dialog.show_error("the value is wrong")
+        dialog.post_message(Input.Changed(Input(), "a change that the error has already seen"))
+        await press(pilot, "down", "up")
+        assert "the value is wrong" in screen_text(pilot.app)
+
+        await press(pilot, key)
+        assert "the value is wrong" not in screen_text(pilot.app)
 
 
 async def test_a_run_that_was_playing_plays_again_after_a_comparison():
