@@ -56,7 +56,7 @@ class Verdict(NamedTuple):
     compared_for: int | None = None
     """The µs from the first fault on over which the work was compared, if a reader could assume a longer time."""
     no_less_work: str = ""
-    """The claim that stands in for the effects if there are none, such as `no fewer tasks completed`."""
+    """The claim that stands in for the effects if there are none, such as `no decrease in tasks completed`."""
     luck: str = ""
     """A random process, such as mining, that any fault changes, so that the work differs by chance."""
 
@@ -136,7 +136,7 @@ class _Comparison:
             return verdict._replace(unknown=NO_WORK)
         work = run.totals.work
         return verdict._replace(
-            no_less_work=f"no fewer {plural_noun(work.noun)} {work.verb}",
+            no_less_work=f"no decrease in {plural_noun(work.noun)} {work.verb}",
             remark=_limit_of_comparison(run.totals, control),
         )
 

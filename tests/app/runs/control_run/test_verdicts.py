@@ -44,7 +44,8 @@ def test_a_violation_comes_first_and_falsified_updates_are_not_work():
 def test_a_violation_that_the_control_has_too_is_not_charged():
     script = "at 1s byzantine a-05 liar; at 8s byzantine a-05 honest; at 20s slow a-01 1.1x; at 20.1s slow a-01 1x"
     assert verdicts_of("gossip", 2, script, 21)[-1]["text"] == (
-        "Cost of “slow a-01 1.1x”: no fewer deliveries made; one-text-per-version is violated without this fault too"
+        "Cost of “slow a-01 1.1x”: no decrease in deliveries made; "
+        "one-text-per-version is violated without this fault too"
     )
 
 
@@ -64,7 +65,10 @@ def test_more_work_than_the_control_is_no_cost():
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_later_luck_in_mining_is_not_charged_to_a_brief_crash(seed):
     (verdict,) = verdicts_of("pow", seed, "at 34s crash miner-3; at 35s restart miner-3", 200)
-    assert (verdict["time"], verdict["text"]) == (35, "Cost of “crash miner-3”: no fewer blocks added to the chain")
+    assert (verdict["time"], verdict["text"]) == (
+        35,
+        "Cost of “crash miner-3”: no decrease in blocks added to the chain",
+    )
 
 
 @pytest.mark.integration
@@ -79,7 +83,10 @@ def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
 
 def test_a_lease_that_expires_after_the_repair_replaces_the_verdict():
     verdicts = verdicts_of("auction", 4, "at 14s crash c-03; at 15s restart c-03", 28)
-    assert [one["text"].partition(": ")[2] for one in verdicts] == ["no fewer tasks completed", "1 lease lost so far"]
+    assert [one["text"].partition(": ")[2] for one in verdicts] == [
+        "no decrease in tasks completed",
+        "1 lease lost so far",
+    ]
 
 
 def test_a_lasting_stall_is_measured_to_the_end_of_the_run():
@@ -123,7 +130,7 @@ def test_the_control_omits_every_edited_message():
 def test_work_that_a_hold_prevents_is_not_charged_to_a_fault():
     script = "at 2s slow r3 1.01x; at 2.1s hold request; at 4s fire c-1; at 8s slow r3 1x"
     assert done("pbft", 1, script, 8) < done("pbft", 1, "", 8) - 10
-    assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "Cost of “slow r3 1.01x”: no fewer requests committed"
+    assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "Cost of “slow r3 1.01x”: no decrease in requests committed"
 
 
 @pytest.mark.parametrize(

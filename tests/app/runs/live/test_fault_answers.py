@@ -164,7 +164,7 @@ def test_a_double_spend_ends_with_its_outcome(seed, outcome):
     lines = statuses("pow", seed, [(31.5, "double-spend miner-1 miner-2 2")], 35)
     about_the_attack = [line for line in lines if re.match("Double spend|Cost of", line)]
     assert outcome in about_the_attack[-1]
-    assert not [line for line in lines if "no fewer" in line or "repair" in line]
+    assert not [line for line in lines if "no decrease in" in line or "repair" in line]
 
 
 @pytest.mark.integration
@@ -184,7 +184,7 @@ def test_a_shill_is_reported_with_what_the_contractors_have_lost():
     lines = statuses("auction", 12, [(6.3, "byzantine m-1 shill")], 16)
     losses = list(map(float, re.findall(r"Fake bids have cost the contractors ([\d.]+)", "\n".join(lines))))
     assert 0 < losses[0] < losses[-1]
-    assert not [line for line in lines if "no fewer" in line]
+    assert not [line for line in lines if "no decrease in" in line]
 
 
 @pytest.mark.integration
