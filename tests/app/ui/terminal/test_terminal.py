@@ -18,13 +18,19 @@ from tests.support.paths import ROOT
 
 pytestmark = [pytest.mark.posix, pytest.mark.terminal]
 
+START_WITH_FIXED_SEED = """
+import sys, swarmscope, app.runs.live.session
+app.runs.live.session.random_seed = lambda: 7
+sys.exit(swarmscope.main())
+"""
+
 
 def test_a_session_from_the_menu_through_faults_and_back(terminal: Open) -> None:
-    here = terminal()
+    here = terminal(program=(sys.executable, "-c", START_WITH_FIXED_SEED))
     here.wait_for("[Scenarios]", "1 Gossip", "Demers", "enter Run")
     assert here.modes()["alternate screen"] and here.modes()["cursor hidden"]
     here.press("1")
-    here.wait_for("gossip", "16 agents", "3 Messages", "1 Propagation", "5 Events")
+    here.wait_for("gossip", "seed 7", "16 agents", "3 Messages", "1 Propagation", "5 Events")
     here.press("space")
     here.wait_for("PAUSED")
     here.press("2")
@@ -288,7 +294,7 @@ def test_an_agent_that_raises_does_not_end_the_run(terminal: Open, relay: str) -
 
 
 def test_a_custom_scenario_is_played(terminal: Open, relay: str) -> None:
-    here = terminal("play", relay, "--paused")
+    here = terminal("play", relay, "--seed", "7", "--paused")
     here.wait_for("relay", "4 agents", "r-1", "1 Relay race")
     here.press("q")
     assert here.status() == 0
