@@ -9,6 +9,7 @@ from itertools import chain
 
 from msgspec.structs import replace
 
+from engine.base.commands.values import quote
 from engine.base.duration import SECOND, ceil_div
 from engine.base.errors import ParameterError
 from engine.declarations.authoring.overrides import declared_by
@@ -33,6 +34,7 @@ from engine.tools.hunt.verdicts import Verdicts
 MAX_TOTAL_EVENTS = 1_000_000  # of the first stage
 MIN_REFINEMENT_EVENTS = 50_000  # the second stage may take this many, or as many as the first took
 _TIME_PREFIX = re.compile(r"^at (?:event )?\S+ ")
+_FAULT_OF_GROUP = re.compile(r"(crash|freeze) (\*|role:\S+)")
 _NAME_LIST = re.compile(r"[^\s,]+(?:,[^\s,]+)+")
 
 
@@ -113,7 +115,7 @@ class Shrinker:
                 self._drop_fault_with_other_seeds()
 
     def _refine(self) -> None:
-        """Shorten the outages and name the messages. That can make further faults unnecessary."""
+        """Shorten the outages, and name the messages and agents. That can make further faults unnecessary."""
         self._shorten_outages()
         for steady in STEADY_FAULTS:
             if any(steady.setting.match(fault.text) for fault in self._faults):
@@ -124,6 +126,19 @@ class Shrinker:
         if any(map(has_message_number, self._faults)) and self._has_budget():
             self._simplify_each_fault(self._message_log(self.best).named)
         self._simplify_each_fault(_rounded_faults)
+        self._simplify_each_fault(self._faults_of_subgroups)
+
+    def _faults_of_subgroups(self, fault: Fault) -> Iterator[Fault]:
+        """For a crash or a freeze of all agents or of whole roles, yield that of each agent, and then of each role."""
+        if not (match := _FAULT_OF_GROUP.fullmatch(fault.text)):
+            return
+        verb, group = match.groups()
+        agents = self._space.setup(self.best.schedule.params).survey.agents
+        roles = {f"role:{quote(role)}": names for role, names in agents.items()}
+        selected = [role for role in roles if group == "*" or role in group.split(",")]
+        single_agents = [quote(name) for role in selected for name in roles[role]]
+        for subgroup in single_agents + (selected if len(selected) > 1 else []):
+            yield Fault(fault.at, f"{verb} {subgroup}")
 
     def _has_budget(self) -> bool:
         return self.trials < self._trial_limit and self._events < self._event_limit and bool(self._should_continue())

@@ -88,6 +88,27 @@ class Shopping(Scenario):
         return "" if sim.agents[0].has_receipt else "no receipt"
 
 
+class ForgetfulShop(Shop):
+    """Ships an order once, unless a crash makes it forget that."""
+
+    def __init__(self, params):
+        self.has_shipped = False
+
+    def on_order(self, sender, order):
+        if not self.has_shipped:
+            self.ctx.note(Shipped())
+        self.has_shipped = True
+        self.ctx.send(sender, Receipt())
+
+
+class DurableCustomer(Customer):
+    durable = ("attempts", "has_receipt")
+
+
+class ForgetfulShopping(Shopping):
+    roles = (Role("customer", DurableCustomer, 1), Role("shop", ForgetfulShop, 1))
+
+
 def minimized(invariant: str, repair_at: int, *faults: Fault) -> TrialResult:
     space = SearchSpace(Shopping, {}, invariant=invariant)
     found = Verdicts(space).decide(space.base.run(Schedule(0, {}, faults, repair_at)))
@@ -105,6 +126,14 @@ def test_an_outage_of_a_liveness_violation_is_shortened_at_both_ends(fault, repa
     assert commands(result) == [fault, repair]
     assert 4 * SECOND <= result.schedule.faults[0].at < 5.1 * SECOND
     assert 9 * SECOND < result.schedule.repair_at <= 11 * SECOND
+
+
+@pytest.mark.parametrize("group", ["*", "role:forgetful-shop", "role:durable-customer,role:forgetful-shop"])
+def test_a_crash_of_a_group_becomes_a_crash_of_the_agent_that_matters(group):
+    space = SearchSpace(ForgetfulShopping, {}, invariant="ships-once")
+    faults = Fault(5 * SECOND, "loss 100% shop > customer"), Fault(6 * SECOND, f"crash {group}")
+    found = Verdicts(space).decide(space.base.run(Schedule(0, {}, faults, 6 * SECOND + 1)))
+    assert "crash shop" in commands(Shrinker(space, found).shrink())
 
 
 def test_steady_loss_becomes_the_drops_that_matter():
