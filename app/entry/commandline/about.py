@@ -91,7 +91,7 @@ def check(
     subject = Subject(scenario, scenario_class, params, seed or 0)
     for entry, problem in run_checks(subject):
         reports.append(check_result_data(entry, problem))
-        if not as_json and (problem is not None or entry.applies_to(scenario_class)):
+        if not as_json and (problem is not None or entry.applies_to(subject)):
             print_text(format_check_result(reports[-1]))
     has_passed = all(entry["passed"] for entry in reports)
     evidence = subject.evidence

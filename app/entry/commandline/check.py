@@ -96,17 +96,17 @@ class Subject(Struct, frozen=True):
 class Check(Struct, frozen=True):
     """A check: its name, the property that it tests (`promise`), and the function that looks for a problem.
 
-    `examined` returns the declarations of a scenario that the check tests, if a scenario can have none.
+    `examined` returns the things that the check tests, if a scenario can have none.
     """
 
     name: str
     promise: str
     find: Callable[[Subject], Problem | None]
-    examined: Callable[[type[Scenario]], Sequence[object]] | None = None
+    examined: Callable[[Subject], Sequence[object]] | None = None
 
-    def applies_to(self, kind: type[Scenario]) -> bool:
+    def applies_to(self, subject: Subject) -> bool:
         """Return whether the scenario has anything that could fail this check."""
-        return self.examined is None or bool(self.examined(kind))
+        return self.examined is None or bool(self.examined(subject))
 
 
 def run_checks(subject: Subject, checks: Sequence[Check] | None = None) -> Iterator[tuple[Check, Problem | None]]:
@@ -174,7 +174,7 @@ def check_help_texts(subject: Subject) -> Problem | None:
 
 def check_guide(subject: Subject) -> Problem | None:
     """Check that each fault that the guide declares has its stated effect, with the demo preset and a fixed seed."""
-    for fault in _guide_faults(subject.kind):
+    for fault in _guide_faults(subject):
         try:
             claim = next(false_claims(subject.kind, fault, GUIDE_SEED), "")
         except CommandError as error:
@@ -184,8 +184,8 @@ def check_guide(subject: Subject) -> Problem | None:
     return None
 
 
-def _guide_faults(kind: type[Scenario]) -> Sequence[FaultToTry]:
-    return declared_guide(kind).faults
+def _guide_faults(subject: Subject) -> Sequence[FaultToTry]:
+    return declared_guide(subject.kind).faults
 
 
 def check_displays(subject: Subject) -> Problem | None:
@@ -306,14 +306,19 @@ def check_topologies(subject: Subject) -> Problem | None:
 
 
 def check_sizes(subject: Subject) -> Problem | None:
-    """Check the scenario with the minimum number of agents, and with 100 times the default."""
+    """Check the scenario with the minimum number of agents, and with 100 times the default or else the maximum."""
+    return _check_variants(subject, _extreme_sizes(subject))
+
+
+def _extreme_sizes(subject: Subject) -> list[dict[str, Any]]:
+    """Return a small and a large setting of each parameter that determines the number of agents."""
     variants = []
     for spec in specs(subject.kind.Params):
         if spec.type == "integer" and _sets_agent_count(subject, spec.name, spec.default):
             scaled = SIZE_FACTOR * spec.default
             variants.append({spec.name: spec.low if spec.low is not None else 1})
             variants.append({spec.name: scaled if spec.high is None else min(int(spec.high), scaled)})
-    return _check_variants(subject, variants)
+    return variants
 
 
 def check_faults(subject: Subject) -> Problem | None:
@@ -399,7 +404,7 @@ def _run_with_random_faults(
 
 def check_invariant_triggers(subject: Subject) -> Problem | None:
     """Check that every safety invariant listens for a kind of note that occurs. Otherwise it could never fail."""
-    untriggered = _invariants_on_notes(subject.kind)
+    untriggered = _invariants_on_notes(subject)
     note_kinds: set[str] = set()
     for sim in chain((sim for sim, _ in _run_with_random_faults(subject)), _run_experiments(subject)):
         note_kinds.update([note.kind for note in sim.trace.notes], sim.typed_note_kinds())
@@ -411,8 +416,9 @@ def check_invariant_triggers(subject: Subject) -> Problem | None:
     return Problem(f"the invariant {untriggered[0].name} listens for {on!r} notes, which never occur{hint}")
 
 
-def _invariants_on_notes(kind: type[Scenario]) -> list[InvariantSpec]:
+def _invariants_on_notes(subject: Subject) -> list[InvariantSpec]:
     """Return the safety invariants that listen for notes. One inherited from a built-in scenario is checked there."""
+    kind = subject.kind
     inherited = [spec for base in kind.__mro__[1:] if _is_built_in(base) for spec in base.invariants]
     return [spec for spec in kind.invariants if spec.kind == "safety" and spec.on and spec not in inherited]
 
@@ -423,7 +429,7 @@ def _is_built_in(kind: type) -> TypeGuard[type[Scenario]]:
 
 def check_tutorials(subject: Subject) -> Problem | None:
     """Return the problem of the first tutorial that does not complete, if any."""
-    for tutorial in _tutorials(subject.kind):
+    for tutorial in _tutorials(subject):
         try:
             play_headless(subject.kind, tutorial, tutorial.seed)
         except (ScenarioError, CommandError, StateError) as error:
@@ -431,8 +437,8 @@ def check_tutorials(subject: Subject) -> Problem | None:
     return None
 
 
-def _tutorials(kind: type[Scenario]) -> list[Experiment]:
-    return [experiment for experiment in kind.experiments if experiment.steps]
+def _tutorials(subject: Subject) -> list[Experiment]:
+    return [experiment for experiment in subject.kind.experiments if experiment.steps]
 
 
 def _run_experiments(subject: Subject) -> Iterator[Simulation]:
@@ -454,8 +460,13 @@ CHECKS = (
     Check("looking", "displaying a run does not change it", check_views),
     Check("displays", "the display of every message and agent names values that exist", check_displays),
     Check("messages", "messages are not modified after they are sent", check_message_immutability),
-    Check("topologies", "the scenario runs on every topology", check_topologies),
-    Check("sizes", "the scenario runs with the minimum number of agents and with 100 times the default", check_sizes),
+    Check("topologies", "the scenario runs on every topology that it accepts", check_topologies),
+    Check(
+        "sizes",
+        "the scenario runs with the fewest agents that it accepts, and with the most, up to 100 times the default",
+        check_sizes,
+        _extreme_sizes,
+    ),
     Check("faults", "random faults cause no exception", check_faults),
     Check(
         "safety",

@@ -131,15 +131,21 @@ def test_an_infinite_loop_is_reported_and_ends_the_checks(write: Write, capsys: 
 
 
 @pytest.mark.parametrize(
-    ("name", "declaration"), [("tours", "experiments = "), ("guide", "guide = "), ("invariants", "invariants = ")]
+    ("name", "present", "absent"),
+    [
+        ("tours", "experiments = ", "# "),
+        ("guide", "guide = ", "# "),
+        ("invariants", "invariants = ", "# "),
+        ("sizes", "range(self.params.agents)", "range(3)"),
+    ],
 )
-def test_a_check_with_nothing_to_test_is_listed_only_in_json(name, declaration, write, capsys, monkeypatch):
+def test_a_check_with_nothing_to_test_is_listed_only_in_json(name, present, absent, write, capsys, monkeypatch):
     [optional] = [one for one in CHECKS if one.name == name]
     monkeypatch.setattr(check, "CHECKS", (optional,))
     main(["check", write("whole.py", SOUND)])
     assert f"✓ {optional.promise}" in capsys.readouterr().out
 
-    file = write("bare.py", SOUND.replace(declaration, f"# {declaration}"))
+    file = write("bare.py", SOUND.replace(present, absent))
     assert main(["check", file]) == 0
     assert optional.promise not in capsys.readouterr().out
     main(["check", file, "--json"])
