@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import lru_cache
+from typing import TypeVar
 
 from rich.cells import cell_len, chop_cells, set_cell_size
 
@@ -14,6 +15,7 @@ from widgets.kit.glyphs import ELLIPSIS
 
 Line = list[tuple[str, str]]
 """A line as (text, ink) pieces from left to right. `widgets.kit.drawing` describes ink names."""
+_Text = TypeVar("_Text", str, Line)
 
 # Box drawing, blocks, shapes and braille are one cell wide. Matching them is faster than Rich's lookup per character.
 _NARROW = re.compile(r"[ -~·\u2500-\u25ef\u2800-\u28ff]*")
@@ -45,6 +47,14 @@ def clip_words(text: str, width: int) -> str:
         return text
     prefix = set_cell_size(text, max(0, width - 1)).rpartition(" ")[0].rstrip(",;:.· ")
     return clip(f"{prefix} {ELLIPSIS}".lstrip(), width)
+
+
+def first_fitting(texts: Iterable[_Text], width: int, default: _Text) -> _Text:
+    """Return the first of `texts`, which are strings or lines, that fits into `width` cells, or else `default`."""
+    for text in texts:
+        if (cells(text) if isinstance(text, str) else line_cells(text)) <= width:
+            return text
+    return default
 
 
 def fitting_fields(fields: Sequence[str], width: int) -> str:

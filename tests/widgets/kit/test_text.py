@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, format_seconds, line_cells, wrap
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit, fit_line, format_seconds, line_cells, wrap
 
 
 def text(line: Line) -> str:
@@ -62,3 +62,14 @@ def test_a_word_of_a_million_characters_is_wrapped_in_one_pass() -> None:
 
 def test_times_a_tenth_apart_are_formatted_a_tenth_apart() -> None:
     assert [format_seconds(ms * 1_000, 1) for ms in (0, 50, 150, 250, 251)] == ["0.0", "0.0", "0.1", "0.2", "0.3"]
+
+
+def test_the_first_text_that_fits_is_chosen_by_its_width_in_cells():
+    assert [first_fitting(["日本語", "four", "ab"], width, "-") for width in (6, 5, 2, 1)] == [
+        "日本語",
+        "four",
+        "ab",
+        "-",
+    ]
+    lines = [[("日本", "plain"), ("語", "dim")], [("ab", "plain")]]
+    assert [first_fitting(lines, width, []) for width in (6, 5, 1)] == [*lines, []]
