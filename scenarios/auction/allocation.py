@@ -2,7 +2,7 @@
 
 See R. G. Smith, The contract net protocol, IEEE Trans. Computers C-29, 1980, and FIPA Contract Net SC00029H. A task
 goes through rounds of bidding until it is done, its deadline passes, or all contractors refuse it for good. A manager
-announces, awards, renews and pays only while it holds the leadership lease (`failover.py`).
+announces, awards, renews and pays only while it holds the leadership lease (`witness.py`).
 
 `bidding.py` picks the winner of a round, `awards.py` supervises its work, and `payment.py` pays for it.
 
@@ -15,10 +15,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from scenarios.auction import messages, notes, replication
-from scenarios.auction.failover import HEARTBEATS_PER_LEASE
 from scenarios.auction.messages import ROUNDS_PER_TERM
 from scenarios.auction.params import Task
 from scenarios.auction.records import TaskRecord
+from scenarios.auction.witness import HEARTBEATS_PER_LEASE
 
 if TYPE_CHECKING:
     from scenarios.auction.manager import Manager

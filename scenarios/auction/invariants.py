@@ -16,13 +16,13 @@ from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.auction import cluster, notes, task_stream
 from scenarios.auction.contractor import Contractor
-from scenarios.auction.failover import Witness
 from scenarios.auction.faults import SHILLED_CENTS
 from scenarios.auction.manager import Manager
 from scenarios.auction.params import AuctionParams
 from scenarios.auction.participant import Worker
 from scenarios.auction.task_stream import COMPACT_EVERY
 from scenarios.auction.trader import Trader
+from scenarios.auction.witness import Witness
 
 MONEY_TOLERANCE = 1e-6  # for the rounding errors of sums
 

@@ -19,7 +19,6 @@ from engine.declarations.partitions import ProposedPartition, first_half
 from engine.simulation import Simulation
 from scenarios.auction import cluster, details, headlines, notes, recommendations, task_stream, theory, views, workload
 from scenarios.auction.contractor import MAX_BACKOFF_RESENDS, Contractor
-from scenarios.auction.failover import Witness
 from scenarios.auction.faults import MISBEHAVIOURS
 from scenarios.auction.invariants import AuctionInvariants
 from scenarios.auction.manager import Manager
@@ -29,6 +28,7 @@ from scenarios.auction.participant import Market
 from scenarios.auction.protocol import PROTOCOL
 from scenarios.auction.trader import Trader
 from scenarios.auction.tutorials import EXPERIMENTS
+from scenarios.auction.witness import Witness
 from scenarios.common.outcomes import list_outcomes
 
 STREAM_HORIZON_S = 300.0  # seconds after which a headless run with continuous=yes stops

@@ -9,8 +9,7 @@ from engine.base.viewdata.main_view import Wait
 from engine.simulation import Simulation
 from engine.views.parts.countdowns import deadline_countdown, soonest, timeout_countdown
 from scenarios.auction import cluster
-from scenarios.auction.failover import WATCH_TIMER
-from scenarios.auction.manager import Manager
+from scenarios.auction.manager import WATCH_TIMER, Manager
 from scenarios.common.silence import can_exchange, is_silent
 
 LATE_LEASE_SHARE = 0.5  # progress reports renew a lease well before only this much of it is left

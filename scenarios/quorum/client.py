@@ -1,24 +1,30 @@
 """A client: it runs one get, put or delete at a time (§4.5), and repairs the replicas that it reads from (§5).
 
 A get reads from r replicas. A put or delete first does the same to obtain its context, and then writes to w replicas.
+As in §6.4, the client is its own coordinator: it contacts the replicas and counts their replies.
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from itertools import islice
 from string import ascii_uppercase
 from typing import Any, Literal
 
 from msgspec import Struct
 
 from engine.base.duration import SECOND
+from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field
+from scenarios.common.timers import unknown_timer
 from scenarios.quorum import notes
-from scenarios.quorum.coordinator import Coordinator, Request
 from scenarios.quorum.messages import Read, ReadRepair, ReadReply, RequestId, Write, WriteAck
 from scenarios.quorum.params import QuorumParams
+from scenarios.quorum.ring import Ring, current_membership, ring_of
 from scenarios.quorum.versions import CausalContext, Versions, reconcile_all
 
 MAX_PAUSE = 86_400.0  # seconds
+MAX_FALLBACK_ROUNDS = 3
 
 
 class Call(Struct, frozen=True):
@@ -41,7 +47,19 @@ class Operation(Struct):
     is_writing: bool = False
 
 
-class Client(Coordinator):
+class Request(Struct):
+    """A phase of an operation. It stays open after its quorum until it times out, to handle the other replicas."""
+
+    message: Read | Write | ReadRepair
+    replicas: Sequence[int]
+    needed: int
+    replies: dict[int, Versions] = {}  # by node; an ack has no versions
+    fallbacks: dict[int, int] = {}  # the replica that each fallback node stands in for
+    fallback_rounds: int = 0
+    has_quorum: bool = False
+
+
+class Client(Agent):
     """A client that runs the user's calls in order, and generates its own while it has none."""
 
     durable = ("contexts", "generated")
@@ -71,7 +89,10 @@ class Client(Coordinator):
     )
 
     def __init__(self, params: QuorumParams) -> None:
-        super().__init__(params)
+        self._params = params
+        self._timeout = round(params.timeout * SECOND)
+        self.requests: dict[RequestId, Request] = {}
+        self.suspected: set[int] = set()  # the nodes that did not answer their last request (§4.8.3)
         self.contexts: dict[str, CausalContext] = {}
         self.generated = 0
         self.queue: list[Call] = []
@@ -81,6 +102,11 @@ class Client(Coordinator):
         self._last_get: Request | None = None  # the read phase of the latest get, whose late replies are repaired
         self._last_failure: RequestId | None = None
 
+    @property
+    def ring(self) -> Ring:
+        """The current ring."""
+        return ring_of(current_membership(self.ctx, self._params))
+
     def on_start(self) -> None:
         self._start_next()
 
@@ -88,8 +114,10 @@ class Client(Coordinator):
         match name:
             case "generate":
                 self.generate()
+            case "expire", request_id:
+                self.expire(request_id)
             case _:
-                super().on_timer(name)
+                raise unknown_timer(self, name)
 
     def on_crash(self) -> None:
         if self.operation is not None:
@@ -165,6 +193,7 @@ class Client(Coordinator):
             self.record_reply(request, sender, ())
 
     def handle_quorum(self, request: Request) -> None:
+        """Continue the operation whose `request` has just received the replies that it needs."""
         operation, message = self.operation, request.message
         assert operation is not None
         if not isinstance(message, Read):
@@ -175,6 +204,7 @@ class Client(Coordinator):
             self._write(operation, request)
 
     def handle_timeout(self, request: Request) -> None:
+        """Continue or abandon the operation whose `request` has timed out without a quorum."""
         operation = self.operation
         assert operation is not None
         call, needed = operation.call, request.needed
@@ -226,6 +256,70 @@ class Client(Coordinator):
             self.ctx.gave_up(operation.number)
         else:
             self.ctx.failed(operation.number)
+
+    # Quorum requests (§4.5)
+
+    def send_to_replicas(self, message: Read | Write, needed: int) -> None:
+        """Start a request that needs `needed` replies from the replicas of the message's key."""
+        replicas: Sequence[int] = self.ring.replicas(message.key)
+        if self._params.fanout == "quorum":
+            replicas = self.rng.sample(replicas, min(needed, len(replicas)))
+        request = Request(message, replicas, needed)
+        self.send_request(request)  # also to suspected replicas, to find out when they are back
+        if self.suspected:
+            self._send_to_fallbacks(request, [replica for replica in replicas if replica in self.suspected])
+
+    def send_request(self, request: Request) -> None:
+        """Send the message of `request` to its replicas, and start its timer."""
+        message = request.message
+        self.requests[message.request] = request
+        for replica in request.replicas:
+            self.ctx.send(replica, message)
+        self.ctx.set_timer(("expire", message.request), self._timeout)
+
+    def record_reply(self, request: Request, node: int, versions: Versions) -> None:
+        """Count the reply of `node`, once however often it arrives."""
+        self.suspected.discard(node)
+        request.replies[node] = versions
+        if not request.has_quorum and len(request.replies) >= request.needed:
+            request.has_quorum = True
+            self.handle_quorum(request)
+
+    def expire(self, request_id: RequestId) -> None:
+        """Close a request at its timeout, unless a sloppy quorum can try further nodes."""
+        request = self.requests[request_id]
+        if self._params.sloppy and self._retry_on_fallbacks(request):
+            self.ctx.set_timer(("expire", request_id), self._timeout)
+            return
+        del self.requests[request_id]
+        if not request.has_quorum:
+            self.handle_timeout(request)
+
+    # Sloppy quorums (§4.6)
+
+    def _retry_on_fallbacks(self, request: Request) -> bool:
+        """Suspect the nodes that have not replied, and replace them. Return whether any further node was asked."""
+        self.suspected.update([node for node in (*request.replicas, *request.fallbacks) if node not in request.replies])
+        if isinstance(request.message, ReadRepair) or request.fallback_rounds == MAX_FALLBACK_ROUNDS:
+            return False
+        if isinstance(request.message, Read) and request.has_quorum:  # A write still needs its n copies.
+            return False
+        request.fallback_rounds += 1
+        covered = {request.fallbacks.get(node, node) for node in request.replies}
+        return self._send_to_fallbacks(request, [replica for replica in request.replicas if replica not in covered])
+
+    def _send_to_fallbacks(self, request: Request, unreachable: Sequence[int]) -> bool:
+        """Ask one of the next nodes on the ring in place of each `unreachable` replica. Return whether any was left."""
+        if not unreachable:
+            return False
+        message, ring = request.message, self.ring
+        nearest = islice(ring.preference_list(message.key), ring.n, ring.n * (MAX_FALLBACK_ROUNDS + 2))
+        unused = [node for node in nearest if node not in request.fallbacks and node not in request.replicas]
+        unused.sort(key=lambda node: node in self.suspected)
+        for replica, fallback in zip(unreachable, unused, strict=False):
+            request.fallbacks[fallback] = replica
+            self.ctx.send(fallback, message.but(hint=replica) if isinstance(message, Write) else message)
+        return bool(unused)
 
     # Read repair (§5)
 

@@ -19,9 +19,8 @@ from engine.declarations.theory import Theory
 from engine.simulation import Simulation
 from scenarios.common.outcomes import with_failures
 from scenarios.quorum import theory, views
-from scenarios.quorum.client import Call, Client
+from scenarios.quorum.client import MAX_FALLBACK_ROUNDS, Call, Client
 from scenarios.quorum.cluster import current_ring, divergent_keys, known_keys, latest_versions
-from scenarios.quorum.coordinator import MAX_FALLBACK_ROUNDS
 from scenarios.quorum.faults import MISBEHAVIOURS, IntermittentNode
 from scenarios.quorum.invariants import QuorumInvariants
 from scenarios.quorum.metrics import MAX_STALENESS, share_within

@@ -1,5 +1,5 @@
 """An autoscaled worker pool.
 
-`scheduler.py` queues and routes tasks, `dispatcher.py` adds membership and failure detection, and `manager.py` adds
-autoscaling by the rules in `policies.py`. The agents are in `coordinator.py`, `worker.py` and `client.py`.
+`manager.py` queues and routes tasks, detects failed workers, and scales the pool by the rules in `policies.py`. Its two
+variants, the coordinator and the team lead, are in `coordinator.py`. `worker.py` and `client.py` are the other agents.
 """

@@ -1,9 +1,20 @@
-"""Autoscaling: decides how many workers the pool needs, and starts or drains them.
+"""The manager of a pool, which is the coordinator or a team lead. It routes tasks, and watches and scales its workers.
 
-The default policy is the Horizontal Pod Autoscaler of Kubernetes. Its tolerance is fixed at 10%, for both directions.
-The following settings are not modelled: a stabilization window for scaling up, rate policies for scaling down, rate
-policies for scaling up other than the default pair, `selectPolicy`, several metrics, custom and external metrics, and
-the readiness delays for CPU metrics.
+**Tasks.** The manager knows the size of each task, so it can plan when each worker will be free. It sends the next task
+early enough for the network delay to overlap with the current one. Latency therefore costs no capacity, and waiting
+times match the queueing model. Results that differ from the plan correct it. The plan and the metrics use true time.
+
+A worker's state changes only in `set_state`, and its free time only in `set_free_time`, so that the derived indexes
+stay valid. Every event ends with `after_event`, so that no task stays queued while a worker could take it.
+
+**Health.** Each worker holds a lease (Gray & Cheriton, SOSP 1989), which its heartbeats renew. A suspected worker gets
+no new tasks, and one whose lease expires loses its tasks to others. Results can be lost, so a task can run more than
+once, but its result is accepted only once. Heartbeats and leases use the manager's monotonic clock.
+
+**Autoscaling.** The default policy is the Horizontal Pod Autoscaler of Kubernetes. Its tolerance is fixed at 10%, for
+both directions. The following settings are not modelled: a stabilization window for scaling up, rate policies for
+scaling down, rate policies for scaling up other than the default pair, `selectPolicy`, several metrics, custom and
+external metrics, and the readiness delays for CPU metrics.
 
 At zero workers, the next scaling decision after an arrival starts the pool. Each team keeps at least one worker. The
 budget policy keeps `min_workers`, and one worker while tasks are open, even if that exceeds the budget.
@@ -11,23 +22,32 @@ budget policy keeps `min_workers`, and one worker while tasks are open, even if 
 
 from __future__ import annotations
 
+from bisect import bisect_right, insort
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from fractions import Fraction
 from functools import partial
+from heapq import heapify, heappop, heappush
+from itertools import accumulate
 from typing import Any, ClassVar
 
-from engine.base.duration import SECOND, ceil_div, format_duration
+from engine.base.duration import NEVER, SECOND, ceil_div, format_duration
 from engine.base.plural import plural
 from engine.declarations.display import AgentDisplay, Field
-from scenarios.scaling import notes, policies, reasons
-from scenarios.scaling.dispatcher import Dispatcher
+from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
+from engine.protocols.leases import Leases
+from scenarios.common.timers import unknown_timer
+from scenarios.scaling import messages, notes, policies, reasons
+from scenarios.scaling.adaptive import AdaptiveRouting
 from scenarios.scaling.forecast import Forecast
-from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.messages import COORDINATOR, NO_WORKER
 from scenarios.scaling.params import ScalingParams
 from scenarios.scaling.policies import Autoscaler, RatePolicy, ScalingBehaviour, StabilisedRecommendation
-from scenarios.scaling.records import Task, WorkerRecord
+from scenarios.scaling.records import Occupancy, Task, WorkerRecord
 
+MAX_BACKOFF_DOUBLINGS = 10
+MAX_OVERDUE_STREAK = 2  # consecutive overdue tasks after which a live worker is ejected
+CHECKS_PER_HEARTBEAT = 2
 ACTIVE_STATES = frozenset({"ready", "suspected", "starting"})  # they count towards the pool size
 BACKLOG_INTERVALS = 4  # the predictive policy plans to clear the backlog within this many intervals
 BUDGET_INTERVALS = 5  # the budget policy may spend its savings within this many intervals
@@ -35,11 +55,23 @@ IDLE_RATE = 0.02  # tasks/s; a forecast never reaches 0, so below this the pool 
 RECOVERY_SHARE = 0.5  # load shedding stops below this share of the `shed` threshold
 
 
-class Manager(Dispatcher):
-    """A dispatcher that scales its pool. A coordinator of teams leaves the scaling to the leads."""
+class Manager(messages.PoolAgent):
+    """Runs a pool of workers. Its task queue is durable, like a broker's.
+
+    The workers of a coordinator of teams are the leads, to which it leaves the scaling.
+    """
 
     durable: ClassVar[tuple[str, ...]] = (
-        *Dispatcher.durable,
+        "open",
+        "queues",
+        "records",
+        "round_robin_index",
+        "occupancy",
+        "routing",
+        "adaptive",
+        "cost_offset",
+        "retired_sessions",
+        "detector",
         "policy",
         "desired",
         "scaler",
@@ -53,6 +85,12 @@ class Manager(Dispatcher):
         "held_size",
     )
     renamed_attributes: ClassVar[Mapping[str, str]] = {
+        "given": "params",
+        "leads": "has_leads",
+        "turn": "round_robin_index",
+        "first": "initial_workers",
+        "paid": "cost_offset",
+        "refused": "retired_sessions",
         "low": "min_size",
         "high": "max_size",
         "wanted": "desired",
@@ -96,6 +134,13 @@ class Manager(Dispatcher):
             "requeue": "retry backoff of task {}",
             "send_heartbeat": "heartbeat interval",
         },
+        formats={
+            "agent": "client holder",
+            "agent:": "records retired_sessions held",
+            "time": "now since sent start end ends free_at last until busy_until made_at granted expires",
+            "duration": "cost_offset arrived_work slack length intervals up_window down_window period idle two three",
+            "time, ": "recommendations changes forecasts",
+        },
     )
 
     def __init__(self, params: ScalingParams, id: int = COORDINATOR) -> None:
@@ -105,7 +150,38 @@ class Manager(Dispatcher):
             for number in range(1, params.first_workers + 1)
             if params.manager_of_worker(number) == id
         ]
-        super().__init__(params, leads or workers, has_leads=bool(leads))
+
+        # Tasks
+        self.params = params
+        self.has_leads = bool(leads)  # whether its workers are team leads
+        self.open: dict[int, Task] = {}  # accepted and not finished
+        self.queues: list[deque[Task]] = [deque() for _ in range(params.kinds)]
+        self.records: dict[int, WorkerRecord] = {}
+        self.round_robin_index = 0
+        self.occupancy = Occupancy(round(params.horizon * SECOND))
+        self.routing: str = params.routing
+        self.adaptive = AdaptiveRouting() if params.routing == "adaptive" else None
+        self.now = 0  # the true time of the current event
+        self.slack = round(8 * params.latency * SECOND) + 20_000  # µs by which a result may miss the plan
+        self._send_ahead = round(2 * params.latency * SECOND)
+        # Indexes derived from the records.
+        self._ready: list[WorkerRecord] = []
+        self._ready_by_kind: list[list[WorkerRecord]] = []
+        self._free_heap: list[tuple[int, int]] = []  # (free time, worker), for the central queue
+        self._cumulative_speeds: list[int] = []
+        self._wake_at = NEVER  # when the timer `worker_free` fires
+        self._indexes_stale = True
+
+        # Membership and health
+        self.initial_workers = leads or workers  # the id, kind and speed of each
+        self.leases: Leases[int] = Leases(max(1, round(params.lease * SECOND)))
+        self.cost_offset = 0  # µs: the lifetimes of removed workers, minus the join times of the current ones
+        self.retired_sessions: dict[int, int] = {}  # worker → the last session in which it was told to leave
+        self.detector: str = params.detector
+        self._heartbeat_interval = max(1, round(params.heartbeat * SECOND))
+        self._check_interval = max(1, self._heartbeat_interval // CHECKS_PER_HEARTBEAT)
+
+        # Autoscaling
         self.min_size, self.max_size = params.pool_size_bounds(id)
         self.policy: str = params.policy
         self.desired = max(len(workers), self.min_size)
@@ -126,21 +202,107 @@ class Manager(Dispatcher):
         self._noted_sizes = (-1, -1)  # (actual, desired) in the last `Pool` note
         self._last_scaled_up: bool | None = None
 
+    @property
+    def waiting(self) -> int:
+        """The number of tasks in the queues."""
+        return sum(map(len, self.queues))
+
+    @property
+    def _has_central_queue(self) -> bool:
+        return self.routing == "central" and not self.has_leads
+
+    # Events
+
     def on_start(self) -> None:
         self.scaler.record_initial_size(self.ctx.steady, self.desired)
-        super().on_start()
+        self.now = self.ctx.true_time
+        for agent, kind, speed in self.initial_workers:
+            self.monitor_worker(self.add(agent, "ready", kind, speed))
+        self.start_timers()
+        self.after_event()
+
+    def on_restart(self) -> None:
+        """Resume from the durable records. Leases are not durable, so every worker gets a new one."""
+        self.now = self.ctx.true_time
+        for worker in self.records.values():
+            if worker.state == "starting":
+                worker.detector = self.new_detector()
+                continue
+            self.monitor_worker(worker)
+            if worker.state == "suspected":
+                self.set_state(worker, "ready")
+        self.start_timers()
+        for task in list(self.open.values()):
+            self.requeue(task.id)
+        self.after_event()
+
+    def start_timers(self) -> None:
+        self.ctx.set_timer(("check_workers",), self._check_interval)
+        if not self.has_leads:
+            self.ctx.set_timer(("scale",), self._interval)
+
+    def on_timer(self, name: Any) -> None:
+        self.now = self.ctx.true_time
+        self.handle_timer(name)
+        self.after_event()
 
     def handle_timer(self, name: Any) -> None:
+        """Handle the timer `name`. Subclasses extend this method, so that `after_event` follows every timer."""
         match name:
+            case ("worker_free",):
+                self.worker_free()
+            case "requeue", task_id:
+                self.requeue(task_id)
+            case ("check_workers",):
+                self.check_workers()
             case ("scale",):
                 self.scale()
             case _:
-                super().handle_timer(name)
+                raise unknown_timer(self, name)
 
-    def start_timers(self) -> None:
-        super().start_timers()
-        if not self.has_leads:
-            self.ctx.set_timer(("scale",), self._interval)
+    def on_message(self, sender: int, message: Any) -> None:
+        self.now = self.ctx.true_time
+        super().on_message(sender, message)
+        self.after_event()
+
+    def after_event(self) -> None:
+        """Update the indexes and dispatch queued tasks."""
+        self.refresh_indexes()
+        if any(self.queues):
+            self.dispatch_tasks()
+
+    # Indexes
+
+    def refresh_indexes(self) -> None:
+        if self._indexes_stale:
+            self._indexes_stale = False
+            self.rebuild_indexes()
+
+    def rebuild_indexes(self) -> None:
+        """Derive the indexes from the records, and note any change of the actual or desired size."""
+        ready = [worker for worker in self.records.values() if worker.state == "ready"]
+        self._ready = ready
+        self._ready_by_kind = [[worker for worker in ready if worker.kind == kind] for kind in range(self.params.kinds)]
+        self._free_heap = [(worker.free_at, worker.id) for worker in ready if not worker.stalled]
+        heapify(self._free_heap)
+        self._cumulative_speeds = list(accumulate(worker.speed for worker in ready))
+        sizes = (self.pool_size(), self.desired)
+        if sizes != self._noted_sizes and not self.has_leads:
+            self._noted_sizes = sizes
+            self.ctx.note(notes.Pool(*sizes, self.min_size, self.max_size))
+
+    def set_state(self, worker: WorkerRecord, state: str) -> None:
+        worker.state = state
+        self._indexes_stale = True
+
+    def set_free_time(self, worker: WorkerRecord, free_at: int, *, stalled: bool) -> None:
+        """Record when a worker is planned to be free (µs), and whether it has fallen behind the plan."""
+        worker.free_at = free_at
+        worker.stalled = stalled
+        if self._has_central_queue and worker.state == "ready" and not stalled:
+            heappush(self._free_heap, (free_at, worker.id))
+
+    # The queue
 
     def accept_task(self, task: Task) -> None:
         if self.now >= self._warmup_end > self.occupancy.since:
@@ -148,7 +310,406 @@ class Manager(Dispatcher):
             self.occupancy.reset(self.now, plans)
         self.arrivals += 1
         self.arrived_work += task.work
-        super().accept_task(task)
+        self.open[task.id] = task
+        self.enqueue(task)
+
+    def enqueue(self, task: Task) -> None:
+        """Queue a task. A retry goes to the front."""
+        task.queued = True
+        task.worker = NO_WORKER
+        if task.attempts:
+            self.queues[task.kind].appendleft(task)
+        else:
+            self.queues[task.kind].append(task)
+
+    def requeue(self, task_id: int) -> None:
+        """Queue a task after its backoff, unless it has finished or is already queued or assigned."""
+        task = self.open.get(task_id)
+        if task is not None and not task.queued and task.worker == NO_WORKER:
+            self.enqueue(task)
+
+    def next_task(self, kind: int) -> Task:
+        """Dequeue the oldest task of this kind or, if there is none, the oldest of any kind."""
+        return (self.queues[kind] or min(filter(None, self.queues), key=lambda queue: queue[0].id)).popleft()
+
+    def dispatch_tasks(self) -> None:
+        """Assign queued tasks to the workers that can take them."""
+        if self._has_central_queue:
+            self.dispatch_central(self.now)
+            return
+        while self._ready and any(self.queues):
+            task = self.next_task(self.round_robin_index % self.params.kinds)
+            self.assign_task(self.choose_worker(task), task)
+
+    def worker_free(self) -> None:
+        """Handle the timer that fires shortly before a worker becomes free."""
+        due = self._wake_at if self._wake_at < NEVER else 0
+        self._wake_at = NEVER
+        self.refresh_indexes()
+        self.dispatch_central(max(self.now, due))  # a fast clock fires the timer early
+
+    def dispatch_central(self, due: int) -> None:
+        """Assign a task to each worker whose next task should be sent by time `due` (µs)."""
+        heap = self._free_heap
+        while heap and any(self.queues):
+            free_at, worker_id = heap[0]
+            worker = self.records.get(worker_id)
+            if worker is None or worker.free_at != free_at or worker.state != "ready" or worker.stalled:
+                heappop(heap)
+                continue
+            send_at = free_at - self._send_ahead
+            if send_at > due:
+                if send_at < self._wake_at:
+                    self._wake_at = send_at
+                    self.ctx.set_timer(("worker_free",), send_at - self.now)
+                return
+            heappop(heap)
+            if worker.is_behind(self.now, self.slack):
+                self.set_free_time(worker, free_at, stalled=True)
+            else:
+                self.assign_task(worker, self.next_task(worker.kind))
+
+    def assign_task(self, worker: WorkerRecord, task: Task) -> None:
+        """Send a task to a worker, and plan its start and end."""
+        task.queued = False
+        task.attempts += 1
+        task.worker = worker.id
+        task.sent = self.now
+        if self.has_leads:
+            task.start = self.now
+            task.end = NEVER
+            task.unlisted_since = None
+        else:
+            work = self.params.work_time(task.work, worker.speed, is_specialist=task.kind == worker.kind)
+            task.start = max(self.now, worker.free_at)
+            task.end = task.start + max(1, work * worker.pace // 1000)
+            self.occupancy.add_task(self.now, () if self._has_central_queue else worker.ends, task.end)
+            worker.ends.append(task.end)
+            self.set_free_time(worker, task.end, stalled=worker.stalled)
+        worker.tasks[task.id] = task
+        worker.assignments += 1
+        self.ctx.send(worker.id, messages.Assign(task.id, task.work, task.kind, task.priority, worker.assignments))
+
+    # Routing
+
+    def set_routing(self, routing: str) -> None:
+        """Route tasks by another rule from now on. Assigned tasks stay at their workers."""
+        if routing != self.routing:
+            self.routing = routing
+            self.adaptive = AdaptiveRouting() if routing == "adaptive" else None
+            self._indexes_stale |= self._has_central_queue  # only a central queue keeps the free workers in order
+
+    def choose_worker(self, task: Task) -> WorkerRecord:
+        """Choose the worker at which a task will wait. Specialists for its kind are preferred."""
+        if self.has_leads:
+            return min(self._ready, key=lambda lead: (len(lead.tasks) * 1000 // max(1, lead.capacity), lead.id))
+        workers = (self.params.kinds > 1 and self._ready_by_kind[task.kind]) or self._ready
+        if len(workers) == 1:
+            return workers[0]
+        match self.routing if self.adaptive is None else self.adaptive.rule_for(task):
+            case "random":
+                return workers[self.rng.below(len(workers))]
+            case "two-choices":
+                return self.best_of_sample(workers)
+            case "least-loaded":
+                return min(workers, key=lambda worker: (worker.load(self.now, self.slack), worker.free_at))
+            case "weighted" if workers is self._ready:
+                speeds = self._cumulative_speeds
+                return workers[bisect_right(speeds, self.rng.below(speeds[-1]))]
+        self.round_robin_index += 1
+        return workers[self.round_robin_index % len(workers)]
+
+    def best_of_sample(self, workers: Sequence[WorkerRecord]) -> WorkerRecord:
+        """Return the least loaded of d random workers (Mitzenmacher 2001). The first one drawn wins a tie."""
+        drawn: list[int] = []  # ascending
+        best = workers[0]
+        best_load = NEVER
+        for draw in range(min(self.params.choices, len(workers))):
+            index = self.rng.below(len(workers) - draw)
+            for earlier in drawn:  # sample without replacement
+                index += index >= earlier
+            insort(drawn, index)
+            load = workers[index].load(self.now, self.slack)
+            if load < best_load:
+                best = workers[index]
+                best_load = load
+        return best
+
+    # Results
+
+    def on_result(self, sender: int, result: messages.Result) -> None:
+        """Accept the first result of a task, and count later ones as duplicates."""
+        worker = self.records.get(sender)
+        task = self.open.get(result.task)
+        assigned = None if worker is None else worker.tasks.pop(result.task, None)
+        # The reported times cannot exceed the time since the task was sent.
+        known = assigned or task
+        elapsed = max(0, self.now - (known.sent if known else 0))
+        worked = min(result.worked, elapsed)
+        waited = min(result.waited, elapsed - worked)
+        if task is None:
+            self.ctx.note(notes.DuplicateResult(result.task))
+        else:
+            if task.worker not in (sender, NO_WORKER):
+                self.unassign_task(task)
+            if assigned is None:
+                waited += max(0, self.now - waited - worked - task.arrived)
+            elif worked == task.end - task.start and abs(task.sent + waited + worked - task.end) <= self.slack:
+                waited = max(0, task.start - task.arrived)  # it ran as planned
+            else:
+                waited += max(0, task.sent - task.arrived)
+            if self.adaptive is not None:
+                self.adaptive.record_result(task, waited + worked)
+            self.close_task(task)
+            self.complete_task(task, waited, worked, result.worker if self.has_leads else sender)
+        if worker is not None:
+            worker.overdue_streak = 0
+            if assigned is not None:
+                worker.done += 1
+                if not self.has_leads:
+                    self.correct_plan(worker, worked, assigned.end - assigned.start)
+                self.after_result(worker)
+
+    def correct_plan(self, worker: WorkerRecord, worked: int, planned: int) -> None:
+        """Update a worker's pace and plan after a task that took `worked` instead of `planned` µs."""
+        worker.drop_past_ends(self.now)
+        extra = worked - planned
+        if extra:
+            pace = (worker.pace + min(1_000_000, worker.pace * worked // max(1, planned))) // 2
+            worker.pace = 1000 if abs(pace - 1000) < 20 else max(1, pace)
+            for task in worker.tasks.values():
+                task.start += extra
+                task.end += extra
+            worker.rebuild_ends()
+        if not worker.tasks:
+            free_at = self.now if extra else min(self.now, worker.free_at)
+        else:
+            free_at = max(self.now, worker.free_at + extra) if extra else worker.free_at
+        if extra or worker.stalled or free_at != worker.free_at:
+            self.set_free_time(worker, free_at, stalled=worker.is_behind(self.now, self.slack))
+
+    def close_task(self, task: Task) -> None:
+        """Remove a task from the open tasks and from the queue."""
+        del self.open[task.id]
+        if task.queued:
+            self.queues[task.kind].remove(task)
+
+    def unassign_task(self, task: Task) -> None:
+        """Remove a task from its worker's record."""
+        worker = self.records.get(task.worker)
+        if worker is not None and worker.tasks.pop(task.id, None) is not None:
+            worker.rebuild_ends()
+            if worker.stalled and not worker.tasks:  # no result of its own is left to end the stall
+                self.set_free_time(worker, self.now, stalled=False)
+
+    # Retries
+
+    def reclaim_task(self, worker: WorkerRecord, task: Task, reason: str) -> None:
+        """Take a task from a worker. Retry it after a backoff, or dead-letter it if it has no retries left."""
+        worker.tasks.pop(task.id, None)
+        if task.worker != worker.id or task.id not in self.open:
+            return
+        task.worker = NO_WORKER
+        if self.adaptive is not None:
+            self.adaptive.record_failure(task)
+        if task.attempts > self.params.retries:
+            self.close_task(task)
+            self.dead_letter(task, reason)
+            return
+        self.ctx.note(notes.Retry(task.id, worker.name, task.attempts, reason))
+        backoff = round(self.params.backoff * SECOND) << min(MAX_BACKOFF_DOUBLINGS, task.attempts - 1)
+        self.ctx.set_timer(("requeue", task.id), backoff)
+
+    def reclaim_all_tasks(self, worker: WorkerRecord, reason: str) -> None:
+        for task in list(worker.tasks.values()):
+            self.reclaim_task(worker, task, reason)
+        worker.ends.clear()
+        self.set_free_time(worker, self.now, stalled=False)
+
+    def on_refused(self, sender: int, refused: messages.Refused) -> None:
+        task = self.open.get(refused.task)
+        lead = self.records.get(sender)
+        if task is not None and lead is not None and task.worker == sender:
+            self.reclaim_task(lead, task, "its team ran out of retries")
+
+    # Health
+
+    def monitor_worker(self, worker: WorkerRecord) -> None:
+        """Give a worker a new failure detector and a new lease."""
+        worker.detector = self.new_detector()
+        self.leases.grant(worker.id, worker.id, self.ctx.steady)
+
+    def new_detector(self) -> TimeoutDetector | PhiAccrualDetector:
+        clock = self.ctx.steady
+        if self.detector == "timeout":
+            return TimeoutDetector(max(1, round(self.params.timeout * SECOND)), clock)
+        interval = self._heartbeat_interval
+        deviation = max(1, interval // 8)
+        return PhiAccrualDetector(interval, clock, threshold=self.params.phi, window=50, least_deviation=deviation)
+
+    def set_detector(self, kind: str) -> None:
+        """Switch to another kind of failure detector, which starts without history."""
+        self.detector = kind
+        for worker in self.records.values():
+            worker.detector = self.new_detector()
+
+    def on_heartbeat(self, sender: int, heartbeat: messages.Heartbeat) -> None:
+        """Renew the sender's lease and record its utilization."""
+        worker = self.records.get(sender)
+        if worker is None or worker.state == "starting":
+            self.ctx.send(sender, messages.Unknown())
+            return
+        clock = self.ctx.steady
+        worker.detector.heartbeat(clock)
+        if not self.leases.renew(sender, sender, clock):
+            self.leases.grant(sender, sender, clock)
+        worker.busy = heartbeat.busy if worker.busy is None else (worker.busy + heartbeat.busy) // 2
+        worker.capacity = heartbeat.capacity
+        worker.saturated = heartbeat.saturated
+        if worker.state == "leaving":  # it has not received the order yet
+            self.send_retire(sender, worker.session)
+
+    def check_workers(self) -> None:
+        """Look for suspected workers, expired leases and overdue tasks."""
+        clock = self.ctx.steady
+        grace = max(self.leases.length, self.slack) + 4 * self._heartbeat_interval
+        start_timeout = round(self.params.startup * SECOND) + grace
+        for worker in list(self.records.values()):
+            is_silent = worker.detector.suspects(clock)
+            if worker.state == "ready" and is_silent:
+                self.set_state(worker, "suspected")
+                self.ctx.note(notes.Suspected(worker.name, clock - worker.detector.last))
+            elif worker.state == "suspected" and not is_silent and self.leases.holder(worker.id, clock) is not None:
+                self.set_state(worker, "ready")
+                self.ctx.note(notes.Trusted(worker.name))
+            if worker.is_behind(self.now, self.leases.length + self.slack):
+                self.reclaim_overdue(worker)
+            if worker.state == "leaving":
+                self.send_retire(worker.id, worker.session)
+            elif worker.state == "draining" and not worker.tasks:
+                self.terminate_worker(worker)
+            elif worker.state == "starting" and clock - worker.detector.last > start_timeout:
+                self.declare_dead(worker)
+        for worker_id, _ in self.leases.end_expired(clock):
+            if worker_id in self.records:
+                self.declare_dead(self.records[worker_id])
+        self.ctx.set_timer(("check_workers",), self._check_interval)
+
+    def reclaim_overdue(self, worker: WorkerRecord) -> None:
+        """Reclaim the tasks that are more than a lease overdue. Eject the worker if it never finishes any."""
+        overdue = [task for task in worker.tasks.values() if task.end + self.leases.length + self.slack < self.now]
+        for task in overdue:
+            self.reclaim_task(worker, task, "it is overdue")
+        worker.overdue_streak += len(overdue)
+        worker.rebuild_ends()
+        self.set_free_time(worker, max([self.now, *worker.ends]), stalled=worker.is_behind(self.now, self.slack))
+        if worker.overdue_streak >= MAX_OVERDUE_STREAK and worker.state in ("ready", "suspected"):
+            self.ctx.note(notes.Ejected(worker.name, "hoards", worker.pace))
+            self.reclaim_all_tasks(worker, notes.WORKER_EJECTED)
+            self.terminate_worker(worker)
+
+    def after_result(self, worker: WorkerRecord) -> None:
+        """Terminate a worker that has drained, or eject one that is far too slow. A team lead cannot be replaced."""
+        if self.has_leads:
+            return
+        if worker.state == "draining" and not worker.tasks:
+            self.terminate_worker(worker)
+        elif worker.state == "ready" and 0 < self.params.eject * 1000 <= worker.pace and worker.done > 1:
+            self.ctx.note(notes.Ejected(worker.name, "slow", worker.pace))
+            self.drain_worker(worker)
+
+    def declare_dead(self, worker: WorkerRecord) -> None:
+        """Reclaim the tasks of a worker whose lease has expired, and remove it.
+
+        A team lead stays in the records, because it cannot be replaced and its team returns with it.
+        """
+        if worker.state == "leaving":  # its confirmation was lost
+            self.remove_worker(worker)
+            return
+        task_count = len(worker.tasks)
+        silence = self.ctx.steady - worker.detector.last
+        self.reclaim_all_tasks(worker, notes.WORKER_SILENT)
+        if self.has_leads:
+            self.set_state(worker, "suspected")
+        else:
+            self.remove_worker(worker)
+        self.ctx.note(notes.Dead(worker.name, task_count, silence))
+
+    # Membership
+
+    def add(self, agent: int, state: str, kind: int, speed: int) -> WorkerRecord:
+        """Add a worker to the pool and return its record."""
+        worker = WorkerRecord(agent, self.ctx.name_of(agent), state, self.new_detector(), kind, speed, self.now)
+        self.records[agent] = worker
+        self.cost_offset -= self.now
+        self._indexes_stale = True
+        return worker
+
+    def remove_worker(self, worker: WorkerRecord) -> None:
+        if worker.tasks:
+            self.reclaim_all_tasks(worker, "its worker left")
+        self.set_state(worker, "gone")
+        del self.records[worker.id]
+        self.cost_offset += self.now
+        self.leases.release(worker.id, worker.id)
+
+    def total_worker_time(self, now: int) -> int:
+        """Return the total worker time until `now` in true µs, including start-up."""
+        return self.cost_offset + len(self.records) * now
+
+    def on_hello(self, sender: int, hello: messages.Hello) -> None:
+        """Register a worker that is new, has restarted, or had been declared dead."""
+        worker = self.records.get(sender)
+        kind = hello.kind % self.params.kinds
+        if hello.session <= self.retired_sessions.get(sender, -1) or (worker is not None and worker.state == "leaving"):
+            self.send_retire(sender, hello.session)
+            return
+        if worker is None:
+            if not self.has_room():
+                self.ctx.note(notes.Unwanted(self.ctx.name_of(sender)))
+                self.send_retire(sender, hello.session)
+                return
+            worker = self.add(sender, "ready", kind, hello.speed)
+        elif hello.session <= worker.session:  # a duplicate
+            return
+        elif hello.afresh:
+            self.reclaim_all_tasks(worker, "its worker restarted")
+        worker.kind = kind
+        worker.speed = hello.speed
+        worker.session = hello.session
+        worker.assignments = 0
+        worker.busy = None
+        self.monitor_worker(worker)
+        self.set_state(worker, "ready" if worker.state in ("starting", "suspected") else worker.state)
+        self.set_free_time(worker, max(self.now, worker.free_at), stalled=worker.stalled)
+        self.ctx.note(notes.Ready(worker.name))
+        self.after_result(worker)
+
+    def has_room(self) -> bool:
+        """Return whether a worker that this manager did not start may join."""
+        return self.pool_size() < (self.desired if self.policy == "fixed" else self.max_size)
+
+    def drain_worker(self, worker: WorkerRecord) -> None:
+        """Stop assigning tasks to a worker, and terminate it once it has finished its current ones."""
+        self.set_state(worker, "draining")
+        self.ctx.note(notes.Draining(worker.name, len(worker.tasks)))
+        if not worker.tasks:
+            self.terminate_worker(worker)
+
+    def terminate_worker(self, worker: WorkerRecord) -> None:
+        """Tell a worker to leave. The order is repeated until the worker confirms or its lease expires."""
+        self.set_state(worker, "leaving")
+        self.leases.grant(worker.id, worker.id, self.ctx.steady)
+        self.send_retire(worker.id, worker.session)
+
+    def send_retire(self, worker: int, session: int) -> None:
+        """Order a worker to leave. It can rejoin only with a later session."""
+        self.retired_sessions[worker] = max(session, self.retired_sessions.get(worker, 0))
+        self.ctx.send(worker, messages.Retire(session))
+
+    def on_gone(self, sender: int, gone: messages.Gone) -> None:
+        if sender in self.records:
+            self.remove_worker(self.records[sender])
 
     # Choosing the pool size
 
@@ -300,17 +861,6 @@ class Manager(Dispatcher):
         same_kind = self.count_of_kind(worker.kind) if self.params.kinds > 1 else 0
         return worker.state != "starting", -same_kind, len(worker.tasks), -worker.id
 
-    def has_room(self) -> bool:
-        return self.pool_size() < (self.desired if self.policy == "fixed" else self.max_size)
-
-    def rebuild_indexes(self) -> None:
-        """Also note any change of the actual or desired size."""
-        super().rebuild_indexes()
-        sizes = (self.pool_size(), self.desired)
-        if sizes != self._noted_sizes and not self.has_leads:
-            self._noted_sizes = sizes
-            self.ctx.note(notes.Pool(*sizes, self.min_size, self.max_size))
-
     def update_shedding(self) -> None:
         """Shed low-priority tasks while the pool is at its maximum and the backlog exceeds the threshold."""
         waiting = self.waiting + sum(max(0, len(worker.tasks) - 1) for worker in self.records.values())
@@ -321,6 +871,14 @@ class Manager(Dispatcher):
         elif not self.degraded and self.is_capped and 0 < threshold < waiting and self.pool_size() >= self.desired:
             self.degraded = True
             self.ctx.note(notes.Degraded(waiting, self.pool_size()))
+
+    # Where the coordinator and a team lead differ
+
+    def complete_task(self, task: Task, wait: int, service: int, worker: int) -> None:
+        """Handle a task that `worker` has finished. `wait` and `service` are in µs and exclude network delay."""
+
+    def dead_letter(self, task: Task, reason: str) -> None:
+        """Handle a task that has no retries left."""
 
 
 def _scaling_behaviour(params: ScalingParams) -> ScalingBehaviour:

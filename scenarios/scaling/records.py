@@ -1,4 +1,4 @@
-"""A scheduler's records of tasks and workers. Times are true µs."""
+"""A manager's records of tasks and workers. Times are true µs."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Task(Struct):
 
 
 class WorkerRecord(Struct):
-    """A scheduler's record of one worker or team lead."""
+    """A manager's record of one worker or team lead."""
 
     id: int
     name: str

@@ -9,12 +9,11 @@ from engine.base.duration import SECOND, seconds
 from engine.declarations.theory import Theory, broken_premise, first_broken
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
-from scenarios.workflow.approvals import REJECTED
 from scenarios.workflow.asl import history
 from scenarios.workflow.asl.compiler import Definition
 from scenarios.workflow.asl.errors import TASK_FAILED, StatesError
 from scenarios.workflow.asl.execution import RUNNING, Execution, TaskRequest
-from scenarios.workflow.asl.resources import APPROVE
+from scenarios.workflow.asl.resources import APPROVE, REJECTED
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.data import RunData
 from scenarios.workflow.dry_run import DryRun

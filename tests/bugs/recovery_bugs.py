@@ -6,7 +6,7 @@
 from msgspec.structs import replace
 
 from engine.protocols.clocks import VectorClock
-from scenarios.auction.failover import Witness
+from scenarios.auction.witness import Witness
 from scenarios.crdt.replica import BufferingReplica
 from scenarios.interop.remote_agent import RemoteAgent
 from scenarios.messaging.delivery import MessagingAgent

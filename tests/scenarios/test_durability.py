@@ -13,7 +13,7 @@ from tests.support.planted import Planted, assert_violates, without
 
 CASES = [  # an agent class below `scenarios`, the attributes to lose in turn, the second of the crash, and parameters
     ("auction.contractor.Contractor", "earned delivered", 5, {}),
-    ("auction.failover.Witness", "promised", 1, {}),
+    ("auction.witness.Witness", "promised", 1, {}),
     ("auction.manager.Manager", "tasks", 5, {}),
     ("blackboard.sudoku.agents.SudokuBoard", "topic contents", 0.5, {}),
     ("crdt.replica.Replica", "payload clock", 1, {}),

@@ -8,7 +8,7 @@ CRASH_RUNS = (
         {"operations": 6},
         crashes("* *", 1, 2, 0.2, 2),
         10,
-        {"Storage": "data=linearizable", "Client": "generated=notes"},
+        {"Node": "data=linearizable", "Client": "generated=notes"},
     ),
     # The fallback nodes restart before they can hand off their hints.
     CrashRun(
@@ -20,7 +20,7 @@ CRASH_RUNS = (
             "at 10s heal",
         ),
         14,
-        {"Storage": "hints=handoffs"},
+        {"Node": "hints=handoffs"},
     ),
     # The ring changes while the first nodes are down.
     CrashRun(
@@ -28,7 +28,7 @@ CRASH_RUNS = (
         {"nodes": 3, "rate": 0, "anti_entropy": 0},
         script("at 0s put c1 x a", crashes("n1,n2,n3", 1, 1, 2, 1), "at 2s join 20"),
         6,
-        {"Storage": "membership=replicas-converge"},
+        {"Node": "membership=replicas-converge"},
     ),
     # A client restarts between two writes that reach different replicas.
     CrashRun(

@@ -14,8 +14,8 @@ CRASH_RUNS = (
         300,
         {
             "Client": "load=raises sizes=raises arrived=none-lost pending=none-lost closed=notes",
-            "Scheduler": "open=none-lost queues=all-tasks-end records=all-tasks-end occupancy=idle_probability",
-            "Dispatcher": "cost_offset=cost",
+            "Manager": "open=none-lost queues=all-tasks-end records=all-tasks-end occupancy=idle_probability "
+            "cost_offset=cost",
             "Worker": "session=wait_mean finished=executions",
             "Coordinator": "accepted=none-lost",
         },
@@ -33,8 +33,8 @@ CRASH_RUNS = (
         crashes("coordinator", 2, 3.1, 1, 14),
         300,
         {
-            "Scheduler": "round_robin_index=wait_mean",
-            "Manager": "desired=scalings degraded=shed shed=none-lost arrived_work=cost sampled_arrivals=cost",
+            "Manager": "round_robin_index=wait_mean "
+            "desired=scalings degraded=shed shed=none-lost arrived_work=cost sampled_arrivals=cost",
         },
     ),
     CrashRun(
@@ -72,7 +72,7 @@ CRASH_RUNS = (
         {**POOL, "policy": "fixed", "workers": 8, "arrival_rate": 6.0, "routing": "random"},
         script("at 3s routing two-choices", "at 3s detector timeout", crashes("coordinator w-1", 6, 9, 0.5, 6)),
         200,
-        {"Scheduler": "routing=wait_mean", "Dispatcher": "detector=notes"},
+        {"Manager": "routing=wait_mean detector=notes"},
     ),
     CrashRun(
         "scaling",
@@ -86,7 +86,7 @@ CRASH_RUNS = (
         {"routing": "adaptive", "horizon": 30},
         crashes("coordinator", 10, 9, 0.5, 2),
         60,
-        {"Scheduler": "adaptive=wait_mean"},
+        {"Manager": "adaptive=wait_mean"},
     ),
     CrashRun(
         "scaling",
@@ -125,7 +125,7 @@ CASE = Case(
     faults=three_faults("w-1", "w-1,w-3", "byzantine w-2 hoarder"),
     crash_runs=CRASH_RUNS,
     durable_exemptions={
-        "scaling Dispatcher.retired_sessions": "it needs a crash between a retire order and a late registration"
+        "scaling Manager.retired_sessions": "it needs a crash between a retire order and a late registration"
     },
     progress=lambda sim: sim.metrics()["done"],
     slow_network=({"horizon": 5}, "done"),

@@ -14,18 +14,18 @@ from engine.base.streams import Stream
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.scaling import cluster, messages
-from scenarios.scaling.dispatcher import Dispatcher
+from scenarios.scaling.manager import Manager
 from tests.scenarios.scaling.support import SETTINGS, random_command, undo_faults
 
 SECOND = 1_000_000
 POISSON = {"arrivals": "poisson", "horizon": 60}
 
 
-def dispatchers(sim: Simulation) -> list[Dispatcher]:
-    return [agent for agent in sim.agents if isinstance(agent, Dispatcher)]
+def managers(sim: Simulation) -> list[Manager]:
+    return [agent for agent in sim.agents if isinstance(agent, Manager)]
 
 
-def stale_indexes(one: Dispatcher) -> list[str]:
+def stale_indexes(one: Manager) -> list[str]:
     """Return the dispatcher's derived indexes that disagree with its records."""
     ready = [record for record in one.records.values() if record.state == "ready"]
     free = set(one._free_heap)
@@ -55,7 +55,7 @@ def test_the_indexes_match_the_records_after_each_event(number: int) -> None:
     for _ in range(12):
         until = sim.now + draws.between(1, 2 * SECOND)
         while sim.now < until and sim.run_to(until, 1):
-            for one in dispatchers(sim):
+            for one in managers(sim):
                 if sim.lifecycle.is_up(one.id):
                     assert not stale_indexes(one), sim.now
         with suppress(CommandError):
