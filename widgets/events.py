@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any, ClassVar, NamedTuple
 
+from textual import events
 from textual.actions import SkipAction
 from textual.binding import Binding, BindingType
 from textual.message import Message
@@ -13,6 +14,7 @@ from textual.reactive import reactive
 from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine
+from widgets.event_folding import fold
 from widgets.kit.glyphs import ELLIPSIS, TONE
 from widgets.kit.line_list import LineList
 from widgets.kit.palette import text_ink
@@ -39,7 +41,13 @@ class _Row(NamedTuple):
 
 
 class EventList(LineList):
-    """The body of the Events pane. The cursor moves by sentence and rests on a sentence's first row."""
+    """The body of the Events pane. The cursor moves by sentence and rests on a sentence's first row.
+
+    After a fault, the list folds to the story of that fault, unless the user is reading it: it has the focus or a
+    selection, or is zoomed, filtered or scrolled.
+    """
+
+    FOCUS_ON_CLICK = False  # the focus would unfold the list before the click selects a row
 
     def __init__(self, on_scroll: Callable[[], None] = lambda: None) -> None:
         """`on_scroll` is called when other sentences may have come into view."""
@@ -47,13 +55,19 @@ class EventList(LineList):
         self._report_scroll = on_scroll
         self._lines: tuple[NarrationLine, ...] = ()
         self._rows: list[_Row] = []
-        self._text_width = 0
+        self._decimals = self._gutter = self._text_width = 0
+        self._is_foldable = False  # when the rows were laid out
+        self.is_folded = False
+        """Whether routine sentences are left out."""
         self.is_filtered = False
         """Whether a filter has chosen the sentences."""
+        self.is_zoomed = False
+        """Whether the pane fills the screen."""
 
     def show(self, lines: tuple[NarrationLine, ...]) -> None:
         """Draw these sentences, oldest first."""
         if lines is self._lines or lines == self._lines:
+            self.update_folding()
             return
         selected = self.selected_line
         self._lines = lines
@@ -61,6 +75,44 @@ class EventList(LineList):
         if selected is not None:
             self.cursor = self._first_row(lines.index(selected)) if selected in lines else None
         self.rows_changed()
+
+    @property
+    def _may_fold(self) -> bool:
+        return self.following and self.cursor is None and not (self.has_focus or self.is_zoomed or self.is_filtered)
+
+    def update_folding(self) -> None:
+        """Fold or unfold the list if the user has stopped or started reading it. A selection keeps its place."""
+        if self._may_fold == self._is_foldable:
+            return
+        was_folded, cursor = self.is_folded, self.cursor
+        sentence = None if cursor is None else self._rows[cursor].sentence
+        self._lay_out()
+        if was_folded and cursor is not None and sentence is not None:
+            self.cursor = self._first_row(sentence)
+            self.top += self.cursor - cursor
+            self.following = self.following and self.at_end
+        self.rows_changed()
+
+    def _unfold(self) -> None:
+        """List every sentence, and stop following new ones."""
+        if self.is_folded:
+            self.following = False
+            self._lay_out()
+            self.top = self.rows - self.visible_rows
+            self.rows_changed()
+
+    def watch_has_focus(self, _has_focus: bool) -> None:
+        """List every sentence while the list has the focus."""
+        self.update_folding()
+        super().watch_has_focus(_has_focus)
+
+    def on_click(self, event: events.Click) -> None:
+        """Take the focus once the click has selected its row."""
+        self.focus()
+
+    def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
+        """List every sentence before the wheel scrolls."""
+        self._unfold()
 
     @property
     def selected_line(self) -> NarrationLine | None:
@@ -71,8 +123,13 @@ class EventList(LineList):
 
     @property
     def newest_line(self) -> NarrationLine | None:
-        """The last sentence."""
-        return self._lines[-1] if self._lines else None
+        """The last sentence that is not folded."""
+        return self._lines[self._rows[-1].sentence] if self._rows else None
+
+    @property
+    def folded_count(self) -> int:
+        """The number of sentences that a folded list leaves out."""
+        return len(self._lines) - len({row.sentence for row in self._rows})
 
     @property
     def hidden_counts(self) -> tuple[int, int]:
@@ -102,22 +159,31 @@ class EventList(LineList):
             self.reveal(self.rows - 1)
         super().move_cursor(first, announce)
         self.following = newest and self.at_end
+        self.update_folding()
 
     def clear_selection(self) -> None:
         """Clear the selection without posting a message, and follow new sentences again."""
         if self.cursor is not None:
             self.cursor = None
             self.scroll_rows(self.rows)
+            self.update_folding()
 
     def scroll_to_event(self, event: int) -> None:
         """Scroll to the first sentence about the event with index `event`."""
+        self._unfold_to(event)
         if rows := self._rows_about(event):
             self.scroll_rows(rows[0] - self.visible_rows // 2)
 
     def select_event(self, event: int) -> None:
         """Select the first sentence about the event with index `event`, without posting a message."""
+        self._unfold_to(event)
         if rows := self._rows_about(event):
             self.move_cursor(rows[0], announce=False)
+
+    def _unfold_to(self, event: int) -> None:
+        """List every sentence if one about the event with index `event` is folded."""
+        if not self._rows_about(event) and any(abs(line.index) == event for line in self._lines):
+            self._unfold()
 
     def _rows_about(self, event: int) -> list[int]:
         return [index for index, row in enumerate(self._rows) if abs(self._lines[row.sentence].index) == event]
@@ -129,26 +195,35 @@ class EventList(LineList):
         super().action_activate()
 
     def _lay_out(self) -> None:
-        rows: list[_Row] = []
-        decimals = 3 if self.size.width >= _MILLISECONDS_MIN_WIDTH else 1
+        self._decimals = 3 if self.size.width >= _MILLISECONDS_MIN_WIDTH else 1
         latest = max([_RESERVED_TIME_US, *[line.time for line in self._lines]])
-        gutter = len(f" {format_seconds(latest, decimals)}s")
-        self._text_width = max(8, self.size.width - gutter - 5)  # 5: the mark, three spaces and the scroll bar
-        last = len(self._lines) - 1
-        for sentence, line in enumerate(self._lines):
-            time = f"{format_seconds(line.time, decimals)}s"
+        self._gutter = len(f" {format_seconds(latest, self._decimals)}s")
+        self._text_width = max(8, self.size.width - self._gutter - 5)  # 5: the mark, three spaces and the scroll bar
+        self._is_foldable = self._may_fold
+        folded = fold(self._lines, self.visible_rows, self._text_width) if self._is_foldable else {}
+        self.is_folded = bool(folded)
+        self._rows = self._rows_of(folded or self._all_wrapped())
+        self.rows = len(self._rows)
+
+    def _all_wrapped(self) -> dict[int, tuple[str, ...]]:
+        return {sentence: wrap(clean(line.text), self._text_width) for sentence, line in enumerate(self._lines)}
+
+    def _rows_of(self, texts: Mapping[int, tuple[str, ...]]) -> list[_Row]:
+        """Return the rows for the wrapped `texts` of sentences, whose indexes are the keys."""
+        rows: list[_Row] = []
+        gutter, last = self._gutter, len(self._lines) - 1
+        for sentence, wrapped in texts.items():
+            line, is_newest = self._lines[sentence], sentence == last
+            time = f"{format_seconds(line.time, self._decimals)}s"
             mark = _MARKS.get(line.tone, " ")
-            wrapped = wrap(clean(line.text), self._text_width)
             for offset, text in enumerate(wrapped):
-                is_newest = sentence == last
                 rows.append(
                     _Row(
                         time.rjust(gutter), mark, text, line.tone, is_newest, sentence, wrapped, offset, line.is_summary
                     )
                 )
                 time = mark = ""
-        self._rows = rows
-        self.rows = len(rows)
+        return rows
 
     def on_resize(self) -> None:
         """Rewrap the sentences."""
@@ -178,7 +253,7 @@ class EventList(LineList):
     @property
     def full_text(self) -> str:
         """The text of all sentences, including those that are not visible."""
-        return "\n".join(f"{row.time} {row.mark:1} {row.text}" for row in self._rows)
+        return "\n".join(f"{row.time} {row.mark:1} {row.text}" for row in self._rows_of(self._all_wrapped()))
 
     def row_key(self, index: int) -> Any:
         return self._displayed_row(index)
@@ -260,9 +335,19 @@ class EventsPane(Pane):
             self._list.refresh()
         self._list.show(lines)
 
+    def watch_zoomed(self, zoomed: bool) -> None:
+        """List every sentence while the pane is zoomed."""
+        self._list.is_zoomed = zoomed
+        self._list.update_folding()
+
     def _update_corner(self) -> None:
         """Count the events that are out of view. The findings have their own corner text."""
-        if self.view_name == EVENTS_VIEW:
+        if self.view_name != EVENTS_VIEW:
+            return
+        if self._list.is_folded and self._list.folded_count:
+            more = f"+{format_count(self._list.folded_count)} more"
+            self.set_hint(f"{more} · `{self.number}` Show all" if self.number else more, more)
+        else:
             counts = zip(self._list.hidden_counts, ("earlier", "later"), strict=True)
             self.corner = " · ".join([f"+{format_count(count)} {word}" for count, word in counts if count])
 

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections import OrderedDict
-from collections.abc import Iterable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
+from heapq import merge
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from msgspec.structs import replace
 
 from engine.base.commands.values import PERCENT
-from engine.base.duration import brief_duration
+from engine.base.duration import NEVER, brief_duration
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import KeyEvent, NarrationLine
 from engine.declarations.authoring.overrides import declared_by
@@ -48,8 +50,8 @@ class EventLines:
         """Remove all lines."""
         self._entries.clear()
 
-    def add(self, kind: str, line: NarrationLine) -> None:
-        """Add `line`, which describes a note of `kind`."""
+    def add(self, kind: str, line: NarrationLine) -> Hashable:
+        """Add `line`, which describes a note of `kind`. Return its key, which its repeats share."""
         if is_routine(kind, line):
             key = (0, line.text)
         else:
@@ -62,6 +64,11 @@ class EventLines:
         self._entries[key] = _Entry(times, counted)
         if len(self._entries) > self._limit:
             self._entries.popitem(last=False)
+        return key
+
+    def by_key(self) -> dict[Hashable, NarrationLine]:
+        """Return the lines by their keys, oldest first."""
+        return {key: entry.line for key, entry in self._entries.items()}
 
     def lines(self) -> tuple[NarrationLine, ...]:
         """Return the lines, oldest first."""
@@ -79,11 +86,14 @@ def with_older_key_events(
     """Return `lines`, preceded by the key events in `marks` that are older than the trace."""
     if trace.note_count <= len(trace.notes):
         return lines
-    first_index = min([trace.notes[0].index, *[line.index for line in lines[:1]]])
-    return (
-        *[NarrationLine(mark.time, mark.text, mark.tone, mark.index) for mark in marks if mark.index < first_index],
-        *lines,
-    )
+    first_index = min(trace.notes[0].index, next((line.index for line in lines if not line.role), NEVER))
+    kept = {line.index for line in lines if line.role}  # the story of a fault outlasts the other lines
+    older = [
+        NarrationLine(mark.time, mark.text, mark.tone, mark.index)
+        for mark in marks
+        if mark.index < first_index and mark.index not in kept
+    ]
+    return tuple(merge(older, lines, key=attrgetter("time")))
 
 
 def never_narrated(kind: type) -> bool:

@@ -39,7 +39,7 @@ from engine.runtime.liveness.stalls import unsettled_invariant
 from engine.runtime.observers.meters import UserCommand
 from engine.runtime.topology.connectivity import reachability
 from engine.runtime.trace.timer_labels import format_timer
-from engine.runtime.trace.trace import TraceEvent
+from engine.runtime.trace.trace import Noted
 from engine.runtime.trace.value_text import ValueFormatter
 from engine.views.causal_chains import Find
 from engine.views.causes import causes_of
@@ -71,6 +71,7 @@ from engine.views.placement.partition_layout import MAX_SIDES, merge_lone_agents
 from engine.views.placement.seats import newcomer_seats
 from engine.views.rows import plain_row
 from engine.views.state import state_of
+from engine.views.story import Story
 from engine.views.summaries import Summary
 from engine.views.versions import with_version_column
 
@@ -93,6 +94,7 @@ class Framer:
         self._layout_of: tuple[Any, ...] = ()
         self._layout_version = 0
         self._event_lines = EventLines(MAX_EVENT_LINES)
+        self._story = Story(sim)
         self._narrated = 0  # the number of notes already turned into event lines
         self._echoed = 0  # the event of the last command that got its line
         self._restores = 0  # `sim.restores` when those lines were built
@@ -146,7 +148,7 @@ class Framer:
             pending=pending_view(sim, self.only) if "pending" in parts else None,
             main_view=main_view,
             metrics=self.metrics() if "metrics" in parts else None,
-            events=self.event_lines() if "events" in parts else None,
+            events=self._event_lines_with_roles() if "events" in parts else None,
             headline=self.headline() if "headline" in parts else None,
         )
 
@@ -387,11 +389,21 @@ class Framer:
 
     def event_lines(self) -> tuple[NarrationLine, ...]:
         """Return the lines of the Events pane, oldest first."""
+        self._update_event_lines()
+        return self._event_lines.lines()
+
+    def _event_lines_with_roles(self) -> tuple[NarrationLine, ...]:
+        """Return the lines with their roles in the latest fault. A tutorial quotes the newest lines, and gets none."""
+        self._update_event_lines()
+        return self._event_lines.lines() if self.has_tutorial else self._story.with_roles(self._event_lines.by_key())
+
+    def _update_event_lines(self) -> None:
         sim = self.sim
         trace = sim.trace
         if sim.restores != self._restores:  # after a rewind the notes differ, so start again
             self._restores, self._narrated, self._echoed = sim.restores, 0, 0
             self._event_lines.clear()
+            self._story = Story(sim)
         commands = list(takewhile(lambda given: given.index > self._echoed, reversed(sim.series.latest_commands)))
         by_notes = declared_by(type(sim.scenario)).narrate is Scenario.narrate
         for note in trace.notes.after_serial(
@@ -400,19 +412,19 @@ class Framer:
             while commands and commands[-1].index <= note.index:
                 self._add_echo(commands.pop())
             if not (by_notes and is_silent(note.data)):
-                self._add_line(trace.describe_note(note))
+                self._add_line(note)
         while commands:
             self._add_echo(commands.pop())
         self._narrated = trace.note_count
-        return self._event_lines.lines()
 
     def _add_echo(self, given: UserCommand) -> None:
         self._echoed = given.index
         with suppress(*SCENARIO_ERRORS):  # the line of the note reports an exception from `narrate`
             if line := echo_line(self.sim, given):
-                self._event_lines.add("command-effect", line)
+                self._story.add(self._event_lines.add("command-effect", line), line, None, is_commanded=True)
 
-    def _add_line(self, event: TraceEvent) -> None:
+    def _add_line(self, note: Noted) -> None:
+        event = self.sim.trace.describe_note(note)
         try:
             line = event_line(self.sim, event)
             indexed = None if line is None else replace(line, index=event.index)
@@ -422,7 +434,8 @@ class Framer:
                 self.raised[event.kind] = error
                 indexed = event_error_line(event, error)
         if indexed is not None:
-            self._event_lines.add(event.kind, indexed)
+            key = self._event_lines.add(event.kind, indexed)
+            self._story.add(key, indexed, note, is_commanded=event.index == self._echoed)
 
     def inspect(self, agent: int) -> Inspection:
         """Return the inspector's data for `agent`."""

@@ -298,6 +298,10 @@ class LogView(Struct, frozen=True):
     total: int  # events since the start, of which the last len(lines) are kept
 
 
+StoryRole = Literal["", "fault", "command", "failure", "detection", "recovery", "notable"]
+"""A line's part in the story of the latest fault. A routine line has none."""
+
+
 class NarrationLine(Struct, frozen=True):
     """A line of the Events pane.
 
@@ -307,6 +311,7 @@ class NarrationLine(Struct, frozen=True):
         tone: Its colour.
         index: The index of the event that it describes; 0 for the run's setup.
         is_summary: Whether it sums up many events, and is highlighted.
+        role: Its part in the story of the latest fault, which keeps it in view. The engine sets it.
     """
 
     time: int
@@ -314,6 +319,7 @@ class NarrationLine(Struct, frozen=True):
     tone: Tone = "plain"
     index: int = 0
     is_summary: bool = False
+    role: StoryRole = ""
 
 
 class ControlHeading(Struct, frozen=True):

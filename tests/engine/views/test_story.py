@@ -1,0 +1,62 @@
+"""The roles of the lines of Events after a fault."""
+
+import pytest
+
+from engine.views.framing import MAX_EVENT_LINES, Framer
+from tests.support.demos import recorded_demo
+
+
+def lines_at(framer, seconds):
+    framer.sim.run(until=seconds)
+    return framer.frame(["events"]).events
+
+
+def framer_of(name, script, seed=5):
+    return Framer(recorded_demo(name, seed, script)[0])
+
+
+def story(lines):
+    return {line.role: line.text for line in lines if line.role}
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", [2, 31])
+@pytest.mark.parametrize(
+    ("name", "script", "seconds", "detection", "recovery"),
+    [
+        ("pbft", "at 3s crash r0", 9, "timed out waiting for r0", "View 1 started"),
+        ("raft", "at 3s crash leader", 5, "becomes a candidate", "is elected leader"),
+        ("scaling", "at 20s crash w-2", 28, "declares w-2 dead", ""),
+        ("membership", "at 3s crash m5", 30, "m5", ""),
+    ],
+)
+def test_a_crash_has_a_detection_and_a_recovery(name, script, seconds, detection, recovery, seed):
+    roles = story(lines_at(framer_of(name, script, seed), seconds))
+    assert "crashed" in roles["fault"]
+    assert detection in roles["detection"]
+    assert recovery in roles.get("recovery", "")
+
+
+@pytest.mark.integration
+def test_the_story_outlasts_other_lines_and_does_not_depend_on_the_frames():
+    script = "at 10s crash c-03\nat 25s restart c-03"
+    framer = framer_of("auction", script)
+    for seconds in range(0, 150, 7):
+        lines_at(framer, seconds)
+    lines = lines_at(framer, 150)
+    assert len(lines) > MAX_EVENT_LINES
+    assert (lines[0].role, lines[0].text) == ("fault", "c-03 crashed and lost its volatile state.")
+    assert lines == lines_at(Framer(framer.sim), 150)
+
+
+def test_a_fault_after_the_repair_starts_another_story():
+    lines = lines_at(framer_of("raft", "at 1s crash s1\nat 1.2s restart s1\nat 1.5s freeze s3\nat 1.6s crash s4"), 1.7)
+    assert [line.text[:2] for line in lines if line.role in ("fault", "command")] == ["s3", "s4"]
+
+
+def test_lines_have_no_roles_before_a_fault_or_in_a_tutorial():
+    framer = framer_of("raft", "at 0.5s crash leader")
+    assert not story(lines_at(framer, 0.4))
+    assert story(lines_at(framer, 1))
+    framer.has_tutorial = True
+    assert not story(lines_at(framer, 1))

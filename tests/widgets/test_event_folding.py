@@ -1,0 +1,82 @@
+"""The lines that a full Events pane keeps after a fault."""
+
+import pytest
+
+from engine.base.viewdata.panes import NarrationLine
+from tests.support.app import open_live_screen, press, screen_text, settle, within
+from widgets.event_folding import fold
+
+
+def lines_of(*texts):
+    """Return a line for each text, whose first word is its role, or `summary` or `routine`."""
+    words = [text.split()[0] for text in texts]
+    return [
+        NarrationLine(index, text, "plain", index, word == "summary", "" if word in ("summary", "routine") else word)
+        for index, (text, word) in enumerate(zip(texts, words, strict=True), 1)
+    ]
+
+
+def shown(lines, rows, width=40):
+    return [row for wrapped in fold(lines, rows, width).values() for row in wrapped]
+
+
+STORY = ("routine 1", "fault", "routine 2", "detection", "notable", "recovery", "routine 3", "routine 4")
+
+
+def test_nothing_folds_without_a_fault_or_while_its_lines_fit():
+    assert not fold(lines_of(*["routine"] * 9), 3, 40)
+    assert not fold(lines_of(*STORY), 7, 40)
+
+
+def test_the_story_comes_before_the_newest_lines():
+    assert shown(lines_of(*STORY), 3) == ["fault", "detection", "recovery"]
+    assert shown(lines_of(*STORY), 4) == ["fault", "detection", "recovery", "routine 4"]
+    assert shown(lines_of(*STORY), 6) == list(STORY[1:2] + STORY[3:])
+
+
+def test_a_violation_and_the_latest_command_are_shown():
+    assert shown(lines_of(*STORY, "command 1", "command 2", "routine"), 3) == ["fault", "detection", "command 2"]
+    assert shown(lines_of("fault", "failure", *STORY[2:]), 3) == ["fault", "failure", "recovery"]
+
+
+def test_a_summary_never_folds_and_the_latest_is_whole():
+    assert shown(lines_of(*STORY, "command", "summary", "routine"), 3) == ["fault", "detection", "summary"]
+    assert shown(lines_of(*STORY, "summary of the cost"), 3, 12) == ["fault", "summary of", "the cost"]
+    summaries = [f"summary {number}" for number in range(4)]
+    assert shown(lines_of(*STORY, *summaries), 3) == ["fault", *summaries]
+
+
+def test_long_lines_are_cut_to_keep_the_story():
+    lines = lines_of("fault with many words", "detection with many words", "recovery", "routine")
+    assert shown(lines, 3, 16) == ["fault with…", "detection with…", "recovery"]
+
+
+def test_the_fault_of_a_group_counts_its_other_agents():
+    crashes = [NarrationLine(0, f"a{number} crashed.", "bad", 1, role="fault") for number in range(5)]
+    assert shown([*crashes, *lines_of(*STORY)[3:]], 3)[0] == "a0 crashed (and 4 more)"
+
+
+@pytest.mark.integration
+async def test_the_pane_lists_every_line_while_the_user_reads_it():
+    async with open_live_screen(scenario="pbft", size=(120, 40)) as (screen, pilot):
+        pane = screen.panes.events
+
+        def text():
+            return "\n".join(within(pane, screen_text(pilot.app).splitlines()))
+
+        await press(pilot, ":", *"crash r0", "enter")
+        screen.driver.history.advance(8_000_000, 10**9)
+        screen.draw(everything=True)
+        await settle(pilot)
+        assert "r0 crashed" in text() and "timed out waiting for r0" in text() and "5 Show all" in text()
+
+        await press(pilot, "5")
+        assert "r0 crashed" not in text() and "earlier" in text()
+        await press(pilot, "2")
+        assert "r0 crashed" in text()
+
+        await pilot.click(pane.children[0], offset=(20, 0))
+        await settle(pilot)
+        assert pane.has_focus_within and "Show all" not in text()
+        assert "r0 crashed" in pane.children[0].selected_line.text
+        assert "r0 crashed" in pane.children[0].line_text(0)
