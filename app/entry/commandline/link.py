@@ -21,7 +21,8 @@ from app.entry.commandline.types import UserPath, VirtualTime
 def link(file: str, site: str | None, at: int | None, allow_changed: bool, scenario_file: str | None) -> None:
     """Print a link that opens a recorded run in a browser.
 
-    The link holds one branch: the first, or the second with FILE#2. `swarmscope replay LINK` opens it in a terminal.
+    The link holds one branch: the one that you left, or the second with FILE#2. `swarmscope replay LINK` opens it in a
+    terminal.
     """
     from app.base.storage.link_address import site_address
     from app.runs.links.writer import write_link

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -61,9 +62,9 @@ def replay(
 ) -> int:
     """Replay or verify a recording.
 
-    The recording opens with all its branches, on the first one; FILE#2 opens the second one. If this version does not
-    reproduce the run, it opens with a notice. A recording of a custom scenario runs that Python file only if you name
-    it with --scenario, trust its folder, or confirm when asked.
+    The recording opens with all its branches, on the one that you left; FILE#2 opens the second one. If this version
+    does not reproduce the run, it opens with a notice. A recording of a custom scenario runs that Python file only if
+    you name it with --scenario, trust its folder, or confirm when asked.
 
     FILE may also be a link, in quotes. It opens without using the network. For a link to a custom scenario, name
     the Python file with --scenario.
@@ -227,13 +228,12 @@ def read_and_check_recording(
 
 
 def _report_implied_branch(name: str, recording: Recording) -> None:
-    from app.runs.recordings.format import with_branch_suffix
     from app.runs.recordings.loader import is_branch_implied
 
     if is_branch_implied(name, recording):
-        count = len(recording.branches)
-        latest = shell_quote(with_branch_suffix(name, count))
-        print_error(f"{name}: using branch 1 of {count}; to choose another, add its number, as in {latest}")
+        used, count = recording.saved_branch, len(recording.branches)
+        other = shell_quote(f"{name}#{count if used == 1 else 1}")
+        print_error(f"{name}: using branch {used} of {count}; to choose another, add its number, as in {other}")
 
 
 def _check_with_progress(name: str, recording: Recording) -> Recording:
@@ -424,13 +424,19 @@ def export(
 def diff(left_file: str, right_file: str, scenario_file: str | None) -> int:
     """Compare the events and metrics of two recordings.
 
-    FILE#2 is the second branch of a recording; FILE alone is the first.
+    FILE#2 is the second branch of a recording; FILE alone is the branch on which it was saved. If that would compare a
+    branch with itself, FILE alone is the first branch.
+
     Exit status: 0 if both are the same run, 1 if they diverge.
     """
     from app.runs.recordings.diff import compare
 
     left, first = read_recording(left_file, True, "diff", scenario_file)
     right, second = read_recording(right_file, True, "diff", scenario_file)
+    if first == second and _names_branch_of(right_file, left_file):
+        left, first = left._replace(saved_branch=1), 1
+    elif first == second and _names_branch_of(left_file, right_file):
+        right, second = right._replace(saved_branch=1), 1
     for name, recording in {left_file: left, right_file: right}.items():
         _report_implied_branch(name, recording)
     lines = compare(_check_with_progress(left_file, left), _check_with_progress(right_file, right), (first, second))
@@ -438,3 +444,11 @@ def diff(left_file: str, right_file: str, scenario_file: str | None) -> int:
         lines = ["this version replays both as the same run, but their recorded digests differ"]
     print_text("\n".join(lines) if lines else f"{left_file} and {right_file} are the same run")
     return EXIT_FAILED if lines else 0
+
+
+def _names_branch_of(name: str, bare_name: str) -> bool:
+    """Return whether `name` is `FILE#N`, and `bare_name` is the same file without a branch number."""
+    from app.runs.recordings.format import split_branch_suffix
+
+    file = split_branch_suffix(name)[0]
+    return file != name and Path(file).resolve() == Path(bare_name).resolve()

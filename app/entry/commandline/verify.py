@@ -45,6 +45,7 @@ def verify(file: str, recording: Recording, tutorial: str | None) -> int:
                 [
                     *_warning_rows(recording),
                     *_command_rows(recording),
+                    *([("saved on", f"branch {recording.saved_branch}")] if recording.saved_branch > 1 else []),
                     ("tutorial", _grade(recording, assigned) if assigned else _grade_own_tutorial(recording)),
                 ]
             )

@@ -41,7 +41,6 @@ class Autosave:
         self._initial_changes = _count_changes(driver.history)
         self._has_tried_to_start = False
         self._is_closed = False
-        self._listed_as = ""  # the file and the branch that Saved runs has for the open run
         self.file = ""
         """The run's recording in the autosave folder, or "" if it has none there."""
 
@@ -58,14 +57,9 @@ class Autosave:
         return is_reloaded or _count_changes(self._driver.history) != self._initial_changes
 
     def start_if_changed(self) -> None:
-        """Call `start` once the user has given a command or made a branch, so that a killed process loses neither.
-
-        From then on, Saved runs follows the current branch.
-        """
+        """Call `start` once the user has given a command or made a branch, so that a killed process loses neither."""
         if not self._has_tried_to_start and self.is_changed:
             self.start()
-        if self._listed_as not in ("", self._recording.with_current_branch(self._recording.file)):
-            self._list_open_run()
 
     def start(self) -> None:
         """Start recording, unless the run is being recorded or cannot be.
@@ -81,14 +75,12 @@ class Autosave:
             self._list_open_run()
 
     def _list_open_run(self) -> None:
-        self._listed_as = self._recording.with_current_branch(self._recording.file)
-        remember_run(self._session, self.title, self._listed_as, "", OPEN_RUN_SUMMARY if self.file else "")
+        remember_run(self._session, self.title, self.file, "", OPEN_RUN_SUMMARY)
 
     def save_as(self, file: str) -> None:
         """Continue the recording in the user's `file`, and delete the autosaved copy. Raises FileError."""
         self._recording.start(file)
         self._delete_autosaved_copy()
-        self._listed_as = self._recording.with_current_branch(file)
 
     def close(self) -> None:
         """Finish the run's recording, or write one if the run is worth keeping. Raises FileError or RecordingError."""
@@ -112,8 +104,8 @@ class Autosave:
         if not recording.is_active:  # it was never started, or a write error has stopped it
             self._start_recording()
         recording.end()
-        name, summary = recording.with_current_branch(recording.file), _summarize_run(driver.history, self._label)
-        remember_run(session, self.title, name, _describe_result(driver), summary)
+        summary = _summarize_run(driver.history, self._label)
+        remember_run(session, self.title, recording.file, _describe_result(driver), summary)
 
     def reopen(self) -> str:
         """Continue to save a run that was closed, in the same file if it has one.

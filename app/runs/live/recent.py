@@ -18,7 +18,7 @@ from msgspec.structs import replace
 from app.base.storage.files import FileError, remove_file
 from app.base.storage.state import StateFile, state_directory
 from app.runs.live.session import Session
-from app.runs.recordings.format import RECORDING_FILE, split_branch_suffix, with_branch_suffix
+from app.runs.recordings.format import RECORDING_FILE, split_branch_suffix
 from scenarios.inputs.text import MEGABYTE, read_text
 from scenarios.registry import is_file_name
 
@@ -46,12 +46,12 @@ class RecentRun(Struct, frozen=True):
     about: str = ""
     """The run's duration and its numbers of branches and commands."""
     branch: int = 1
-    """The branch of `file` that the user was on."""
+    """The branch of `file` to open, or 1 for the one on which it was saved. Files of 0.7.0 and 0.8.0 lack that."""
 
     @property
     def file_with_branch(self) -> str:
         """The name that opens the recording on the user's branch."""
-        return with_branch_suffix(self.file, self.branch)
+        return self.file if self.branch == 1 else f"{self.file}#{self.branch}"
 
     @property
     def inputs(self) -> tuple[Any, ...]:
@@ -85,15 +85,19 @@ def _autosaved_runs() -> list[RecentRun]:
 
 
 def remember_run(session: Session, title: str, file: str = "", figure: str = "", about: str = "") -> None:
-    """Put a run first in the list. A recording that is replayed keeps its description. `FILE#2` names a branch."""
+    """Put a run first in the list. `FILE#2` names a branch.
+
+    A recording that is replayed keeps its description, and the branch that this describes.
+    """
+    is_replayed = file == session.file and not about
     file, branch = split_branch_suffix(file)
     new = replace(_make_recent_run(session, title, file and os.path.realpath(file), figure, about), branch=branch)
 
     def put_first(previous: list[RecentRun]) -> list[RecentRun]:
         run = new
         before = next((one for one in previous if run.file and one.file == run.file), None)
-        if before is not None and not about:
-            run = replace(run, figure=before.figure, about=before.about)
+        if is_replayed and before is not None and before.about:
+            run = replace(run, figure=before.figure, about=before.about, branch=before.branch)
         others = [one for one in previous if (one.file != run.file if one.file else one.inputs != run.inputs)]
         return list(_runs_within_limits([run, *others]))
 

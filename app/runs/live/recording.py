@@ -12,7 +12,6 @@ from app.base.storage.state import state_directory
 from app.runs.exercises.names import is_exercise_file
 from app.runs.live.driver import Driver
 from app.runs.live.session import Session
-from app.runs.recordings.format import with_branch_suffix
 from app.runs.recordings.header import RecordingHeader
 from app.runs.recordings.recorder import Recorder
 from engine.base.errors import SwarmscopeError
@@ -40,10 +39,6 @@ class LiveRecording:
     @property
     def is_active(self) -> bool:
         return self._recorder is not None
-
-    def with_current_branch(self, file: str) -> str:
-        """Return the name that opens the current branch of `file`, a recording of this run."""
-        return with_branch_suffix(file, self._driver.history.branch.number)
 
     def unused_file_name(self, folder: str = "") -> str:
         """Return a name in `folder` for a new recording of this run."""

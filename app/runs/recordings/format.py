@@ -91,13 +91,8 @@ def remove_executed(pending: list[ScheduledCommand], executed: str) -> None:
         del pending[index]
 
 
-def with_branch_suffix(file: str, branch: int) -> str:
-    """Return the name that opens `branch` of the recording `file`: `FILE#2`, or only the file for the first."""
-    return file if branch == 1 else f"{file}#{branch}"
-
-
 def split_branch_suffix(name: str) -> tuple[str, int]:
-    """Split `FILE#2` into the file and the branch number, which is 1 by default."""
+    """Split `FILE#2` into the file and the branch number, which is 1 for a name without one."""
     file, mark, number = name.rpartition("#")
     if not (mark and file) or os.path.lexists(name) or not (number.isascii() and number.isdigit() and len(number) < 10):
         return name, 1

@@ -13,10 +13,13 @@ from app.runs.recordings.trust import Trust
 def open_recording(name: str, trust: Trust) -> tuple[Recording, int]:
     """Read the recording `name` (`FILE` or `FILE#2`) and restore its input files. Return it and the branch number.
 
-    Pass the result through `check.prepare` before showing it. Raises SwarmscopeError.
+    `FILE` alone selects the branch on which it was saved. Pass the result through `check.prepare` before showing it.
+    Raises SwarmscopeError.
     """
     file, number = split_branch_suffix(name)
     recording = read(file, trust.find)
+    if file == name:
+        number = recording.saved_branch
     if not 1 <= number <= len(recording.branches):
         raise RecordingError(f"{file} has no branch {number}; it has {len(recording.branches)}, counted from 1")
     with explaining_errors(recording.program, recording.edited_line):
@@ -24,7 +27,7 @@ def open_recording(name: str, trust: Trust) -> tuple[Recording, int]:
 
 
 def is_branch_implied(name: str, recording: Recording) -> bool:
-    """Return whether `name` selects the first of several branches only because it has no `#N`."""
+    """Return whether `name` selects one of several branches only because it has no `#N`."""
     return len(recording.branches) > 1 and split_branch_suffix(name)[0] == name
 
 

@@ -188,6 +188,7 @@ class _Reader:
         if len({len(run.branches) for run in runs}) > 1:  # The file was cut off while a branch was being written.
             common = min(len(run.branches) for run in runs)
             runs = tuple(run._replace(branches=run.branches[:common]) for run in runs)
+        saved_branch = next(iter(self._runs.values())).saved_branch
         params, dropped = self._usable_params(kind)
         return Recording(
             version=self._version,
@@ -200,6 +201,7 @@ class _Reader:
             inputs={key: stored._replace(data="".join(data)) for key, (stored, data) in self._inputs.items()},
             runs=runs,
             whole=self.whole,
+            saved_branch=saved_branch if saved_branch <= len(runs[0].branches) else 1,
             found=self._fields.get("found", ""),
             tutorial=self._fields.get("tutorial", ""),
             warnings=(*dropped, *self._collect_warnings()),

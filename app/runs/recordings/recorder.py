@@ -221,6 +221,7 @@ class _RunRecorder:
             self._provisional_expires = history.clock() + RESULTS_INTERVAL_S
         self._select(writer, branch)
         writer.write_results(self._provisional)
+        writer.mark_saved_branch()
         writer.write_mark(mark)
 
     def write_end(self, writer: LineWriter, word: str) -> None:
@@ -281,6 +282,8 @@ class _RunRecorder:
             written.end = mark
             self._write_pending(writer, branch, branch.pending)
             self._select(writer, branch).write_results(self._history.final_results(branch))
+            if branch is self._history.branch:
+                writer.mark_saved_branch()
             writer.write_mark(mark, word)
 
     def _write_stops(self, writer: LineWriter) -> None:

@@ -119,6 +119,8 @@ class Recording(NamedTuple):
     """A recorded run, or a run for each side of a side-by-side scenario."""
     whole: bool
     """Whether the file has its `end` line."""
+    saved_branch: int = 1
+    """The branch that the user left, which a name without `#N` selects. Releases up to 0.8.0 did not store it."""
     found: str = ""
     """The invariant that `hunt` found violated at the last event."""
     tutorial: str = ""

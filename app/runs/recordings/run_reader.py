@@ -38,6 +38,8 @@ class RunReader:
 
     def __init__(self, kind: type[Scenario], label: str) -> None:
         self.warnings: list[str] = []
+        self.saved_branch = 1
+        """The last branch that a line has selected while it was selected already."""
         self._label = label
         self._specs = {spec.name: spec for spec in kind.commands}
         self._branches = {1: _BranchBuilder(1)}
@@ -88,6 +90,8 @@ class RunReader:
     def _parse_branch(self, line: str) -> None:
         match = _BRANCH.fullmatch(line)
         if match is not None and match[2] is None:
+            if self._branch is self._branches.get(int(match[1])):
+                self.saved_branch = int(match[1])
             self.select(int(match[1]))
             return
         now = None if match is None else _parse_time(match[4])

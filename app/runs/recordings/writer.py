@@ -51,6 +51,14 @@ class LineWriter:
             self._start_section(f"branch {number}")
             self._branch = number
 
+    def mark_saved_branch(self) -> None:
+        """Make the selected branch the one on which the file opens, by selecting it again.
+
+        Releases up to 0.8.0 reject an unknown line, but accept this one. Branch 1 is the default, and needs none.
+        """
+        if self._branch != 1:
+            self.write(f"branch {self._branch}")
+
     def start_branch(self, branch: Branch) -> None:
         """Write where `branch` leaves its parent, and select it."""
         moment = f"at event {branch.start.events} {format_duration(branch.start.now)}"

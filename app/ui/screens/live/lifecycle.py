@@ -54,13 +54,12 @@ class LifecycleController:
     def save(self, file: str) -> None:
         """Record the run so far in `file`, and keep the file up to date. Raises FileError."""
         self.autosave.save_as(file)
-        name = self.recording.with_current_branch(file)
-        app_services(self._host.app).add_recent_run(self._run.session, self._run.scenario.title, name)
+        app_services(self._host.app).add_recent_run(self._run.session, self._run.scenario.title, file)
         command = self._replay_command(file)
         self._host.inform(f"Saved as {file}. The file is updated as the run continues. Replay it with: {command}")
 
     def _replay_command(self, file: str) -> str:
-        return f"swarmscope replay {shell_quote(self.recording.with_current_branch(file))}"
+        return f"swarmscope replay {shell_quote(file)}"
 
     def save_after_error(self) -> str:
         """Make sure that the run is recorded after an internal error. Return the file, unless the user chose it."""

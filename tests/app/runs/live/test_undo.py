@@ -228,11 +228,11 @@ def test_saved_runs_open_and_name_the_branch_of_an_undo():
     driver.observers.append(autosave.start_if_changed)
     give(driver, "crash a-02")
     driver.undo()
-    assert [run.branch for run in recent_runs()] == [2]
+    assert SavedRunLauncher(recent_runs()[0]).session(UNCHANGED).replay.branch == 2
     autosave.close()
     [run] = recent_runs()
     launcher = SavedRunLauncher(run)
-    assert "branch 2 of 2" in run.about and ".swarm#2" in launcher.command(UNCHANGED)
+    assert "branch 2 of 2" in run.about and launcher.session(UNCHANGED).replay.branch == 2
     reopened = open_driver(launcher.session(UNCHANGED))
     reopened.go_to_time(SECOND)
     assert reopened.sim.events and reopened.sim.commands == []

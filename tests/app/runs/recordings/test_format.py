@@ -291,7 +291,7 @@ async def test_sides_with_branches_are_saved_from_the_screen_and_reopened():
         second = [sim.digest for sim in screen.run.sims]
         screen.lifecycle.save("sides.swarm")
     assert_reproduces(read("sides.swarm"))
-    app = SwarmscopeApp(open_replay_session("sides.swarm#2"), clock=Clock(), settings=Settings())
+    app = SwarmscopeApp(open_replay_session("sides.swarm"), clock=Clock(), settings=Settings())
     async with open_application(app) as pilot:
         screen = live(app)
         screen.driver.go_to_end()
