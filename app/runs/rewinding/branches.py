@@ -15,6 +15,7 @@ from typing import NamedTuple, Self
 from msgspec import Struct
 
 from app.runs.rewinding.results import BranchResults
+from engine.base.commands.in_words import selectors_in_words
 from engine.base.commands.vocabulary import ScheduledCommand, is_external
 from engine.base.duration import NEVER
 from engine.base.viewdata.panes import BranchView, KeyEvent, TimelineView
@@ -359,7 +360,7 @@ class BranchTree:
 
     def _branch_view(self, branch: Branch) -> BranchView:
         own = branch.user_inputs(branch.start.given)
-        commands = tuple([(one.now, str(one.timed)) for one in own if one.has_time])
+        commands = tuple([(one.now, selectors_in_words(str(one.timed))) for one in own if one.has_time])
         return BranchView(
             branch.number, branch.parent, branch.start.now, branch.now, commands, self._own_key_events(branch)
         )

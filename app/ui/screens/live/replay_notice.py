@@ -6,6 +6,7 @@ from app.ui.bindings.actions import BY_ID
 from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
+from engine.base.commands.in_words import selectors_in_words
 from widgets.kit.text import format_seconds
 from widgets.status.replay import ReplayNotice
 
@@ -23,4 +24,4 @@ def replay_notice(host: ScreenHost, run: ShownRun) -> ReplayNotice | None:
         return None
     when = "" if repeated.at is None else f"{format_seconds(repeated.at, 2)}s"
     key = "" if runs.refusal else displayed_key(host.app, BY_ID["branch"])
-    return ReplayNotice(str(repeated.command), when, key)
+    return ReplayNotice(selectors_in_words(str(repeated.command)), when, key)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
+from engine.base.commands.in_words import selectors_in_words
 from engine.base.errors import CommandError
 from engine.base.plural import plural
 from widgets.kit.text import clip_words
@@ -21,5 +22,5 @@ def undo_latest_action(host: ScreenHost, run: ShownRun) -> None:
         return
     more = f" and {plural(len(others), 'more command')}" if others else ""
     kept = f" Branch {left} still has it." if left != run.driver.history.branch.number else ""
-    host.inform(f"Undid “{clip_words(first, MAX_COMMAND_CELLS)}”{more}.{kept}", timeout=6)
+    host.inform(f"Undid “{clip_words(selectors_in_words(first), MAX_COMMAND_CELLS)}”{more}.{kept}", timeout=6)
     host.draw(everything=True)
