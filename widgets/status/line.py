@@ -13,6 +13,7 @@ from widgets.status.faults import fault_badges
 from widgets.status.replay import ReplayNotice, compose_replay
 
 MIN_HEADLINE_WIDTH = 12  # with fewer cells left, only the faults are shown
+MIN_CLAUSE_WORDS = 4
 
 
 class StatusLine(Drawing):
@@ -110,11 +111,15 @@ def compose_headline(headline: Headline, key: str, label: str, width: int, *, ha
 
 
 def _shorten(text: str, width: int) -> str:
-    """Cut `text` at the last colon or semicolon that fits in `width` cells, or else at a word."""
+    """Cut `text` at the last colon or semicolon that fits in `width` cells, or else at a word.
+
+    A few words before a colon are only a label, such as the name of a side, and are not left alone.
+    """
     head = text
     while cells(head) > width and (end := max(head.rfind(": "), head.rfind("; "))) > 0:
         head = head[:end]
-    return head if cells(head) <= width else clip_words(text, width)
+    is_clause = len(head.split()) >= MIN_CLAUSE_WORDS or text.startswith(f"{head}; ")
+    return head if is_clause and cells(head) <= width else clip_words(text, width)
 
 
 def _key_hint_width(key: str, label: str) -> int:
