@@ -35,6 +35,11 @@ class Sheet:
                 inks[x] = _with_background(ink, inks[x]) if keeps_background and "/" in inks[x] else ink
             x += 1
 
+    def overwrite(self, x: int, y: int, character: str, ink: str) -> None:
+        """Replace the cell (x, y) with its background, which `put` would keep. Use it on a sheet that is reused."""
+        if 0 <= y < self.height and 0 <= x < self.width:
+            self.cells[y][x], self.inks[y][x] = character, ink
+
     def put_text(self, x: int, y: int, text: str, ink: str = "plain") -> None:
         """Write `text` like `put`, but give a double-width character two cells. Use it for names from users."""
         for character in text:

@@ -53,13 +53,13 @@ class NodeLayer:
                 is_informed = node.id not in uninformed if view.news else None
                 glyph, ink = _agent_mark(node, is_informed, is_small=placement.is_clustered, is_key=view.colours_agents)
                 is_filled = node.id == self._selected and glyph != glyphs.LOST  # a fill would cut that wide glyph
-                sheet.put(*placement.positions[node.id], glyph, _SELECTED if is_filled else ink)
+                sheet.overwrite(*placement.positions[node.id], glyph, _SELECTED if is_filled else ink)
         for point in {placement.positions[node.id] for node in changed} & placement.shared_cells.keys():
             agents = placement.shared_cells[point]
             glyph, ink = (
                 (glyphs.NODE["plain"], _SELECTED) if self._selected in agents else _shared_cell_mark(agents, nodes)
             )
-            sheet.put(*point, glyph, ink)
+            sheet.overwrite(*point, glyph, ink)
 
 
 def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool, is_key: bool) -> tuple[str, str]:

@@ -143,3 +143,17 @@ def test_the_nearest_agent_in_a_direction():
     spots = {0: (10, 10), 1: (20, 10), 2: (40, 11), 3: (11, 4), 4: (2, 12)}
     assert [nearest_towards(spots, 0, direction) for direction in ("right", "up", "left")] == [1, 3, 4]
     assert nearest_towards(spots, 2, "right") is None
+
+
+def test_the_mark_of_a_selected_agent_loses_its_highlight_when_it_crashes():
+    sim = demo("pow")
+    framer = Framer(sim)
+    composition = Composition(framer.network(), *LARGE)
+
+    def filled_marks():
+        lines = composition.lines(framer.network(), 0, Playback())
+        return [text for line in lines for text, ink in line if ink.endswith("/reverse")]
+
+    assert filled_marks() == ["●"]
+    sim.apply(f"crash {sim.names[0]}")
+    assert filled_marks() == []
