@@ -28,6 +28,7 @@ from engine.views.note_summaries import note_fields
 from widgets.inspector.value_diff import find_changes, format_brief_value, format_change, pair_items
 
 MAX_CHANGES = 2  # changes that are listed
+MAX_PATH_WORDS = 2  # a change that is nested more deeply is unreadable in one line
 NAME = re.compile(r"[\w-]{1,12}")
 MAX_SHORT_LENGTH = 32  # a change up to this length leaves room for others
 START = Headline(("Start of the run: no events yet",), rank=0, tone="plain")
@@ -128,7 +129,11 @@ def _describe_changes(before: Sequence[Item], after: Sequence[Item]) -> list[str
 
 
 def _format_differences(name: str, item: Item | None, old: Item | None) -> Iterator[str]:
-    for path, (one, other) in find_changes(item, old):
+    """Yield the changes of the field `name` that are readable in a line, or else only that it changes."""
+    changes = [(path, pair) for path, pair in find_changes(item, old) if len(path.split()) <= MAX_PATH_WORDS]
+    if not changes:
+        yield f"changes {name}"
+    for path, (one, other) in changes:
         change = "".join([text for text, _ in format_change(one, other)])
         if one is not None and one.is_many and one.parts and other is not None and not other.parts:  # it was empty
             change = f"+ {format_brief_value(one.parts[-1])}"

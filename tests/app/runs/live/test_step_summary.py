@@ -1,0 +1,17 @@
+"""The status line after a single step."""
+
+from app.runs.live.step_summary import step_headline
+from engine.views.state import state_of
+from tests.support.demos import demo
+
+
+def test_a_deeply_nested_change_is_named_by_its_field():
+    sim = demo("pbft")
+    replica, texts = sim.agents[0], []
+    for _ in range(120):
+        before = state_of(sim, replica)
+        sim.advance(1)
+        texts.append(step_headline(sim, before, state_of(sim, replica)).texts[0])
+    commits = [text for text in texts if text.startswith("COMMIT from") and " to r0:" in text]
+    assert any(text.endswith(": changes log; sends nothing") for text in commits)
+    assert not [text for text in commits if "…" in text]
