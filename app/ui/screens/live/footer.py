@@ -20,7 +20,7 @@ RESUME = "Resume"
 SPEED = "Speed"
 UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
-BESIDE_CAPTION = ("pause", "peel", "help")
+BESIDE_CAPTION = ("pause", "peel", LIST_ID, "help")
 BESIDE_PANE_KEYS = ("manual", "help", "back", UNDO_ID, "pause", LIST_ID, "command", "face", "export", "menu", "quit")
 """The actions that follow the keys of a pane, the most useful first."""
 _SENTENCE_END = re.compile(r"(?<=\.) ")
