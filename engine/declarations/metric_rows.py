@@ -69,7 +69,9 @@ def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
         rows[spec.name] = view
     values = declared_by(scenario).measure_live(sim)
     for live in declared_by(scenario).live_metrics:
-        spec, samples = MetricSpec(live.name, live.help, live.unit), sim.series.measured_samples(live.name)
+        is_share = live.replaces in rows and rows[live.replaces].is_share
+        spec = MetricSpec(live.name, live.help, live.unit, is_share=is_share)
+        samples = sim.series.measured_samples(live.name)
         view = builder.row(spec, values[live.name], samples, is_recent=live.unit.endswith("/s"))
         whole_run = rows[live.replaces].value if view.window and live.replaces in rows else ""
         rows[live.row_name] = replace(

@@ -29,7 +29,7 @@ class AuctionMetrics(AuctionObservers):
     """The metrics of `Auction`."""
 
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "tasks_done": "done",
+        "tasks_done": "tasks done",
         "tasks_expired": "past deadline",
         "wait_mean": "task wait",
         "completion_rate": "throughput",

@@ -65,10 +65,10 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     )
     key_event_labels: ClassVar[Mapping[str, str]] = {"resolved": "conflict resolved"}
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "updates": "updates",
+        "divergent": "replicas differing",
         "conflicts": "conflicts",
         "lost_updates": "lost updates",
-        "divergent": "divergent",
+        "updates": "updates",
         "metadata_bytes": "metadata",
         "bytes_sent": "sent",
         "value": "value",

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from engine.base.duration import seconds
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import metric
+from engine.declarations.decorators import live_metric, metric
 from engine.declarations.recent import Ratio
 from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
@@ -33,6 +33,8 @@ class GossipMetrics(GossipObservers):
             self.metrics = tuple(
                 [replace(one, recent=_recent_time_to_all) if one.name == "time_to_all" else one for one in self.metrics]
             )
+        else:  # the coverage is then a mean over all updates
+            self.live_metrics = ()
 
     @metric(is_share=True)
     def coverage(self, sim: Simulation) -> float:
@@ -42,6 +44,11 @@ class GossipMetrics(GossipObservers):
         updates = cluster.published_updates(sim).values()
         live = cluster.live_count(sim)
         return sum(update.holders for update in updates) / (len(updates) * live) if updates and live else 0.0
+
+    @live_metric(replaces="coverage")
+    def followed_coverage(self, sim: Simulation) -> float:
+        """share of live agents that have the update in the main view"""
+        return propagation.count_informed(sim) / max(1, cluster.live_count(sim))
 
     @metric(unit="rounds", theory="about log₂ n + ln n for push among n agents on a mesh (Pittel 1987)")
     def rounds_to_all(self, sim: Simulation) -> int | None:
@@ -118,7 +125,7 @@ class GossipMetrics(GossipObservers):
             for name in ("coverage", "residue"):
                 rows[name] = replace(rows[name], label=f"mean {rows[name].label}")
         elif (latest := propagation.latest_update(sim)) and latest != propagation.followed_update(sim):
-            rows["coverage"] = replace(rows["coverage"], label=f"{latest.key} coverage")
+            rows["residue"] = replace(rows["residue"], label=f"{latest.key} residue")
         secondary = [] if self.params.timing == "rounds" else ["rounds_to_all"]
         if self.params.protocol == "rumour":
             secondary += ["time_to_all", "messages_per_agent"]

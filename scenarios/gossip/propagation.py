@@ -1,6 +1,6 @@
 """Tracks the update that the views follow: which agent received it from which, and the partitions during its spread.
 
-`Tally.tracked` starts with the followed update, and ends with the latest one, which the metrics measure. They differ
+`Tally.tracked` starts with the followed update, and ends with the latest one, which `coverage` measures. They differ
 only while the views stay on an update that a periodic version of f1 has overtaken.
 """
 

@@ -83,12 +83,12 @@ class Hierarchy(HierarchyInvariants):
         Column("team", "team", align="right", width=4, help="members that report to it"),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
+        "done": "tasks done",
         "speedup": "speedup",
         "makespan": "makespan",
         "work_messages": "work messages",
         "utilisation": "utilization",
         "reassigned": "reassigned",
-        "done": "done",
         "jobs_done": "jobs done",
         "job_time": "job time",
         "missed_deadlines": "missed",

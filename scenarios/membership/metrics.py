@@ -89,7 +89,7 @@ class MembershipMetrics(Scenario):
 
     # Metrics
 
-    @metric(theory="SWIM §3.1: e/(e − 1) in a large group", cumulative=True)
+    @metric(unit="periods", theory="SWIM §3.1: e/(e − 1) in a large group", cumulative=True)
     def detection_periods(self, sim: Simulation) -> float | None:
         """Mean periods from a crash until the first member suspects it, or declares it with suspicion=0."""
         return _mean(sim, UNDETECTED)

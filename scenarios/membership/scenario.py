@@ -104,10 +104,10 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     )
     phases = "ping", "ack"
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "detection_periods": "detection",
-        "false_positives": "false deaths",
-        "served": "served",
+        "served": "requests served",
         "failed_requests": "failed",
+        "false_positives": "false deaths",
+        "detection_periods": "detection",
         "suspicions": "suspicions",
         "messages_per_member_per_period": "messages/period",
         "predictions": "predictions",

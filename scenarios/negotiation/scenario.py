@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import abbreviate_list
@@ -88,7 +90,7 @@ class Negotiation(NegotiationInvariants):
     )
     phases = "acquire", "grant", "release"
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "granted": "granted",
+        "granted": "requests granted",
         "deadlocks": "deadlocks",
         "aborted": "aborted",
         "waiting_p95": "waiting p95",
@@ -197,6 +199,7 @@ class Negotiation(NegotiationInvariants):
         params = self.params
         rows = {row.name: row for row in super().metric_views(sim)}
         if params.mode == "bargaining":
+            rows["granted"] = replace(rows["granted"], label="agreements")
             return tuple([rows[name] for name in BARGAINING_METRICS])
         hidden = {"proposer_share", "rounds", *(() if params.policy == "banker" else BANKER_METRICS)}
         first: tuple[str, ...] = ()

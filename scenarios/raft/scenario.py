@@ -96,12 +96,12 @@ class Raft(StoreScenario):
     abstract_state = staticmethod(abstraction.abstract_state)
     rate_window = 0.5
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "term": "term",
         "committed": "committed",
         "throughput": "throughput",
         "elections": "elections",
         "unavailable": "unavailable",
         "commit_latency_p50": "latency p50",
+        "term": "term",
         "leader_changes": "new leaders",
         "split_votes": "split votes",
         "election_time_p50": "election p50",

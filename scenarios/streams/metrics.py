@@ -134,7 +134,7 @@ class StreamsMetrics(Scenario):
         """commands, results and dead letters that were acknowledged, or sent with acks=0, and are not stored"""
         return accounting.lost_records(sim)
 
-    @metric()
+    @metric(unit="records")
     def lag(self, sim: Simulation) -> int:
         """records in the input topics after the group's committed offsets"""
         return sum([cluster.lag_of(sim, partition) for partition in self.config.input_partitions])

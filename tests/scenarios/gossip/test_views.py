@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.main_view import Curve, Matrix, Spread, StageView
 from engine.base.viewdata.panes import MetricView
 from engine.simulation import Simulation
@@ -653,13 +654,15 @@ DEMO = Gossip.presets["demo"]
 
 
 @pytest.mark.integration
-def test_the_view_stays_on_the_users_update_and_the_metrics_on_the_latest():
+def test_the_view_and_the_first_row_stay_on_the_users_update_and_the_metrics_on_the_latest():
     sim, framer = watch(12.3, "at 11.5s rumour a-01 hello", seed=2, **DEMO)
     view = framer.main_view()
     assert view.title == "Propagation of update f2"
     assert {one.agent for one in view.parts[0].hearings} == {one.id for one in sim.agents if "f2" in one.facts}
     assert sim.metrics()["coverage"] == sum(one.facts["f1"].version == 3 for one in sim.agents) / 16
-    assert metric_views(sim)["coverage"].label == "f1 coverage"
+    row, informed = framer.metrics()[0], sum("f2" in one.facts for one in sim.agents) / 16
+    assert (row.label, row.value) == ("coverage", format_metric(informed, percent=True))
+    assert row.trend[-1] == informed != sim.metrics()["coverage"]
     sim.run(until=17.9)
     assert (framer.main_view().title, len(views.spread_view(sim).hearings)) == ("Propagation of update f2", 16)
     sim.run(until=18.5)
