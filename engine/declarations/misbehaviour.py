@@ -91,6 +91,10 @@ class Misbehaviour(Struct):
         """Return whether it applies to the agent class `kind`: the class of its role, or a subclass."""
         return declared_by(self).role in ("", *[kind_of_type(base) for base in kind.__mro__])
 
+    def suits(self, agent: Agent) -> bool:
+        """Return whether the screen offers it for `agent`. Override this if some agents of its role cannot do it."""
+        return declared_by(self).is_for(type(agent))
+
     def begins(self, agent: Agent) -> None:
         """Handle the start of the misbehaviour, and each restart of `agent` while it lasts."""
 

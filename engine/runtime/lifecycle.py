@@ -56,6 +56,8 @@ class Lifecycle:
         self._to_start: set[int] = set()  # agents whose start event is pending
         self.interceptors: dict[int, Misbehaviour] = {}  # id → the misbehaviour that intercepts the agent's messages
         self.misbehaved: set[int] = set()  # agents that were ever Byzantine
+        self.counters_before_mode: dict[int, Mapping[str, float]] = {}
+        """The run's counters when each Byzantine agent got its mode. Only a run with `record` keeps them."""
         self.yet_to_act: set[int] = set()
         """The Byzantine agents whose behaviour has not acted yet. Only a run with `record` keeps track of them, so that
         the notes of first actions do not guide a search."""
@@ -275,6 +277,7 @@ class Lifecycle:
             self._sim.guarded(agent, lambda: self.hooks(previous, "ends").ends(instance))
         if mode != "honest" and self._sim.record:
             self.yet_to_act.add(agent)
+            self.counters_before_mode[agent] = dict(self._sim.meters.counters)
         if was_up:
             if mode != "honest" and effective_definition(type(instance), "on_misbehave") is not Agent.on_misbehave:
                 self._sim.fault_effects.add("byzantine")
@@ -546,6 +549,7 @@ class Lifecycle:
             "interceptors": self.interceptors,
             "misbehaved": sorted(self.misbehaved),
             "yet to act": sorted(self.yet_to_act),
+            "counters before mode": self.counters_before_mode,
             "crash points": self.crash_points.state(),
         }
 
@@ -565,6 +569,7 @@ class Lifecycle:
         self.interceptors = state["interceptors"]
         self.misbehaved = set(state["misbehaved"])
         self.yet_to_act = set(state["yet to act"])
+        self.counters_before_mode = dict(state["counters before mode"])
         self.crash_points.load(state["crash points"])
         handlers = self._sim.handlers
         for agent, (health, instance) in enumerate(zip(self.health, self._sim.agents, strict=True)):

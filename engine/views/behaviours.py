@@ -1,32 +1,59 @@
-"""Sentences that say what a Byzantine behaviour will do, made from its help. `Misbehaviour` describes the form."""
+"""Sentences that say what a Byzantine behaviour will do, and the facts for those on what it has achieved.
+
+The former are made from its help. `Misbehaviour` describes the form.
+"""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from engine.declarations.authoring.overrides import declared_by
+from engine.runtime.execution.executor import HONEST
 from engine.runtime.tampering import misbehaviour_of
 
 if TYPE_CHECKING:
+    from engine.declarations.agent import Agent
     from engine.simulation import Simulation
 
 _FUTURE = "will "
 
 
-def _summary(sim: Simulation, mode: str) -> str:
-    """Return the help of `mode` up to its first semicolon; empty if the scenario does not declare the mode."""
+def active_attackers(sim: Simulation) -> list[Agent]:
+    """Return the running agents that are Byzantine now and have acted in their current mode, by id."""
+    lifecycle = sim.lifecycle
+    agents = map(sim.agent, sorted(lifecycle.misbehaved - lifecycle.yet_to_act - lifecycle.left))
+    return [agent for agent in agents if agent.mode != HONEST and lifecycle.is_up(agent.id)]
+
+
+def count_during_attack(sim: Simulation, attacker: Agent, counter: str) -> int:
+    """Return the growth of `counter` in `sim.meters` since `attacker` got its current mode."""
+    before = sim.lifecycle.counters_before_mode.get(attacker.id, {})
+    return round(sim.meters.value(counter) - before.get(counter, 0))
+
+
+def _is_unsuited(sim: Simulation, who: str, mode: str) -> bool:
+    """Return whether the agent named `who` cannot do what the help of `mode` says."""
     behaviour = misbehaviour_of(mode, sim.scenario.misbehaviours)
-    return behaviour.help.partition("; ")[0] if behaviour else ""
+    return behaviour is not None and who in sim.ids and not declared_by(behaviour).suits(sim.agents[sim.ids[who]])
+
+
+def _summary(sim: Simulation, who: str, mode: str) -> str:
+    """Return the help of `mode` up to its first semicolon; empty if the mode is undeclared, or does not suit `who`."""
+    behaviour = misbehaviour_of(mode, sim.scenario.misbehaviours)
+    return behaviour.help.partition("; ")[0] if behaviour and not _is_unsuited(sim, who, mode) else ""
 
 
 def describe_intent(sim: Simulation, who: str, mode: str) -> str:
     """Return a sentence such as `s1 will forget its log when it restarts`; empty if the help has another form."""
-    summary = _summary(sim, mode)
+    summary = _summary(sim, who, mode)
     return f"{who} {summary}" if summary.startswith(_FUTURE) else ""
 
 
 def describe_start(sim: Simulation, who: str, mode: str) -> str:
     """Return the sentence for the moment at which the agent named `who` gets the behaviour `mode`."""
-    summary = _summary(sim, mode)
+    if _is_unsuited(sim, who, mode):
+        return f"{who} is now Byzantine ({mode}), but that mode is not meant for its role"
+    summary = _summary(sim, who, mode)
     if summary.startswith(_FUTURE):
         return f"{who} is now Byzantine ({mode}) and {summary}"
     return f"{who} is now Byzantine ({mode}): {summary}" if summary else f"{who} is now Byzantine: {mode}"
@@ -34,7 +61,7 @@ def describe_start(sim: Simulation, who: str, mode: str) -> str:
 
 def describe_first_action(sim: Simulation, who: str, mode: str) -> str:
     """Return the sentence for the moment at which the behaviour `mode` first makes an agent break the protocol."""
-    summary = _summary(sim, mode)
+    summary = _summary(sim, who, mode)
     if summary.startswith(_FUTURE):
         return f"{who} starts to {summary.removeprefix(_FUTURE).partition(' when ')[0]}"
     return f"{who} acts as “{mode}” for the first time"

@@ -45,6 +45,8 @@ def command_headline(sim: Simulation, speed: float) -> Headline | None:
         text = _echo(sim, given).text.removesuffix(".")
         return Headline((text, f"Command “{given.command}”"), "accent", COMMANDED, index=given.index)
     note, line = described[0]
+    if note.kind == "join":  # a warning about the newcomer says more than that it joined
+        note, line = next((one for one in described if one[1].tone == "warn"), described[0])
     texts = note_texts(sim, note, line)
     if others := sum([other.kind == note.kind for other, _ in described[1:]]):
         texts = (*[f"{text} (and {others:,} more)" for text in texts], texts[-1])

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
+from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from scenarios.auction import waiting
@@ -36,8 +38,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 def _attack_headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield what each attack has achieved so far, unless a violation or a failed award shows that."""
-    count = sim.meters.value
-    for agent in map(sim.agent, sorted(sim.lifecycle.misbehaved - sim.lifecycle.yet_to_act)):
+    for agent in active_attackers(sim):
+        count = partial(count_during_attack, sim, agent)
         if agent.mode == "shill":
             loss = f"{count(SHILLED_CENTS) / 100:,.2f} in {plural(count(SHILLED_AWARDS), 'award')}"
             texts = (f"Fake bids have cost the contractors {loss}", f"Fake bids cost contractors {loss}")

@@ -8,6 +8,7 @@ from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list
 from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
+from engine.views.behaviours import active_attackers
 from engine.views.headline import ATTACK, QUIET
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.tally import NO_SENDER, Receipts, Version
@@ -25,8 +26,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 def _silence_headlines(sim: Simulation, update: Version) -> Iterator[Headline]:
     """Yield how far the update has spread without the help of silent agents. The other attacks violate invariants."""
-    acting = map(sim.agent, sorted(sim.lifecycle.misbehaved - sim.lifecycle.yet_to_act))
-    if silent := [agent.name for agent in acting if agent.mode == "silent"]:
+    if silent := [agent.name for agent in active_attackers(sim) if agent.mode == "silent"]:
         counts = f"{propagation.count_informed(sim):,}/{cluster.live_count(sim):,}"
         start = f"Without help from {abbreviate_list(silent, 2)}"
         yield Headline((f"{start}, {counts} have {update.label}", f"{start}, {counts} informed"), "warn", ATTACK)

@@ -16,7 +16,15 @@ from scenarios.pow.messages import Headers, Inv
 from scenarios.pow.scenario import ProofOfWork
 
 
-class Silent(Misbehaviour):
+class VotingFault(Misbehaviour):
+    """The base of behaviours that change how a node votes."""
+
+    def suits(self, agent: Any) -> bool:
+        """Leave out the miners beside a finality gadget, who have no deposit. In a committee, any miner can vote."""
+        return super().suits(agent) and (not isinstance(agent, GadgetNode) or agent.id in agent.weights)
+
+
+class Silent(VotingFault):
     """will withhold its votes when any are due; more than a third of the validators or members stall finality while the
     chain grows"""
 
@@ -27,7 +35,7 @@ class Silent(Misbehaviour):
         return None if isinstance(message, (Statement, Hosted)) else message
 
 
-class VotesTwice(Misbehaviour):
+class VotesTwice(VotingFault):
     """will vote twice when it votes; a validator votes on every branch and for a fake block, and a member signs
     conflicting batches"""
 
@@ -44,7 +52,7 @@ class VotesTwice(Misbehaviour):
         return None if is_announcement and not agent.power else message
 
 
-class Surrounds(Misbehaviour):
+class Surrounds(VotingFault):
     """will cast a surround vote every fourth epoch; it starts from genesis, and the validator votes on any branch"""
 
     def choose(self, agent: Any, question: str, usual: Any) -> Any:

@@ -10,11 +10,12 @@ from engine.base.viewdata.panes import Headline
 from engine.runtime.execution.executor import HONEST
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
+from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from scenarios.pbft import waiting
 from scenarios.pbft.client import Client
-from scenarios.pbft.cluster import current_view, replicas, votes_at_primary
+from scenarios.pbft.cluster import current_view, rejections_of, replicas, votes_at_primary
 from scenarios.pbft.replica import Replica
 
 NO_QUORUM_RANK = 55
@@ -45,12 +46,12 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 
 def _tolerated_attack_headline(sim: Simulation) -> Iterator[Headline]:
-    """Yield a headline if Byzantine agents have acted, and no invariant is violated."""
-    acting = map(sim.agent, sorted(sim.lifecycle.misbehaved - sim.lifecycle.yet_to_act))
-    names = [f"{agent.name} ({agent.mode})" for agent in acting if agent.mode != HONEST]
+    """Yield a headline if running Byzantine agents have acted, and no invariant is violated."""
+    attackers = active_attackers(sim)
+    names = [f"{agent.name} ({agent.mode})" for agent in attackers]
     if names and not sim.invariant_checker.broken:
         brief = f"Agreement holds despite {abbreviate_list(names, 2)}"
-        rejected = sim.meters.value("rejected")
+        rejected = sum([count_during_attack(sim, agent, rejections_of(agent.id)) for agent in attackers])
         detail = f"{plural(rejected, 'message')} rejected" if rejected else "requests still commit"
         yield Headline((f"{brief}: {detail}", brief, "Agreement holds"), "accent", ATTACK)
 

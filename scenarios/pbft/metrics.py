@@ -9,6 +9,7 @@ from engine.base.duration import seconds
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
 from engine.declarations.scenario import Scenario
+from engine.runtime.events import SOURCE
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
@@ -61,8 +62,16 @@ class PbftMetrics(Scenario):
     def count_rejection(self, sim: Simulation, noted: Noted[notes.Rejects]) -> None:
         """Count a rejected message. Report the first three, and then every hundredth."""
         total = sim.meters.count("rejected")
+        if sim.record and (delivery := sim.trace.ring.at(noted.index)):  # only the status line reads this
+            sim.meters.count(cluster.rejections_of(delivery[SOURCE]))
         if total < 4 or total % 100 == 0:
             sim.note(noted.agent, notes.Rejected(noted.data.what, noted.data.claims, total))
+
+    @hears("join")
+    def report_non_member(self, sim: Simulation, noted: Noted) -> None:
+        """Say that a replica that joins takes no part, because the group is fixed."""
+        if sim.agents[noted.agent].role == "replica":
+            sim.note(noted.agent, notes.JoinedAsNonMember(self.params.replicas))
 
     @hears("crash")
     def count_crash(self, sim: Simulation, noted: Noted) -> None:

@@ -168,6 +168,23 @@ class Rejects(Quiet):
 # --- summaries of the group -----------------------------------------------------------------------
 
 
+class TransferRequested(Note):
+    """The `pay` command gave a client a transfer to request."""
+
+    payee: AgentId
+    amount: int
+    event_text = "{who} asks to pay {amount:,} to {payee}."
+    tone = "accent"
+
+
+class JoinedAsNonMember(Note):
+    """A replica joined the run, but not the group, which has `members` replicas."""
+
+    members: int
+    event_text = "{who} is not a member and ignores all messages: PBFT's group of {members:,} replicas is fixed."
+    tone = "warn"
+
+
 class Rejected(Note):
     """A rejection that the Events pane shows, which most are not. `count` is the total so far."""
 

@@ -23,7 +23,7 @@ from engine.protocols.ledger import MAX_AMOUNT, account_of
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.simulation import Simulation
 from scenarios.common.outcomes import list_outcomes
-from scenarios.pbft import cluster, details, headlines, recommendations, theory, views
+from scenarios.pbft import cluster, details, headlines, notes, recommendations, theory, views
 from scenarios.pbft.client import Client
 from scenarios.pbft.faults import MISBEHAVIOURS
 from scenarios.pbft.invariants import PbftInvariants
@@ -139,6 +139,7 @@ class Pbft(PbftMetrics, PbftInvariants):
             raise CommandError(f"{payer.name} is down and cannot send a request; restart it first")
         if not 1 <= amount <= MAX_AMOUNT:
             raise CommandError(f"cannot transfer {amount}; the amount must be an integer from 1 to {MAX_AMOUNT}")
+        sim.note(client, notes.TransferRequested(payee, amount))
         payer.submit(account_of(sim.seed, sim.names[payee]), amount)
 
     def finished(self, sim: Simulation) -> str:

@@ -10,6 +10,7 @@ from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
+from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK, COST
 from scenarios.pow import faults, notes
 from scenarios.pow.cluster import blocks_behind, canonical_chain, hash_power_shares, live_miners, miner
@@ -26,13 +27,14 @@ def attack_headlines(sim: Simulation) -> Iterator[Headline]:
     if sim.lifecycle.misbehaved:
         yield from _double_spend_outcome(sim)
     yield from _hash_power_headline(sim)
+    attackers = {agent.id for agent in active_attackers(sim)}
     for node in live_miners(sim):
         if node.eclipsed_by:
             behind = plural(blocks_behind(sim, node), "block")
             yield Headline((f"{node.name} is eclipsed, and {behind} behind the chain",), "warn", RACE_RANK)
         elif isinstance(node.strategy, faults.DoubleSpender):
             yield Headline(_double_spend_texts(sim, node, node.strategy), "warn", RACE_RANK)
-        elif node.mode != "honest" and node.id not in sim.lifecycle.yet_to_act and (texts := _score_texts(sim, node)):
+        elif node.id in attackers and (texts := _score_texts(sim, node)):
             yield Headline(texts, "warn", ATTACK)
 
 
@@ -98,7 +100,7 @@ def _score_texts(sim: Simulation, node: Miner) -> tuple[str, ...]:
             brief = f"{node.name} has sent {plural(sent, 'invalid block')}"
             return f"{brief}; the chain has none of them", f"The chain has no invalid block of {node.name}"
         case faults.InvalidTransactions():
-            rejections = plural(sim.meters.value("refused-transfer"), "rejection")
+            rejections = plural(count_during_attack(sim, node, "refused-transfer"), "rejection")
             brief = f"The chain has no invalid transaction of {node.name}"
             return f"{brief}; {rejections} by nodes so far", brief
     return ()

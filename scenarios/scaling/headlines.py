@@ -8,6 +8,7 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
+from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts, timer_countdown
 from scenarios.common.silence import can_exchange
@@ -35,13 +36,13 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 def _attack_headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield what each attack has achieved so far. Slow and hoarding workers are ejected, which is a key event."""
-    for agent in map(sim.agent, sorted(sim.lifecycle.misbehaved - sim.lifecycle.yet_to_act - sim.lifecycle.left)):
+    for agent in active_attackers(sim):
         if agent.mode == "liar":
             brief = f"{agent.name} reports 100% utilization"
             pool = f"the pool has {plural(cluster.pool_size(sim), 'worker')}"
             yield Headline((f"{brief}, and is believed: {pool}", f"{brief}; {pool}", brief), "warn", ATTACK)
         elif agent.mode == "duplicator":
-            duplicates = plural(sim.meters.value("duplicate-result"), "duplicate")
+            duplicates = plural(count_during_attack(sim, agent, "duplicate-result"), "duplicate")
             full = f"The coordinator accepts one result per task, and has ignored {duplicates}"
             yield Headline((full, f"{duplicates} ignored so far"), "warn", ATTACK)
 

@@ -322,7 +322,7 @@ class Ejected(Note):
 
     def get_event_text(self) -> str:
         if self.why == "hoards":
-            return "{who} ejects {worker}: it accepts tasks but never finishes them."
+            return "{who} ejects {worker}: its results are overdue."
         pace = format_decimal(self.pace / 1000)
         return f"{{who}} ejects {{worker}}: its tasks take {pace} times as long as expected."
 

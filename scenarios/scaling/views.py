@@ -223,12 +223,14 @@ def _format_rate(rate: float) -> str:
 def _row_label(sim: Simulation, agent: int) -> tuple[str, Tone]:
     """Return the text beside a worker's timeline: its status, unless the timeline shows it."""
     entry = cluster.find_record(sim, agent)
-    if entry is None:
-        return "terminated" if agent in sim.lifecycle.departures else "declared dead", "dim"
-    _, record = entry
+    if entry is None and agent in sim.lifecycle.departures:
+        return "terminated", "dim"
     worker = sim.agents[agent]
     assert isinstance(worker, Worker)
     health, text, tone = worker_status(sim, worker)
+    if entry is None:
+        return text if sim.lifecycle.is_up(agent) else "declared dead", "dim"
+    _, record = entry
     if health == Health.FROZEN:
         return "frozen", "warn"
     if record.state == "suspected" or health == Health.CRASHED:

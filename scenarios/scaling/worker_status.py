@@ -43,7 +43,7 @@ def worker_status(sim: Simulation, worker: Worker) -> WorkerStatus:
         return WorkerStatus(health, "overdue", "warn")
     if worker.task is None:
         return WorkerStatus(health, "idle", "good")
-    return WorkerStatus(health, f"busy, {len(worker.waiting)} more" if worker.waiting else "busy", "good")
+    return WorkerStatus(health, f"busy, {len(worker.waiting)} queued" if worker.waiting else "busy", "good")
 
 
 def suspicion_level(sim: Simulation, manager: Manager, record: WorkerRecord) -> float | None:

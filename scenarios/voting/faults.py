@@ -93,7 +93,9 @@ class IgnoresQuorumAndDeadline(Misbehaviour):
     name: str = "lax"
 
     def choose(self, agent: Agent, question: str, default: Any) -> Any:
-        return {"quorum": 0, "is late": False}.get(question, default)
+        if question == "quorum" and isinstance(agent, Chair) and agent.poll.counted is not None:
+            return min(default, agent.poll.counted.weight_present)  # it is honest about a quorum that is met
+        return False if question == "is late" else default
 
 
 class RigsResult(Misbehaviour):

@@ -116,7 +116,7 @@ def test_work_that_comes_with_a_fault_does_not_hide_it():
     demo.play(2)
     demo.give("byzantine r0 equivocator")
     demo.give("pay c-1 c-2 5")
-    assert demo.status().startswith("Command “pay")
+    assert demo.status() == "c-1 asks to pay 5 to c-2"
     demo.play(0.2)
     assert demo.status().startswith("r0 will send conflicting messages")
 
@@ -216,3 +216,12 @@ def test_a_worker_that_has_just_registered_is_not_called_silent():
     demo = Demo("scaling", 1)
     demo.go_to(11.1)
     assert re.search(r"new w-\d.* as idle", demo.status())
+
+
+def test_a_replica_that_joins_pbft_is_said_to_be_no_member():
+    demo = Demo("pbft", 11)
+    demo.play(1)
+    demo.give("join 1 replica")
+    assert demo.status().startswith("r4 is not a member and ignores all messages")
+    demo.give("join 1 client")
+    assert re.fullmatch(r"c-\d joined", demo.status())
