@@ -255,10 +255,13 @@ class SwarmscopeApp(BaseApp):
             self.left_run = live
         else:
             live.lifecycle.close()
-        if any(isinstance(screen, MenuScreen) for screen in self.screen_stack):
-            self.pop_screen()
+        menu = next((screen for screen in self.screen_stack if isinstance(screen, MenuScreen)), None)
+        if menu is None:
+            menu = MenuScreen()
+            self.switch_screen(menu)
         else:
-            self.switch_screen(MenuScreen())
+            self.pop_screen()
+        menu.select_scenario(live.session.scenario)
 
     def return_to_run(self) -> None:
         if (live := self._take_left_run()) is not None:

@@ -72,7 +72,6 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {"demo": {"periods": 0, "loss": 0.08, "indirect": 1}}
     horizon = 120.0
     preview_at = 6.5
-    preview_params: ClassVar[Mapping[str, Any]] = {"loss": 0.15, "indirect": 1}
     roles = (Role("m{}", Member, count="agents", digits=0), Role("client-{}", Client, count="clients", digits=0))
     numbered_per_role = True
     misbehaviours = MISBEHAVIOURS

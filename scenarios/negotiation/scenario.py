@@ -62,7 +62,6 @@ class Negotiation(NegotiationInvariants):
     horizon = 120.0
     default_speed = 0.5
     preview_at = 1.0
-    preview_params: ClassVar[Mapping[str, Any]] = {"mode": "philosophers", "policy": "first-come"}
     titles = (Title("deadlocked", "the processes in a deadlock", lambda sim, agent: agent.id in views.deadlocked(sim)),)
     columns = (
         Column("held", "holds", width=14, help="the amounts that it has been granted"),

@@ -53,7 +53,6 @@ class Workflow(WorkflowCommands):
     }
     horizon = 300.0
     preview_at = 9.0
-    preview_params: ClassVar[Mapping[str, Any]] = presets["demo"]
     roles = (
         Role("orch", Orchestrator, count=1),
         Role("service", Service, count=1),

@@ -64,7 +64,7 @@ class ParameterList(VerticalScroll, can_focus=False, inherit_bindings=False):
     def __init__(self, parameters: FormParameters, texts: Mapping[str, str]) -> None:
         self._parameters = parameters
         self.fields = [ParameterField(spec, texts.get(spec.name)) for spec in parameters.specs]
-        self._fold = FoldRow()
+        self._fold = FoldRow(id="parameter-fold")
         self._is_unfolded = False
         self._without_effect = parameters.without_effect(texts) or set()
         self._hide_folded_fields(texts)

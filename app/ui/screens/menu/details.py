@@ -54,6 +54,8 @@ class EntryDetails(Vertical):
         self._description = Static(id="menu-description")
         self._description_pane = Pane(self._description, title="Description", classes="-fitted")
         self._command = Static(id="menu-command")
+        self._command_text = ""
+        self._shows_keys = True
         self._tutorials = ItemGrid("Tutorials", self._displayed_key("menu.tutorials"), "List", id="menu-tutorials")
         self._parameters = ItemGrid("Parameters", self._displayed_key("menu.parameters"), "Edit", id="menu-parameters")
 
@@ -86,13 +88,20 @@ class EntryDetails(Vertical):
         self._tutorials.show(_tutorial_items(launcher))
         self._show_values(launcher)
 
+    def show_keys(self, *, is_shown: bool) -> None:
+        """Show or hide the keys beside the tutorials, the parameters and the shell command."""
+        if is_shown != self._shows_keys:
+            self._shows_keys = is_shown
+            self._tutorials.show_key(is_shown=is_shown)
+            self._parameters.show_key(is_shown=is_shown)
+            self._draw_command()
+
     async def open_form(self, name: str | None = None) -> None:
         """Open the parameter form, with the focus on the field `name` or on the first invalid one."""
         if self._launcher is None:
             return
         if self.form is None:
             self.form = ParameterForm(self._form_parameters(self._launcher), self._overrides.texts(self._launcher))
-            self.form.set_hint(f"`enter` Run  `{self._displayed_key('menu.list')}` Close")
             self._choose_parts()
             await self.mount(self.form, before=self._command)
         if self.form is not None:  # a click can close the form while it is being mounted
@@ -139,8 +148,12 @@ class EntryDetails(Vertical):
         overrides = overrides or UNCHANGED
         params, seed = launcher.preview_params(overrides), launcher.seed(overrides)
         self.preview.play(launcher.kind, params, seed, launcher.PREVIEW_TITLE)
-        hints = [self._hint("menu.hunt"), self._hint("menu.copy")]
-        self._command.update(Content.assemble(*hints, f"$ {launcher.command(overrides)}"))
+        self._command_text = f"$ {launcher.command(overrides)}"
+        self._draw_command()
+
+    def _draw_command(self) -> None:
+        hints = [self._hint("menu.hunt"), self._hint("menu.copy")] if self._shows_keys else []
+        self._command.update(Content.assemble(*hints, self._command_text))
 
     def _hint(self, action_id: str) -> Content:
         action = BY_ID[action_id]

@@ -25,7 +25,9 @@ class MenuEntry(NamedTuple):
     hints: tuple[tuple[str, str], ...] = ()
     """Action ids, each with a label that says what the action does for this entry."""
     prefix: tuple[Piece, ...] = ()
-    """Shown before the label: a shortcut key, a chapter number or a progress mark."""
+    """Shown before the label: a chapter number or a progress mark."""
+    shortcut: str = ""
+    """The key that runs the entry, shown before the label. A blank aligns the label with those that have one."""
     note: Piece = ("", "dim")
     """Shown at the right end of the row."""
     is_suggested: bool = False

@@ -13,6 +13,7 @@ from textual.message import Message
 from app.ui.screens.menu.columns import Row, arrange
 from app.ui.screens.menu.entries import MenuEntry, Section
 from widgets.kit.cached_drawing import CachedDrawing
+from widgets.kit.clickable import clickable
 from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, line_cells, wrap
 
 MIN_COLUMN_WIDTH = 25
@@ -51,6 +52,7 @@ class EntryList(CachedDrawing, can_focus=True):
         self._column_count = 1
         self._max_height = 0
         self._top = 0
+        self._shows_shortcuts = True
 
     @property
     def entries(self) -> list[MenuEntry]:
@@ -77,6 +79,12 @@ class EntryList(CachedDrawing, can_focus=True):
         candidates += [entry for entry in entries if entry.is_suggested]
         self.selected = next(iter([*candidates, *entries]), None)
         self.set_columns(self._column_count, self._max_height)
+
+    def show_shortcuts(self, *, is_shown: bool) -> None:
+        """Draw the entries' shortcut keys, or blanks in their place."""
+        if is_shown != self._shows_shortcuts:
+            self._shows_shortcuts = is_shown
+            self.redraw_changed()
 
     def set_columns(self, count: int, max_height: int) -> None:
         """Arrange the entries in up to `count` columns of preferably at most `max_height` rows."""
@@ -114,7 +122,8 @@ class EntryList(CachedDrawing, can_focus=True):
         if row is None:
             return [(" " * width, "plain")]
         if isinstance(row, MenuEntry):
-            return fit_line(_draw_entry(row, width, is_selected=row is self.selected), width)
+            entry = row if self._shows_shortcuts else row._replace(shortcut=" " * cells(row.shortcut))
+            return fit_line(_draw_entry(entry, width, is_selected=row is self.selected), width)
         title = clip(f" {clean(row.title).upper()} ", width)
         has_cursor = any(entry is self.selected for entry in row.entries)
         return [(title, "accent!" if has_cursor else "dim!"), ("─" * (width - cells(title)), "faint")]
@@ -195,7 +204,9 @@ class EntryList(CachedDrawing, can_focus=True):
 
 
 def _row_start(entry: MenuEntry, *, is_selected: bool = False) -> Line:
-    return [("▌" if is_selected else " ", "accent"), *entry.prefix, (" ", "plain")]
+    key = entry.shortcut
+    shortcut = clickable(key, [(key, "accent!")]) if key.strip() else [(key, "accent")]
+    return [("▌" if is_selected else " ", "accent"), *shortcut, *entry.prefix, (" ", "plain")]
 
 
 def _row_end(entry: MenuEntry) -> Line:

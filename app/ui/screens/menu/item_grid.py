@@ -28,7 +28,7 @@ class GridItem(NamedTuple):
 
 
 class ItemGrid(Pane):
-    """A pane with a few rows of clickable items. The right end of its title bar shows `key` and its `label`."""
+    """A pane with a few rows of clickable items. The right end of its title bar can show `key` and its `label`."""
 
     class Clicked(Message):
         """The user clicked the item `name`, or with None, another part of the grid."""
@@ -41,7 +41,12 @@ class ItemGrid(Pane):
     def __init__(self, title: str, key: str, label: str, *, id: str) -> None:
         self._rows = _Rows()
         super().__init__(self._rows, title=title, id=id, classes="-fitted")
-        self.set_hint(f"`{key}` {label}")
+        self._key_hint = f"`{key}` {label}"
+        self.show_key(is_shown=True)
+
+    def show_key(self, *, is_shown: bool) -> None:
+        """Show or hide the key in the title bar."""
+        self.set_hint(self._key_hint if is_shown else "")
 
     def show(self, items: Sequence[GridItem]) -> None:
         """Show `items`. The last cell counts those that do not fit."""

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from app.base.storage.files import shell_quote
 from app.program import PROGRAM
 from app.runs.live.session import Session, experiment_session, play_command
+from engine.declarations.authoring.overrides import declared_by
 from scenarios.inputs.access import listed_scenarios
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import SCENARIOS, find
@@ -102,6 +103,10 @@ class DemoLauncher(Launcher):
         preset = None if overrides == UNCHANGED else DEMO
         return play_command(self.scenario, overrides.params, overrides.seed, preset=preset)
 
+    def preview_params(self, overrides: Overrides) -> dict[str, Any]:
+        """Return the demo's values, on top of the `preview_params` that a user's scenario may declare."""
+        return {**declared_by(self.kind).preview_params, **self.params(overrides)}
+
     def hunt_params(self, overrides: Overrides) -> dict[str, Any]:
         """Return only the overrides: a fault search needs short runs, and the demo preset never ends."""
         return dict(overrides.params)
@@ -109,6 +114,8 @@ class DemoLauncher(Launcher):
 
 class ExperimentLauncher(Launcher):
     """Runs an experiment: as a tutorial if it has steps, otherwise with its script."""
+
+    PREVIEW_TITLE = "demo"  # The preview does not have the experiment's parameters.
 
     def __init__(self, scenario: str, experiment: Experiment) -> None:
         if experiment.steps:
@@ -128,7 +135,7 @@ class ExperimentLauncher(Launcher):
 
     def preview_params(self, overrides: Overrides) -> dict[str, Any]:
         """Return the demo preset: many experiments are idle until their script or the user acts."""
-        return with_preset(self.kind, DEMO, overrides.params)
+        return DemoLauncher(self.scenario).preview_params(overrides)
 
 
 class SavedRunLauncher(Launcher):

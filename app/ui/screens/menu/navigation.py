@@ -46,6 +46,12 @@ class Navigation:
         self._parent = None
         self.current = self._tabs[tab]
 
+    def select_scenario(self, name: str) -> None:
+        """Select the scenario `name` in the Scenarios tab, if that tab lists it. The current list stays open."""
+        location = self._tabs[SCENARIOS_TAB]
+        if any(entry.key == name for section in location.source.sections("") for entry in section.entries):
+            location.selected = name
+
     def open_experiments(self, scenario: str, *, as_tutorials: bool, selected: str | None = None) -> None:
         """Show the tutorials or experiments of `scenario`, with the cursor on the one named `selected`."""
         from app.ui.screens.menu.tutorials_tab import ExperimentSource, TutorialSource

@@ -45,7 +45,6 @@ class PreviewRun:
         self._frame = 0
         self.slow_frames = 0
         self._views: Any = None
-        params = {**declared_by(scenario).preview_params, **params}
         agents = len(declared_by(scenario(scenario_params(scenario, params))).population())
         if agents > MAX_AGENTS:
             raise SwarmscopeError(f"No preview for {agents} agents: its limit is {MAX_AGENTS}. You can still run it.")

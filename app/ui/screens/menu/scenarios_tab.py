@@ -10,8 +10,8 @@ from engine.declarations.authoring.overrides import declared_by
 from scenarios import catalog
 from scenarios.catalog import FEATURED, CatalogItem
 from scenarios.inputs.access import listed_scenarios
+from scenarios.patterns import PATTERNS, Pattern
 from scenarios.registry import find
-from widgets.kit.clickable import clickable
 
 
 class ScenarioSource:
@@ -22,10 +22,11 @@ class ScenarioSource:
 
     def sections(self, query: str) -> list[Section]:
         families: dict[str, list[MenuEntry]] = {}
-        for item in catalog_in_menu_order():
-            if _item_matches(item, query):
-                family = "Featured" if item.name in FEATURED else item.family
-                families.setdefault(family, []).append(self._menu_entry(item, query))
+        items = [item for item in catalog_in_menu_order() if _item_matches(item, query)]
+        named = _named_by(query, items)
+        for item in items:
+            family = "Featured" if item.name in FEATURED else item.family
+            families.setdefault(family, []).append(self._menu_entry(item, query, is_suggested=item in named))
         own = [entry for entry in map(_file_entry, listed_scenarios()) if matches(query, entry.subtitle, entry.title)]
         sections = [Section(family, entries) for family, entries in families.items()]
         return [Section("This site", own), *sections] if own else sections
@@ -33,17 +34,16 @@ class ScenarioSource:
     def empty_text(self, query: str) -> str:
         return f'No scenarios match "{query}".'
 
-    def _menu_entry(self, item: CatalogItem, query: str) -> MenuEntry:
-        key = self._shortcuts.get(item.name)
+    def _menu_entry(self, item: CatalogItem, query: str, *, is_suggested: bool) -> MenuEntry:
         return MenuEntry(
             key=item.name,
             label=item.title,
             launcher=DemoLauncher(item.name),
             title=item.title,
             subtitle=item.citation,
-            summary=(item.summary,),
-            prefix=tuple(clickable(key, [(key, "accent!")])) if key else ((" ", "accent"),),
-            is_suggested=bool(query) and matches(query, item.name, item.title),
+            summary=(item.summary, *_pattern_lines(item, query)),
+            shortcut=self._shortcuts.get(item.name, " "),
+            is_suggested=is_suggested,
         )
 
 
@@ -56,7 +56,7 @@ def _file_entry(file: str) -> MenuEntry:
         title=kind.title,
         subtitle=f"{kind.name} · {file}",
         summary=(declared_by(kind).description,),
-        prefix=((" ", "accent"),),
+        shortcut=" ",
     )
 
 
@@ -67,7 +67,30 @@ def catalog_in_menu_order() -> list[CatalogItem]:
     return [*featured, *others.values()]
 
 
+def _named_by(query: str, items: Sequence[CatalogItem]) -> list[CatalogItem]:
+    """Return the scenarios whose name or title matches `query`, or else those that have a matching pattern."""
+    if not query:
+        return []
+    by_name = [item for item in items if matches(query, item.name, item.title)]
+    return by_name or [item for item in items if _matching_pattern(item, query)]
+
+
+def _matching_pattern(item: CatalogItem, query: str) -> Pattern | None:
+    """Return the scenario's pattern with the shortest title that matches `query`."""
+    found = [pattern for pattern in PATTERNS.get(item.name, ()) if matches(query, pattern.title)]
+    return min(found, key=lambda pattern: len(pattern.title), default=None)
+
+
+def _pattern_lines(item: CatalogItem, query: str) -> tuple[str, ...]:
+    """Return the command for the pattern that `query` names, unless Enter starts the same run."""
+    pattern = None if matches(query, item.name, item.title) else _matching_pattern(item, query)
+    if pattern is None or not pattern.options:
+        return ()
+    return (f"To see {pattern.title}, run: {pattern.command(item.name)}",)
+
+
 def _item_matches(item: CatalogItem, query: str) -> bool:
-    texts = (item.name, item.title, item.family, item.citation, item.summary, *item.tags)
+    patterns = [pattern.title for pattern in PATTERNS.get(item.name, ())]
+    texts = (item.name, item.title, item.family, item.citation, item.summary, *item.tags, *patterns)
     # The long description comes last because reading it imports the scenario.
     return matches(query, *texts) or matches(query, *texts, declared_by(find(item.name)).description)

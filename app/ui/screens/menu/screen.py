@@ -9,21 +9,30 @@ import anyio
 from textual import on
 from textual.app import ComposeResult
 from textual.containers import Container, Vertical
+from textual.widget import Widget
 from textual.widgets import Input
 
 from app.base.system.platforms import IS_BROWSER, needs_terminal
 from app.program import PROGRAM
 from app.runs.live.session import play_command
 from app.runs.live.tutorials.progress import completed_tutorials
-from app.ui.bindings.actions import BY_ID, MENU, MENU_FEATURED, MENU_FOOTER, bindings
+from app.ui.bindings.actions import BY_ID, MENU, MENU_FEATURED, bindings
 from app.ui.screens.interfaces import app_services
-from app.ui.screens.key_hints import KeyHints, displayed_key
+from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.menu import layout
 from app.ui.screens.menu.columns import least_rows
 from app.ui.screens.menu.course import course_progress
 from app.ui.screens.menu.entry_list import EntryList
+from app.ui.screens.menu.footer import ENTER_ID, Focus, MenuFooter
 from app.ui.screens.menu.heading import EntryHeading
-from app.ui.screens.menu.launchers import DemoLauncher, ExperimentLauncher, Launcher, Overrides, SavedRunLauncher
+from app.ui.screens.menu.launchers import (
+    UNCHANGED,
+    DemoLauncher,
+    ExperimentLauncher,
+    Launcher,
+    Overrides,
+    SavedRunLauncher,
+)
 from app.ui.screens.menu.navigation import SCENARIOS_TAB, TABS, TUTORIALS_TAB, Navigation
 from app.ui.screens.menu.offers import Offers
 from app.ui.screens.menu.search_bar import SearchBar
@@ -60,6 +69,8 @@ class MenuScreen(SizedScreen):
         self._tab_bar = TabBar()
         self._offer = Offers()
         self._heading = EntryHeading()
+        self._footer = MenuFooter()
+        self._focus = Focus.LIST
         self._search: SearchBar | None = None
         self._details: EntryDetails | None = None
         self.entries = EntryList()
@@ -77,10 +88,11 @@ class MenuScreen(SizedScreen):
         with Container(id="menu"):
             yield self._list_pane
             yield Vertical(self._heading, id="menu-page")
-        yield KeyHints(MENU_FOOTER)
+        yield self._footer
 
     def on_mount(self) -> None:
         self._reload()
+        self.watch(self, "focused", self._follow_focus, init=False)
         self.call_after_refresh(call_after, self, DETAILS_DELAY_S, self._load_details)
 
     def adapt_to_size(self, width: int, height: int) -> None:
@@ -92,10 +104,8 @@ class MenuScreen(SizedScreen):
 
     def on_screen_resume(self) -> None:
         """Show the progress and the saved runs that the closed screen may have added."""
-        if self._details is None:
-            self._show_offers()
-            return
-        self._details.preview.resume()
+        if self._details is not None:
+            self._details.preview.resume()
         before = self.entries.selected
         self._reload()
         after = self.entries.selected
@@ -104,6 +114,10 @@ class MenuScreen(SizedScreen):
 
     def focus_default(self) -> None:
         self.set_focus(self.entries)
+
+    def select_scenario(self, name: str) -> None:
+        """Select the scenario `name` in the Scenarios tab when the menu is next shown, if that tab lists it."""
+        self._navigation.select_scenario(name)
 
     # The list and the page
 
@@ -172,13 +186,45 @@ class MenuScreen(SizedScreen):
         entry = self.entries.selected
         if entry is not None:
             self._navigation.current.selected = entry.key
-        if self._details is None:
-            self._heading.show(entry)
-            return
-        self._details.show(entry.launcher if entry else None)
-        self._heading.show(entry, self._details.tutorial_count)
-        if self._details.form is None and self.has_class("-editing"):
-            self._close_form()
+        if self._details is not None:
+            self._details.show(entry.launcher if entry else None)
+            if self._details.form is None:
+                self._close_form()
+        self._show_keys()
+
+    def _follow_focus(self, focused: Widget | None) -> None:
+        """Update the hints for the focused widget. They stay as they are while the terminal has lost the focus."""
+        if focused is not None and Focus.of(focused) is not self._focus:
+            self._focus = Focus.of(focused)
+            self._show_keys()
+
+    def _show_keys(self) -> None:
+        """Draw the parts that name keys, with only those keys that work with the current focus."""
+        entry, details = self.entries.selected, self._details
+        if entry is not None and self._is_changed_saved_run(entry.launcher):
+            entry = entry._replace(hints=tuple({**dict(entry.hints), ENTER_ID: "Run with your changes"}.items()))
+        self._footer.show(entry, self._focus)
+        if entry is not None:
+            entry = entry._replace(hints=tuple([hint for hint in entry.hints if self._is_key_usable(hint[0])]))
+        self._heading.show(entry, details.tutorial_count if details else "")
+        self.entries.show_shortcuts(is_shown=self._focus is Focus.LIST)
+        if details is not None:
+            details.show_keys(is_shown=self._focus is Focus.LIST)
+
+    def _is_changed_saved_run(self, launcher: Launcher) -> bool:
+        """Return whether the user has changed the parameters of a saved run, so that Enter does not replay it."""
+        details = self._details
+        return (
+            isinstance(launcher, SavedRunLauncher) and details is not None and details.overrides(launcher) != UNCHANGED
+        )
+
+    def _is_key_usable(self, action_id: str) -> bool:
+        """Return whether the key of an action does what the heading of an entry says."""
+        if action_id == "menu.list" and self._search is not None:  # It clears the search first.
+            return False
+        if self._focus is Focus.SEARCH:
+            return displayed_key(self.app, BY_ID[action_id]) == "enter"
+        return self._focus is Focus.LIST
 
     def _show_location(self) -> None:
         """Show the list that the navigation has moved to, without a search or an open form."""
@@ -246,7 +292,7 @@ class MenuScreen(SizedScreen):
     async def action_find(self) -> None:
         self._close_form()
         if self._search is None:
-            self._search = SearchBar(self.entries, displayed_key(self.app, BY_ID["menu.list"]))
+            self._search = SearchBar(self.entries)
             await self.mount(self._search, after="#menu")
             self._show_offers()
         self.set_focus(self._search.input)
@@ -288,6 +334,7 @@ class MenuScreen(SizedScreen):
             if not self._is_typing_search:
                 self.focus_default()
             self._details.close_form()
+            self._show_keys()
 
     async def on_item_grid_clicked(self, event: ItemGrid.Clicked) -> None:
         if event.grid.id == "menu-tutorials":
@@ -354,7 +401,10 @@ class MenuScreen(SizedScreen):
             return
         if self._is_typing_search:
             self.focus_default()
-        if self._play(session) and isinstance(launcher, ExperimentLauncher) and not launcher.experiment.steps:
+        if not self._play(session):
+            return
+        self._close_form()
+        if isinstance(launcher, ExperimentLauncher) and not launcher.experiment.steps:
             self.app.notify(launcher.experiment.watch, title=launcher.experiment.title, timeout=15)
 
     def _play(self, session: Session) -> bool:

@@ -9,7 +9,6 @@ from textual.binding import Binding, BindingType
 from textual.containers import Horizontal
 from textual.widgets import Input, Label
 
-from app.ui.screens.key_hints import hint_content
 from app.ui.screens.menu.entry_list import EntryList
 
 
@@ -21,16 +20,14 @@ class SearchBar(Horizontal):
         Binding("down", "move(1)", "Down", show=False, id="search.down"),
     ]
 
-    def __init__(self, entries: EntryList, clear_key: str) -> None:
+    def __init__(self, entries: EntryList) -> None:
         super().__init__()
         self._entries = entries
-        self._clear_key = clear_key
-        self.input = Input(placeholder="name, description or tag", id="menu-find", compact=True)
+        self.input = Input(placeholder="name, pattern or description", id="menu-find", compact=True)
 
     def compose(self) -> ComposeResult:
         yield Label("Search", id="menu-search-prompt")
         yield self.input
-        yield Label(hint_content(f"`{self._clear_key}` Clear"), id="menu-search-hint")
 
     def action_move(self, step: int) -> None:
         self._entries.action_move(step)

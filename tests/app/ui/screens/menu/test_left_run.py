@@ -3,7 +3,7 @@
 import pytest
 
 from app.runs.live.replays import ensure_checked, open_replay_session
-from app.runs.live.session import experiment_session
+from app.runs.live.session import Session, experiment_session
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.menu.screen import MenuScreen
 from app.ui.settings.settings import Settings
@@ -94,3 +94,16 @@ async def test_a_tutorial_continues_at_its_step():
         step = screen.tutorial.runner.number
         await press(pilot, "m", "escape")
         assert pilot.app.screen is screen and screen.tutorial.runner.number == step > 0
+
+
+async def test_the_menu_selects_the_scenario_of_the_run_that_was_left():
+    async with open_live_screen({}, scenario="pow") as (_, pilot):
+        await press(pilot, "m")
+        menu = pilot.app.screen
+        assert menu.entries.selected.key == "pow"
+        await press(pilot, "down", "question_mark", "escape")
+        assert menu.entries.selected.key == "pbft"
+        pilot.app.play(Session("raft", {}, 1))  # as a link or an opened file does
+        await settle(pilot)
+        await press(pilot, "m")
+        assert pilot.app.screen is menu and menu.entries.selected.key == "raft"

@@ -20,6 +20,7 @@ from app.ui.application import SwarmscopeApp
 from app.ui.bindings.actions import MENU
 from app.ui.screens.fields import ParameterField
 from app.ui.screens.help.screen import HelpScreen
+from app.ui.screens.menu.launchers import UNCHANGED, DemoLauncher
 from app.ui.screens.menu.preview import FRAMES, MAX_AGENTS, Preview
 from app.ui.screens.menu.screen import MenuScreen
 from app.ui.settings.settings import Settings, read_settings
@@ -149,6 +150,12 @@ async def test_without_a_seed_each_run_has_its_own() -> None:
 
 
 # --- previews ---------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("name", names())
+def test_a_scenario_is_previewed_with_the_parameters_that_enter_runs(name: str) -> None:
+    launcher = DemoLauncher(name)
+    assert launcher.preview_params(UNCHANGED) == launcher.session(UNCHANGED).params
 
 
 @pytest.mark.integration
@@ -607,11 +614,13 @@ async def test_a_run_started_from_the_shell_returns_to_a_complete_menu() -> None
 
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(80, 24), (200, 55)])
-async def test_the_preview_of_a_saved_run_says_that_it_has_no_faults(size) -> None:
+async def test_a_preview_says_how_it_differs_from_the_selected_run(size) -> None:
     remember_run(Session("gossip", {"agents": 6}, 7), "Gossip")
     async with open_menu(size=size) as (_, pilot):
         assert "preview · " in screen_text(pilot.app)
-        await press(pilot, "tab", "tab")
+        await press(pilot, "tab")
+        assert "preview" not in screen_text(pilot.app) and "demo · 16 agents" in screen_text(pilot.app)
+        await press(pilot, "tab")
         assert "preview without faults" in screen_text(pilot.app)
 
 

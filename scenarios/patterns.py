@@ -1,0 +1,333 @@
+"""The design patterns that the built-in scenarios show. The menu's search and the manual's index both read this."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+
+class Pattern(NamedTuple):
+    """A design pattern, and a run that shows it."""
+
+    name: str
+    """The name under which users look for the pattern."""
+    options: str
+    """The options of `swarmscope play SCENARIO` for that run. Empty for the demo."""
+    description: str
+    """What the run shows, in Markdown."""
+    term: str = ""
+    """What the scenario calls the pattern, if that differs from `name`."""
+
+    @property
+    def title(self) -> str:
+        """The name, followed by the scenario's own term in parentheses."""
+        return f"{self.name} ({self.term})" if self.term else self.name
+
+    def command(self, scenario: str) -> str:
+        """Return the shell command that shows the pattern in `scenario`."""
+        return f"swarmscope play {scenario} {self.options}".rstrip()
+
+
+def _demo(*params: str) -> str:
+    """Return the options for the demo preset with `params`, each as `NAME=VALUE`."""
+    return " ".join(["--preset demo", *[f"-p {param}" for param in params]]) if params else ""
+
+
+def _tutorial(name: str) -> str:
+    return f"--tutorial {name}"
+
+
+def _experiment(name: str) -> str:
+    return f"--experiment {name}"
+
+
+PATTERNS: dict[str, tuple[Pattern, ...]] = {
+    "messaging": (
+        Pattern("direct messaging", _demo(), "Each message goes to one endpoint."),
+        Pattern("acknowledgments", _tutorial("two-generals"), "A lost ack looks like a lost message.", "acks"),
+        Pattern("correlation ids", _demo("pattern=request"), "A response carries the id of its request."),
+        Pattern("time to live", _demo("ttl=1s", "loss=0.4"), "A message without an ack expires after a second.", "TTL"),
+        Pattern("publish/subscribe", _demo("pattern=pubsub"), "A broker delivers to a topic's subscribers.", "pub/sub"),
+        Pattern("broadcast", _demo("pattern=broadcast"), "Each message goes to all other endpoints."),
+        Pattern("request/response", _demo("pattern=request"), "A requester retries until it has the response."),
+        Pattern(
+            "message routing", _demo("steps=yes"), "A router sends each line of an order to its translator.", "router"
+        ),
+        Pattern("message batching", _demo("batch=5", "rate=50"), "One transmission carries up to five messages."),
+        Pattern("connection pooling", _demo("pool=2"), "An endpoint keeps two connections open, and reuses them."),
+        Pattern(
+            "caching",
+            _demo("pattern=request", "cache=16"),
+            "An endpoint answers repeated requests from its cache.",
+            "response cache",
+        ),
+        Pattern("retries", _tutorial("at-least-once"), "A sender retransmits until it gets an ack."),
+    ),
+    "gossip": (
+        Pattern("gossip", _demo(), "Agents exchange updates with random peers."),
+        Pattern(
+            "epidemic spreading",
+            _demo("protocol=rumour"),
+            "An agent spreads an update until it loses interest.",
+            "rumour mongering",
+        ),
+        Pattern("reputation", _tutorial("silent"), "Agents avoid peers that do not answer.", "trust"),
+        Pattern(
+            "knowledge merging",
+            _tutorial("two-truths"),
+            "All agents resolve conflicting updates by the same rule.",
+            "anti-entropy",
+        ),
+        Pattern("network topologies", _demo("topology=ring"), "An update spreads only along the links of a ring."),
+    ),
+    "auction": (
+        Pattern(
+            "market-based task allocation", _demo(), "A manager awards each task to the best bidder.", "Contract Net"
+        ),
+        Pattern("bidding", _tutorial("honesty"), "A truthful bid pays best in a second-price auction."),
+        Pattern("adaptive bids", _tutorial("learning"), "Bidders learn which margin pays."),
+        Pattern(
+            "self-organization",
+            _tutorial("neighbours"),
+            "With `mode=neighbours`, agents pass on tasks without a manager.",
+            "trading with neighbours",
+        ),
+    ),
+    "pow": (
+        Pattern("proof of work", _demo(), "Miners search for nonces with SHA-256."),
+        Pattern(
+            "difficulty adjustment", _tutorial("retarget"), "The difficulty follows the hash power.", "retargeting"
+        ),
+        Pattern("fork resolution", _tutorial("fork"), "The next block decides a fork.", "reorg"),
+        Pattern(
+            "longest chain",
+            _tutorial("partition"),
+            "After a partition, the branch with less work is reverted.",
+            "most work",
+        ),
+        Pattern(
+            "chain synchronization",
+            _tutorial("catch-up"),
+            "A restarted miner fetches headers, and then blocks.",
+            "catching up",
+        ),
+        Pattern(
+            "transaction validation",
+            _demo("transactions=2"),
+            "After `:byzantine miner-1 invalid-transactions`, its peers reject its transactions.",
+        ),
+    ),
+    "pbft": (
+        Pattern("Byzantine fault tolerance", _tutorial("one-liar"), "Three replicas outvote a Byzantine one."),
+        Pattern("view changes", _tutorial("crash"), "The backups replace a crashed primary."),
+        Pattern(
+            "state recovery", _tutorial("behind"), "A restarted replica fetches a stable checkpoint.", "state transfer"
+        ),
+    ),
+    "scaling": (
+        Pattern("dynamic scaling", _demo(), "The pool grows during a spike, and shrinks after it.", "autoscaling"),
+        Pattern("load balancing", _tutorial("choices"), "A task joins the shorter of two random queues.", "routing"),
+        Pattern(
+            "capacity-based routing",
+            _demo("routing=weighted", "spread=3"),
+            "A faster worker gets more tasks.",
+            "weighted routing",
+        ),
+        Pattern(
+            "predictive load balancing",
+            _demo("routing=least-loaded"),
+            "The router predicts each queue from the sizes of its tasks. It does not forecast arrivals.",
+            "least-loaded routing",
+        ),
+        Pattern("predictive scaling", _tutorial("wave"), "A forecast starts workers before the load rises."),
+        Pattern(
+            "adaptive routing", _demo("routing=adaptive"), "The router measures five rules, and shifts to the best."
+        ),
+        Pattern(
+            "health checks",
+            _tutorial("killed"),
+            "A worker whose heartbeats stop is suspected, and then replaced.",
+            "heartbeats",
+        ),
+    ),
+    "raft": (
+        Pattern("Raft", _demo(), "A leader replicates its log to a majority."),
+        Pattern("leader election", _tutorial("leader"), "The followers elect a new leader after a crash."),
+    ),
+    "paxos": (Pattern("Paxos", _tutorial("two-phases"), "A majority of acceptors chooses a value in two phases."),),
+    "generals": (Pattern("Byzantine generals", _tutorial("four"), "Loyal lieutenants outvote a traitor."),),
+    "voting": (
+        Pattern(
+            "majority voting",
+            _demo("rule=simple"),
+            "A motion needs more than half of the votes cast.",
+            "simple majority",
+        ),
+        Pattern("quorum voting", _tutorial("quorum"), "A poll with too few votes has no result."),
+        Pattern(
+            "preference aggregation",
+            _tutorial("rules"),
+            "Three rules elect three winners from the same rankings.",
+            "voting rules",
+        ),
+    ),
+    "hybrid": (Pattern("hybrid consensus", _demo(), "Validators finalize the blocks that miners produce."),),
+    "finality": (Pattern("finality", _tutorial("cut"), "In a partition, proof of work forks while PBFT waits."),),
+    "workflow": (
+        Pattern("workflow orchestration", _demo(), "An orchestrator runs the tasks of each order on workers."),
+        Pattern(
+            "task dependencies", _demo(), "A state starts when the states before it have ended.", "state transitions"
+        ),
+        Pattern(
+            "checkpoints",
+            _tutorial("replay"),
+            "The history saves each task's result, so a restart repeats no finished task. There are no snapshots.",
+            "durable history",
+        ),
+        Pattern("recovery by replay", _tutorial("replay"), "A restarted orchestrator replays its history."),
+        Pattern(
+            "event sourcing", _tutorial("replay"), "The state of an execution follows from its events.", "event history"
+        ),
+        Pattern(
+            "workflow definition language",
+            _demo("definition=map-reduce"),
+            "`definition` names a built-in workflow or your own file.",
+            "Amazon States Language",
+        ),
+    ),
+    "streams": (
+        Pattern("orchestrator-worker", _demo(), "An orchestrator produces commands, and consumers process them."),
+        Pattern("key-based partitioning", _demo(), "The hash of a record's key selects its partition."),
+        Pattern(
+            "consumer groups", _tutorial("rebalance"), "The group divides its partitions again when a consumer joins."
+        ),
+        Pattern("offsets", _tutorial("replay"), "A group commits its position in each partition."),
+        Pattern("schema evolution", _tutorial("schema-evolution"), "A registry rejects an incompatible schema."),
+        Pattern("log replay", _tutorial("replay"), "The group processes all retained records again.", "seek"),
+    ),
+    "hierarchy": (
+        Pattern("hierarchical teams", _demo(), "Each lead directs a team, and reports to the root."),
+        Pattern(
+            "task decomposition",
+            _tutorial("amdahl"),
+            "The root splits a job, and leads divide their parts.",
+            "splitting a job",
+        ),
+    ),
+    "delegation": (
+        Pattern(
+            "central coordinator",
+            _tutorial("outage"),
+            "Without the scheduler its workers wait, while the teams of a hierarchy continue.",
+            "central scheduler",
+        ),
+    ),
+    "scheduling": (
+        Pattern("task scheduling", _demo(), "A scheduler assigns tasks by deadline and capability."),
+        Pattern(
+            "optimal assignment",
+            _demo("policy=optimal", "workload=assignment"),
+            "The scheduler solves the assignment problem for each batch.",
+        ),
+        Pattern("rebalancing", _tutorial("straggler"), "The scheduler moves a task away from a slow worker."),
+        Pattern(
+            "cost optimization",
+            _demo("objective=cost"),
+            "A task goes to the cheapest worker that meets its deadline.",
+            "cost objective",
+        ),
+    ),
+    "negotiation": (
+        Pattern("resource negotiation", _demo(), "An owner grants a request, queues it or makes a counter-offer."),
+    ),
+    "market": (
+        Pattern("bids and asks", _tutorial("priority"), "Orders trade by price, and then by time.", "order book"),
+        Pattern("market maker", _tutorial("maker-crash"), "One agent matches all orders, so trading stops without it."),
+        Pattern("solver agents", _tutorial("jury"), "A majority of solvers is correct more often than one.", "solvers"),
+    ),
+    "blackboard": (
+        Pattern("blackboard", _tutorial("specialists"), "Knowledge sources build on each other's entries."),
+    ),
+    "crdt": (
+        Pattern("CRDTs", _tutorial("add-wins"), "Replicas merge a concurrent add and remove."),
+        Pattern(
+            "vector clocks", _experiment("causal-order"), "A replica holds an operation until it has the earlier ones."
+        ),
+        Pattern(
+            "shared memory",
+            _demo("type=lww-register"),
+            "Each replica writes its own copy, and the copies converge.",
+            "replicated state",
+        ),
+    ),
+    "quorum": (
+        Pattern(
+            "consistency models",
+            _tutorial("overlap"),
+            "Checkers test linearizability, read-your-writes and monotonic reads.",
+            "consistency guarantees",
+        ),
+        Pattern("eventual consistency", _tutorial("stale-read"), "A read is stale until the replicas converge."),
+    ),
+    "knowledge": (
+        Pattern("knowledge graph", _demo(), "Agents gossip the facts of one graph."),
+        Pattern(
+            "inference", _tutorial("inference"), "Agents derive facts, and withdraw them when a premise is retracted."
+        ),
+        Pattern(
+            "capability matching",
+            _tutorial("discovery"),
+            "An agent that can weld matches a task that needs joining.",
+            "capability discovery",
+        ),
+    ),
+    "membership": (
+        Pattern(
+            "service discovery", _tutorial("drain"), "Clients call only the healthy members that advertise a service."
+        ),
+        Pattern(
+            "failure detection",
+            _tutorial("crash"),
+            "A failed probe leads to a suspicion, and then to a declared death.",
+        ),
+        Pattern(
+            "partition detection",
+            _experiment("partition"),
+            "Members cannot tell a partition from crashes, and declare the other side dead. "
+            "The findings (`F`) report the partition.",
+        ),
+    ),
+    "security": (
+        Pattern("encryption", _tutorial("eavesdrop"), "Without encryption, the broker reads every task."),
+        Pattern(
+            "authentication",
+            _tutorial("man-in-the-middle"),
+            "Without certificates, the broker impersonates both sides.",
+            "signatures and certificates",
+        ),
+        Pattern("access control", _tutorial("stolen-key"), "A nurse's token permits reads, but no deletes."),
+        Pattern("audit trail", _tutorial("audit"), "An auditor detects a rewritten entry.", "audit log"),
+        Pattern(
+            "secure multi-party computation",
+            _tutorial("secret-sum"),
+            "Parties add their numbers without revealing them.",
+            "MPC",
+        ),
+    ),
+    "interop": (
+        Pattern("MCP", _tutorial("four-protocols"), "A remote agent calls a tool.", "Model Context Protocol"),
+        Pattern("A2A", _tutorial("four-protocols"), "The client reads an agent card, and sends a task.", "Agent2Agent"),
+        Pattern(
+            "ACP",
+            _tutorial("four-protocols"),
+            "The legacy agent handles a task as an ACP run.",
+            "Agent Communication Protocol",
+        ),
+        Pattern(
+            "ANP",
+            _tutorial("tampering"),
+            "The client verifies an agent's signed description.",
+            "Agent Network Protocol",
+        ),
+    ),
+}
+"""The patterns of each scenario, by the scenario's name."""
