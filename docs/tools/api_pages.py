@@ -6,6 +6,7 @@ import inspect
 from collections.abc import Iterator
 from typing import Any
 
+from api_links import INDEX, with_index_and_links
 from docstrings import class_reference, docstring_of, function_reference, to_markdown
 from formatting import code, generated_page, paragraphs, sections, wrap
 
@@ -37,14 +38,15 @@ FIRST += ("Scenario", "Agent", "Context", "StageView")
 RETURNED_TYPES = {"CounterexampleRow": CounterexampleRow}
 """Classes that are not exported, but whose instances the API returns."""
 
+FORMER_NAMES = {"Finds": (RUNS, "HuntResult"), "Bid": (VIEWS, "BoardBid"), "Block": (VIEWS, "ChainBlock")}
+"""The page and the current name of each renamed class. Where a docstring has such a name, it means another class."""
+
 VALUES = {
     "MILLISECOND": (AUTHORS, "One millisecond, in microseconds."),
     "SECOND": (AUTHORS, "One second, in microseconds."),
     "AgentId": (AUTHORS, "The type of a note field that holds an agent's id."),
     "Tone": (VIEWS, "The type of a [semantic colour](views.md#tones), such as `good` or `bad`."),
-    "Finds": (RUNS, "A former name of `HuntResult`."),
-    "Bid": (VIEWS, "A former name of `BoardBid`."),
-    "Block": (VIEWS, "A former name of `ChainBlock`."),
+    **{name: (page, f"A former name of `{current}`.") for name, (page, current) in FORMER_NAMES.items()},
     "protocols": (AUTHORS, f"The [protocol toolbox]({TOOLBOX})."),
     "__version__": (RUNS, "The installed version."),
 }
@@ -76,19 +78,16 @@ INTERNAL_VIEW_MEMBERS = [
 """The members through which the screen reads any part of a main view."""
 
 
-def api_pages() -> dict[str, str]:
-    """Return the text of each API page that is generated whole, by its file name."""
+def api_pages(runs_introduction: str) -> dict[str, str]:
+    """Return the text of each API page by its file name. The page about runs begins with `runs_introduction`."""
     imports = "Import these names from `swarmscope`. `help(swarmscope.NAME)` prints the same docstrings."
-    return {
-        AUTHORS: generated_page("API for authors", imports, _page_body(AUTHORS)),
-        VIEWS: generated_page("View types", imports, _page_body(VIEWS)),
+    pages = {
+        RUNS: paragraphs(runs_introduction, INDEX, _page_body(RUNS)) + "\n",
+        AUTHORS: generated_page("API for authors", imports, INDEX, _page_body(AUTHORS)),
+        VIEWS: generated_page("View types", imports, INDEX, _page_body(VIEWS)),
         TOOLBOX: generated_page("Protocol toolbox", *_toolbox_sections()),
     }
-
-
-def run_api_reference() -> str:
-    """Return the reference of `simulate`, `sweep` and `hunt`, and of their results and exceptions."""
-    return _page_body(RUNS)
+    return with_index_and_links(pages, unlinked=FORMER_NAMES, local_page=TOOLBOX)
 
 
 def _page_body(page: str) -> str:
@@ -108,6 +107,7 @@ def _toolbox_sections() -> Iterator[str]:
     modules = {name: value for name, value in members.items() if inspect.ismodule(value)}
     direct = ", ".join([code(name) for name in members if name not in modules])
     yield wrap(f"`swarmscope.protocols` has the modules below. It also exports these names directly: {direct}.")
+    yield INDEX
     for module_name, module in modules.items():
         yield paragraphs(f"## protocols.{module_name}", to_markdown(docstring_of(module)))
         for name, value in vars(module).items():

@@ -26,6 +26,8 @@ from engine.declarations.params import NetworkParams, specs
 SECTION_COLUMNS = {"Attributes": "Attribute", "Args": "Argument", "Keys": "Key", "Raises": "Exception"}
 """The heading of the first column of each section's table."""
 
+MAX_SIGNATURE_WIDTH = 110
+
 _INDENTED = r"(?: {4}.*\n|\n(?= {4}))+"
 _BLOCK = re.compile(
     rf"^```(?s:.*?)^```\n|^(?P<section>{'|'.join(SECTION_COLUMNS)}):\n(?P<entries>{_INDENTED})"
@@ -82,15 +84,51 @@ def to_markdown(docstring: str, without: str = "") -> str:
 
 
 def signature(name: str, function: Any) -> str:
-    """Return a code block with the call of `function`, without annotations. Defaults are spelled as in the source."""
+    """Return a code block with the signature of `function`. Types and defaults are spelled as in the source.
+
+    A signature that does not fit on one line has a line for each parameter.
+    """
     definition = ast.parse(textwrap.dedent(inspect.getsource(function))).body[0]
     assert isinstance(definition, ast.FunctionDef), name
-    for node in ast.walk(definition.args):
-        if isinstance(node, ast.arg):
-            node.annotation = None
-    arguments = re.sub(r"^(self|cls)\b(, /)?(, )?", "", ast.unparse(definition.args))
-    call = textwrap.fill(f"{name}({arguments})", 110, subsequent_indent="    ", break_on_hyphens=False)
-    return f"```text\n{call}\n```"
+    parameters = list(_parameters(definition.args))
+    is_constructor = definition.name == "__init__"
+    result = "" if is_constructor or definition.returns is None else f" -> {ast.unparse(definition.returns)}"
+    text = f"{name}({', '.join(parameters)}){result}"
+    if len(text) > MAX_SIGNATURE_WIDTH:
+        text = "\n".join([f"{name}(", *[f"    {one}," for one in parameters], f"){result}"])
+    return f"```text\n{text}\n```"
+
+
+def _parameters(arguments: ast.arguments) -> Iterator[str]:
+    """Yield the parameters that a caller passes, with the markers `/` and `*`."""
+    positional = [*arguments.posonlyargs, *arguments.args]
+    defaults = [None] * (len(positional) - len(arguments.defaults)) + arguments.defaults
+    for argument, default in zip(positional, defaults, strict=True):
+        if argument is positional[0] and argument.arg in ("self", "cls"):
+            continue
+        yield _parameter(argument, default)
+        if argument in arguments.posonlyargs[-1:]:
+            yield "/"
+    if arguments.vararg:
+        yield f"*{_parameter(arguments.vararg)}"
+    elif arguments.kwonlyargs:
+        yield "*"
+    yield from map(_parameter, arguments.kwonlyargs, arguments.kw_defaults)
+    if arguments.kwarg:
+        yield f"**{_parameter(arguments.kwarg)}"
+
+
+def _parameter(argument: ast.arg, default: ast.expr | None = None) -> str:
+    return ast.unparse(argument) + (f" = {ast.unparse(default)}" if default else "")
+
+
+def _property_reference(name: str, member: property | cached_property[Any]) -> str:
+    """Return the type and the docstring of a property."""
+    getter = member.fget if isinstance(member, property) else member.func
+    definition = ast.parse(textwrap.dedent(inspect.getsource(getter))).body[0] if inspect.isfunction(getter) else None
+    returns = definition.returns if isinstance(definition, ast.FunctionDef) else None
+    declaration = f"```text\n{name}: {ast.unparse(returns)}\n```" if returns else ""
+    return paragraphs(declaration, to_markdown(docstring_of(member)))
 
 
 def function_reference(name: str, function: Any) -> str:
@@ -137,7 +175,7 @@ def _methods(kind: type) -> Iterator[tuple[str, str]]:
         if name.startswith("_") or not function.__doc__:
             continue
         if isinstance(member, property | cached_property):
-            yield name, to_markdown(docstring_of(member))
+            yield name, _property_reference(name, member)
         elif inspect.isfunction(function) and inspect.unwrap(function).__name__ == name:  # not an alias
             yield name, function_reference(name, function)
 

@@ -13,9 +13,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 import click
-from api_pages import api_pages, run_api_reference
+from api_pages import RUNS, api_pages
 from formatting import PARAMETER_COLUMNS, Row, code, generated_page, paragraphs, parameter_row, sections, table, wrap
 from json_page import json_page
+from pattern_page import pattern_page
 from scenario_rules import scenario_rules
 
 from app.entry.commandline.commands import cli
@@ -202,18 +203,23 @@ def cli_reference() -> str:
     return sections(bodies)
 
 
+def introduction_of(file: str) -> str:
+    """Return the written part of a reference page, which ends with `MARKER`."""
+    return (REFERENCE / file).read_text(encoding="utf-8").partition(MARKER)[0] + MARKER
+
+
 def generated_pages() -> dict[Path, str]:
     """Return the up-to-date text of each page that is generated, in whole or in part."""
-    pages = {REFERENCE / file: text for file, text in {**api_pages(), "json.md": json_page()}.items()}
+    pages = {REFERENCE / file: text for file, text in api_pages(introduction_of(RUNS)).items()}
+    pages[REFERENCE / "json.md"] = json_page()
+    pages[DOCS / "patterns.md"] = pattern_page()
     references = {
         "charts.md": charts_reference(),
         "cli.md": cli_reference(),
         "network.md": network_reference(),
-        "python-api.md": run_api_reference(),
     }
     for file, reference in references.items():
-        introduction = (REFERENCE / file).read_text(encoding="utf-8").partition(MARKER)[0]
-        pages[REFERENCE / file] = f"{introduction}{MARKER}\n\n{reference}\n"
+        pages[REFERENCE / file] = f"{introduction_of(file)}\n\n{reference}\n"
     for name in names():
         pages[REFERENCE / "scenarios" / f"{name}.md"] = scenario_reference(name)
         path = DOCS / "scenarios" / f"{name}.md"

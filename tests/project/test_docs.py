@@ -6,6 +6,8 @@ import shlex
 import shutil
 import sys
 import textwrap
+from collections import Counter
+from functools import cache
 from itertools import takewhile
 from pathlib import Path
 
@@ -114,14 +116,32 @@ def test_samples_run(page, capfd, monkeypatch):
         assert quoted and set(quoted.splitlines()) - set(capfd.readouterr().out.splitlines()) <= {"..."}
 
 
+@pytest.mark.integration
+@pytest.mark.usefixtures("reader_folder")
+def test_the_commands_of_the_pattern_index_run(capfd):
+    """A command that watches the reader's server must be one of the samples of another page."""
+    commands = set(re.findall(r"\| `(swarmscope [^`]+)` \|", (DOCS / "patterns.md").read_text(encoding="utf-8")))
+    watching = {command for command in commands if command.startswith("swarmscope watch")}
+    assert watching and watching <= {one["command"] for page in DOCS.glob("watch*.md") for one in samples(page)}
+    for command in sorted(commands - watching):
+        assert (main(shlex.split(command)[1:]), command) == (0, command), capfd.readouterr().err
+
+
+@cache
+def anchors_of(page):
+    """Return the anchors of a page's headings. As on GitHub, a repeated anchor gets a number."""
+    headings = re.findall(r"^#+ (.+)$", page.read_text(encoding="utf-8"), re.MULTILINE)
+    uses = Counter(re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings)
+    return {f"{anchor}-{number}" if number else anchor for anchor, count in uses.items() for number in range(count)}
+
+
 @pytest.mark.parametrize("page", PAGES, ids=page_id)
 def test_links_resolve(page):
     for target, anchor in re.findall(r"\]\((?!https?:)([^)#\s]*)(?:#([^)]+))?\)", page.read_text(encoding="utf-8")):
         path = page.parent / target if target else page
         assert path.exists(), target
         if anchor:
-            headings = re.findall(r"^#+ (.+)$", path.read_text(encoding="utf-8"), re.MULTILINE)
-            assert anchor in [re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings]
+            assert anchor in anchors_of(path)
 
 
 def test_the_index_links_to_every_page():
@@ -197,10 +217,39 @@ def test_the_reference_prints_the_fields_and_methods_of_a_class(monkeypatch):
         "| `waiting` |  |  | The queue. |",
         "| `agent`, `force` | Who asks, and how. |",
     ]
-    assert {"Lock()", "### Lock.release", "release(agent, *, force=False)"} <= set(lines)
+    assert {"Lock()", "### Lock.release", "release(agent: int, *, force: bool = False) -> None"} <= set(lines)
     monkeypatch.setattr(Lock, "__doc__", Lock.__doc__.replace("holder", "owner"))
     with pytest.raises(ValueError, match="Lock has no attribute 'owner'"):
         class_reference("Lock", Lock)
+
+
+def test_the_api_pages_get_an_index_and_links_between_their_names(monkeypatch):
+    monkeypatch.syspath_prepend(TOOLS)
+    with_index_and_links = runpy.run_path(str(TOOLS / "api_links.py"))["with_index_and_links"]
+    sections = [
+        "## lock",
+        "```text\nlock(owner: Agent, mode: str = 'Old') -> Lock\n```",
+        "Takes `lock`, a `Lock`, `Old` or `Local`. See `Agent.run()` and [`Agent`](other.md).",
+        "## Lock",
+        "A `Lock` comes from `@lock`.",
+        "| Attribute | Type | Default | Meaning |\n|---|---|---|---|\n| `holder` | `Agent \\| None` |  | Who has it. |",
+        "## Old",
+    ]
+    pages = {
+        "locks.md": "\n\n".join(["## Index", *sections]),
+        "agents.md": "## Index\n\n## Agent\n\n### Agent.run",
+        "local.md": "## Index\n\n## Local",
+    }
+    linked = with_index_and_links(pages, unlinked=["Old"], local_page="local.md")["locks.md"]
+    assert [line for line in linked.splitlines() if "](" in line] == [
+        "| L | [`lock`](#lock), [`Lock`](#lock-1) |",
+        "| O | [`Old`](#old) |",
+        "See [`Agent`](agents.md#agent), [`Lock`](#lock-1).",
+        "Takes `lock`, a [`Lock`](#lock-1), `Old` or `Local`. "
+        "See [`Agent.run()`](agents.md#agentrun) and [`Agent`](other.md).",
+        "A `Lock` comes from [`@lock`](#lock).",
+        "| `holder` | [`Agent \\| None`](agents.md#agent) |  | Who has it. |",
+    ]
 
 
 def test_key_page_is_up_to_date():
