@@ -13,9 +13,9 @@ class Pattern(NamedTuple):
     options: str
     """The options of `swarmscope play SCENARIO` for that run. Empty for the demo."""
     description: str
-    """What the run shows, in Markdown."""
+    """A sentence about the run, in Markdown."""
     term: str = ""
-    """What the scenario calls the pattern, if that differs from `name`."""
+    """The scenario's own term for the pattern, if that differs from `name`."""
 
     @property
     def title(self) -> str:
