@@ -404,7 +404,7 @@ MENU: tuple[Action, ...] = (
         "menu.experiments", "e", "experiments", "Experiments", "List the scenario's scripted experiments", BROWSE, 5
     ),
     Action("menu.parameters", "p", "parameters", "Parameters", "Edit the parameters and the seed", BROWSE, 2),
-    Action("menu.find", "slash", "find", "Search", "Search names, descriptions and tags", BROWSE, 3, "/"),
+    Action("menu.find", "slash", "find", "Search", "Search by name, pattern or keyword", BROWSE, 3, "/"),
     Action("menu.next-tab", "tab", "switch_tab(1)", "Next tab", "Open the next tab", BROWSE, 1),
     Action("menu.previous-tab", "shift+tab", "switch_tab(-1)", "Previous tab", "Open the previous tab", BROWSE, 9),
     Action("menu.list", "escape", "back", "Back", "Close the parameters or the search, or go back", BROWSE, 9, "esc"),

@@ -23,7 +23,7 @@ class SearchBar(Horizontal):
     def __init__(self, entries: EntryList) -> None:
         super().__init__()
         self._entries = entries
-        self.input = Input(placeholder="name, pattern or description", id="menu-find", compact=True)
+        self.input = Input(placeholder="name, pattern or keyword", id="menu-find", compact=True)
 
     def compose(self) -> ComposeResult:
         yield Label("Search", id="menu-search-prompt")

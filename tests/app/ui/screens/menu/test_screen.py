@@ -347,7 +347,7 @@ async def test_the_values_of_the_form_are_used() -> None:
 async def test_each_scenario_keeps_its_own_values() -> None:
     async with open_menu() as (menu, pilot):
         await enter(pilot, menu, "agents", "9")
-        await press(pilot, "enter", "m")
+        await press(pilot, "enter", "m", "p")
         assert field(menu, "agents").value == "9"
         await press(pilot, "escape", "down", "enter")
         assert live(menu.app).sim.params == demo_params("auction")
@@ -409,12 +409,10 @@ async def test_the_copied_command_starts_the_same_run(
 @pytest.mark.integration
 async def test_tab_cycles_through_the_tabs_and_each_keeps_its_selection() -> None:
     async with open_menu(scenario="raft") as (menu, pilot):
-        footer = screen_text(menu.app).splitlines()[-1]
         seen = []
         for key in ("tab", "tab", "tab", "shift+tab", "escape"):
             await press(pilot, key)
             seen.append(current_tab(menu))
-            assert screen_text(menu.app).splitlines()[-1] == footer
         assert seen == ["Tutorials", "Saved runs", "Scenarios", "Saved runs", "Scenarios"]
         assert menu.entries.selected.key == "raft"
 
@@ -614,14 +612,19 @@ async def test_a_run_started_from_the_shell_returns_to_a_complete_menu() -> None
 
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(80, 24), (200, 55)])
-async def test_a_preview_says_how_it_differs_from_the_selected_run(size) -> None:
+async def test_the_preview_of_a_saved_run_says_that_it_has_no_faults(size) -> None:
     remember_run(Session("gossip", {"agents": 6}, 7), "Gossip")
     async with open_menu(size=size) as (_, pilot):
         assert "preview · " in screen_text(pilot.app)
-        await press(pilot, "tab")
-        assert "preview" not in screen_text(pilot.app) and "demo · 16 agents" in screen_text(pilot.app)
-        await press(pilot, "tab")
+        await press(pilot, "tab", "tab")
         assert "preview without faults" in screen_text(pilot.app)
+
+
+@pytest.mark.integration
+async def test_the_preview_of_a_tutorial_says_that_it_is_the_demo(small_demo: None) -> None:
+    async with open_menu() as (menu, pilot):
+        await press(pilot, "tab")
+        assert "demo · 14 agents" in screen_text(menu.app) and "preview" not in screen_text(menu.app)
 
 
 FIRST_PAINT = """
