@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from formatting import Row, code, generated_page, paragraphs, table, wrap
 
 from scenarios.patterns import PATTERNS
@@ -85,5 +87,5 @@ def pattern_page() -> str:
     )
 
 
-def _sorted(rows: list[Row]) -> list[Row]:
+def _sorted(rows: Iterable[Row]) -> list[Row]:
     return sorted(rows, key=lambda row: row[0].casefold())
