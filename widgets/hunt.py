@@ -11,7 +11,7 @@ from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.glyphs import NO
 from widgets.kit.line_list import LineList
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, fit, format_count, wrap
+from widgets.kit.text import Line, cells, clean, first_fitting, fit, format_count, wrap
 
 MAX_ROWS = 5_000  # of scrollback in the list of schedules
 STRATEGY_WIDTH = 9
@@ -123,14 +123,13 @@ class ScheduleList(LineList):
 
 def _abbreviate(faults: Sequence[str], width: int) -> str:
     """List as many `faults` as fit in `width` cells, and count the rest."""
-    for shown in range(len(faults), 0, -1):
-        hidden = len(faults) - shown
-        text = clean(SEPARATOR.join(faults[:shown])) + (f"{SEPARATOR}{hidden} more" if hidden else "")
-        if cells(text) <= width:
-            return text
-    if len(faults) > 1:
-        return f"{len(faults)} faults"
-    return faults[0] if faults else "none"
+    if not faults:
+        return "none"
+    texts = (
+        clean(SEPARATOR.join(faults[: len(faults) - hidden])) + (f"{SEPARATOR}{hidden} more" if hidden else "")
+        for hidden in range(len(faults))
+    )
+    return first_fitting(texts, width, f"{len(faults)} faults" if len(faults) > 1 else faults[0])
 
 
 class ViolationDetails(CachedDrawing):

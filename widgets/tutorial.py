@@ -10,7 +10,7 @@ from widgets.kit.drawing import Drawing
 from widgets.kit.frame import BOX
 from widgets.kit.glyphs import NO, OMITTED, YES
 from widgets.kit.strips import LeanStrip
-from widgets.kit.text import Line, cells, clean, fit, fit_line, line_cells, wrap
+from widgets.kit.text import Line, cells, clean, first_fitting, fit, fit_line, line_cells, wrap
 
 PANEL_WIDTH = 36
 STRIP_HEIGHT = 8
@@ -122,7 +122,7 @@ def lay_out_strip(view: TutorialView, footer_keys: tuple[KeyHint, ...], width: i
     title_width = max(0, width - 1 - line_cells(header) - line_cells(trailer))
     titles = [(view.notice, "warn!")] if view.notice else []
     titles += [(clean(view.title), "title!"), (_step_counter(view), "title!")]
-    title, style = next((candidate for candidate in titles if cells(candidate[0]) <= title_width), ("", "plain"))
+    title, style = first_fitting([[title] for title in titles], title_width, [("", "plain")])[0]
     header += [(fit(title, title_width), style), *trailer]
 
     rows = height - 1 if is_compact else height - 3

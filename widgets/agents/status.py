@@ -7,7 +7,7 @@ from engine.base.viewdata.note_glyphs import GLYPHS
 from engine.base.viewdata.panes import AgentRow
 from widgets.kit.glyphs import DIFFERS, HEALTH, HEALTH_TONE
 from widgets.kit.palette import text_ink
-from widgets.kit.text import Line, cells, clean, fit_line, line_cells
+from widgets.kit.text import Line, cells, clean, first_fitting, fit_line
 
 FAULTS = {
     Health.CRASHED: "crashed",
@@ -52,9 +52,9 @@ def draw_status(
         return fit_line([(value, ink)], width)
     if value:
         room = width - cells(value) - 1
-        form = next((form for form in forms if line_cells(form) <= room), None)
-        if form is not None or (not is_notable and room > 0):
+        form = first_fitting(forms, room, [])
+        if form or (not is_notable and room > 0):
             return [*fit_line(form or forms[0], room), (f" {value}", ink)]
         if describes_fault and row.health in FAULTS and room > 0:
             return fit_line([(f"{HEALTH[row.health]} {value}", HEALTH_TONE[row.health])], width)
-    return fit_line(next((form for form in forms if line_cells(form) <= width), forms[-1]), width)
+    return fit_line(first_fitting(forms, width, forms[-1]), width)

@@ -14,7 +14,7 @@ from engine.base.viewdata.panes import SequenceArrow, SequenceItem, SequenceMark
 from widgets.kit.clickable import hint_line
 from widgets.kit.glyphs import CURSOR
 from widgets.kit.line_list import LineList
-from widgets.kit.text import Line, clean, fitting_fields, format_count, format_seconds, line_cells
+from widgets.kit.text import Line, clean, first_fitting, fitting_fields, format_count, format_seconds, line_cells
 from widgets.messages.sequence_drawing import draw_header, draw_row, row_cache_key
 from widgets.messages.sequence_layout import (
     NO_EMPHASIS,
@@ -261,7 +261,7 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
             return []
         if not self.following:
             return hint_line(" `esc` follow new events")
-        return next((hint for hint in _HINTS if line_cells(hint) <= width), []) if self.rows else []
+        return first_fitting(_HINTS, width, []) if self.rows else []
 
     def row_key(self, index: int) -> Any:
         return self._diagram.lanes, row_cache_key(self._diagram, index, self._emphasis), self._is_selected(index)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.viewdata.panes import ActiveFault
-from widgets.kit.text import Line, clean, line_cells
+from widgets.kit.text import Line, clean, first_fitting
 
 
 def fault_badges(faults: Sequence[ActiveFault], width: int, *, with_names: bool = False) -> Line:
@@ -29,8 +29,5 @@ def _first_form_that_fits(forms: Sequence[Sequence[tuple[str, str]]], width: int
     truncated = [
         [*shortest[:count], (f"+{len(shortest) - count}", "warn!")] for count in range(len(shortest) - 1, -1, -1)
     ]
-    for pieces in (*forms, *truncated):
-        line = [part for piece in pieces for part in ((" ", "plain"), piece)][1:]
-        if line_cells(line) <= width:
-            return line
-    return []
+    lines = ([part for piece in pieces for part in ((" ", "plain"), piece)][1:] for pieces in (*forms, *truncated))
+    return first_fitting(lines, width, [])

@@ -8,7 +8,7 @@ from widgets.kit.drawing import Drawing
 from widgets.kit.glyphs import NO
 from widgets.kit.palette import text_ink
 from widgets.kit.strips import LeanStrip
-from widgets.kit.text import Line, cells, clean, clip_words, line_cells
+from widgets.kit.text import Line, cells, clean, clip_words, first_fitting, line_cells
 from widgets.status.faults import fault_badges
 from widgets.status.replay import ReplayNotice, compose_replay
 
@@ -95,14 +95,15 @@ def compose_headline(headline: Headline, key: str, label: str, width: int, *, ha
     A failure is red, unless the line `has_badges`, which then mark it.
     """
     texts = [clean(text) for text in headline.texts]
+    room = width - 3
     if not headline.rank:
-        text = next((text for text in texts if cells(text) + 3 <= width), _shorten(texts[-1], width - 3))
+        text = first_fitting(texts, room, _shorten(texts[-1], room))
         return [(f"  {text}", text_ink(headline.tone))]
     hint_width = _key_hint_width(key, label) if key else 0
-    text = next((text for text in texts if cells(text) + hint_width + 3 <= width), "")
+    text = first_fitting(texts, room - hint_width, "")
     if not text:  # drop the key hint before shortening the sentence
         hint_width = 0
-        text = next((text for text in texts if cells(text) + 3 <= width), _shorten(texts[-1], width - 3))
+        text = first_fitting(texts, room, _shorten(texts[-1], room))
     line: Line = [(f"  {text}", "bad!" if headline.tone == "bad" and not has_badges else "title")]
     if hint_width:
         line.append((" " * (width - 2 - cells(text) - hint_width), "plain"))

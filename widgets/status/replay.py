@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from widgets.kit.clickable import clickable
-from widgets.kit.text import Line, cells, clean, clip_words, line_cells
+from widgets.kit.text import Line, clean, clip_words, first_fitting, line_cells
 
 MIN_COMMAND_CELLS = 10
 MAX_COMMAND_CELLS = 32
@@ -29,5 +29,5 @@ def compose_replay(notice: ReplayNotice, width: int) -> Line:
     room = width - line_cells([*label, *hint]) - 2
     command = clip_words(clean(notice.command), max(MIN_COMMAND_CELLS, min(room, MAX_COMMAND_CELLS)))
     texts = [f"{command} again at {notice.when}", f"{command} at {notice.when}"] if notice.when else []
-    text = next((text for text in [*texts, f"{command} again"] if cells(text) <= room), command)
+    text = first_fitting([*texts, f"{command} again"], room, command)
     return [*label, (f" {text} ", f"plain/{BACKGROUND}"), *hint]

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from engine.base.viewdata.panes import KeyEvent, TimelineView
 from widgets.kit.clickable import hint_line
 from widgets.kit.glyphs import COMMAND, CURSOR, FUTURE, PAST, POSITION
-from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, format_seconds, line_cells
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit, fit_line, format_seconds, line_cells
 from widgets.timeline.branch_layout import BranchRow, branch_rows, lineage
 from widgets.timeline.marks import KeyEventIndex, TimeScale, rank, single_cell
 from widgets.timeline.odds import odds_line
@@ -270,7 +270,7 @@ def _key_hints(room: int) -> Line:
     """Return the key hints that fit in `room` cells."""
     shorter = [SHORT_KEY_HINTS[:count] for count in range(len(SHORT_KEY_HINTS), 0, -1)]
     lines = (hint_line(" · ".join(hints)) for hints in (KEY_HINTS, *shorter))
-    return next((line for line in lines if line_cells(line) <= room), [])
+    return first_fitting(lines, room, [])
 
 
 def _branch_summary(row: BranchRow, room: int, hidden_count: int) -> Line:

@@ -18,7 +18,7 @@ def labels(sim):
     ("name", "first"),
     [
         ("gossip", ["coverage", "time to all"]),
-        ("auction", ["done", "past deadline", "task wait"]),
+        ("auction", ["tasks done", "past deadline", "task wait"]),
         ("pow", ["height", "confirmed", "stale rate", "block time"]),
         ("pbft", ["committed", "view changes", "latency p50"]),
         ("scaling", ["tasks done", "tasks lost", "tasks shed", "latency p95"]),

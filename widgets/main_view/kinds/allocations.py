@@ -7,7 +7,7 @@ from engine.base.viewdata.main_view import Allocation, AllocationRow, Allocation
 from widgets.kit import glyphs
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import cells, clean, clip, format_count, shorten
+from widgets.kit.text import cells, clean, clip, first_fitting, format_count, shorten
 from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view.shared.legend import drawn_entries
 from widgets.main_view.shared.renderer import (
@@ -83,7 +83,7 @@ def _draw_holder(sheet: Sheet, holder: Allocation, x: int, y: int, width: int) -
         sheet.put(x, y, _USED * width, f"{ink}/{ink}~00")
     name = f"{glyphs.HEALTH[Health.CRASHED]} " * holder.is_down + clean(holder.name)
     labels = [f" {name}: {clean(holder.text)} " if holder.text else f" {name} ", f" {name} ", name]
-    sheet.put_text(x, y, next((label for label in labels if cells(label) <= width), ""), f"{ink}!/reverse")
+    sheet.put_text(x, y, first_fitting(labels, width, ""), f"{ink}!/reverse")
 
 
 def _name_width(part: Allocations) -> int:

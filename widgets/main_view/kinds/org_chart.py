@@ -11,7 +11,7 @@ from engine.base.viewdata.main_view import OrgChart, OrgNode
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE, OMITTED, PARTITION, PROGRESS_REMAINING, shade
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import clean, format_count
+from widgets.kit.text import clean, first_fitting, format_count
 from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view.shared.numbering import put_numbers
 from widgets.main_view.shared.renderer import (
@@ -168,7 +168,7 @@ def _draw_node(sheet: Sheet, node: OrgNode, place: _Place, height: int, selected
         badge = gauge
     spaced = (f"{badge[0]} " if badge[0] else "", badge[1])
     number = name[len(name.rstrip("0123456789")) :] or name
-    label = next((label for label in (name, number) if len(badge[0] + label) <= place.width), "")
+    label = first_fitting((name, number), place.width - len(badge[0]), "")
     # The space after a badge may use the gap between two nodes.
     pieces = [spaced, (label, name_ink)] if label else [badge if badge[0] else ("●", name_ink)]
     item = _put_centred(sheet, place, place.y, pieces)

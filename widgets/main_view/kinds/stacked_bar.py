@@ -12,7 +12,7 @@ from engine.base.viewdata.main_view import BarSegment, StackedBar
 from widgets.agents.summary import side_badge
 from widgets.kit.glyphs import CURSOR, HEALTH
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import cells, clean, clip, fit
+from widgets.kit.text import cells, clean, clip, first_fitting, fit
 from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view.shared.renderer import Height, Renderer, Width
 
@@ -58,7 +58,7 @@ def draw(part: StackedBar, width: int, height: int, viewport: Viewport) -> Pictu
     for side in sides:
         _draw_side_label(sheet, side)
     if len(spans) > 1 and not shows_shares and sheet.is_free(0, _MARKS_ROW, left):
-        sheet.put(0, _MARKS_ROW, _first_fitting([f"{_percent(spans[0].share)} each"], left - 1), "dim")
+        sheet.put(0, _MARKS_ROW, first_fitting([f"{_percent(spans[0].share)} each"], left - 1, ""), "dim")
     _draw_note(sheet, clean(part.note))
     return Picture(sheet.lines()[HEIGHT - min(height, HEIGHT) :], items)
 
@@ -84,17 +84,13 @@ def _percent(share: float) -> str:
     return f"{100 * share:.3g}%"
 
 
-def _first_fitting(texts: Sequence[str], width: int) -> str:
-    return next((text for text in texts if cells(text) <= width), "")
-
-
 def _label(span: _Span, width: int, *, shows_share: bool) -> str:
     """Return the longest label of a segment that fits into `width` cells."""
     segment = span.segment
     sign = HEALTH[Health.BYZANTINE] if segment.is_faulty else ""
     name, mark = f"{sign} {clean(segment.name)}".strip(), sign + clean(segment.mark)
     with_share = [f" {name} {_percent(span.share)} ", f" {mark}: {_percent(span.share)} "] if shows_share else []
-    return _first_fitting([*with_share[: 1 + bool(segment.mark)], name, mark, sign], width)
+    return first_fitting([*with_share[: 1 + bool(segment.mark)], name, mark, sign], width, "")
 
 
 def _draw_segment(sheet: Sheet, span: _Span, label: str, *, is_selected: bool) -> int:
@@ -112,8 +108,8 @@ def _draw_segment(sheet: Sheet, span: _Span, label: str, *, is_selected: bool) -
 def _draw_threshold(sheet: Sheet, threshold: float, left: int) -> None:
     """Mark the column in which the shares from the left add up to `threshold`."""
     x = max(left, min(sheet.width, _edge(threshold, left, sheet.width)) - 1)
-    text = _first_fitting(
-        [f" {_percent(threshold)} of the total ", f" {_percent(threshold)} "], max(x, sheet.width - x) // 2
+    text = first_fitting(
+        [f" {_percent(threshold)} of the total ", f" {_percent(threshold)} "], max(x, sheet.width - x) // 2, ""
     )
     sheet.put(x, _MARKS_ROW, f"{_THRESHOLD} ", "title!")
     sheet.put(x - len(text) if x >= len(text) else x + 1, _MARKS_ROW, text, "title!")

@@ -9,7 +9,7 @@ from engine.base.viewdata.countdown_text import ELAPSED, HALF_CELL, REMAINING, f
 from engine.base.viewdata.main_view import Countdown, Wait
 from widgets.kit.glyphs import TONE
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, clip, line_cells
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, line_cells
 
 INK = "good~1"
 SAMPLE = REMAINING + HALF_CELL + ELAPSED
@@ -66,7 +66,6 @@ def waits_line(waits: Sequence[Wait], width: int) -> Line:
         if line and cells(texts[-1]) > room:
             break
         reserved = len(_WAIT_GAP) + min_wait_width(waits[index + 1]) if index + 1 < len(waits) else 0
-        fitting = [text for limit in (room - reserved, room) for text in texts if cells(text) <= limit]
-        text = fitting[0] if fitting else clip(texts[-1], max(1, room))
+        text = first_fitting(texts, room - reserved, "") or first_fitting(texts, room, clip(texts[-1], max(1, room)))
         line += [(f"{gap}{TONE[wait.tone]} {text} ", f"{wait.tone}!"), *timer_line(wait.timer, 0, FULL_WIDTH)]
     return line

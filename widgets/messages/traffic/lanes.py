@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Passage
-from widgets.kit.text import Line, cells, clean, clip, fit, line_cells
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit, line_cells
 from widgets.messages.traffic.lane_choice import Route, choose_lanes
 from widgets.messages.traffic.readings import Reading, ReadingWindow, format_reading, read_lane
 from widgets.messages.traffic.track import LaneTrack
@@ -117,7 +117,7 @@ def _label_text(lane: Lane, width: int) -> str:
     """Return the fullest label that fits in `width` cells."""
     label = clean(lane.label)
     options = [f"{label} ({clean(lane.meaning)})", label] if lane.meaning else [label]
-    return next((text for text in options if cells(text) <= width), None) or clip(clean(lane.short_label), width)
+    return first_fitting(options, width, "") or clip(clean(lane.short_label), width)
 
 
 def _route_with_room(routes: Sequence[Route], width: int) -> Route | None:

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import DROPPED, LANE_EVENTS, Lane, Passage
-from widgets.kit.text import Line
+from widgets.kit.text import Line, first_fitting
 
 WINDOW_S = 20
 """A share counts the messages of this many real seconds, but none from before the last fault or repair."""
@@ -115,7 +115,7 @@ def format_reading(reading: Reading, width: int, *, shows_rate: bool) -> Line:
         options, ink = [_format_rate(reading.rate)], "plain"
     else:
         return []
-    return [(text, ink) for text in options if len(text) <= width][:1]
+    return first_fitting([[(text, ink)] for text in options], width, [])
 
 
 def _format_share(part: int, total: int) -> list[str]:

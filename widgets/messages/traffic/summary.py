@@ -9,7 +9,7 @@ from engine.base.plural import plural
 from engine.base.tone import Health
 from engine.base.viewdata.panes import NetworkView, Side
 from widgets.kit.routing import Point
-from widgets.kit.text import Line, cells, clean, clip, format_count
+from widgets.kit.text import Line, clean, clip, first_fitting, format_count
 from widgets.messages.traffic.nodes import RUNNING, WALL
 
 _PPM_PER_PERCENT = 10_000
@@ -33,7 +33,7 @@ def fault_summary(view: NetworkView, width: int, *, has_wall: bool) -> Line:
     losses = [f"links lose {view.loss_rate / _PPM_PER_PERCENT:.3g}%", ""] if view.loss_rate else [""]
     details = product(cuts, _agents_in_state(down, "down"), _agents_in_state(frozen, "frozen"), losses)
     options = ["; ".join(filter(None, parts)) for parts in details]
-    text = next((option for option in options if cells(option) <= width), clip(options[-1], width))
+    text = first_fitting(options, width, clip(options[-1], width))
     return [(text, "bad")] if text else []
 
 

@@ -21,7 +21,7 @@ from app.ui.screens.live.compare_controllers import (
 from app.ui.screens.live.multi_run import MultiRunScreen
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.errors import CommandError
-from widgets.kit.text import cells
+from widgets.kit.text import first_fitting
 from widgets.main_view.pane import MainViewBody
 from widgets.metrics.sparkline import RIVAL, SERIES
 
@@ -60,8 +60,7 @@ class CompareScreen(MultiRunScreen):
         both = f"{left} {DIFFERS} {right}"
         for pane, legends in ((agents, [both]), (metrics, [f"{SERIES} {left} · {RIVAL} {right}", both])):
             headings = [f"{pane.PANE_TITLE}: {legend}" for legend in legends]
-            room = pane.heading_width
-            pane.heading = next((heading for heading in headings if cells(heading) <= room), pane.PANE_TITLE)
+            pane.heading = first_fitting(headings, pane.heading_width, pane.PANE_TITLE)
 
     @property
     def unavailable_actions(self) -> frozenset[str]:

@@ -13,7 +13,7 @@ from app.ui.screens.key_hints import displayed_key, hint_pieces
 from engine.base.duration import brief_duration
 from scenarios.course import FIRST_TUTORIAL_TITLE
 from widgets.kit.cached_drawing import CachedDrawing
-from widgets.kit.text import Line, clean, line_cells
+from widgets.kit.text import Line, clean, first_fitting, line_cells
 
 if TYPE_CHECKING:
     from app.ui.screens.live.screen import LiveScreen
@@ -59,7 +59,7 @@ class Offers(CachedDrawing):
         keys: Line = [tab, (", then ", "plain"), enter]
         full: Line = [(" New here? Press ", "plain"), *keys, (", for the tutorial ", "plain"), title, (".", "plain")]
         brief: Line = [(" Press ", "plain"), *keys, (", for ", "plain"), title, (".", "plain")]
-        return next((line for line in (full, brief) if line_cells(line) <= width), [])
+        return first_fitting((full, brief), width, [])
 
     def on_click(self, event: events.Click) -> None:
         if event.x in self._return_columns:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from engine.base.viewdata.main_view import Chain, ChainBlock, Reorganisation
 from widgets.kit.glyphs import OMITTED
-from widgets.kit.text import Line, cells, clean, fit, format_count, format_seconds
+from widgets.kit.text import Line, cells, clean, first_fitting, fit, format_count, format_seconds
 
 MAX_MARKS_WIDTH = 16  # of a list of agents
 REORG = "↶"
@@ -138,9 +138,7 @@ def _reorg_lines(chain: Chain, blocks: Mapping[str, ChainBlock], width: int, hei
         reverted = reverted_text(reorg)
         subject = f"reorg on {reorg_agents(chain, reorg)}"
         room = width - cells(time) - 2 - cells(reverted)
-        detail = next(
-            (text for text in (f"{subject}, {ends[0]} → {ends[1]}: ", f"{subject}: ") if cells(text) <= room), ""
-        )
+        detail = first_fitting((f"{subject}, {ends[0]} → {ends[1]}: ", f"{subject}: "), room, "")
         lines.append([(time, "dim"), (f"{REORG} ", "bad"), (detail, "dim"), (reverted, "plain")])
     return lines
 

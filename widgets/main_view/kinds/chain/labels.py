@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from engine.base.viewdata.main_view import ChainBlock, Tip
 from widgets.agents.summary import side_badge
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import cells, clean
+from widgets.kit.text import cells, clean, first_fitting
 from widgets.main_view.kinds.chain.forks import (
     LEADING,
     MAX_MARKS_WIDTH,
@@ -53,7 +53,7 @@ def _put_first_fitting(sheet: Sheet, x: int, y: int, texts: Sequence[str], ink: 
     while end < len(row) and row[end] == " " and sheet.inks[y][end] == "plain":
         end += 1
     room = end - x - (end < len(row))
-    text = next((text for text in texts if cells(text) <= room), "")
+    text = first_fitting(texts, room, "")
     sheet.put(x, y, text, ink)
     return cells(text)
 

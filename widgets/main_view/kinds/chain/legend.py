@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from engine.base.viewdata.main_view import BlockStatus, Chain, ChainBlock
 from widgets.kit.glyphs import OMITTED
-from widgets.kit.text import Line, clean, clip_clauses, format_count, line_cells
+from widgets.kit.text import Line, clean, clip_clauses, first_fitting, format_count, line_cells
 from widgets.main_view.kinds.chain.forks import REORG
 from widgets.main_view.kinds.chain.geometry import LEFT_MARGIN, ChainGeometry
 
@@ -37,7 +37,7 @@ def checkpoint_mark(chain: Chain, block: ChainBlock) -> str:
 
 def by_label(number: str, width: int) -> str:
     """Return the longest text of at most `width` cells that names a block's miner by its `number`."""
-    return next((text for text in (f"by {number}", f"by{number}") if len(text) <= width), number)
+    return first_fitting((f"by {number}", f"by{number}"), width, number)
 
 
 def header_line(geometry: ChainGeometry, width: int, columns_back: int) -> Line:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from engine.base.viewdata.main_view import Matrix, MatrixCell
-from widgets.kit.text import Line, cells, clean, clip, fit
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit
 from widgets.kit.viewport import Hotspot, Picture
 
 MAX_CELL_WIDTH = 14
@@ -59,7 +59,7 @@ def _label(cell: MatrixCell, width: int) -> tuple[str, str]:
     glyph, meaning = clean(cell.glyph)[:1], clean(cell.meaning)
     if cell.tone == "dim":
         return _centre(glyph, width), "dim"
-    text = next((text for text in (f"{glyph} {meaning}", meaning) if meaning and cells(text) <= width), glyph)
+    text = first_fitting((f"{glyph} {meaning}", meaning), width, glyph) if meaning else glyph
     return _centre(text, width), f"{cell.tone}!"
 
 

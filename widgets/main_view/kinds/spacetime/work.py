@@ -11,7 +11,7 @@ from engine.base.duration import brief_duration
 from engine.base.viewdata.main_view import WorkSpan
 from widgets.kit.glyphs import BAR_FILLED
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import cells, clean
+from widgets.kit.text import cells, clean, first_fitting
 from widgets.main_view.kinds.spacetime.columns import DiagramStep
 
 WORK = BAR_FILLED
@@ -83,6 +83,6 @@ def label_bars(sheet: Sheet, bars: Sequence[Bar]) -> None:
         name, duration = clean(span.label), brief_duration(span.end - span.start)
         outcome = duration if span.is_done else f"stopped after {duration}" if span.index else f"{duration} so far"
         choices = (f"{name} ({outcome})", outcome, name)
-        if text := next((text for text in choices if cells(text) + 2 <= len(free[0])), ""):
+        if text := first_fitting(choices, len(free[0]) - 2, ""):
             x = columns.start + free.start() + (len(free[0]) - cells(text)) // 2
             sheet.put_text(x, row, text, f"@{span.agent}")

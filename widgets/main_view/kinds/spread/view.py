@@ -13,7 +13,7 @@ from widgets.kit.area import Area
 from widgets.kit.axis import labels, ticks
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import format_count
+from widgets.kit.text import first_fitting, format_count
 from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view.kinds.spread import ring
 from widgets.main_view.kinds.spread.ring_trails import message_key
@@ -138,7 +138,7 @@ def _title(part: Spread, room: int) -> str:
         options = [f"{informed} of {running}{live} informed", f"{informed} of {running}"]
     if live:
         options.append(f"{informed} informed")
-    return next((text for text in options if len(text) <= room), "Informed")
+    return first_fitting(options, room, "Informed")
 
 
 def _time_scale(part: Spread, width: int) -> CurveScale:
