@@ -164,13 +164,14 @@ def _lead_at_partition(sim: Simulation, start: float) -> float:
 
 
 def coverage_trend(sim: Simulation) -> dict[str, Theory]:
-    """Return the curve's current value as a trend for `coverage`, while that metric describes the same update."""
+    """Return the curve's current value as a trend for the coverage, while that describes the same update."""
     is_same = not sim.disturbed.keys() & {"rumour", "update", "crash"} and len(tally_of(sim).published) == 1
     curve = expected_curve(sim) if is_same else None
     if curve is None:
         return {}
     at = bisect_right(curve.xs, sim.seconds)
-    return {"coverage": Theory(trend=curve.ys[at - 1] if at else None)}
+    theory = Theory(trend=curve.ys[at - 1] if at else None)
+    return dict.fromkeys(["coverage", *[live.name for live in sim.scenario.live_metrics]], theory)
 
 
 def _can_restart_curve(sim: Simulation) -> bool:

@@ -653,6 +653,11 @@ def test_distrust_is_shown_only_if_agents_act_on_it(trust: bool) -> None:
 DEMO = Gossip.presets["demo"]
 
 
+def test_the_first_row_of_the_demo_has_its_theoretical_curve():
+    _, framer = watch(4, "", seed=2, **DEMO)
+    assert framer.metrics()[0].theory_series[-1] == pytest.approx(1, abs=0.05)
+
+
 @pytest.mark.integration
 def test_the_view_and_the_first_row_stay_on_the_users_update_and_the_metrics_on_the_latest():
     sim, framer = watch(12.3, "at 11.5s rumour a-01 hello", seed=2, **DEMO)
