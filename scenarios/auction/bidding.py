@@ -129,6 +129,6 @@ def handle_no_bids(manager: Manager, record: TaskRecord) -> None:
     elif manager.params.reserve and len(record.bids) + len(refusals) >= record.called:
         allocation.end_task(manager, record, notes.Untaken(name, "no bid meets the reserve price"))
     else:
-        full = len([1 for refusal in refusals if refusal.why == "is busy"])  # an open bid also occupies a slot
+        full = len([1 for refusal in refusals if refusal.busy])  # an open bid also occupies a slot
         why = f"{full} of {record.called} {'has' if full == 1 else 'have'} no free slot" if full else "no bid arrived"
         allocation.schedule_next_round(manager, record, why)

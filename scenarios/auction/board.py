@@ -160,13 +160,7 @@ def ranked_bids(sim: Simulation, manager: Manager, record: TaskRecord) -> tuple[
         rows.append(BoardBid(bidder, sim.name_of(bidder), status, bid.amount, text))
     late = [BoardBid(bidder, sim.name_of(bidder), "late", amount, "too late") for bidder, amount in record.late.items()]
     refused = [
-        BoardBid(
-            bidder,
-            sim.name_of(bidder),
-            "refused",
-            None,
-            refusal.why.replace("is busy", "no free slot").removeprefix("is "),
-        )
+        BoardBid(bidder, sim.name_of(bidder), "refused", None, refusal.why)
         for bidder, refusal in sorted(record.refusals.items())
         if bidder not in record.bids
     ]

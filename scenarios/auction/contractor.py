@@ -148,7 +148,7 @@ class Contractor(Worker):
         if task.needs and task.needs not in self.skills:
             return messages.Refusal(*header, f"cannot {task.needs}", never=True)
         if not self.params.is_sale and self._is_full():
-            return messages.Refusal(*header, "is busy")
+            return messages.Refusal(*header, "no free slot", busy=True)
         earlier = self.open_bids.get(task.id)
         if earlier is not None and earlier.round == call.round:  # a duplicate call; the manager may take either answer
             arm, amount = earlier.arm, earlier.limit

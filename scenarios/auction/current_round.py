@@ -12,6 +12,7 @@ from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
+from scenarios.auction.messages import Refusal
 from scenarios.auction.params import Task
 from scenarios.auction.participant import Worker
 from scenarios.auction.records import TaskRecord
@@ -61,7 +62,7 @@ def round_notes(sim: Simulation, round: Round) -> dict[int, RowNote]:
     is_open = record.state == "bidding"
     notes = dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply"))
     for contractor, refusal in record.refusals.items():
-        notes[contractor] = RowNote(_refusal_text(sim.agents[contractor], record.task, refusal.why))
+        notes[contractor] = RowNote(_refusal_text(sim.agents[contractor], record.task, refusal))
     for contractor in record.bids:
         note = RowNote(_bid_text(sim, record, contractor), "plain")
         if record.state in AWARDED_STATES and contractor == record.winner:
@@ -88,11 +89,13 @@ def _amount_text(sim: Simulation, amount: float) -> str:
     return text.removesuffix(".00") if sim.params.stated.worths else text
 
 
-def _refusal_text(agent: Agent, task: Task, reason: str) -> str:
+def _refusal_text(agent: Agent, task: Task, refusal: Refusal) -> str:
     """Describe a refusal. A contractor is called busy only while it works: an open bid also occupies a slot."""
-    if task.needs and reason == f"cannot {task.needs}":
+    if refusal.never:
         return "refused, lacks the skill"
-    if reason == "is busy" and isinstance(agent, Contractor) and not agent.running_tasks():
+    if not refusal.busy:
+        return f"refused, {refusal.why}"
+    if isinstance(agent, Contractor) and not agent.running_tasks():
         others = [name for name in agent.valid_bids() if name != task.id]
         return f"refused, bidding on {others[0]}" if others else "refused"
-    return f"refused, {reason.removeprefix('is ')}"
+    return "refused, busy"

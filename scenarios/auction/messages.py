@@ -235,7 +235,7 @@ class Bid(ToManager):
 
 
 class Refusal(ToManager):
-    """A refusal to bid. `never` means that a later round is pointless.
+    """A refusal to bid. `never` means that a later round is pointless, and `busy` that it has no free slot.
 
     A bidder that drops out of an English auction gives its limit in `exit` (an exit bid: Ausubel & Cramton, Auctioning
     many divisible goods, 2004).
@@ -245,6 +245,7 @@ class Refusal(ToManager):
     never: bool = False
     step: Number = 0
     exit: Amount | None = None
+    busy: bool = False
 
     display = MessageDisplay(
         "refuse",
@@ -252,6 +253,7 @@ class Refusal(ToManager):
         Field("reason", "why the contractor does not bid", "why"),
         Field("exitBid", "its limit, if it drops out of an English auction", "exit", optional=True),
         Field("final", "it will not bid in a later round either", "never", optional=True),
+        Field("busy", "its tasks and open bids occupy all its slots", optional=True, summary=False),
         Field("priceStep", "the price step of an English auction", "step", optional=True),
         MARKET,
         ROUND,

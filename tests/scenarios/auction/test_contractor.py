@@ -113,7 +113,9 @@ def test_an_open_bid_occupies_a_slot_until_it_expires() -> None:
     contractor = bidder(capacity=1)
     until = contractor.open_bids["x"].until
     set_time(contractor, until - 1)
-    assert receive(contractor, MANAGER, call_for(contractor, "y")) == [messages.Refusal("y", 0, 1, "is busy")]
+    assert receive(contractor, MANAGER, call_for(contractor, "y")) == [
+        messages.Refusal("y", 0, 1, "no free slot", busy=True)
+    ]
     set_time(contractor, until)
     assert types_of(receive(contractor, MANAGER, call_for(contractor, "y"))) == [messages.Bid]
 
