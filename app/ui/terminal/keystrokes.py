@@ -5,6 +5,9 @@ Textual sends a key to the widget that has the focus on arrival, but runs its bi
 the previous key's binding has run and any screen that it opened has the focus.
 
 Clicks wait in the same queue. Otherwise each click of a double click would close a dialog, or open one.
+
+A held key must not fill the queue, or its action would continue after the key is released. `HeldKey` recognizes one,
+and its repeats are dropped while another is waiting. Keys that were pressed one by one are never dropped.
 """
 
 from __future__ import annotations
@@ -12,7 +15,7 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from typing import Any
 
 import anyio
@@ -27,11 +30,13 @@ from textual.widgets import OptionList, SelectionList
 
 from app.base.system.loop_activity import has_ready_callbacks
 from app.ui.terminal.clicks import ClickFilter
+from app.ui.terminal.held_key import HeldKey
 from app.ui.textual_internals import PatchedApp, update_without_delay
 
 KEY_TIMEOUT_S = 2.0  # the next key is handled after this long, even if the previous one is not finished
 ROUNDS = 3  # rounds of messages that a new screen may trigger as it opens
 MAX_YIELDS_BEFORE_UPDATE = 50  # so that an event loop that is always busy cannot delay a key's effect
+CURSOR_KEYS = ("up", "down", "j", "k")  # their effect does not depend on the layout after the previous one
 
 UserInput = Key | Paste | MouseEvent
 Deliver = Callable[[UserInput], Awaitable[None]]
@@ -65,6 +70,7 @@ class Keystrokes:
         self._deliver = deliver
         self._waiting: deque[tuple[UserInput, Screen[Any]]] = deque()  # with the screen in front on arrival
         self._clicks = ClickFilter()
+        self._held_key = HeldKey()
         self._task: asyncio.Task[None] | None = None
         self._settled: Screen[Any] | None = None  # the screen that was last seen complete
 
@@ -78,7 +84,11 @@ class Keystrokes:
         return isinstance(event, Key | Paste | MouseDown | MouseUp) or not self.is_done
 
     def put(self, event: UserInput) -> None:
-        """Queue `event`."""
+        """Queue `event`, unless it repeats a held key that is still waiting."""
+        if isinstance(event, Key):
+            self._held_key.record(event.key, event.time)
+            if self._held_key.is_held and self._is_waiting(event, position=-1):
+                return
         self._waiting.append((event, self._app.screen))
         self._start()
 
@@ -86,6 +96,11 @@ class Keystrokes:
         """Queue the `key` that the current click stands for, ahead of any later clicks."""
         self._waiting.appendleft((key, self._app.screen))
         self._start()
+
+    def _is_waiting(self, key: Key, *, position: int) -> bool:
+        """Return whether the same `key` is at this `position` of the queue."""
+        other = self._waiting[position][0] if self._waiting else None
+        return isinstance(other, Key) and other.key == key.key
 
     def _start(self) -> None:
         if self.is_done:
@@ -101,12 +116,24 @@ class Keystrokes:
         while self._waiting:
             event, screen = self._waiting.popleft()
             try:
-                await (self._handle_mouse(event, screen) if isinstance(event, MouseEvent) else self._handle(event))
+                if isinstance(event, MouseEvent):
+                    await self._handle_mouse(event, screen)
+                else:
+                    with self._app.batch_update() if self._is_overtaken(event) else nullcontext():
+                        await self._handle(event)
                 await self._show_effect()
             except ScreenStackError:  # the application is exiting
                 continue
             except Exception as error:
                 self._app.report_error(error)
+
+    def _is_overtaken(self, event: Key | Paste) -> bool:
+        """Return whether `event` moves a cursor that the next key moves further, so that it need not be drawn.
+
+        A held key is drawn, because on a slow machine another repeat is always waiting.
+        """
+        is_cursor_key = isinstance(event, Key) and event.key in CURSOR_KEYS and self._is_waiting(event, position=0)
+        return is_cursor_key and not self._held_key.is_held
 
     async def _handle_mouse(self, event: MouseEvent, screen_on_arrival: Screen[Any]) -> None:
         screen = self._app.screen

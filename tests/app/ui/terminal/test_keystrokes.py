@@ -44,3 +44,30 @@ async def test_the_next_key_is_delivered_although_the_previous_one_never_finishe
             second_key.set()
             queue.stop()
     assert delivered == ["a", "b"]
+
+
+async def handle_after_release(times) -> list[bool]:
+    """Queue `down` with these arrival times before any is handled. Return for each handled one whether it is drawn."""
+    app, is_drawn = App(), []
+
+    async def deliver(event: Key) -> None:
+        is_drawn.append(not app._batch_count)
+
+    async with app.run_test():
+        queue = keystrokes.Keystrokes(app, deliver)
+        for time in times:
+            key = Key("down", None)
+            key.time = time
+            queue.put(key)
+        while not queue.is_done:
+            await asyncio.sleep(0)
+    return is_drawn
+
+
+async def test_the_backlog_of_a_held_key_does_not_grow() -> None:
+    short, long = [await handle_after_release([0, *[0.5 + 0.033 * n for n in range(count)]]) for count in (10, 200)]
+    assert short == long == [True] * 4  # the keys that came before it was recognized
+
+
+async def test_separate_presses_of_a_cursor_key_are_all_handled_and_drawn_once() -> None:
+    assert await handle_after_release([0.001 * n for n in range(20)]) == [False] * 19 + [True]

@@ -1,0 +1,38 @@
+"""Recognizes a held key by its timing, because a terminal does not report when a key is released.
+
+A keyboard sends a held key once, waits, and then repeats it quickly and steadily. Separate presses are slower than the
+repeats, and keys that arrive together over a network or from a program have no gaps.
+"""
+
+from __future__ import annotations
+
+import math
+
+MIN_DELAY_S, MAX_DELAY_S = 0.15, 1.2  # before the first repeat
+MIN_INTERVAL_S, MAX_INTERVAL_S = 0.005, 0.1  # between two repeats
+MIN_REPEATS = 3  # at such intervals
+
+
+class HeldKey:
+    """Follows the keys as they arrive."""
+
+    def __init__(self) -> None:
+        self._key = ""
+        self._time = -math.inf
+        self._repeats: int | None = None  # since the delay; None if there was no delay
+
+    @property
+    def is_held(self) -> bool:
+        """Whether the latest key is being held down."""
+        return self._repeats is not None and self._repeats >= MIN_REPEATS
+
+    def record(self, key: str, time: float) -> None:
+        """Record that `key` has arrived at `time` (s)."""
+        gap = time - self._time if key == self._key else math.inf
+        self._key, self._time = key, time
+        if gap > MAX_DELAY_S:
+            self._repeats = None
+        elif gap >= MIN_DELAY_S:
+            self._repeats = 0
+        elif self._repeats is not None and MIN_INTERVAL_S <= gap <= MAX_INTERVAL_S:
+            self._repeats += 1
