@@ -71,7 +71,7 @@ check: lint types contracts test test-integration ## run the linters and the qui
 release-check: ## run all that CI leaves out; PARTS="slow fidelity pythons lowest digests site windows" selects parts
 	bash .ci/release $(PARTS)
 
-bench: $(VENV)/.dev ## measure the ten main results in ten minutes; ARGS="--all" runs every benchmark
+bench: $(VENV)/.dev ## measure the main results in about ten minutes; ARGS="--all" runs every benchmark
 	@$(PY) -m tests.benchmarks $(ARGS)
 
 docs: $(VENV)/.dev ## regenerate the reference pages of the manual

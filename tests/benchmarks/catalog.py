@@ -10,12 +10,13 @@ from tests.benchmarks.figures import Figure
 
 HEADLINE = "headline"
 BENCHMARKS = {
-    HEADLINE: "the ten results that users notice most",
+    HEADLINE: "the results that users notice most",
     "engine": "message deliveries, compared with a bare loop and SimPy",
     "network": "a frame of the network pane, 200 messages in flight, 120x40",
     "frames": "a whole frame of the live screen, for every scenario",
     "latency": "key-to-screen latency at max speed",
     "max_speed": "max speed on the screen, relative to a headless run, in three demos",
+    "pace": "the speed that the featured demos reach at half of max speed",
     "under_fault": "key-to-screen latency and max speed while a fault is active",
     "demos": "CPU use and terminal output of the five featured demos, 120x40",
     "idle": "CPU use and output while paused",

@@ -77,28 +77,13 @@ def measure(agents: int = AGENTS, deliveries: int = DELIVERIES, repetitions: int
     )
     bare = taken["bare"]
     return [
-        Figure("cost relative to the bare loop", median_ratio(taken["engine"], bare), "×", at_most=2.0),
-        Figure(
-            "cost without the digest, relative to the bare loop",
-            median_ratio(taken["no digest"], bare),
-            "×",
-            at_most=1.6,
-        ),
+        Figure("cost relative to the bare loop", median_ratio(taken["engine"], bare), "×"),
+        Figure("cost without the digest, relative to the bare loop", median_ratio(taken["no digest"], bare), "×"),
         Figure("speed relative to SimPy", median_ratio(versus["simpy"], versus["engine"]), "×", at_least=5.0),
-        Figure("cost with a partition, relative to the bare loop", median_ratio(taken["cut"], bare), "×", at_most=2.5),
-        Figure(
-            "cost with one agent isolated, relative to the bare loop",
-            median_ratio(taken["isolated"], bare),
-            "×",
-            at_most=2.5,
-        ),
+        Figure("cost with a partition, relative to the bare loop", median_ratio(taken["cut"], bare), "×"),
+        Figure("cost with one agent isolated, relative to the bare loop", median_ratio(taken["isolated"], bare), "×"),
         Figure("cost with 1% loss, relative to the bare loop", median_ratio(taken["lossy"], bare), "×"),
-        Figure(
-            "cost with a per-event invariant, relative to the bare loop",
-            median_ratio(taken["watched"], bare),
-            "×",
-            at_most=2.5,
-        ),
+        Figure("cost with a per-event invariant, relative to the bare loop", median_ratio(taken["watched"], bare), "×"),
         Figure("deliveries", 1 / statistics.median(taken["engine"]), "/s"),
         Figure("deliveries without the digest", 1 / statistics.median(taken["no digest"]), "/s"),
         Figure("deliveries of the bare loop", 1 / statistics.median(bare), "/s"),

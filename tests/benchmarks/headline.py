@@ -1,4 +1,4 @@
-"""Measures the ten results that users notice most, within ten minutes. Each comes from one of the other benchmarks."""
+"""Measures the results that users notice most, in about ten minutes. Each comes from one of the other benchmarks."""
 
 from __future__ import annotations
 
@@ -8,7 +8,19 @@ from collections.abc import Iterable
 from msgspec.structs import replace
 
 from scenarios.registry import names
-from tests.benchmarks import engine, frames, idle, latency, max_speed, memory, proxies, start, travel, virtual_time
+from tests.benchmarks import (
+    engine,
+    frames,
+    idle,
+    latency,
+    max_speed,
+    memory,
+    pace,
+    proxies,
+    start,
+    travel,
+    virtual_time,
+)
 from tests.benchmarks.figures import Figure, percentile
 from tests.support.processes import EXAMPLE_NODES
 
@@ -24,6 +36,7 @@ def measure() -> list[Figure]:
         _measure_slowest_frame(),
         select(latency.measure(KEY_PRESSES), "key to screen at max speed, 95th percentile"),
         measure_lowest_max_speed(),
+        select(pace.measure_pace(), pace.LOWEST),
         select(idle.measure(), "CPU while paused"),
         _measure_seek(),
         select(engine.measure(), "cost relative to the bare loop", "cost of a delivery, relative to a bare loop"),

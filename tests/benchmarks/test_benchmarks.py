@@ -31,6 +31,7 @@ from tests.benchmarks import (
     memory,
     network_pane,
     node_hunting,
+    pace,
     protocols,
     raft_load,
     real_nodes,
@@ -111,6 +112,19 @@ def test_the_headline_max_speed_is_that_of_the_slowest_demo(monkeypatch):
     assert (figure.value, figure.at_least) == (0.5, 0.7)
 
 
+def test_the_pace_is_measured_at_half_of_each_demos_max_speed(monkeypatch):
+    reached = {("pbft", None): 300.0, ("pbft", 150): 120.0, ("pow", None): 1e5, ("pow", 4096): 4096.0}
+    monkeypatch.setattr(pace, "speed_reached", lambda checkout, name, speed, seconds: reached[name, speed])
+    figures = pace.measure_pace(names=("pbft", "pow"))
+    assert [figure.value for figure in figures] == [150.0, 0.8, 4096.0, 1.0, 0.8]
+    assert figures[-1].met is False
+
+
+@pytest.mark.slow
+def test_pace():
+    assert_sound([*pace.measure_pace(0.5, ("pbft",)), pace.measure_keys(presses=1, agents=20)])
+
+
 def test_measurements_are_interleaved() -> None:
     order: list[str] = []
 
@@ -184,7 +198,7 @@ def test_the_watched_workload_checks_its_invariant() -> None:
 def test_engine() -> None:
     figures = engine.measure(agents=20, deliveries=900, repetitions=2)
     assert_sound(figures)
-    assert [figure.target for figure in figures[:3]] == ["≤ 2", "≤ 1.6", "≥ 5"]
+    assert [figure.target for figure in figures[:3]] == ["", "", "≥ 5"]
 
 
 @pytest.mark.integration

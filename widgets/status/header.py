@@ -145,8 +145,8 @@ def _progress_fields(state: HeaderState, included: Sequence[str]) -> Line:
 
 def _pace_field(state: HeaderState, included: Sequence[str]) -> Line:
     pace = clean(state.pace)
-    if pace.endswith("×") and "agents" in included:
-        pace += " speed"
+    if "agents" in included:
+        pace = pace.replace("×", "× speed", 1)  # a second speed is the one that the run reaches
     if state.paused:
         return [(f"{PAUSE} PAUSED", "title/reverse"), (f" {pace}".rstrip(), "dim")]
     return [(f"{PLAY} {pace}", "plain")]

@@ -15,6 +15,7 @@ from typing import NamedTuple
 import anyio
 
 from app.runs.live.choice_pacer import ChoicePacer
+from app.runs.live.pace import MAX_LAG_S, Pace
 from app.runs.live.runs import Runs
 from app.runs.live.undo import UndoLog
 from app.runs.rewinding.branches import Branch
@@ -39,6 +40,9 @@ CHUNKS_PER_SLICE = 4  # after each chunk of events, the driver checks the clock 
 CHUNKS_PER_LONG_SLICE = 2  # each chunk has a fixed cost, and no key is expected
 RUN_TIME_PER_DRAW_TIME = 30  # at max speed, a frame is followed by this multiple of the time it took to build
 MAX_FRAME_GAP_S = 0.8  # but by no more than this
+RUN_TIME_PER_DRAW_TIME_BEHIND = 6  # the same two limits at a fixed speed, while the run is far behind
+MAX_FRAME_GAP_BEHIND_S = 0.15
+FAR_BEHIND_S = MAX_LAG_S / 2
 SWITCH_INTERVAL = 0.0005  # so that the thread that writes to the terminal is not kept waiting
 SUSPENSION_GAP_S = 1.0  # a longer gap between slices means that the process or the machine was suspended
 MIN_SPEED, MAX_SPEED = 1 / 1024, 4096.0
@@ -94,7 +98,7 @@ class Driver:
         self._wakeup = anyio.Event()
         self._chunk = MIN_CHUNK
         self._choices = ChoicePacer(self.history)
-        self._anchor = (clock(), sim.now)
+        self._restart_pace()
         self._last_slice = clock()
         self._was_over = self._is_over
         self.ended = False
@@ -110,6 +114,8 @@ class Driver:
         """Called at intervals while the run is playing, after each command or step, and before each jump."""
         self.on_fault: Callable[[BaseException], None] | None = None
         """Called, after pausing, when the run cannot continue because scenario code raised."""
+        self.is_covered: Callable[[], bool] = lambda: False
+        """Returns whether the user cannot see the run at the moment. A playing run waits meanwhile."""
         self._last_notified = clock()
         self._seek: _Seek | _Skip | _Search | None = None
         self._rate_mark = (clock(), sim.events)
@@ -126,8 +132,7 @@ class Driver:
         self._paused = value
         self._seek = None
         self.ended = False
-        self._set_clock_anchor()
-        self._rate_mark = (self.clock(), self.sim.events)
+        self._restart_measurements()
         if not value:
             self._was_over = self._is_over
             self._wakeup.set()
@@ -141,7 +146,7 @@ class Driver:
         """Set the speed, clamped to between 1/1024 and 4096. None is max speed."""
         self.speed = _clamp_speed(speed)
         self._was_over = self._is_over
-        self._set_clock_anchor()
+        self._restart_pace()
 
     @property
     def is_seeking(self) -> bool:
@@ -154,6 +159,11 @@ class Driver:
         return not self._paused or (isinstance(self._seek, _Seek | _Skip) and self._seek.resumes)
 
     @property
+    def is_waiting(self) -> bool:
+        """Whether the run would play if it were not covered. A seek does not wait."""
+        return not self._paused and self._seek is None and self.is_covered()
+
+    @property
     def is_searching(self) -> bool:
         """Whether a look-ahead is in progress. The run itself stays where it is."""
         return isinstance(self._seek, _Search)
@@ -162,21 +172,23 @@ class Driver:
     def effective_speed(self) -> float:
         """The virtual seconds per real second. At max speed it is an estimate, and 0 if there is none."""
         if self.speed is not None:
-            return self.speed
+            return self._pace.speed_reached or self.speed
         return 0 if self._paused else self.events_per_second * self.sim.now / SECOND / max(1, self.sim.events)
 
     @property
     def speed_label(self) -> str:
-        """The speed as the header shows it: `4×`, `1/8×` or `max speed, 412k ev/s`."""
+        """The speed as the header shows it: `4×`, `1/8×`, `128×, reaching 42×` or `max speed, 412k ev/s`."""
         if isinstance(self._seek, _Search):
             return f"searching at {format_duration(self._seek.lookahead.now // SECOND * SECOND)}; any key stops"
         if self._seek is not None:
             return "seeking; space stops"
         if self.speed is None:
-            rate = self.events_per_second
-            return f"max speed, {rate / 1000:,.0f}k ev/s" if rate >= 1000 and not self._paused else "max speed"
+            rate = 0 if self._paused or self.is_waiting else self.events_per_second
+            return f"max speed, {rate / 1000:,.0f}k ev/s" if rate >= 1000 else "max speed"
         inverse = 1 / self.speed
-        return f"1/{inverse:g}×" if inverse > 1 and inverse.is_integer() else f"{self.speed:.4g}×"
+        chosen = f"1/{inverse:g}×" if inverse > 1 and inverse.is_integer() else f"{self.speed:.4g}×"
+        reached = self._pace.speed_reached
+        return chosen if reached is None else f"{chosen}, reaching {_format_measured_speed(reached)}"
 
     @property
     def end_label(self) -> str:
@@ -202,7 +214,7 @@ class Driver:
         """Drive the run until cancelled, calling `on_frame` when a frame is due.
 
         While `is_output_busy`, frames of a playing run are dropped, so that they do not queue up for a slow terminal.
-        While `is_loop_busy`, other tasks are waiting to run, and a run at max speed leaves the time to them.
+        While `is_loop_busy`, other tasks are waiting to run, and a run that has no idle time leaves the time to them.
         """
         sys.setswitchinterval(SWITCH_INTERVAL)
         next_frame = self.clock()
@@ -218,10 +230,16 @@ class Driver:
             if self._slices_to_skip:
                 await self._skip_slices()
                 continue
+            if self.is_waiting:
+                await self._wait_while_covered(on_frame, is_loop_busy, is_output_busy)
+                next_frame = self.clock()
+                continue
             is_unpaced = self.speed is None or self._seek is not None
             try:
                 if is_unpaced:
                     self._run_slice(SLICE if self._is_typing or self.is_seeking else LONG_SLICE, is_loop_busy)
+                elif self._pace.lag:
+                    self._run_slice(SLICE if self._is_typing else PACED_SLICE, is_loop_busy)
                 else:
                     self._run_slice(PACED_SLICE)
             except BaseException as error:  # a slice never awaits, so even a CancelledError is from the scenario
@@ -231,23 +249,35 @@ class Driver:
                 continue
             now = self.clock()
             self._notify_if_due(now)
-            if not is_unpaced:  # end the long gap that follows a frame at max speed
-                next_frame = min(next_frame, now + self.frame)
-            may_wait = is_unpaced and is_loop_busy()  # perhaps a key has just arrived
+            has_idle_time = not is_unpaced and not self._pace.lag
+            if not is_unpaced:  # end the long gap that follows a frame at max speed, or far behind
+                next_frame = min(next_frame, now + self.frame + (0 if has_idle_time else MAX_FRAME_GAP_BEHIND_S))
+            may_wait = not has_idle_time and is_loop_busy()  # perhaps a key has just arrived
             if now >= next_frame + (self.frame if may_wait else 0):
                 self._measure_rate(now)
                 if not is_output_busy():
                     on_frame()
                 began, now = now, self.clock()
                 next_frame = max(next_frame + self.frame, now + self._gap_after_frame(now - began, is_unpaced))
-            if not is_unpaced and next_frame - now > 2 * SLICE:  # the run keeps up, so there is idle time
+            if has_idle_time and next_frame - now > 2 * SLICE:
                 if not self._run_idle_task(SLICE) and self.prefetcher.is_checkpoint_cheap:
                     self.prefetcher.work(SLICE)
                 now = self.clock()
-            if is_unpaced:
-                await _let_others_run(is_loop_busy, is_output_busy)
-            else:
+            if has_idle_time:
                 await anyio.sleep(max(SLEEP_S, min(next_frame - now, FRAME)))
+            else:
+                await _let_others_run(is_loop_busy, is_output_busy)
+
+    async def _wait_while_covered(
+        self, on_frame: Callable[[], None], is_loop_busy: Callable[[], bool], is_output_busy: Callable[[], bool]
+    ) -> None:
+        """Draw the moment at which the run waits, and return when it may continue from there."""
+        self._restart_measurements()
+        on_frame()
+        while self.is_waiting:
+            await anyio.sleep(FRAME)
+            await _let_others_run(is_loop_busy, is_output_busy)  # one dialog may be about to replace another
+        self._restart_measurements()
 
     async def _skip_slices(self) -> None:
         """Sleep through the slices that `yield_to_input` has given up."""
@@ -260,10 +290,12 @@ class Driver:
 
         The gap leaves time for keys and the engine. At max speed, where nothing moves smoothly anyway, the engine gets
         most of the time however expensive the frames are. The gap is longest while the user is typing, because a key
-        must wait for a frame that is in progress.
+        must wait for a frame that is in progress. At a fixed speed, expensive frames are rarer only while the run is
+        far behind.
         """
         if not is_unpaced:
-            return self.frame / 2
+            needed = RUN_TIME_PER_DRAW_TIME_BEHIND * draw_time if self._pace.lag > FAR_BEHIND_S else 0
+            return max(self.frame / 2, min(needed, MAX_FRAME_GAP_BEHIND_S))
         if self._is_typing:
             return max(1.5 * self.frame, MAX_FRAME_GAP_S)
         return max(1.5 * self.frame, min(RUN_TIME_PER_DRAW_TIME * draw_time, MAX_FRAME_GAP_S))
@@ -305,12 +337,9 @@ class Driver:
     def _keep_pace(self, budget: float, is_interrupted: Callable[[], bool]) -> None:
         clock = self.clock
         began = clock()
-        if began - self._last_slice > SUSPENSION_GAP_S:  # the process was suspended, so do not catch up
-            self._set_clock_anchor()
-        target = NEVER
-        if self.speed is not None:
-            real, virtual = self._anchor
-            target = virtual + int((began - real) * self.speed * SECOND)
+        if began - self._last_slice > SUSPENSION_GAP_S:
+            self._pace.skip_gap(began, self.sim.now)
+        target = NEVER if self.speed is None else self._pace.target(began)
         chunks = CHUNKS_PER_LONG_SLICE if self.speed is None and not self._is_typing else CHUNKS_PER_SLICE
         end, chunk_s = began + budget, budget / chunks
         while True:
@@ -324,21 +353,22 @@ class Driver:
             if stopped():
                 self.paused = True
                 return
-            if done < self._chunk:
+            if is_complete := done < self._chunk:
                 break
             # Aim for the same time between clock checks, whatever an event costs.
             self._chunk = min(
                 MAX_CHUNK, max(MIN_CHUNK, int(self._chunk * min(4.0, chunk_s / max(after - before, 1e-6))))
             )
             if after + chunk_s / 2 >= end or is_interrupted():
-                self._set_clock_anchor()  # the machine cannot keep up, so drop the backlog
                 break
         self._last_slice = clock()
         self.history.add_running_time(self._last_slice - began, is_user_waiting=began < self._typing_until)
         if self.speed is None:
             self._stop_when_over(done)
         elif self._choices.is_delaying:  # virtual time stands still meanwhile
-            self._set_clock_anchor()
+            self._restart_pace()
+        else:
+            self._pace.record_slice(self._last_slice, self.sim.now, is_complete=is_complete)
 
     def _stop_when_over(self, done: int) -> None:
         """Pause once at the event that ends the run, which max speed would otherwise fly past.
@@ -502,7 +532,7 @@ class Driver:
     def reset_pacing(self) -> None:
         """Reset the pacing after the run has moved to another position."""
         self._was_over = self._is_over
-        self._set_clock_anchor()
+        self._restart_pace()
 
     def apply(self, timed: ScheduledCommand) -> None:
         """Execute or schedule a command.
@@ -539,8 +569,14 @@ class Driver:
             self._last_notified = now
             self._notify_observers()
 
-    def _set_clock_anchor(self) -> None:
-        self._anchor = (self.clock(), self.sim.now)
+    def _restart_pace(self) -> None:
+        """Count virtual time from the present moment. Max speed has no schedule, and never uses this one."""
+        self._pace = Pace(self.speed or MAX_SPEED, self.clock(), self.sim.now)
+
+    def _restart_measurements(self) -> None:
+        """Leave the time until now, in which the run may have stood still, out of its pace and its event rate."""
+        self._restart_pace()
+        self._rate_mark = (self.clock(), self.sim.events)
 
     def _measure_rate(self, now: float) -> None:
         then, events = self._rate_mark
@@ -556,6 +592,11 @@ async def _let_others_run(is_loop_busy: Callable[[], bool], is_output_busy: Call
         if not is_loop_busy():
             return
         await anyio.sleep(SLEEP_S)
+
+
+def _format_measured_speed(speed: float) -> str:
+    """Format `speed` as a whole number from 10, and otherwise with two significant digits."""
+    return f"{speed:.0f}×" if speed >= 10 else f"{round(speed, 4):.2g}×"
 
 
 def _clamp_speed(speed: float | None) -> float | None:

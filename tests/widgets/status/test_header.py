@@ -22,6 +22,12 @@ def test_a_wide_header_shows_every_field() -> None:
     )
 
 
+@pytest.mark.parametrize(("width", "text"), [(120, "▶ 128× speed, reaching 42×"), (60, "▶ 128×, reaching 42×")])
+def test_the_header_keeps_the_speed_reached(width, text) -> None:
+    line = compose_header(HeaderState(make.status(), "128×, reaching 42×", False, ()), width)
+    assert f"{text}  " in "".join(text for text, _ in line)
+
+
 def test_the_header_counts_events_at_max_speed() -> None:
     line = compose_header(HeaderState(make.status(), "max speed, 9k ev/s", False, ()), 140)
     assert "time 184.20s   41,208 events   ▶ max speed" in "".join(text for text, _ in line)

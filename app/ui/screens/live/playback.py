@@ -12,6 +12,8 @@ from app.runs.live.steps import Stepper
 from app.runs.rewinding.history import History
 from app.runs.rewinding.lookahead import Lookahead
 from app.ui.bindings.actions import BY_ID
+from app.ui.screens.dialog import Dialog
+from app.ui.screens.help.screen import HelpScreen
 from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.dialogs.branches import ChooseBranchDialog, NewBranchDialog, describe_branch
 from app.ui.screens.live.dialogs.go_to import GoToDialog
@@ -50,6 +52,7 @@ class PlaybackController:
         self._host = host
         self._run = run
         self._driver = run.driver
+        self._driver.is_covered = self._must_wait
         self._selection = selection
         self._steps = Stepper(run.driver)
         self._slow_motion: _SlowMotion | None = None
@@ -95,6 +98,13 @@ class PlaybackController:
         """Run at `speed` virtual seconds per second, or at max speed if it is None."""
         self._driver.set_speed(speed)
         self._host.draw(everything=True)
+
+    def _must_wait(self) -> bool:
+        """Return whether a playing run has to wait, because the help or a dialog is open. Real programs go on."""
+        session = self._run.session
+        if session.real_time is not None or session.program is not None:
+            return False
+        return isinstance(self._host.app.screen, Dialog | HelpScreen)
 
     def pause_for_mode(self) -> Callable[..., None]:
         """Pause the run while another screen covers it. Return the function that restores the pause and redraws."""

@@ -12,6 +12,7 @@ import pytest
 
 from app.runs.live import driver as driving
 from app.runs.live.driver import FRAME, LONG_SLICE, MAX_CHUNK, PACED_SLICE, SLICE, Driver
+from app.runs.live.pace import MAX_LAG_S
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from engine.simulation import Simulation
@@ -136,6 +137,7 @@ async def test_a_suspended_process_resumes_at_the_same_virtual_time(world: Calla
     before = here.sim.now
     here.clock.pass_by(1000.0)
     await here.advance(1.0)
+    assert here.driver.speed_label == "1×"
     assert here.sim.now - before == pytest.approx(SECOND, abs=2 * FRAME * SECOND)
 
 
@@ -156,6 +158,79 @@ async def test_a_slow_machine_accumulates_no_backlog(world: Callable[..., World]
     await here.advance(1.0)
     assert behind < 1000 * SECOND
     assert here.sim.now - behind == pytest.approx(SECOND, abs=2 * FRAME * SECOND)
+
+
+def set_load(here: World, load: float) -> None:
+    """Make the events of the run take the share `load` of the real time at the driver's speed."""
+    sample = endless()
+    events = sample.events
+    sample.run(until=40.0)
+    here.cost = load / ((sample.events - events) / 10 * here.driver.speed)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("load", "frame_cost"), [(0.5, 0.002), (0.8, 0.002), (0.5, 0.03)])
+async def test_a_run_uses_the_time_that_it_needs_to_keep_up(world, load, frame_cost) -> None:
+    here = world(endless(), speed=32.0)
+    set_load(here, load)
+    here.frame_cost = frame_cost
+    labels = set()
+    here.driver.observers.append(lambda: labels.add(here.driver.speed_label))
+    await here.advance(5.0)
+    assert 0.95 <= (here.sim.seconds - 30) / (5.0 * 32) <= 1.01
+    assert labels == {"32×"}
+    assert len(here.frames) >= 5 * (25 if frame_cost < 0.01 else 8)
+
+
+@pytest.mark.parametrize("frame_cost", [0.002, 1.5])
+async def test_the_label_gives_the_speed_reached_until_the_run_keeps_up(world, frame_cost) -> None:
+    here = world(endless(), speed=32.0)
+    set_load(here, 4.0)
+    here.frame_cost = frame_cost
+    real = here.clock.now
+    await here.advance(5.0)
+    reached = (here.sim.seconds - 30) / (here.clock.now - real)
+    assert float(here.driver.speed_label.removeprefix("32×, reaching ")[:-1]) == pytest.approx(reached, rel=0.4)
+    assert here.driver.effective_speed == pytest.approx(reached, rel=0.4)
+
+    virtual, real = here.sim.seconds, here.clock.now
+    here.cost = here.frame_cost = 0.0
+    await here.advance(2.5)
+    assert here.driver.speed_label == "32×"
+    assert here.sim.seconds - virtual <= (here.clock.now - real + MAX_LAG_S + frame_cost + FRAME) * 32
+
+
+async def test_a_pause_or_another_speed_discards_the_speed_reached(world) -> None:
+    here = world(endless(), speed=32.0)
+    set_load(here, 4.0)
+    for change in (partial(here.driver.set_speed, 64.0), partial(setattr, here.driver, "paused", True)):
+        await here.advance(1.2)
+        assert "reaching" in here.driver.speed_label
+        change()
+        assert here.driver.speed_label == "64×"
+
+
+@pytest.mark.parametrize("speed", [2.0, None])
+async def test_a_covered_run_waits_and_does_not_catch_up(world, speed) -> None:
+    here = world(endless(), speed=speed)
+    here.cost = 1e-3
+    start, seen = here.clock(), []
+    here.driver.is_covered = lambda: 0.2 < here.clock() - start < 0.9
+    for later in (0.3, 0.85):
+        here.at(later, lambda: seen.append((here.sim.now, len(here.frames), here.driver.is_waiting)))
+    await here.advance(1.2)
+    assert seen[0] == seen[1] and seen[0][2]
+    assert here.sim.now > seen[0][0] and not here.driver.paused
+    if speed:
+        assert here.sim.seconds - 30 == pytest.approx(0.5 * speed, abs=3 * FRAME * speed)
+
+
+async def test_a_paused_run_stays_paused_after_it_was_covered(world) -> None:
+    here = world(speed=1.0)
+    here.driver.is_covered = lambda: not here.driver.paused
+    here.at(0.1, partial(setattr, here.driver, "paused", True))
+    await here.advance(1.0)
+    assert (here.driver.paused, here.sim.now) == (True, 0)
 
 
 # --- sharing the time -----------------------------------------------------------------------------
