@@ -233,11 +233,12 @@ def test_the_api_pages_get_an_index_and_links_between_their_names(monkeypatch):
         "## Lock",
         "A `Lock` comes from `@lock`.",
         "| Attribute | Type | Default | Meaning |\n|---|---|---|---|\n| `holder` | `Agent \\| None` |  | Who has it. |",
+        "| `waiting` | `dict[Agent, Queue]` |  | Who waits. |",
         "## Old",
     ]
     pages = {
         "locks.md": "\n\n".join(["## Index", *sections]),
-        "agents.md": "## Index\n\n## Agent\n\n### Agent.run",
+        "agents.md": "## Index\n\n## Agent\n\n### Agent.run\n\n## Queue",
         "local.md": "## Index\n\n## Local",
     }
     linked = with_index_and_links(pages, unlinked=["Old"], local_page="local.md")["locks.md"]
@@ -249,6 +250,7 @@ def test_the_api_pages_get_an_index_and_links_between_their_names(monkeypatch):
         "See [`Agent.run()`](agents.md#agentrun) and [`Agent`](other.md).",
         "A `Lock` comes from [`@lock`](#lock).",
         "| `holder` | [`Agent \\| None`](agents.md#agent) |  | Who has it. |",
+        "| `waiting` | `dict[`[`Agent`](agents.md#agent)`, `[`Queue`](agents.md#queue)`]` |  | Who waits. |",
     ]
 
 

@@ -79,6 +79,11 @@ def _as_text(params: Mapping[str, Any]) -> dict[str, str]:
     return {name: str(value) for name, value in params.items()}
 
 
+def is_of_run(saved: Bookmark, seed: int | None, params: Mapping[str, Any]) -> bool:
+    """Return whether a bookmark belongs to the run with this seed and these parameters."""
+    return (saved.seed, saved.params) == (seed, _as_text(params))
+
+
 def resume_session(session: Session) -> tuple[Session, str]:
     """Return `session` at its tutorial's bookmark, and a notice for the user.
 
@@ -87,7 +92,7 @@ def resume_session(session: Session) -> tuple[Session, str]:
     saved = (
         load_bookmark(session.scenario, session.tutorial) if session.tutorial and not session.ignores_bookmark else None
     )
-    if saved is None or (saved.seed, saved.params) != (session.seed, _as_text(session.params)):
+    if saved is None or not is_of_run(saved, session.seed, session.params):
         return session, ""
     cannot_resume = f"Cannot resume the tutorial at step {saved.step + 1}"
     if not Path(saved.file.partition("#")[0]).is_file():

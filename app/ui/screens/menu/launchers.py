@@ -85,6 +85,10 @@ class Launcher(ABC):
         """Return the parameter values that a fault search keeps fixed."""
         return self.params(overrides)
 
+    def changed_enter_label(self, overrides: Overrides) -> str:
+        """Return a label for Enter if these values make it start another run than its entry says. Otherwise empty."""
+        return ""
+
 
 class DemoLauncher(Launcher):
     """Runs a scenario with its demo preset."""
@@ -137,6 +141,15 @@ class ExperimentLauncher(Launcher):
         """Return the demo preset: many experiments are idle until their script or the user acts."""
         return DemoLauncher(self.scenario).preview_params(overrides)
 
+    def changed_enter_label(self, overrides: Overrides) -> str:
+        """Return a label if the tutorial cannot resume, because it was left with other values."""
+        from app.runs.live.tutorials.bookmark import is_of_run, load_bookmark
+
+        saved = load_bookmark(self.scenario, self.experiment.name) if self.experiment.steps else None
+        if saved is None or is_of_run(saved, self.seed(overrides), self.params(overrides)):
+            return ""
+        return "Start again with these parameters"
+
 
 class SavedRunLauncher(Launcher):
     """Replays a saved run. With overrides, it starts a new run that has the saved run's other parameters."""
@@ -169,3 +182,6 @@ class SavedRunLauncher(Launcher):
         if self.run.file and overrides == UNCHANGED:
             return f"{PROGRAM} replay {shell_quote(self.run.file_with_branch)}"
         return play_command(self.scenario, self.params(overrides), self.seed(overrides))
+
+    def changed_enter_label(self, overrides: Overrides) -> str:
+        return "" if overrides == UNCHANGED else "Run with your changes"

@@ -26,7 +26,6 @@ from app.ui.screens.menu.entry_list import EntryList
 from app.ui.screens.menu.footer import ENTER_ID, Focus, MenuFooter
 from app.ui.screens.menu.heading import EntryHeading
 from app.ui.screens.menu.launchers import (
-    UNCHANGED,
     DemoLauncher,
     ExperimentLauncher,
     Launcher,
@@ -201,8 +200,9 @@ class MenuScreen(SizedScreen):
     def _show_keys(self) -> None:
         """Draw the parts that name keys, with only those keys that work with the current focus."""
         entry, details = self.entries.selected, self._details
-        if entry is not None and self._is_changed_saved_run(entry.launcher):
-            entry = entry._replace(hints=tuple({**dict(entry.hints), ENTER_ID: "Run with your changes"}.items()))
+        overrides = details.overrides(entry.launcher) if entry and details else None
+        if entry and overrides is not None and (label := entry.launcher.changed_enter_label(overrides)):
+            entry = entry._replace(hints=tuple({**dict(entry.hints), ENTER_ID: label}.items()))
         self._footer.show(entry, self._focus)
         if entry is not None:
             entry = entry._replace(hints=tuple([hint for hint in entry.hints if self._is_key_usable(hint[0])]))
@@ -210,13 +210,6 @@ class MenuScreen(SizedScreen):
         self.entries.show_shortcuts(is_shown=self._focus is Focus.LIST)
         if details is not None:
             details.show_keys(is_shown=self._focus is Focus.LIST)
-
-    def _is_changed_saved_run(self, launcher: Launcher) -> bool:
-        """Return whether the user has changed the parameters of a saved run, so that Enter does not replay it."""
-        details = self._details
-        return (
-            isinstance(launcher, SavedRunLauncher) and details is not None and details.overrides(launcher) != UNCHANGED
-        )
 
     def _is_key_usable(self, action_id: str) -> bool:
         """Return whether the key of an action does what the heading of an entry says."""

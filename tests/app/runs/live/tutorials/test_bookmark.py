@@ -13,6 +13,7 @@ from app.runs.live.tutorials.headless import complete_step, play_headless, start
 from app.ui.screens.live.screen import LiveScreen
 from scenarios.launch import read_script
 from scenarios.registry import find
+from tests.app.ui.screens.menu.support import enter
 from tests.support.app import live, open_live_screen, open_menu, press, screen_text, toasts
 
 pytestmark = pytest.mark.integration
@@ -77,6 +78,14 @@ async def test_the_menu_says_where_it_resumes(left: Path) -> None:
         assert "enter Resume at step 3 of 5" in screen_text(menu.app)
         await press(pilot, "enter")
         assert live(menu.app).session.bookmark.step == 2
+
+
+async def test_the_menu_does_not_offer_to_resume_with_another_seed(left: Path) -> None:
+    async with open_menu(scenario="gossip") as (menu, pilot):
+        await press(pilot, "tab", "down", "down")
+        await enter(pilot, menu, "seed", "8")
+        await press(pilot, "escape")
+        assert "Resume" not in screen_text(menu.app) and "enter Start again" in screen_text(menu.app)
 
 
 async def test_without_its_run_it_starts_over_with_a_notice(left: Path) -> None:
