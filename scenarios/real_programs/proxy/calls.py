@@ -22,6 +22,7 @@ from scenarios.real_programs.proxy.tasks import FAILED_STATES
 
 RESPONSE_STARTED = "Response"
 """The title of the status and headers of an HTTP response whose body is a stream, or is empty."""
+_AFTER_REPLY = "sent after the reply, which the caller may have discarded"
 _FAILED = ("error", "no reply", "cancelled")
 _TASK_STATUSES: dict[str, CallStatus] = {
     **dict.fromkeys(FAILED_STATES, "error"),
@@ -77,7 +78,9 @@ def log_message(sim: Simulation, sender: Endpoint, packet: Packet, effect: Effec
         shown = _call_message(sim, message, effect, f"Request {message.method} from the server")
     elif message.advances:
         changes["progress"] = shown.summary.partition(" ")[0]
-    elif message.cancels and row.status in ("pending", "no reply", "open"):
+    elif message.cancels and row.status in ("pending", "no reply", "open", "ok"):
+        if row.status == "ok":
+            shown = replace(shown, note="; ".join(filter(None, [shown.note, _AFTER_REPLY])), tone="warn")
         changes |= {"status": "cancelled", "outcome": "", "end": sim.now}
     _append(sim, row, shown, **changes)
 

@@ -73,6 +73,7 @@ class Endpoint(RestorableAgent):
         "calls": dict[int, Call],
         "first_attempts": dict[str, int],
         "latest_attempts": dict[str, int],
+        "answered": dict[int, tuple[str, int]],
         "retryable": RetryableCalls,
         "arrivals": dict[int, int],
         "first_attempts_received": dict[int, int],
@@ -93,6 +94,7 @@ class Endpoint(RestorableAgent):
         self.calls: dict[int, Call] = {}  # by request number
         self.first_attempts: dict[str, int] = {}  # fingerprint → request number, until a reply settles the work
         self.latest_attempts: Recent[str, int] = Recent(MAX_REMEMBERED)  # fingerprint or signature → request number
+        self.answered: dict[int, tuple[str, int]] = {}  # request number → its fingerprint and its first attempt
         self.retryable = RetryableCalls()
         self.arrivals: dict[int, int] = {}  # request number → the event that delivered it, for causal traces
         self.first_attempts_received: dict[int, int] = {}  # request number → that of its first attempt
@@ -121,6 +123,7 @@ class Endpoint(RestorableAgent):
         self.sent += 1
         if message.cancels:
             self.abandon(message.cancels, CANCELLED)
+            self._unsettle(message.cancels)
         if message.answers in self.enclosing:
             self._restart_timeout(self.enclosing.pop(message.answers), is_running=is_running)
         executions = self.executions.pop(message.answers, 0)
@@ -280,6 +283,8 @@ class Endpoint(RestorableAgent):
         elif self._starts_running_task(reply):  # `_follow_task` settles the call when it learns the outcome
             self.retryable.add(call.fingerprint, call.started)
         else:
+            if first_attempt := self.first_attempts.get(call.fingerprint):
+                _remember(self.answered, reply.answers, (call.fingerprint, first_attempt))
             self._settle(call, is_known=is_genuine and not reply.is_inconclusive, is_failure=reply.is_failure)
         if reply.questions is not None:
             first = self.rounds.get(reply.answers, reply.answers)
@@ -313,6 +318,16 @@ class Endpoint(RestorableAgent):
             self.retryable.add(call.fingerprint, call.started)
         else:
             self.retryable.remove(call.fingerprint)
+
+    def _unsettle(self, number: int) -> None:
+        """Make the outcome of the cancelled call `number` unknown again, if its reply has already passed.
+
+        The program has discarded that reply, or had given up before it arrived.
+        """
+        if number in self.answered:
+            fingerprint, first_attempt = self.answered.pop(number)
+            _remember(self.first_attempts, fingerprint, first_attempt)
+            self.retryable.add(fingerprint, self.ctx.true_time)
 
     def _note_answer(self, call: Call, outcome: str, *, is_failure: bool) -> None:
         elapsed = self.ctx.true_time - call.started + call.earlier_rounds

@@ -45,3 +45,41 @@ async def test_a_retry_refers_to_the_cancelled_one_of_two_calls_and_mentions_the
         talk.call(4, "done")
     assert attempts(talk) == [1, 1, 1, 2, 1] and talk.opened(3).first_attempt == talk.opened(2).key
     assert hint in talk.opened(3).messages[0].note and hint in talk.sim.findings()[-1].message
+
+
+def cancel(number):
+    return {"method": "notifications/cancelled", "params": {"requestId": number}}
+
+
+@pytest.mark.parametrize("has_snapshot", [False, True])
+async def test_a_cancellation_after_the_reply_makes_an_equal_call_a_repetition(has_snapshot):
+    async with Conversation(has_manual_clock=True) as talk:
+        talk.call(1, "done")
+        talk.wait(1)
+        if has_snapshot:
+            talk.run.start_over(talk.gateway.snapshot("dropped"))
+        talk.say("client", cancel(1))
+        talk.call(2, "done", cents=1)
+        talk.call(3, "done")
+        talk.call(4, "done")
+    assert [row.status for row in talk.sim.calls.rows] == ["cancelled", "ok", "ok", "ok"]
+    assert attempts(talk) == [1, 1, 2, 1] and "discarded" in talk.opened(0).messages[-1].note
+    assert anomalies(talk.sim) == ["repeated-execution"] and talk.sim.findings()[0].evidence["is_certain"]
+
+
+async def test_each_retry_after_a_discarded_reply_counts():
+    async with Conversation() as talk:
+        for number in range(3):
+            talk.call(number, "done")
+            talk.say("client", cancel(number))
+    assert attempts(talk) == [1, 2, 3] and talk.sim.metrics()["repeated_executions"] == 2
+
+
+async def test_a_retry_after_a_discarded_error_possibly_repeats_the_work():
+    async with Conversation() as talk:
+        talk.say("client", tool_call(1))
+        talk.say("server", {"id": 1, "error": {"code": -32603, "message": "disk full"}})
+        talk.say("client", cancel(1))
+        talk.call(2, "done")
+    assert [row.status for row in talk.sim.calls.rows] == ["error", "ok"]
+    assert [finding.evidence["is_certain"] for finding in talk.sim.findings()] == [False]
