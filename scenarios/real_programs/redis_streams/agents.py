@@ -40,7 +40,10 @@ class KnownEntry(Struct):
 
 
 class PendingEntry(Struct):
-    """An entry that was delivered to `consumer` at the time `since` (µs), and has not been acknowledged."""
+    """An entry that was delivered to `consumer` at the time `since` (µs), and has not been acknowledged.
+
+    After XNACK, `consumer` is empty, `agent` is the server, and `since` is the time of the release.
+    """
 
     consumer: str
     agent: int
@@ -49,6 +52,7 @@ class PendingEntry(Struct):
     fields: str
     events: tuple[int, ...]  # its addition and its latest deliveries, for causal traces
     is_stuck: bool = False
+    released_by: str = ""  # its last owner before XNACK, if a poll has seen that
 
 
 class Server(Watcher, Participant):

@@ -68,7 +68,8 @@ class RedisMetrics(ObservedSystem):
         if not stuck:
             return ""
         (stream, _, entry), pending = next(iter(stuck.items()))
-        return f"{plural(len(stuck), 'stuck entry')}, such as {stream} {entry} on {pending.consumer}"
+        place = f"on {pending.consumer}" if pending.consumer else "without a consumer"
+        return f"{plural(len(stuck), 'stuck entry')}, such as {stream} {entry} {place}"
 
     @liveness
     def server_reachable(self, sim: Simulation) -> str:

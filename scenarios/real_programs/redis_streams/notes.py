@@ -50,13 +50,25 @@ class Redelivered(Note):
     tone = "warn"
 
 
+class Nacked(Note):
+    stream: str
+    entry: str
+    event_text = "{stream} {entry} was released with XNACK, and is pending until a consumer claims it."
+    tone = "warn"
+
+
 class Stuck(AnomalyNote):
     stream: str
     entry: str
-    consumer: str
+    consumer: str  # empty after XNACK
     idle: str
-    event_text = "{stream} {entry} is stuck: {consumer} has not acknowledged it for {idle}."
-    key_event = "! {entry} is stuck on {consumer}"
+
+    def get_event_text(self) -> str:
+        cause = "{consumer} has not acknowledged it" if self.consumer else "no consumer has claimed it"
+        return f"{{stream}} {{entry}} is stuck: {cause} for {{idle}}."
+
+    def get_key_event(self) -> str:
+        return "! {entry} is stuck on {consumer}" if self.consumer else "! {entry} is stuck without a consumer"
 
 
 class RemovedUnread(AnomalyNote):
@@ -111,11 +123,12 @@ class OutcomeUnknown(Note):
 class Released(Note):
     stream: str
     entry: str
-    consumer: str
-    event_text = (
-        "{stream} {entry} is no longer pending on {consumer} after a deletion. It does not count as acknowledged."
-    )
+    consumer: str  # empty after XNACK
     tone = "warn"
+
+    def get_event_text(self) -> str:
+        owner = " on {consumer}" if self.consumer else ""
+        return f"{{stream}} {{entry}} is no longer pending{owner} after a deletion. It does not count as acknowledged."
 
 
 class StreamDeleted(Note):

@@ -30,6 +30,7 @@ from scenarios.real_programs.redis_streams.metrics import LABELS, RedisMetrics
 from scenarios.real_programs.redis_streams.notes import (
     Connected,
     Disconnected,
+    Nacked,
     OutcomeUnknown,
     Reclaimed,
     Redelivered,
@@ -133,27 +134,33 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
         stream=_STREAM,
         group=_GROUP,
         entry=_ENTRY,
-        consumer=arg("word", "the entry's owner"),
+        consumer=arg("word", "the entry's owner; empty after XNACK"),
         deliveries=arg("int", "its delivery count"),
         idle=arg("duration", "the time since the delivery"),
     )
     def delivered(
         self, sim: Simulation, stream: str, group: str, entry: str, consumer: str, deliveries: int, idle: int
     ) -> None:
-        """Record that an entry is pending, or has been delivered again."""
+        """Record that an entry is pending, has been delivered again, or has lost its owner."""
         server, key = server_of(sim), (stream, group, entry)
         is_worker = consumer in self.params.worker_names
-        agent = participant(sim, consumer, "worker" if is_worker else "consumer").id
+        agent = participant(sim, consumer, "worker" if is_worker else "consumer").id if consumer else server.id
         previous, known = server.pending.get(key), server.find_entry(stream, entry)
         fields, events = (previous.fields, previous.events) if previous else (known.fields, (known.event,))
         sim.set_command_cause(events[-1])
-        server.add_pending(key, PendingEntry(consumer, agent, deliveries, sim.now - idle, fields, events))
+        pending = PendingEntry(consumer, agent, deliveries, sim.now - idle, fields, events)
+        server.add_pending(key, pending)
+        last_owner = previous.consumer or previous.released_by if previous else ""
+        if not consumer:
+            pending.released_by = last_owner
+            sim.note(server.id, Nacked(stream, entry))
+            return
         if previous is None and deliveries <= 1:
             server.ctx.send(agent, Deliver(stream, entry, group))
             return
         server.ctx.send(agent, Redeliver(stream, entry, group, deliveries))
-        if previous is not None and previous.consumer != consumer:
-            sim.note(agent, Reclaimed(stream, entry, previous.consumer))
+        if last_owner not in ("", consumer):
+            sim.note(agent, Reclaimed(stream, entry, last_owner))
         else:
             sim.note(agent, Redelivered(stream, entry, deliveries))
 
@@ -161,9 +168,10 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
     def acked(self, sim: Simulation, stream: str, group: str, entry: str) -> None:
         """Record that a delivered entry is no longer pending."""
         server = server_of(sim)
-        if pending := server.remove_pending((stream, group, entry)):
+        pending = server.remove_pending((stream, group, entry))
+        if pending and pending.consumer:
             sender, cause = sim.agents[pending.agent], pending.events[-1]
-        else:  # it was read and acknowledged between two polls, so its consumer is unknown
+        else:  # no poll has seen the consumer that acknowledged it
             sender, cause = participant(sim, group, "group"), server.find_entry(stream, entry).event
         sim.set_command_cause(cause)
         sim.meters.count("acknowledged")

@@ -29,6 +29,7 @@ from scenarios.real_programs.redis_streams.agents import (
 MAX_SHOWN_ENTRIES = 20  # of one consumer
 MAX_PRINTED_ENTRIES = 10
 DIAGRAM_WINDOW = 4 * SECOND
+NO_CONSUMER = "no consumer"  # owns an entry after XNACK
 
 COLUMNS = (
     Column("pending", "pending", align="right", width=7, help="entries that it has read and not acknowledged"),
@@ -88,6 +89,8 @@ def _stream_node(
             _consumer_node(sim, f"consumer {stream} {group} {name}", name, pending, owned[stream, group, name])
             for name, pending in counts.consumers.items()
         ]
+        if released := owned[stream, group, ""]:
+            consumers.append(_consumer_node(sim, f"released {stream} {group}", NO_CONSUMER, len(released), released))
         backlog = MatrixCell("▇", _format_backlog(counts), "warn" if counts.lag else "plain")
         groups.append(TreeNode(f"group {stream} {group}", group, backlog, children=tuple(consumers), is_open=True))
     length = MatrixCell("□", plural(info.length, "entry"), "dim")
@@ -139,8 +142,10 @@ def detail(sim: Simulation, key: str) -> Words | None:
     for pending_key, pending in server_of(sim).pending.items():
         if _entry_key(pending_key) == key:
             idle, tone = _idle_time(sim, pending)
-            owner = f"delivery {pending.deliveries:,} to {pending.consumer}, idle for {idle}"
-            return Words(key, ((owner, tone), (pending.fields or "Its fields were not read.", "plain")))
+            last = f"delivery {pending.deliveries:,} to {pending.consumer}" if pending.consumer else "released"
+            return Words(
+                key, ((f"{last}, idle for {idle}", tone), (pending.fields or "Its fields were not read.", "plain"))
+            )
     return None
 
 
@@ -152,7 +157,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     elif stuck := server.stuck():
         (stream, _, entry), pending = next(iter(stuck.items()))
         count = plural(len(stuck), "stuck entry")
-        yield Headline((f"{count}: {pending.consumer} has not acknowledged {stream} {entry}", count), "bad", 50)
+        cause = f"{pending.consumer} has not acknowledged" if pending.consumer else f"{NO_CONSUMER} has claimed"
+        yield Headline((f"{count}: {cause} {stream} {entry}", count), "bad", 50)
     elif removed := sim.meters.value("removed unread"):
         text = f"{plural(removed, 'entry')} removed unread"
         yield Headline(
@@ -185,7 +191,7 @@ def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
         groups: For each `stream` and `group`: its `lag` and its number of `pending` entries. `consumers` has that
             number for each consumer.
         pending: For each pending entry: its `stream`, `group`, `id` and `consumer`, the number of its `deliveries`, how
-            long it has been `idle`, whether it is `stuck`, and its `fields`.
+            long it has been `idle`, whether it is `stuck`, and its `fields`. The `consumer` is empty after `XNACK`.
     """
     server = server_of(sim)
     return {
@@ -216,7 +222,7 @@ def result_rows(sim: Simulation) -> dict[str, Sequence[Sequence[str]]]:
     server = server_of(sim)
     oldest = sorted(server.pending.items(), key=lambda item: item[1].since)
     entries = [
-        (stream, group, entry, pending.consumer, f"idle {_idle_time(sim, pending)[0]}")
+        (stream, group, entry, pending.consumer or NO_CONSUMER, f"idle {_idle_time(sim, pending)[0]}")
         for (stream, group, entry), pending in oldest[:MAX_PRINTED_ENTRIES]
     ]
     if len(oldest) > len(entries):

@@ -94,9 +94,9 @@ class ChangeTracker:
         for entry, delivery in now.pending.items():
             if entry > stream.last_id:  # it was added during this poll, so the next one reports it
                 break
-            if _is_new_delivery(delivery, group.pending.get(entry)):
+            if _has_changed(delivery, group.pending.get(entry)):
                 idle = Duration(max(0, delivery.idle_ms) * MILLISECOND)
-                consumer = self.name(delivery.consumer, is_consumer=True)
+                consumer = self.name(delivery.consumer, is_consumer=True) if delivery.has_owner else ""
                 yield ScenarioCommand("delivered", (*names, format_id(entry), consumer, delivery.deliveries, idle))
             group.pending[entry] = delivery
 
@@ -141,9 +141,9 @@ def _outcome_commands(names: tuple[str, str], outcomes: Outcomes, how: str = "se
         yield ScenarioCommand("released", (*names, format_id(entry)))
 
 
-def _is_new_delivery(now: LastDelivery, before: LastDelivery | None) -> bool:
-    """Return whether the entry was delivered since the last poll. A claim with JUSTID resets only the idle time."""
-    if before is None:
+def _has_changed(now: LastDelivery, before: LastDelivery | None) -> bool:
+    """Return whether the entry was delivered or released since the last poll. JUSTID resets only the idle time."""
+    if before is None or now.has_owner != before.has_owner:
         return True
     return (now.consumer, now.deliveries) != (before.consumer, before.deliveries) or now.idle_ms < before.idle_ms
 

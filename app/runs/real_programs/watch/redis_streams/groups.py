@@ -100,8 +100,10 @@ class GroupTracker:
         return unseen
 
     def _lost_consumer(self, entry: EntryId, group: GroupSnapshot) -> bool:
-        is_listed = entry not in self.pending or self.pending[entry].consumer in group.consumers
-        return not is_listed and len(group.consumers) < MAX_CONSUMERS
+        delivery = self.pending.get(entry)
+        if delivery is None or not delivery.has_owner:
+            return False
+        return delivery.consumer not in group.consumers and len(group.consumers) < MAX_CONSUMERS
 
     @staticmethod
     def _settled(delivered: set[EntryId], group: GroupSnapshot) -> list[EntryId]:

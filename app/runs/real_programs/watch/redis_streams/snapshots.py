@@ -15,6 +15,11 @@ class LastDelivery(NamedTuple):
     deliveries: int
     idle_ms: int
 
+    @property
+    def has_owner(self) -> bool:
+        """Whether a consumer owns the entry. After XNACK, Redis lists it with an empty name and the idle time -1."""
+        return bool(self.consumer) or self.idle_ms >= 0
+
 
 class GroupSnapshot(NamedTuple):
     last_delivered: EntryId

@@ -24,7 +24,7 @@ class Mirror:
     def poll(self, *, last=3, read=0, pending=None, new=(), key=b"tasks", fields=None, has_group=True, **stream):
         """Report a stream that ends at the entry `last`, with a group that has read up to `read`."""
         deliveries = {(number, 0): LastDelivery(*one) for number, one in (pending or {}).items()}
-        consumers = {one.consumer: 1 for one in deliveries.values()} or {b"w1": 0, b"w2": 0}
+        consumers = {one.consumer: 1 for one in deliveries.values() if one.has_owner} or {b"w1": 0, b"w2": 0}
         groups = {b"g": GroupSnapshot((read, 0), last - read, len(deliveries), consumers, deliveries)}
         entries = {(number, 0): fields or {b"n": b"1"} for number in new}
         return self.report({key: StreamSnapshot(last, (last, 0), groups if has_group else {}, entries, **stream)})
@@ -67,6 +67,36 @@ def test_an_entry_is_stuck_until_it_is_delivered_again(mirror):
     assert "stuck" in anomalies(sim)
     mirror.poll(read=1, pending={1: (b"w1", 2, 0)})
     assert sim.invariants()[0]["holds"] and sim.metrics()["redelivered"] == 1
+
+
+RELEASED = (b"", 1, -1)  # as XPENDING lists an entry after XNACK
+
+
+def test_a_release_is_not_a_delivery(mirror):
+    sim = mirror.sim
+    mirror.poll(read=2, pending={1: (b"w1", 1, 5), 2: (b"w1", 1, 5)})
+    names = list(sim.names)
+    mirror.poll(read=2, pending={1: RELEASED, 2: RELEASED})
+    assert mirror.poll(read=2, pending={1: RELEASED, 2: RELEASED}) == []
+    mirror.poll(read=2, pending={1: (b"w2", 2, 0), 2: RELEASED})
+    assert [sim.metrics()[name] for name in ("reclaimed", "redelivered", "pending")] == [1, 0, 2]
+    assert [row["consumer"] for row in sim.result_tables()["pending"]] == ["w2", ""] and sim.names == names
+    group = sim.scenario.stage(sim).parts[0].roots[0].children[0]
+    assert [(node.label, len(node.children)) for node in group.children] == [("w2", 1), ("no consumer", 1)]
+
+
+def test_a_released_entry_is_stuck_until_it_is_claimed_or_acknowledged(mirror):
+    sim = mirror.sim
+    mirror.poll(read=1, pending={1: RELEASED})
+    sim.run_to(sim.now + 10 * SECOND)
+    assert "tasks 1-0 is stuck: no consumer has claimed it for 10s." in [one.message for one in sim.findings()]
+    mirror.poll(read=1)
+    assert [sim.metrics()[name] for name in ("stuck", "acknowledged", "outcome_unknown")] == [0, 1, 0]
+
+
+def test_a_consumer_may_have_an_empty_name(mirror):
+    mirror.poll(read=1, pending={1: (b"", 1, 0)})
+    assert mirror.sim.result_tables()["pending"][0]["consumer"] == "(empty)"
 
 
 def test_entries_acknowledged_between_polls_count_for_the_group(mirror):
