@@ -1,5 +1,6 @@
 """The official A2A client and server work through the HTTP proxy, over JSON-RPC and HTTP+JSON."""
 
+import re
 from contextlib import asynccontextmanager
 
 import httpx
@@ -19,9 +20,22 @@ from tests.support.processes import until
 from tests.support.watching import anomalies, http_proxy
 
 PATHS = {"JSONRPC": "/rpc", "HTTP+JSON": "/rest"}
+KEY = "sk-proj-Zq8Lw3Xn5Vb1Mc7TfR2yHk9DpA4sGe6JuN0x"  # made up
+TOKENS = ["Your new key", " is ", *re.findall("..?.?", KEY), " now"]
 WHOLE_STREAM = ["task", "status_update", "artifact_update", "status_update"]
 
 pytestmark = pytest.mark.parametrize("binding", PATHS)
+
+
+async def stream_tokens(updater, place):
+    for number, token in enumerate(TOKENS):
+        parts = [new_text_part(token)]
+        if place == "parts":
+            await updater.add_artifact(parts, artifact_id="answer", append=number > 0)
+        elif place == "artifacts":
+            await updater.add_artifact(parts)
+        else:
+            await updater.start_work(updater.new_agent_message(parts))
 
 
 class Shouter(AgentExecutor):
@@ -37,6 +51,9 @@ class Shouter(AgentExecutor):
             return await updater.failed(updater.new_agent_message([new_text_part("no voice")]))
         if context.get_user_input() == "ask":
             return await updater.requires_input()
+        if context.get_user_input() in ("parts", "artifacts", "history"):
+            await stream_tokens(updater, context.get_user_input())
+            return await updater.complete()
         await updater.add_artifact([new_text_part(context.get_user_input().upper())])
         return await updater.complete()
 
@@ -61,12 +78,12 @@ class Shouter(AgentExecutor):
 
 
 @asynccontextmanager
-async def connected(binding, script="", *, streaming=True):
+async def connected(binding, script="", *, streaming=True, record=None):
     """Yield a client that knows only the proxy's address, the agent, and the proxy's run."""
     agent = Shouter()
     async with (
         serving(agent.create_app) as upstream,
-        http_proxy(upstream, script) as (url, run),
+        http_proxy(upstream, script, record) as (url, run),
         httpx.AsyncClient(timeout=None, trust_env=False) as http,
     ):
         config = ClientConfig(streaming=streaming, httpx_client=http, supported_protocol_bindings=[binding])
@@ -116,3 +133,16 @@ async def test_a_failed_message_is_an_error_for_the_client(binding, which):
     async with connected(binding, f"fault fail method=Send* {which}") as (client, _, _):
         with pytest.raises(A2AError):
             await shout(client)
+
+
+@pytest.mark.parametrize("streaming", [True, False])
+@pytest.mark.parametrize("place", ["parts", "artifacts", "history"])
+async def test_a_key_in_tokens_is_not_recorded(binding, place, streaming, tmp_path):
+    recording = tmp_path / "run.swarm"
+    async with connected(binding, streaming=streaming, record=str(recording)) as (client, _, _):
+        events = await shout(client, place)
+        task = await client.get_task(types.GetTaskRequest(id=events[0].task.id))
+    assert KEY in "".join(part.text for holder in (*task.artifacts, *task.history) for part in holder.parts)
+    recorded = re.findall(r'"text":"([^"]*)"', recording.read_text().replace("\\", ""))
+    hidden = TOKENS[7:-1] if streaming else TOKENS[2:-1]  # a stream cannot take back the first 15 characters
+    assert recorded.count("Your new key") >= 2 and set(hidden).isdisjoint(recorded)

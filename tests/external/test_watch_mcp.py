@@ -15,7 +15,8 @@ from mcp.server.mcpserver import Context, MCPServer
 from mcp.server.streamable_http import EventMessage, EventStore
 
 from app.entry.commandline.cli import main
-from tests.external import shop_server
+from tests.external import null_server, shop_server
+from tests.external.node_programs import run_node
 from tests.external.serving import serving
 from tests.support.paths import ROOT
 from tests.support.processes import until
@@ -78,6 +79,17 @@ async def test_a_retry_after_a_lost_reply_charges_twice(transport, mode, tmp_pat
         ("no-reply", "tools/call charge"),
         ("repeated-execution", "tools/call charge"),
     ]
+
+
+@pytest.mark.parametrize(("version", "member"), [("1", "error"), ("1", "_meta"), ("2", "error"), ("2", "_meta")])
+async def test_a_retry_after_a_discarded_reply_charges_twice(version, member, tmp_path, monkeypatch, capfd):
+    monkeypatch.chdir(tmp_path)
+    relay = [*SWARMSCOPE, "watch", "mcp", "--record", "run.swarm", "--socket", "s", "--reply-timeout", "1h"]
+    output = await run_node("retrying_client.cjs", version, *relay, "--", sys.executable, null_server.__file__, member)
+    assert "timed out" in output[-2] and output[-1] == "1000 cents charged"
+    main(["analyze", "--json", "run.swarm"])
+    findings = [one["evidence"] for one in json.loads(capfd.readouterr().out)["findings"] if one["kind"] == "anomaly"]
+    assert [(one["type"], one["is_certain"]) for one in findings] == [("repeated-execution", True)]
 
 
 def test_the_manual_leads_to_a_double_charge(tmp_path, monkeypatch, capfd):

@@ -1,14 +1,8 @@
-"""The official Python and TypeScript clients log in through the proxy, at a server that checks the token's audience.
+"""The official Python and TypeScript clients log in through the proxy, at a server that checks the token's audience."""
 
-The TypeScript clients must be in NODE_PATH or in .venv/node, where `.ci/run external` installs them.
-"""
-
-import asyncio
-import os
 import secrets
 import time
 from contextlib import asynccontextmanager
-from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
 
@@ -25,9 +19,9 @@ from mcp.server.mcpserver import MCPServer
 from mcp.shared.auth import AuthorizationCodeResult, OAuthClientMetadata, OAuthToken
 
 from app.entry.commandline.cli import main
+from tests.external.node_programs import run_node
 from tests.external.serving import serving
 from tests.support.oauth import authorization_server
-from tests.support.paths import ROOT
 from tests.support.watching import anomalies, http_proxy
 
 
@@ -75,14 +69,7 @@ async def call_with(auth, url):
 
 def typescript_client(version):
     async def run(url):
-        packages = os.environ.get("NODE_PATH", str(ROOT / ".venv" / "node" / "node_modules"))
-        process = await asyncio.create_subprocess_exec(
-            *("node", Path(__file__).with_name("oauth_client.cjs"), version, url),
-            env={"PATH": os.environ["PATH"], "NODE_PATH": packages},
-            stdout=asyncio.subprocess.PIPE,
-            stderr=asyncio.subprocess.STDOUT,
-        )
-        return (await process.communicate())[0].decode().splitlines()
+        return await run_node("oauth_client.cjs", version, url)
 
     return run
 

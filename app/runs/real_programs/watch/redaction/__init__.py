@@ -6,6 +6,7 @@ that look generated. Logs and errors lose the short ones too.
 
 redactor.py     the methods that the sources call
 json_copy.py    copies a parsed JSON value, up to a size limit
+parts.py        reads the parts of a message as one text; contexts.py continues it in the next event of a stream
 known.py        remembers the credentials that have appeared
 names.py        decides which names are secret, in text and in parsed JSON
 named.py        finds the values of secret names in text; values.py finds where a value ends
@@ -17,6 +18,7 @@ prose.py        recognizes an error message or a description after a secret name
 schemas.py      recognizes the JSON Schema of a secret parameter
 words.py        tells words from generated values after a secret name
 generated.py    finds generated words, which no name marks; long_words.py finds and tags those that every text loses
+passwords.py    finds the long ones that punctuation divides
 identifiers.py  recognizes the ids and names in a message, which keep their long words
 error_texts.py  recognizes the parts of a message that explain a failure, which are redacted like logs
 headers.py      decides which values of HTTP headers may be shown

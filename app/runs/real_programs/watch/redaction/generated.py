@@ -34,6 +34,11 @@ _USUAL_PAIRS = frozenset(  # the 330 most frequent in the words of Python's stan
 _CHAIN = re.compile(rf"[!#-&(-_a-~]{{{MIN_WORD_CHARS},}}")  # printable ASCII without spaces and quotes
 _PART = re.compile(r"[A-Za-z0-9_+!#$%^&*@?~-]+")  # such as the name of a folder, a module or an argument
 _RUN = re.compile(r"[A-Za-z0-9]+|[+!#$%^&*@?~]+")
+_UUID = re.compile(r"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
+_LONG_RUN = re.compile(r"[A-Za-z0-9]{16,}")
+_HEXADECIMAL = re.compile(r"[0-9a-fA-F-]+")
+_NAME_AROUND_ID = re.compile(r"(?=.*?(?:[a-z]{3}|[.:]))[a-z0-9_/.:-]++|[*~!?]*+")  # rare in the rest of Base64
+_SEPARATORS = "_-"
 _FAMILIAR = re.compile(  # a time, a quantity, a memory address, a placeholder, or a platform, type or standard
     r"(?<![A-Za-z0-9])(?:\d{2,8}T\d{2,6}Z?|\d+(?:Z|[num]?s|[kKMG]i?B)|0x[0-9a-fA-F]{1,16}|(?i:c?python|cp)3\d+t?"
     r"|redacted-[0-9a-f]{6}|psycopg2|x86|[vV]\d\d?)(?![A-Za-z0-9])"
@@ -49,7 +54,27 @@ def find_generated_words(text: str, position: int = 0, min_chars: int = MIN_WORD
         search = _find_in_short_chain if len(chain[0]) <= MAX_CACHED_CHARS else _find_in_chain
         for start, end in search(chain[0]):
             if end - start >= min_chars:
-                yield Span(chain.start() + start, chain.start() + end)
+                yield from _without_neighbours(text, chain.start() + start, chain.start() + end)
+
+
+def _without_neighbours(text: str, start: int, end: int) -> Iterator[Span]:
+    """Yield the ids in the word `text[start:end]`, as in `order-ID.pdf`, and what else in it looks generated.
+
+    Yield the whole word if it has no id, or if the text around one could be the rest of a key.
+    """
+    ids = list(_UUID.finditer(text, start, end)) or list(_LONG_RUN.finditer(text, start, end))
+    edges = [start, *[edge for one in ids for edge in one.span()], end]
+    gaps = list(zip(edges[::2], edges[1::2], strict=True))
+    around = "".join([text[left:right] for left, right in gaps])
+    if not (ids and (all(_HEXADECIMAL.fullmatch(one[0]) for one in ids) or _NAME_AROUND_ID.fullmatch(around))):
+        yield Span(start, end)
+        return
+    yield from (Span(*one.span()) for one in ids)
+    for left, right in gaps:
+        gap = text[left:right]
+        left += len(gap) - len(gap.lstrip(_SEPARATORS))
+        for word in find_generated_words(gap.strip(_SEPARATORS)):
+            yield Span(left + word.start, left + word.end)
 
 
 def _find_in_chain(chain: str) -> list[tuple[int, int]]:
@@ -66,6 +91,11 @@ def _find_in_chain(chain: str) -> list[tuple[int, int]]:
 
 
 _find_in_short_chain = lru_cache(maxsize=4096)(_find_in_chain)
+
+
+def letter_points(text: str) -> int:
+    """Return the points of the letters and digits in `text`, whatever stands between them."""
+    return sum([sum(_points(run)) for run in _RUN.findall(_FAMILIAR.sub("_", text)) if run.isalnum()])
 
 
 def _is_irregular(points: list[int]) -> bool:

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Collection
-from functools import partial
+from collections.abc import Collection, Mapping
 from itertools import chain, pairwise
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -14,6 +13,7 @@ from app.runs.real_programs.watch.redaction.identifiers import is_identifier
 from app.runs.real_programs.watch.redaction.known import KnownSecrets
 from app.runs.real_programs.watch.redaction.long_words import MIN_LONG_WORD_CHARS
 from app.runs.real_programs.watch.redaction.names import NAME_LISTS, match_login
+from app.runs.real_programs.watch.redaction.parts import SearchedPart
 from app.runs.real_programs.watch.redaction.schemas import SCHEMA_MAPS, holds_value, is_schema
 from app.runs.real_programs.watch.redaction.spans import REDACTED
 from app.runs.real_programs.watch.redaction.tables import (
@@ -31,7 +31,8 @@ if TYPE_CHECKING:
 SPARE_CHARS = 1_000
 MIN_TEXT_CHARS = 100
 
-_STREAMED_MEMBERS = ("text", "message")  # of A2A parts, and of MCP progress notifications
+SearchedParts = Mapping[int, dict[str, SearchedPart]]
+"""The parts of a message, by the `id` of the object that holds them, and by the name of their member."""
 
 
 class Bounds(NamedTuple):
@@ -44,34 +45,35 @@ class Bounds(NamedTuple):
 
 
 class JsonCopy:
-    """Copies one JSON value. For the events of one stream, pass the same `contexts` each time.
+    """Copies one JSON value, whose `parts` have been searched together.
 
     `message` is that value if a protocol defines ids and names in it, and otherwise None.
     """
 
     def __init__(
-        self, redactor: Redactor, known: KnownSecrets, bounds: Bounds, contexts: dict[str, str] | None, message: Any
+        self, redactor: Redactor, known: KnownSecrets, bounds: Bounds, parts: SearchedParts, message: Any
     ) -> None:
         self.is_cut = False
         self._redactor = redactor
         self._names = redactor.names
         self._known = known
         self._bounds = bounds
-        self._contexts = contexts
+        self._parts = parts
         self._message = message
         self._path: list[str] = []  # the names of the members that lead to the item being copied
         self._values_left = bounds.values
         self._chars_left = bounds.chars
         self._is_in_error = False  # whether the item being copied is part of an error, which may quote a traceback
         self._is_exempt = False  # whether it lies under an exempt name
-        self._artifact = ""  # the chunks of several A2A artifacts may alternate in one stream
 
     def of(self, item: Any, name: str = "", depth: int = 0, *, is_secret_schema: bool = False) -> Any:
         """Return the copy of `item`, which is the member `name` of its parent, and may be part of a secret's schema."""
         self._values_left -= 1
         self._chars_left -= 2
         if isinstance(item, str):
-            return self._of_text(item, name)
+            return self._of_text(item)
+        if isinstance(item, SearchedPart):
+            return self._of_text(item.text, item)
         if not isinstance(item, dict | list):
             self._chars_left -= len(str(item)) - 1
             return item
@@ -103,17 +105,17 @@ class JsonCopy:
         self.is_cut = True
         return CUT
 
-    def _of_text(self, text: str, name: str) -> str:
-        if text.startswith("data:"):
-            text = describe_data_url(text) or text
+    def _of_text(self, text: str, part: SearchedPart | None = None) -> str:
+        if text.startswith("data:") and (description := describe_data_url(text)):
+            text, part = description, None
         limit = int(min(self._bounds.text_chars, max(self._chars_left, MIN_TEXT_CHARS)))
         keep = (text,) if len(text) >= MIN_LONG_WORD_CHARS and self._is_identifier else ()
         redactor, is_log = self._redactor, self._is_in_error
-        if self._contexts is None or name not in _STREAMED_MEMBERS:
+        if part is None:
             shown = redactor.log_text(text, limit) if is_log else redactor.text(text, limit, keep=keep)
         else:
-            redact = redactor.log_chunk if is_log else partial(redactor.chunk, keep=keep)
-            shown, self._contexts[self._artifact] = redact(self._contexts.get(self._artifact, ""), text, limit)
+            shown = redactor.part(part, limit, is_log=is_log, is_exempt=self._is_exempt and not is_log)
+            self.is_cut |= part.end < len(text)
         self.is_cut |= shown.endswith(CUT) and max(len(text), len(shown)) >= limit
         self._chars_left -= len(shown)
         return shown
@@ -144,9 +146,7 @@ class JsonCopy:
             secret_names -= schemas
             for name in secret_names:
                 self._remember(members[name])
-        if isinstance(artifact := members.get("artifactId"), str):
-            self._artifact = artifact
-        replacements = binary_members(members) | self._table_members(members)
+        replacements = binary_members(members) | self._table_members(members) | self._parts.get(id(members), {})
         errors = error_members(members, parent, is_top=depth == 1)
         was_in_error = self._is_in_error
         copy: dict[str, Any] = {}

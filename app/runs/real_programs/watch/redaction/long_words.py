@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import re
+from bisect import bisect_left
 from collections.abc import Collection, Iterator
 
 from app.runs.real_programs.watch.redaction.escapes import search_decoded
-from app.runs.real_programs.watch.redaction.generated import find_generated_words
+from app.runs.real_programs.watch.redaction.generated import find_generated_words, letter_points
 from app.runs.real_programs.watch.redaction.names import SecretNames
+from app.runs.real_programs.watch.redaction.passwords import find_passwords
 from app.runs.real_programs.watch.redaction.spans import Span
 
 MIN_LONG_WORD_CHARS = 16  # many product codes and personal names look generated, but are shorter
@@ -36,7 +38,7 @@ class LongWords:
 
     def _search(self, text: str) -> Iterator[Span]:
         text = self._without_exempt_values(text)
-        for span in find_generated_words(text, min_chars=MIN_LONG_WORD_CHARS):
+        for span in _find_words(text):
             word = text[span.start : span.end].strip(_PUNCTUATION)
             yield span._replace(tag=hashlib.blake2b(word.encode(), digest_size=TAG_BYTES, key=self._key).hexdigest())
 
@@ -50,3 +52,19 @@ class LongWords:
                 pieces += [text[position : found.start(2)], " " * len(found[2])]
                 position = found.end(2)
         return "".join(pieces) + text[position:]
+
+
+def _find_words(text: str) -> list[Span]:
+    """Return the long words and the passwords in `text`. An id with ordinary text around it is no password."""
+    words = list(find_generated_words(text, min_chars=MIN_LONG_WORD_CHARS))
+    words.sort(key=lambda word: word.start)
+    starts = [word.start for word in words]
+    passwords, replaced = [], set()
+    for password in find_passwords(text):
+        inside = words[bisect_left(starts, password.start) : bisect_left(starts, password.end)]
+        edges = [password.start, *[edge for word in inside for edge in (word.start, word.end)], password.end]
+        around = " ".join([text[start:end] for start, end in zip(edges[::2], edges[1::2], strict=True)])
+        if not inside or letter_points(around) > 0:
+            passwords.append(password)
+            replaced.update(inside)
+    return [*[word for word in words if word not in replaced], *passwords]

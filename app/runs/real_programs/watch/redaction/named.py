@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
+from itertools import islice
 
 from app.runs.real_programs.watch.redaction.names import (
     LABEL_WORDS,
@@ -78,6 +79,12 @@ def find_named_values(text: str, names: SecretNames, code: SourceCode) -> Iterat
         yield from search.elements()
 
 
+def find_unfinished_pair(text: str, names: SecretNames) -> Iterator[Span]:
+    """Yield the first `"value": …` whose object may have a secret name beyond the end of `text`."""
+    if "alue" in text:
+        yield from islice(_Search(text, names, SourceCode(text)).unfinished_pairs(), 1)
+
+
 def _in_code(name: Span, literals: Sequence[Span]) -> Sequence[Span]:
     """Return `literals`, and the harmless `name` unless the next level of escaping must read one of them again."""
     return [name, *literals] if all(literal.is_exact for literal in literals) else literals
@@ -130,6 +137,15 @@ class _Search:
             value = self._read(member.end(), member.start(2) if member[2] else None)
             if any(later.after in label_ends for _, later in self._members_after(value.after)):
                 yield from self._member_value(member, value)
+
+    def unfinished_pairs(self) -> Iterator[Span]:
+        """Find the values of pairs whose members reach the end of the text."""
+        for member in _VALUE_MEMBER.finditer(self._text):
+            if member[2]:
+                value = self._read(member.end(), member.start(2))
+                end = max([later.after for _, later in self._members_after(value.after)], default=value.after)
+                if len(self._text) - end < MAX_NAME_CHARS:  # the name of the next member may be cut
+                    yield Span(member.end(), len(self._text))
 
     def options(self) -> Iterator[Span]:
         """Find `--token …`."""

@@ -12,6 +12,13 @@ from urllib.parse import unquote
 
 from app.base.config.watch_limits import MAX_EXCERPT_CHARS
 from app.runs.real_programs.watch.redaction.assignments import find_assignments
+from app.runs.real_programs.watch.redaction.contexts import (
+    MAX_CONTINUED_ARTIFACTS,
+    MAX_FOLLOWED_CHARS,
+    context_after,
+    load_context,
+    store_context,
+)
 from app.runs.real_programs.watch.redaction.encoded import find_encoded
 from app.runs.real_programs.watch.redaction.escapes import search_all_levels
 from app.runs.real_programs.watch.redaction.formats import QUERY_VALUE, USER_INFO, find_formats
@@ -22,28 +29,31 @@ from app.runs.real_programs.watch.redaction.headers import (
     SHOWN_HEADERS,
     challenge_parts,
 )
-from app.runs.real_programs.watch.redaction.json_copy import Bounds, JsonCopy
+from app.runs.real_programs.watch.redaction.json_copy import Bounds, JsonCopy, SearchedParts
 from app.runs.real_programs.watch.redaction.known import MAX_SECRET_CHARS, KnownSecrets
 from app.runs.real_programs.watch.redaction.long_words import LongWords
-from app.runs.real_programs.watch.redaction.named import find_named_values
+from app.runs.real_programs.watch.redaction.named import find_named_values, find_unfinished_pair
 from app.runs.real_programs.watch.redaction.names import SecretNames, match_login
+from app.runs.real_programs.watch.redaction.parts import (
+    Part,
+    SearchedPart,
+    divide_spans,
+    find_in_quoted_parts,
+    find_sequences,
+    starts_of,
+)
 from app.runs.real_programs.watch.redaction.source_code import SourceCode
 from app.runs.real_programs.watch.redaction.spans import REDACTED, Span, replace_spans
 from app.runs.real_programs.watch.redaction.tables import find_columns
-from app.runs.real_programs.watch.redaction.values import line_before
 from engine.base.partial_json import CUT
 
-MAX_SEARCHED_CHARS = 1_000_000  # beyond the part of a text that is shown
+MAX_SEARCHED_CHARS = 1_000_000  # for the name of a pair, beyond what is shown of a whole body
 MAX_CACHED_CHARS = 80  # names of fields, methods and tools recur in every message
-CONTEXT_CHARS = 200  # of a stream's earlier chunks; enough for a name
-ESCAPED_CONTEXT_CHARS = 2_000  # the same where escapes lengthen the text
-MAX_CONTEXT_CHARS = 16_000  # while a secret value continues
 MAX_EXCERPT_DEPTH = 20
 MAX_DEPTH = 100
 CHARS_PER_VALUE = 10  # the limit of an excerpt in characters also limits its number of JSON values
 MAX_HEADER_CHARS = 500
 
-_VALUE_MEMBER = re.compile(r"(?:value|Value)s?[\\\"']")
 _PATH_TOKEN = re.compile(r"(?<=/)[\w=-]{24,}(?![^/?#])")
 
 
@@ -89,18 +99,26 @@ class Redactor:
         """Redact an id or a name, which stays readable even if it looks generated."""
         return self.text(text, limit, keep=(text,))
 
-    def chunk(
-        self, context: str, text: str, limit: int = MAX_EXCERPT_CHARS, *, keep: tuple[str, ...] = ()
-    ) -> tuple[str, str]:
-        """Redact a chunk of a streamed text, in which a value may continue from the chunks before.
-
-        Return the result, and the `context` for the next chunk. The context of the first chunk is empty.
-        """
-        return self._redact_chunk(context, text, limit, keep, is_log=False)
+    def part(self, part: SearchedPart, limit: int, *, is_log: bool, is_exempt: bool) -> str:
+        """Redact a `part` of a message. It loses what it would lose alone, and what was found in the joined parts."""
+        if part.text and not part.end:
+            return CUT
+        searched, end = self._start_of(part.text[: part.end + MAX_SECRET_CHARS], 0, limit)
+        joined_words = [*part.long_words, *(part.log_words if is_log else ())]
+        words = [] if is_exempt else _with_untagged(self._find_words(searched, is_log=is_log), joined_words)
+        return _excerpt(part.text, [*self._find(searched), *part.credentials, *words], 0, min(end, part.end), limit)
 
     def log_chunk(self, context: str, text: str, limit: int = MAX_EXCERPT_CHARS) -> tuple[str, str]:
-        """Redact whole lines of a program's log as `chunk` does, and also remove the short generated words."""
-        return self._redact_chunk(context, text, limit, is_log=True)
+        """Redact whole lines of a program's log, in which a value may continue from the lines before.
+
+        Short generated words count as credentials too. Return the result, and the `context` for the next lines. The
+        context of the first lines is empty.
+        """
+        whole, start = context + text, len(context)
+        searched, end = self._start_of(whole, start, limit)
+        credentials = self._find(searched)
+        shown = _excerpt(whole, [*credentials, *self._find_words(searched, start, is_log=True)], start, end, limit)
+        return shown, self._context_at(len(whole), whole, searched, credentials)
 
     def log_text(self, text: str, limit: int = MAX_EXCERPT_CHARS) -> str:
         """Redact a `text` that may quote a log or a traceback, as `log_chunk` does."""
@@ -191,52 +209,84 @@ class Redactor:
     ) -> tuple[Any, bool]:
         message = value if is_message else None
         additions, earlier_contexts = self._known.additions, None if contexts is None else dict(contexts)
-        copier = JsonCopy(self, self._known, bounds, contexts, message)
+        copier = JsonCopy(self, self._known, bounds, self._search_parts(value, bounds, contexts), message)
         copy = copier.of(value)
         if self._known.additions != additions:  # a new credential may also occur before its name
-            copier = JsonCopy(self, self._known, bounds, earlier_contexts, message)
+            parts = self._search_parts(value, bounds, earlier_contexts)
+            copier = JsonCopy(self, self._known, bounds, parts, message)
             copy = copier.of(value)
         return copy, copier.is_cut
 
-    def _redact_chunk(
-        self, context: str, text: str, limit: int, keep: Collection[str] = (), *, is_log: bool
-    ) -> tuple[str, str]:
-        whole = context + text
-        searched = whole[: len(context) + limit + MAX_SEARCHED_CHARS]
-        spans = self._find(searched)
-        shown = self._excerpt(whole, searched, spans, len(context), limit, keep, is_log=is_log)
-        return shown, _context_after(whole, spans)
+    def _search_parts(self, message: Any, bounds: Bounds, contexts: dict[str, str] | None) -> SearchedParts:
+        """Search the parts in `message` that a copy within `bounds` can reach, and update the `contexts`."""
+        searched: dict[int, dict[str, SearchedPart]] = {}
+        sequences = find_sequences(message, is_streamed=contexts is not None)
+        contexts = {} if contexts is None else contexts
+        for source, parts in sequences:
+            results = self._search_sequence(source, parts, bounds.text_chars, contexts)
+            for part, found in zip(parts[: int(min(len(parts), bounds.values))], results, strict=False):
+                searched.setdefault(id(part.holder), {})[part.name] = found
+        return searched
+
+    def _search_sequence(
+        self, source: str, parts: list[Part], limit: int, contexts: dict[str, str]
+    ) -> Iterator[SearchedPart]:
+        """Search `parts` as one text, which continues the one in `contexts`."""
+        context = load_context(contexts, source, parts[0].artifact)
+        texts = [part.text for part in parts]
+        whole, starts = context + "".join(texts), starts_of(texts, len(context))
+        searched, end = self._start_of(whole, len(context), limit)
+        credentials = self._find(searched)
+        ends = {part.artifact: after for part, after in zip(parts, starts[1:], strict=True)}
+        for artifact, after in sorted(ends.items(), key=lambda item: item[1])[-MAX_CONTINUED_ARTIFACTS:]:
+            store_context(contexts, source, artifact, self._context_at(after, whole, searched, credentials))
+        searches = credentials, self._long_words.find(searched), find_generated_words(searched)
+        divided = [divide_spans(spans, starts) for spans in searches]
+        return (
+            SearchedPart(text, max(0, end - starts[index]), *[spans.get(index, ()) for spans in divided])
+            for index, text in enumerate(texts)
+        )
+
+    def _context_at(self, end: int, text: str, searched: str, credentials: list[Span]) -> str:
+        """Return the context for what follows `text[:end]`. The `credentials` are those of its `searched` start."""
+        if end > len(searched):
+            text = text[max(0, end - MAX_FOLLOWED_CHARS) : end]
+            return context_after(text, self._find(text))
+        return context_after(text[:end], [span for span in credentials if span.start < end])
 
     def _redact_text(self, text: str, limit: int, keep: Collection[str] = (), *, is_log: bool = False) -> str:
-        searched = text[: limit + MAX_SECRET_CHARS]  # a secret must not be cut before it is recognized
-        if len(searched) < len(text) and _VALUE_MEMBER.search(searched):  # the name of a pair may follow its value
-            searched = text[: limit + MAX_SEARCHED_CHARS]
-        return self._excerpt(text, searched, self._find(searched), 0, limit, keep, is_log=is_log)
+        searched, end = self._start_of(text, 0, limit)
+        return _excerpt(
+            text, [*self._find(searched), *self._find_words(searched, 0, keep, is_log=is_log)], 0, end, limit
+        )
 
-    def _excerpt(
-        self,
-        text: str,
-        searched: str,
-        credentials: list[Span],
-        start: int,
-        limit: int,
-        keep: Collection[str] = (),
-        *,
-        is_log: bool,
-    ) -> str:
-        """Return at most `limit` characters from `start`, without the `credentials` and the generated words.
+    def _start_of(self, text: str, start: int, limit: int) -> tuple[str, int]:
+        """Return what must be searched to show `limit` characters from `start`, and the end of what may be shown.
 
-        Every text passes through here. `searched` is the beginning of `text` in which the credentials were found.
+        The name of a pair may follow its value at any distance. An excerpt is made while traffic waits, so it ends
+        before such a value instead of searching for the name.
         """
-        words = self._long_words.find(searched, keep)
+        end = start + limit
+        searched = text[: end + MAX_SECRET_CHARS]  # a secret must not be cut before it is recognized
+        if len(searched) == len(text):
+            return text, len(text)
+        pairs = search_all_levels(searched, lambda level: find_unfinished_pair(level, self.names))
+        value_start = min([pair.start for pair in pairs], default=end)
+        if value_start < end and limit > MAX_EXCERPT_CHARS:
+            return text[: end + MAX_SEARCHED_CHARS], end
+        return searched, min(end, value_start)
+
+    def _find_words(self, text: str, start: int = 0, keep: Collection[str] = (), *, is_log: bool) -> list[Span]:
+        """Return the generated words to remove from `text[start:]`. Every text passes through here."""
+        words = self._long_words.find(text, keep)
+        if "parts" in text and not any(text in kept for kept in keep):
+            words = _with_untagged(words, search_all_levels(text, self._search_quoted_parts))
         if is_log:
-            tagged = {(word.start, word.end) for word in words}
-            log_words = find_generated_words(searched, searched.rfind("\n", 0, start + 1) + 1)
-            words += [word for word in log_words if (word.start, word.end) not in tagged]
-        end = len(text) if len(searched) == len(text) else len(searched) - MAX_SECRET_CHARS
-        result = replace_spans(text, [*credentials, *words], start, end)
-        result = result.encode(errors="replace").decode()  # JSON allows lone surrogates, but commands do not
-        return result if len(result) <= limit and end == len(text) else result[: limit - 1] + CUT
+            words = _with_untagged(words, find_generated_words(text, text.rfind("\n", 0, start + 1) + 1))
+        return words
+
+    def _search_quoted_parts(self, text: str) -> Iterator[Span]:
+        return find_in_quoted_parts(text, lambda joined: [*self._find(joined), *self._long_words.find(joined)])
 
     def _find(self, text: str) -> list[Span]:
         """Return the spans of the credentials in `text`, and remember their values."""
@@ -260,14 +310,17 @@ class Redactor:
         yield from self._known.find(text)
 
 
-def _context_after(text: str, spans: Iterable[Span]) -> str:
-    """Return the end of a streamed `text`, with the name of any secret value that may continue."""
-    length = ESCAPED_CONTEXT_CHARS if "\\" in text[-ESCAPED_CONTEXT_CHARS:] else CONTEXT_CHARS
-    continuing = [span.start - span.name_distance for span in spans if span.end >= len(text) - CONTEXT_CHARS]
-    start = max(0, min([one for one in continuing if len(text) - one <= MAX_CONTEXT_CHARS], default=len(text)) - length)
-    start -= len(line_before(text, start))  # the end of a line of code could be taken for a setting
-    quote = "'\n" if "'" in text[:start] else ""  # it may open a repr, which changes the meaning of later escapes
-    return quote + text[start:]
+def _excerpt(text: str, spans: Iterable[Span], start: int, end: int, limit: int) -> str:
+    """Return at most `limit` characters of `text[start:end]` without the `spans`, and mark a cut."""
+    result = replace_spans(text, spans, start, end)
+    result = result.encode(errors="replace").decode()  # JSON allows lone surrogates, but commands do not
+    return result if len(result) <= limit and end >= len(text) else result[: limit - 1] + CUT
+
+
+def _with_untagged(words: list[Span], others: Iterable[Span]) -> list[Span]:
+    """Add the `others` to the `words`, except those that would only take the tag from one of them."""
+    places = {(word.start, word.end) for word in words}
+    return words + [other for other in others if (other.start, other.end) not in places]
 
 
 def _excerpt_bounds(limit: int) -> Bounds:

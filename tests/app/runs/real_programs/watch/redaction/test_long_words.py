@@ -33,11 +33,44 @@ def test_a_word_has_one_placeholder_in_a_run_and_another_in_the_next():
     redactor = Redactor()
     placeholder = redactor.text(ORDER)
     job = RedactionJob(json.dumps(ORDER).encode(), 1_000, None, frozenset(), tag_key=redactor.tag_key)
-    assert redactor.text(f"Is it **{ORDER}**?") == f"Is it {placeholder}"
+    assert redactor.text(f"Is it **{ORDER}**?") == f"Is it **{placeholder}**?"
     assert json.loads(redactor.text(json.dumps(f"order\n{ORDER}"))) == f"order\n{placeholder}"
-    assert redactor.log_text(ORDER) == redactor.chunk("order ", ORDER)[0] == redact(job).text == placeholder
+    assert redactor.log_text(ORDER) == redactor.log_chunk("order ", ORDER)[0] == redact(job).text == placeholder
     assert redactor.log_text(placeholder) == placeholder
     assert len({placeholder, redactor.text(KEY), Redactor().text(ORDER)}) == 3
+
+
+@pytest.mark.parametrize("word", [ORDER, "9fceb02d0ae598e95dc970b74767f19372d61af8", "01ARZ3NDEKTSV4RRFFQ69G5FAV", KEY])
+@pytest.mark.parametrize(
+    "text", ["order-§", "/data/§.pdf", "s3://b/§/x.csv", "§.json", "job_§_out", "§/§.txt", "[Log](/runs/§)", "Is it §?"]
+)
+def test_an_id_has_its_placeholder_whatever_stands_around_it(text, word):
+    redactor = Redactor()
+    expected = text.replace("§", redactor.text(word))
+    assert redactor.text(text.replace("§", word)) == redactor.log_text(text.replace("§", word)) == expected
+
+
+def test_a_generated_word_beside_an_id_is_hidden_too():
+    assert untagged(Redactor().text(f"{ORDER}-x7Kd02mPv")) == f"{REDACTED}-{REDACTED}"
+    assert untagged(Redactor().text(f"x7K/{KEY}+b2")) == REDACTED
+
+
+@pytest.mark.parametrize("text", ["§", '{"length":16,"result":"§"}', '  "result": "§",', "Use § to log in", "result=§"])
+def test_a_password_with_brackets_is_removed_whole(text):
+    assert untagged(Redactor().text(text.replace("§", "x7(Kd0]2mPv=Q1w:"))) == text.replace("§", REDACTED)
+
+
+@pytest.mark.parametrize(("symbols", "length"), [("!@#$%&*()-_=+[]{}<>:?", 16), (string.punctuation, 32)])
+def test_few_random_passwords_with_punctuation_stay(symbols, length):
+    rng = random.Random(0)
+    passwords = ["".join(rng.choices(string.ascii_letters + string.digits + symbols, k=length)) for _ in range(100)]
+    texts = [json.dumps({"result": password}) for password in passwords]
+    assert sum(Redactor().text(text) == text for text in texts) <= 5
+
+
+def test_names_and_code_with_punctuation_are_kept():
+    text = "Qwen2.5-72B-Instruct en_US.ISO8859-15 dict[str,list[Span]] getUser(ids[0]).Name Invoice_2024_Q3(final).pdf"
+    assert Redactor().text(text) == text
 
 
 def test_a_credential_has_no_tag():

@@ -237,3 +237,20 @@ def test_repetitive_text_of_100_kb_is_redacted(unit):
     """A search that took quadratic time would exceed the tests' timeout."""
     text = f'name="token" {unit * (100_000 // len(unit))} {json.dumps(LOGIN)}'
     assert "hunter2" not in Redactor().text(text, limit=len(text))
+
+
+@pytest.mark.parametrize("column", ["amount", "value", "text", "parts"])
+def test_an_excerpt_searches_only_the_start_of_a_long_text(column, monkeypatch):
+    redactor, lengths = Redactor(), []
+    monkeypatch.setattr(redactor, "_search", lambda text: lengths.append(len(text)) or ())
+    rows = json.dumps([{column: 0.5, "city": "Oslo"}] * 10_000)
+    assert redactor.json({"text": rows})["text"] == redactor.log_chunk("", rows)[0] == rows[:1_999] + "…"
+    assert redactor.json({"parts": [{"text": rows}]}, contexts={}) == {"parts": [{"text": rows[:1_999] + "…"}]}
+    assert max(lengths) < 20_000
+
+
+@pytest.mark.parametrize("name", ["token", "report"])
+def test_only_a_whole_copy_searches_for_the_name_after_a_long_value(name):
+    text = json.dumps({"city": "Oslo", "value": "tea " * 5_000, "name": name})
+    assert Redactor().text(text) == '{"city": "Oslo", "value": …'
+    assert ("tea" in Redactor().whole_copy(text, 3_000)[0]) == (name == "report")

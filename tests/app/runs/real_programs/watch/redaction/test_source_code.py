@@ -76,7 +76,7 @@ def test_code_and_errors_are_kept(name, encode):
 def test_a_traceback_is_kept_when_it_arrives_line_by_line():
     redactor, context = Redactor(), ""
     for line in (TRACEBACK * 2).splitlines():
-        shown, context = redactor.chunk(context, f"\n{line}")
+        shown, context = redactor.log_chunk(context, f"\n{line}")
         assert shown == f"\n{line}"
 
 

@@ -36,9 +36,9 @@ def test_an_awkward_row_loses_its_whole_secret(row):
 
 def test_a_table_is_followed_through_printed_lines():
     redactor = Redactor()
-    _, context = redactor.chunk("", "user,password")
+    _, context = redactor.log_chunk("", "user,password")
     for _ in range(40):
-        shown, context = redactor.chunk(context, "\nada,swordfish")
+        shown, context = redactor.log_chunk(context, "\nada,swordfish")
         assert shown == f"\nada,{REDACTED}"
 
 
