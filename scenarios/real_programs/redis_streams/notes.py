@@ -6,6 +6,14 @@ from engine.base.plural import plural
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AnomalyNote, Note
 
+FATAL_DELIVERIES = 999_999_999
+"""Stands for the delivery count that XNACK FATAL sets, which has too many digits for a command."""
+
+
+def describe_delivery(deliveries: int) -> str:
+    """Return a text such as `delivery 2`."""
+    return "delivery after XNACK FATAL" if deliveries >= FATAL_DELIVERIES else f"delivery {deliveries:,}"
+
 
 class WorkerStarts(Note):
     event_text = "{who} starts its program."
@@ -46,8 +54,10 @@ class Redelivered(Note):
     stream: str
     entry: str
     deliveries: int
-    event_text = "{who} got {stream} {entry} again (delivery {deliveries})."
     tone = "warn"
+
+    def get_event_text(self) -> str:
+        return f"{{who}} got {{stream}} {{entry}} again ({describe_delivery(self.deliveries)})."
 
 
 class Nacked(Note):

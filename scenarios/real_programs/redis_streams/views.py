@@ -25,6 +25,7 @@ from scenarios.real_programs.redis_streams.agents import (
     StreamInfo,
     server_of,
 )
+from scenarios.real_programs.redis_streams.notes import describe_delivery
 
 MAX_SHOWN_ENTRIES = 20  # of one consumer
 MAX_PRINTED_ENTRIES = 10
@@ -142,7 +143,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     for pending_key, pending in server_of(sim).pending.items():
         if _entry_key(pending_key) == key:
             idle, tone = _idle_time(sim, pending)
-            last = f"delivery {pending.deliveries:,} to {pending.consumer}" if pending.consumer else "released"
+            last = f"{describe_delivery(pending.deliveries)} to {pending.consumer}" if pending.consumer else "released"
             return Words(
                 key, ((f"{last}, idle for {idle}", tone), (pending.fields or "Its fields were not read.", "plain"))
             )
@@ -191,7 +192,8 @@ def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
         groups: For each `stream` and `group`: its `lag` and its number of `pending` entries. `consumers` has that
             number for each consumer.
         pending: For each pending entry: its `stream`, `group`, `id` and `consumer`, the number of its `deliveries`, how
-            long it has been `idle`, whether it is `stuck`, and its `fields`. The `consumer` is empty after `XNACK`.
+            long it has been `idle`, whether it is `stuck`, and its `fields`. After `XNACK`, the `consumer` is empty.
+            `XNACK FATAL` sets `deliveries` to 999999999.
     """
     server = server_of(sim)
     return {

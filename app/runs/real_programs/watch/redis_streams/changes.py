@@ -24,6 +24,7 @@ from engine.base.duration import MILLISECOND
 from engine.base.errors import abbreviate
 from engine.base.printable import clean
 from scenarios.real_programs.redis_streams.agents import GroupInfo, StreamInfo
+from scenarios.real_programs.redis_streams.notes import FATAL_DELIVERIES
 
 MAX_NAME_CHARS = 100
 MAX_DECODED_BYTES = 1_000_000  # of one field; much more than is shown, so that no secret is cut off from its name
@@ -97,7 +98,8 @@ class ChangeTracker:
             if _has_changed(delivery, group.pending.get(entry)):
                 idle = Duration(max(0, delivery.idle_ms) * MILLISECOND)
                 consumer = self.name(delivery.consumer, is_consumer=True) if delivery.has_owner else ""
-                yield ScenarioCommand("delivered", (*names, format_id(entry), consumer, delivery.deliveries, idle))
+                count = min(delivery.deliveries, FATAL_DELIVERIES)
+                yield ScenarioCommand("delivered", (*names, format_id(entry), consumer, count, idle))
             group.pending[entry] = delivery
 
     def _info(self, snapshot: StreamSnapshot) -> StreamInfo:

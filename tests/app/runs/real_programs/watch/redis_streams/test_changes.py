@@ -94,6 +94,13 @@ def test_a_released_entry_is_stuck_until_it_is_claimed_or_acknowledged(mirror):
     assert [sim.metrics()[name] for name in ("stuck", "acknowledged", "outcome_unknown")] == [0, 1, 0]
 
 
+def test_an_entry_that_is_marked_as_fatal_can_be_replayed(mirror):
+    sim, count = mirror.sim, 2**63 - 1
+    mirror.poll(read=1, pending={1: (b"", count, -1)})
+    mirror.poll(read=1, pending={1: (b"w1", count, 0)})
+    assert sim.scenario.detail(sim, "entry 1-0 in tasks/g").lines[0][0].startswith("delivery after XNACK FATAL to w1")
+
+
 def test_a_consumer_may_have_an_empty_name(mirror):
     mirror.poll(read=1, pending={1: (b"", 1, 0)})
     assert mirror.sim.result_tables()["pending"][0]["consumer"] == "(empty)"
