@@ -31,6 +31,7 @@ BUILDERS = {
     "Comparison in a sweep": "app.runs.sweeps.report:_comparison_data",
     "analyze": "app.entry.commandline.analyze:_result_data",
     "Cost of a fault": "app.runs.control_run.report:_period_data",
+    "Recovery from a fault": "app.runs.control_run.report:_recovery_data",
     "bench": "app.entry.commandline.bench:measure",
     "node": "app.runs.real_programs.node.report:result_data",
     "Search of real nodes": "app.entry.commandline.node_hunt:ClusterHuntCommand.confirm",

@@ -13,8 +13,6 @@ if TYPE_CHECKING:
     from engine.runtime.observers.meters import Distribution
     from engine.simulation import Simulation
 
-TIME_UNITS = ("s", "ms", "µs", "seconds")
-
 
 class Percentile:
     """The percentile `share` (0 to 1) of the recent values of the distributions `names` in `sim.meters`."""
@@ -60,11 +58,7 @@ class Ratio:
             distribution = sim.meters.distributions.get(name)
             return (distribution.total, distribution.count) if distribution else (0, 0)
 
-        return _Mean(totals)
-
-
-class _Mean(Ratio):
-    """The mean of a distribution, which has a value for each piece of finished work."""
+        return cls(totals)
 
 
 Recent = Ratio | Callable[[Any], float | None]  # not `Simulation`, which `inspect.signature` could not resolve
@@ -85,11 +79,6 @@ def recent_value(sim: Simulation, spec: MetricSpec) -> float | None:
         # the window. Other ratios, such as a profit margin, have no bounds.
         return min(1.0, max(0.0, value))
     return value
-
-
-def is_delay(spec: MetricSpec) -> bool:
-    """Return whether the metric's recent value describes the work that finished in the window, as a latency does."""
-    return spec.recent is not None and (spec.unit in TIME_UNITS or isinstance(spec.recent, Percentile | _Mean))
 
 
 def recent_values(sim: Simulation) -> dict[str, float | None]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec import Struct
 
@@ -42,6 +42,20 @@ class Harm(Struct, frozen=True):
             raise ScenarioError("Harm.count must be a whole number")
 
 
+class Fork(NamedTuple):
+    """A time in which agents followed different branches of a chain.
+
+    Attributes:
+        start: The time (µs) at which the second branch got its first block.
+        end: The time (µs) at which the last agent left the losing branch; None while the fork lasts.
+        reverted: The most blocks that an agent has reverted to leave it.
+    """
+
+    start: int
+    end: int | None = None
+    reverted: int = 0
+
+
 class Work(Struct, frozen=True):
     """The work of a run at one moment, as in "24 requests committed, 2 unfinished".
 
@@ -56,8 +70,8 @@ class Work(Struct, frozen=True):
             @liveness(work=measure_work)
             def requests_commit(self, sim): ...
 
-    `noun` and `verb` name the work in a stall ("no request committed for 24 s"), and in the cost of a fault ("11
-    requests fewer").
+    `noun` and `verb` name the work in a stall ("no request committed for 24 s"). After a fault, Metrics compares the
+    work with that of the run without the fault ("11 requests behind").
 
     Without such a function, the work is the operations that clients record with `ctx.invoked`. If there are none, it is
     the metrics with `counts_operations=True`, and work waits while a liveness invariant is pending.
@@ -74,6 +88,8 @@ class Work(Struct, frozen=True):
         harms: The counts of failed work and of frauds, the worst first, such as `Harm("request", "timed out", 3)`. The
             verdict on a fault compares them.
         delay: The name of the distribution in `sim.meters` that has the seconds for which each unit has waited.
+        forks: The latest forks, as `Fork`, if the work is the blocks of a chain.
+        why_missed: The reason, as a clause, why work that a fault has prevented is not done later.
     """
 
     noun: str
@@ -83,6 +99,8 @@ class Work(Struct, frozen=True):
     longest_gap: float = 0.0
     harms: tuple[Harm, ...] = ()
     delay: str = ""
+    forks: tuple[Fork, ...] = ()
+    why_missed: str = ""
 
     def __post_init__(self) -> None:
         if not isinstance(self.done, int) or not isinstance(self.waiting, int | None):

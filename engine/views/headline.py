@@ -40,10 +40,11 @@ ENDED = 60
 COST = 58  # the cost of a repaired fault
 ACTED = 57  # the first action of a Byzantine behaviour
 COST_SO_FAR = 35  # the cost of an active fault, which the scenario's warnings explain better
+RECOVERY = 34  # the effect of a fault on the work; a warning of the scenario follows it
 NEWS = 30  # a recent key event
 ATTACK = 29  # what an attack has achieved so far, in the words of its scenario
 WAITING = 28  # a Byzantine behaviour that has not acted yet
-NO_COST = 25
+NO_COST = 25  # a fault that has no effect on the work at present
 QUIET = 0
 
 DISPLAY_TIME_S = 3.0  # real seconds at the default speed for which a key event stays in the status line
@@ -166,7 +167,7 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
     cause = max(filter(_is_warning, own), key=attrgetter("rank"), default=None)
     causes = [] if cause is None else [text for text in cause.texts if not has_bar(text)]
     if stall is not None:
-        work, duration = stall.work, _format_stall_duration(stall.duration)
+        work, duration = stall.work, format_stall_duration(stall.duration)
         brief = f"Stalled: no {work.noun} {work.verb} for {duration}"
         full = f"{brief}, {work.waiting:,} unfinished" if work.waiting else brief
         shortest = f"Stalled for {duration}"
@@ -179,7 +180,7 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
         if end_reason(sim):
             full = f"{brief} ({stuck.detail}), and no events are left"
         else:
-            brief = f"Stalled: {invariant} pending for {_format_stall_duration(sim.now - stuck.time)}"
+            brief = f"Stalled: {invariant} pending for {format_stall_duration(sim.now - stuck.time)}"
             full = f"{brief} ({stuck.detail})"
     else:
         return
@@ -191,7 +192,8 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
     yield Headline(texts, "bad", STALLED, answer, index, invariant)
 
 
-def _format_stall_duration(duration: int) -> str:
+def format_stall_duration(duration: int) -> str:
+    """Format a `duration` (µs) that is still growing. It is rounded down."""
     seconds = duration / SECOND
     return f"{int(seconds):,} s" if seconds >= WHOLE_SECONDS_FROM else f"{floor(10 * seconds) / 10:.1f} s"
 

@@ -1,4 +1,4 @@
-"""Adds details to the rows of the Metrics pane: values for other periods, lists of entries and histograms."""
+"""Adds details to the rows of the Metrics pane: values for the whole run, lists of entries and histograms."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from engine.base.viewdata.panes import Histogram, MetricView
 from engine.declarations.metric_rows import (
     metric_views,
 )
-from engine.declarations.recent import Percentile, is_delay, recent_value
+from engine.declarations.recent import Percentile
 from engine.runtime.observers.meters import Distribution
 
 if TYPE_CHECKING:
@@ -32,26 +32,6 @@ def with_whole_run(sim: Simulation, rows: Sequence[MetricView], names: Collectio
     return tuple(
         [replace(views[row.name], label=row.label, cumulative=True) if row.name in views else row for row in rows]
     )
-
-
-def with_delays_since_fault(sim: Simulation, rows: Sequence[MetricView]) -> tuple[MetricView, ...]:
-    """Return `rows` with delays that count only the work that has finished since the latest fault period began.
-
-    The earlier work is the same with and without the fault, and would hide the difference. A value that the scenario's
-    `metric_views` has replaced stays as it is.
-    """
-    if not sim.meters.window_includes_fault(sim.now):
-        return tuple(rows)
-    delays = {spec.name: spec for spec in sim.scenario.metrics if is_delay(spec)}
-
-    def recent_text(row: MetricView) -> str:
-        return format_metric(recent_value(sim, delays[row.name]), percent=row.is_share)
-
-    names = {row.name for row in rows if row.window and row.name in delays and row.value == recent_text(row)}
-    with sim.meters.since_fault(sim.now):
-        return tuple(
-            [replace(row, value=recent_text(row), since_fault=True) if row.name in names else row for row in rows]
-        )
 
 
 def series_name(sim: Simulation, row: str) -> str:

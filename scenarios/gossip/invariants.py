@@ -31,7 +31,8 @@ def measure_work(sim: Simulation) -> Work:
     waiting = cluster.live_count(sim) - informed if is_spreading else 0
     falsified = sim.meters.value("falsified deliveries")
     done, harms = sim.meters.value("deliveries") - falsified, (Harm("delivery", "falsified", falsified, is_fraud=True),)
-    return Work("delivery", "made", done, waiting, LONGEST_EXPONENTIAL * params.interval, harms)
+    gap = LONGEST_EXPONENTIAL * params.interval
+    return Work("delivery", "made", done, waiting, gap, harms, why_missed="agents skipped a version")
 
 
 class GossipInvariants(Scenario):

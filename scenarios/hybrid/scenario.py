@@ -22,6 +22,7 @@ from scenarios.hybrid.params import HybridParams
 from scenarios.hybrid.protocol import PROTOCOL
 from scenarios.hybrid.tutorials import EXPERIMENTS
 from scenarios.pow.chain import BlockRecord
+from scenarios.pow.forks import latest_forks
 from scenarios.pow.invariants import MAX_WAIT_BLOCKS, count_harms
 from scenarios.pow.miner import Miner
 from scenarios.pow.notes import Adopted, Found
@@ -35,7 +36,8 @@ def measure_work(sim: Simulation) -> Work:
     params, node = sim.params, cluster.canonical_node(sim)
     waiting = 0 if sim.scenario.is_enough(sim) else node.tree.tip.height - node.final.height or None
     gap = (LONGEST_EXPONENTIAL + 2 * (params.min_finality_lag + params.checkpoint_every)) * params.interval
-    return Work("block", "finalized", node.final.height, waiting, gap, count_harms(sim), delay="finality delay")
+    harms, forks = count_harms(sim), latest_forks(sim)
+    return Work("block", "finalized", node.final.height, waiting, gap, harms, delay="finality delay", forks=forks)
 
 
 class Hybrid(ProofOfWork):

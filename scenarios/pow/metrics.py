@@ -21,6 +21,7 @@ from engine.views.main_metrics import with_secondary
 from scenarios.pow import cluster, notes
 from scenarios.pow.chain import expected_hashes, short_id
 from scenarios.pow.cluster import miner, miners
+from scenarios.pow.forks import record_end_of_fork
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
 
@@ -116,6 +117,7 @@ class PowMetrics(Scenario):
             data: notes.LeftBranch = noted.data
             sim.meters.count("reorgs")
             sim.meters.gauge("max reorg depth", max(data.depth, sim.meters.gauges.get("max reorg depth", 0)))
+            record_end_of_fork(sim, miner(sim, noted.agent), data.depth)
             if sim.trace.is_first(noted, "left", "joined"):
                 times = sim.meters.count(f"reorgs of {data.depth}")
                 node = miner(sim, noted.agent)

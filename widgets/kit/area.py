@@ -68,17 +68,22 @@ class Area:
                 cells[y][x], inks[y][x] = glyph, ink
             self._crests[x] = y
 
+    def hatch(self, glyph: str) -> None:
+        """Draw the full cells so far as `glyph`. They look the same in colour, and without it differ from a later fill."""
+        for row in self.sheet.cells:
+            row[self.left :] = [glyph if cell == EIGHTHS[8] else cell for cell in row[self.left :]]
+
     def shade_tolerance(self, values: Sequence[float], share: float = 1.0) -> None:
         """Lighten the background within `THEORY_TOLERANCE` of the predicted `values`."""
         for x, value in self._columns(values, share):
-            first, last = (self._row(value * (1 + side)) for side in (THEORY_TOLERANCE, -THEORY_TOLERANCE))
+            first, last = (self.row_of(value * (1 + side)) for side in (THEORY_TOLERANCE, -THEORY_TOLERANCE))
             self.sheet.set_background(x, first, 1, last - first + 1, "plain~4")
 
     def shade_range(self, lows: Sequence[float], highs: Sequence[float], share: float = 1.0) -> None:
         """Shade the range between two series, both inside and outside the filled area."""
         cells, inks = self.sheet.cells, self.sheet.inks
         for (x, low), (_, high) in zip(self._columns(lows, share), self._columns(highs, share), strict=False):
-            for y in range(self._row(high), self._row(low) + 1):
+            for y in range(self.row_of(high), self.row_of(low) + 1):
                 if cells[y][x] == EIGHTHS[8]:
                     cells[y][x], inks[y][x] = RANGE_GLYPH_FILLED, _lighter(inks[y][x])
                 elif cells[y][x] == " ":
@@ -125,7 +130,8 @@ class Area:
                 for below in range(y + 1, crest):
                     self.sheet.put(x, below, "┊", f"{tone}~2")
 
-    def _row(self, value: float) -> int:
+    def row_of(self, value: float) -> int:
+        """Return the row, counted from the top, that has the height of `value`."""
         return self.height - 1 - min(self.height - 1, int(self.height * self._fraction(value)))
 
 

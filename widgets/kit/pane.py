@@ -152,6 +152,13 @@ class Pane(Drawing):
             self._active_view = view
             self._redraw_title_bar()
 
+    def set_views(self, views: tuple[str, ...], active: str) -> None:
+        """List `views` in the title bar, and highlight the `active` one."""
+        if views != self.views:
+            self.views = views
+            self._redraw_title_bar()
+        self.set_active_view(active)
+
     def focus(self, scroll_visible: bool = True) -> Self:
         """Focus the first visible child that accepts keys."""
         for child in self.query("*"):

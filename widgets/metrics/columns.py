@@ -9,7 +9,7 @@ from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN
 from engine.base.viewdata.panes import MetricView
 from widgets.kit.text import cells, clean
 from widgets.metrics.pairs import DIVIDER
-from widgets.metrics.values import MAX_SYMBOL_LENGTH, SINCE_FAULT, full_label, with_unit
+from widgets.metrics.values import MAX_SYMBOL_LENGTH, full_label, with_unit
 
 THEORY = " theory "
 MIN_TEXT_WIDTH = 14  # cells for a label and its value
@@ -93,7 +93,6 @@ def fit_columns(needed: Widths, width: int) -> Widths:
     if control:
         text += reserve_column(max(0, min(needed.short_text + is_narrow - text, rest)), 0)  # one more for a unit
         control += reserve_column(min((NARROW_CONTROL_WIDTH if is_narrow else TITLED_CONTROL_WIDTH) - control, rest), 0)
-        text += reserve_column(min(needed.short_text + 1 + len(SINCE_FAULT) - text, rest), 0)
     spark = reserve_column(1 + len(TREND) if control else MIN_SPARKLINE_WIDTH, 1)
     text += reserve_column(max(0, min(needed.short_text - text, rest)), 0)
     text += reserve_column(max(0, min(needed.text - text, rest)), 0)

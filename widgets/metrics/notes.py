@@ -16,13 +16,13 @@ def window_names(metrics: Sequence[MetricView]) -> list[str]:
 def window_titles(metrics: Sequence[MetricView], *, marks_totals: bool = True) -> list[str]:
     """Return the ways to name the recent window in the title bar, longest first, or only "" if there is none.
 
-    `last 3s` would seem to cover a total that is not marked `so far`. Unlike it, `3s avg` cannot describe a total.
+    `last 3s` would seem to cover a total that is not marked `so far`. The shorter forms say what they cover.
     """
     names = window_names(metrics)
     if not names:
         return [""]
     lengths = "/".join([name.removeprefix("last ") for name in names])
-    brief = [f"{lengths} avg", lengths]
+    brief = [f"rates: {' or '.join(names)}", f"rates {lengths}"]
     return [" or ".join(names), *brief] if marks_totals else brief
 
 

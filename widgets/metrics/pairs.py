@@ -11,13 +11,13 @@ from typing import NamedTuple
 
 from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
-from widgets.kit.digits import MULTIPLES
+from widgets.kit.digits import MULTIPLES, FormattedNumber, parse_number
 from widgets.kit.text import clean
 from widgets.metrics.values import append_unit, value_forms
 
 DIVIDER = " │ "  # between the run's value and the value without the fault
 SAME = "same"  # instead of a value without the fault that equals the run's
-_NUMBER = re.compile(r"(-?[0-9][0-9,]*(?:\.([0-9]+))?)(%?)")
+WIDE_RATIO = 1.25
 
 Pair = tuple[str, str]
 
@@ -32,24 +32,13 @@ class PairForms(NamedTuple):
     coarse: tuple[Pair, ...] = ()
 
 
-class _Number(NamedTuple):
-    value: float
-    decimals: int
-    suffix: str
-
-    @property
-    def known_decimals(self) -> float:
-        """The decimals that can be written without inventing a digit. `format_metric` omits only zeros."""
-        if not self.decimals:
-            return math.inf
-        is_small = 0 < abs(self.value) < 0.01  # it has two significant digits
-        return max(self.decimals, 1 - math.floor(math.log10(abs(self.value)))) if is_small else self.decimals
-
-    def format(self, places: int, size: float = 1, letter: str = "") -> str:
-        """Return the number in multiples of `size`. One that would read as zero is written as `<0.01`."""
-        if self.value > 0 and not round(self.value / size, places):
-            return f"<{10**-places:.{places}f}{letter}{self.suffix}"
-        return f"{self.value / size:z,.{places}f}{letter}{self.suffix}"
+def differ_widely(own: str, other: str) -> bool:
+    """Return whether two formatted values differ by more than luck usually makes them."""
+    first, second = parse_number(own), parse_number(other)
+    if first is None or second is None:
+        return own != other
+    low, high = sorted([abs(first.value), abs(second.value)])
+    return high > WIDE_RATIO * low
 
 
 def control_forms(metric: MetricView) -> PairForms:
@@ -62,7 +51,7 @@ def control_forms(metric: MetricView) -> PairForms:
 def pair_forms(own: str, other: str, unit: str) -> PairForms:
     """Return the ways to write two formatted values of one metric. They lose digits first, and then their units."""
     own, other = clean(own), clean(other)
-    first, second = _parse(own), _parse(other)
+    first, second = parse_number(own), parse_number(other)
     separate = list(product(value_forms(own), value_forms(other)))
     if own == other == NO_VALUE:
         return PairForms(tuple([(text, text) for text in value_forms(own)]))
@@ -74,19 +63,29 @@ def pair_forms(own: str, other: str, unit: str) -> PairForms:
     return PairForms(_with_and_without_unit([exact, *precise], unit), _with_and_without_unit(coarse, unit))
 
 
-def _parse(text: str) -> _Number | None:
-    match = None if text == NO_VALUE else _NUMBER.fullmatch(text)
-    return match and _Number(float(match[1].replace(",", "")), len(match[2] or ""), match[3])
+def _known_decimals(number: FormattedNumber) -> float:
+    """Return the decimals that can be written without inventing a digit. `format_metric` omits only zeros."""
+    if not number.decimals:
+        return math.inf
+    is_small = 0 < abs(number.value) < 0.01  # it has two significant digits
+    return max(number.decimals, 1 - math.floor(math.log10(abs(number.value)))) if is_small else number.decimals
 
 
-def _in_one_format(first: _Number, second: _Number) -> Iterator[Pair]:
+def _format(number: FormattedNumber, places: int, size: float = 1, letter: str = "") -> str:
+    """Return `number` in multiples of `size`. One that would read as zero is written as `<0.01`."""
+    if number.value > 0 and not round(number.value / size, places):
+        return f"<{10**-places:.{places}f}{letter}{number.suffix}"
+    return f"{number.value / size:z,.{places}f}{letter}{number.suffix}"
+
+
+def _in_one_format(first: FormattedNumber, second: FormattedNumber) -> Iterator[Pair]:
     """Yield both numbers with all their digits, and then with ever fewer."""
-    decimals = int(min(max(first.decimals, second.decimals), first.known_decimals, second.known_decimals))
+    decimals = int(min(max(first.decimals, second.decimals), _known_decimals(first), _known_decimals(second)))
     for places in range(decimals, -1, -1):
-        yield first.format(places), second.format(places)
+        yield _format(first, places), _format(second, places)
     for (size, letter), places in product(MULTIPLES, (1, 0)):
         if max(abs(first.value), abs(second.value)) >= size:
-            yield first.format(places, size, letter), second.format(places, size, letter)
+            yield _format(first, places, size, letter), _format(second, places, size, letter)
 
 
 def _is_precise(pair: Pair) -> bool:
@@ -97,5 +96,4 @@ def _is_precise(pair: Pair) -> bool:
 
 def _with_and_without_unit(pairs: list[Pair], unit: str) -> tuple[Pair, ...]:
     with_unit = [(append_unit(own, unit), append_unit(other, unit)) for own, other in pairs]
-    with_one_unit = [(append_unit(own, unit), other) for own, other in pairs]
-    return tuple(dict.fromkeys([*with_unit, *with_one_unit, *pairs]))
+    return tuple(dict.fromkeys([*with_unit, *pairs]))

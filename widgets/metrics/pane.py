@@ -1,4 +1,4 @@
-"""The Metrics pane: a table with one row per metric, or charts."""
+"""The Metrics pane: a table with one row per metric, charts, or after a fault the chart of its effect."""
 
 from __future__ import annotations
 
@@ -10,16 +10,21 @@ from textual.message import Message
 from textual.reactive import reactive
 
 from engine.base.viewdata.panes import FigureView, MetricView
+from engine.base.viewdata.recovery import RecoveryView
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
 from widgets.metrics.charts import MIN_CHART_WIDTH, MIN_PANE_HEIGHT, MetricCharts, all_charts_fit
 from widgets.metrics.detail import MetricDetail
 from widgets.metrics.notes import window_titles
+from widgets.metrics.recovery import MIN_RECOVERY_HEIGHT, MIN_RECOVERY_WIDTH, RecoveryChart
 from widgets.metrics.table import MetricTable
 
 TABLE, CHARTS = VIEWS = ("table", "charts")
+FAULT = "fault"  # a third view, while there is a recovery to show
 MAX_MAIN_METRICS = 6
 ROOMY_WIDTH, ROOMY_HEIGHT = 60, 12  # from this size on, charts are the default if the main metrics all fit
+
+_Body = MetricCharts | MetricTable | MetricDetail | RecoveryChart
 
 
 def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> tuple[MetricView, ...]:
@@ -36,19 +41,20 @@ class MetricsPane(Pane):
     Until the user picks a view, the pane shows the table, and charts when it is large, zoomed or `prefers_charts`.
     Zoomed charts show the selected metric alone. A pane too small for charts always shows the table.
     Unless it is zoomed or `prefers_charts` is set, the pane shows only the main metrics (see `main_metrics`).
+    Each fault opens the chart of its effect, unless the pane `prefers_charts` or has a filter.
     """
 
     PANE_TITLE: ClassVar[str] = "Metrics"
     CORNER_MIN_WIDTH: ClassVar[int] = 24
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("v", "next_view", "View", show=False, id="metrics.face", tooltip="Switch between table and charts"),
+        Binding("v", "next_view", "View", show=False, id="metrics.face", tooltip="Switch to the next view"),
     ]
 
     class Selected(Message):
         """The user selected another metric."""
 
     view_name: reactive[str] = reactive(VIEWS[0], repaint=False, init=False)
-    """The current view: table or charts."""
+    """The view of the metrics: table or charts. The chart of a fault covers it."""
 
     def __init__(
         self, *, number: int | None = 4, name: str | None = None, id: str | None = None, classes: str | None = None
@@ -56,15 +62,17 @@ class MetricsPane(Pane):
         self.charts = MetricCharts()
         self.table = MetricTable()
         self.detail = MetricDetail()
-        self.charts.display = self.detail.display = False
+        self.recovery = RecoveryChart()
+        self.charts.display = self.detail.display = self.recovery.display = False
         self.prefers_charts = False
         self.zoom_key = "z"  # for the hint that a zoomed pane shows more
         self._metrics: tuple[MetricView, ...] = ()
         self._selected_name = ""  # empty until the user selects a metric, although a cursor is always drawn
         self._user_chose_view = False
-        super().__init__(
-            self.charts, self.table, self.detail, number=number, views=VIEWS, name=name, id=id, classes=classes
-        )
+        self._recovery_view: RecoveryView | None = None
+        self._chosen_for_fault: tuple[int, bool] | None = None  # a fault's time, and whether the user wants its chart
+        bodies = self.charts, self.table, self.detail, self.recovery
+        super().__init__(*bodies, number=number, views=VIEWS, name=name, id=id, classes=classes)
 
     @property
     def selected_metric(self) -> MetricView | None:
@@ -78,12 +86,49 @@ class MetricsPane(Pane):
         """Select the metric with this name without posting a message."""
         self.charts.selected_metric = self._selected_name = name
 
-    def show(self, metrics: tuple[MetricView, ...]) -> None:
-        """Draw `metrics`."""
-        self._metrics = metrics
+    def show(self, metrics: tuple[MetricView, ...], recovery: RecoveryView | None = None) -> None:
+        """Draw `metrics`, or the `recovery` from the latest fault."""
+        self._metrics, self._recovery_view = metrics, recovery
+        self._redraw()
+
+    def _redraw(self) -> None:
         self._update_visible_body()
-        self._visible_body.show(self._listed)
+        self._draw_body()
         self._update_corner()
+
+    def _draw_body(self) -> None:
+        body = self._visible_body
+        if isinstance(body, RecoveryChart):
+            body.show(self._recovery_view)
+        else:
+            body.show(self._listed)
+
+    @property
+    def shown_view(self) -> str:
+        """The name of the view on the screen. Setting it counts as the user's choice."""
+        return FAULT if self._shows_recovery else self.view_name
+
+    @shown_view.setter
+    def shown_view(self, name: str) -> None:
+        if self._recovery_view is not None:
+            self._chosen_for_fault = self._recovery_view.start, name == FAULT
+        if name != FAULT:
+            self._user_chose_view = True
+            self.view_name = name
+        self._redraw()
+
+    @property
+    def _has_recovery(self) -> bool:
+        fits = self.size.width >= MIN_RECOVERY_WIDTH and self.size.height >= MIN_RECOVERY_HEIGHT
+        return fits and self._recovery_view is not None
+
+    @property
+    def _shows_recovery(self) -> bool:
+        if self._recovery_view is None or not self._has_recovery:
+            return False
+        if self._chosen_for_fault and self._chosen_for_fault[0] == self._recovery_view.start:
+            return self._chosen_for_fault[1]
+        return not (self.prefers_charts or self.filter_summary)
 
     def pin(self, names: tuple[str, ...]) -> None:
         """Show these metrics first from the next frame on, because a tutorial refers to them."""
@@ -106,13 +151,13 @@ class MetricsPane(Pane):
         return main_metrics(self._metrics, self.table.pinned)
 
     @property
-    def _visible_body(self) -> MetricCharts | MetricTable | MetricDetail:
-        return next(body for body in (self.detail, self.table, self.charts) if body.display)
+    def _visible_body(self) -> _Body:
+        return next(body for body in (self.recovery, self.detail, self.table, self.charts) if body.display)
 
     def on_resize(self) -> None:
         """Switch to a view that fits."""
         super().on_resize()
-        self.show(self._metrics)
+        self._redraw()
 
     def validate_view_name(self, view_name: str) -> str:
         """Replace an unknown view name with the default."""
@@ -120,11 +165,10 @@ class MetricsPane(Pane):
 
     def watch_view_name(self, view_name: str) -> None:
         """Show the named view."""
-        self.set_active_view(view_name)
-        self.show(self._metrics)
+        self._redraw()
 
     def _update_visible_body(self) -> None:
-        """Show the table, the charts or the zoomed chart, and move the focus and the selection there."""
+        """Show the body of the current view, and move the focus and the selection there."""
         if not self._user_chose_view:
             is_compared = any(metric.rival for metric in self._metrics)
             width, height = self.size
@@ -135,16 +179,20 @@ class MetricsPane(Pane):
         self.charts.keeps_order = not self.prefers_charts
         is_table = self.view_name == TABLE or self.size.width < MIN_CHART_WIDTH or self.size.height < MIN_PANE_HEIGHT
         before = self._visible_body
-        wanted: MetricCharts | MetricTable | MetricDetail = self.table
-        if not is_table:
+        wanted: _Body = self.table
+        if self._shows_recovery:
+            wanted = self.recovery
+        elif not is_table:
             wanted = self.detail if self.zoomed else self.charts
+        self.set_views((FAULT, *VIEWS) if self._has_recovery else VIEWS, self.shown_view)
         if wanted is before:
             return
         focused = self.has_focus_within
         before.display = False
         wanted.display = True
-        wanted.show(self._listed)
-        wanted.selected_metric = self._selected_name
+        self._draw_body()
+        if not isinstance(wanted, RecoveryChart):
+            wanted.selected_metric = self._selected_name
         if focused:
             self.focus()
 
@@ -161,18 +209,16 @@ class MetricsPane(Pane):
     def watch_zoomed(self) -> None:
         """Switch to or from the zoomed chart."""
         if self.is_mounted:
-            self.show(self._metrics)
+            self._redraw()
 
     def action_next_view(self) -> None:
-        """Switch between the table and the charts."""
-        self._user_chose_view = True
-        self.view_name = VIEWS[(VIEWS.index(self.view_name) + 1) % len(VIEWS)]
+        """Switch to the next view."""
+        self.shown_view = self.views[(self.views.index(self.shown_view) + 1) % len(self.views)]
 
     def on_pane_view_selected(self, event: Pane.ViewSelected) -> None:
         """Switch to the view whose name was clicked."""
         event.stop()
-        self._user_chose_view = True
-        self.view_name = event.view
+        self.shown_view = event.view
 
     def on_metric_charts_count_changed(self, event: MetricCharts.CountChanged) -> None:
         """Update the number of visible charts in the title bar."""
@@ -191,6 +237,9 @@ class MetricsPane(Pane):
         self._update_corner()
 
     def _update_corner(self) -> None:
+        if self.recovery.display:
+            self.set_hint(self._compare_hint, "")
+            return
         if self.detail.display:
             self.set_hint("{} of {} · `↑``↓` Metric · `←``→` Time".format(*self.detail.selected_number_and_total))
             return

@@ -5,13 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar, NamedTuple
 
+from msgspec.structs import replace
 from textual.message import Message
 
 from engine.base.viewdata.formatting import NO_VALUE, NOT_READY, UNKNOWN, WHOLE_RUN
 from engine.base.viewdata.panes import ControlHeading, MetricView
 from widgets.kit.glyphs import CURSOR, DIFFERS, EQUAL
 from widgets.kit.line_list import LineList
-from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, fit_line, line_cells, wrap
+from widgets.kit.text import Line, cells, clean, clip, clip_lines, first_fitting, fit, fit_line, line_cells, wrap
+from widgets.metrics.chart import draw_chart
+from widgets.metrics.charts import AREA_TONE, has_changed
 from widgets.metrics.columns import (
     COMPARISON_SIGN_WIDTH,
     CONTROL_WIDTH,
@@ -24,12 +27,11 @@ from widgets.metrics.columns import (
     needed_columns,
 )
 from widgets.metrics.notes import luck_caveat, window_titles
-from widgets.metrics.pairs import DIVIDER, Pair, PairForms, control_forms, pair_forms
+from widgets.metrics.pairs import DIVIDER, Pair, PairForms, control_forms, differ_widely, pair_forms
 from widgets.metrics.sparkline import sparkline, two_sparklines
 from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, period_mark, value_forms, with_unit
 
-MIN_VALUE_WIDTH = 2
-MIN_ROWS = 3  # that remain when rows with long labels are left out
+MIN_PLOT_HEIGHT, MIN_PLOT_WIDTH = 3, 20  # a title and two lines
 
 
 class _RowText(NamedTuple):
@@ -55,8 +57,7 @@ class MetricTable(LineList):
         """The names of the metrics to list before the others. The first one is marked."""
         self.window_titles = [""]
         """The ways in which the title bar can name the recent window, longest first."""
-        self._given: tuple[MetricView, ...] = ()
-        self._metrics: tuple[MetricView, ...] = ()  # those that have a row
+        self._metrics: tuple[MetricView, ...] = ()
         self._widths = Widths()
         self._reported = self.window_titles, (0, 0)  # as of the latest `LayoutChanged`
         self._footer_lines: list[Line] = []
@@ -66,18 +67,21 @@ class MetricTable(LineList):
         if self.pinned:
             ranks = {name: rank for rank, name in enumerate(self.pinned)}
             metrics = tuple(sorted(metrics, key=lambda metric: ranks.get(metric.name, len(ranks))))
-        self._given = metrics
+        selected, self._metrics = self.selected_metric, metrics
+        names = [metric.name for metric in metrics]
+        if self.has_cursor and selected in names:
+            self.cursor = names.index(selected)
         self._update()
 
     @property
     def counts(self) -> tuple[int, int]:
         """The number of visible metrics and of all metrics."""
-        return min(self.rows, self.visible_rows), len(self._given)
+        return min(self.rows, self.visible_rows), len(self._metrics)
 
     @property
     def selected_metric(self) -> str:
         """The name of the metric under the cursor."""
-        return self._metrics[self.cursor].name if self.cursor is not None and self.cursor < self.rows else ""
+        return self._metrics[self.cursor].name if self.cursor is not None and self.cursor < len(self._metrics) else ""
 
     @selected_metric.setter
     def selected_metric(self, name: str) -> None:
@@ -101,7 +105,7 @@ class MetricTable(LineList):
 
     def _update(self) -> None:
         margins = self.header, self.footer
-        needed = needed_columns(self._given)
+        needed = needed_columns(self._metrics)
         self._lay_out(fit_columns(needed, self.size.width - 2))
         if self.rows > self.visible_rows and self._widths.sparkline:  # keep the sparklines off the scroll bar
             self._lay_out(fit_columns(needed, self.size.width - 3))
@@ -116,36 +120,29 @@ class MetricTable(LineList):
 
     def _lay_out(self, widths: Widths) -> None:
         self._widths = widths
-        self._list_metrics()
+        self.rows = len(self._metrics)
+        if self.rows:
+            self.cursor = min(self.cursor or 0, self.rows - 1)
         marks_totals = all(_row_text(metric, widths).mark for metric in self._metrics if metric.cumulative)
         self.window_titles = window_titles(self._metrics, marks_totals=marks_totals)
         header = 1 if widths.control else 0
         self._footer_lines = self._draw_footer_lines(header)
         self.header, self.footer = header, len(self._footer_lines)
 
-    def _list_metrics(self) -> None:
-        """Leave out the metrics whose labels have no room beside the control's values, and keep the selection."""
-        selected, metrics = self.selected_metric, self._given
-        if self._widths.control:
-            room = self._widths.text - 1 - MIN_VALUE_WIDTH
-            fitting = tuple([one for one in metrics if cells(clean(one.label)) <= room or one.name in self.pinned])
-            metrics = fitting if len(fitting) >= MIN_ROWS else metrics
-        self._metrics = metrics
-        self.rows = len(metrics)
-        if metrics:
-            position = min(self.cursor or 0, self.rows - 1)
-            names = [metric.name for metric in metrics] if self.has_cursor else []
-            self.cursor = names.index(selected) if selected in names else position
-
     def _draw_footer_lines(self, header: int) -> list[Line]:
-        """Return the caveat about luck, or with the focus the description of the selected metric."""
+        """Return the caveat about luck, or with the focus the description of the selected metric, or else a plot."""
         width, height = self.size.width - 1, self.size.height
         free = height - header - self.rows
         selected = self._metrics[self.cursor or 0] if self.has_cursor and self.selected_metric else None
         caveat = luck_caveat(self._metrics) if header and selected is None else ()
-        texts = [_first_that_fits(caveat, width)] if caveat else []
-        if selected is None and free > len(texts) and (left_out := len(self._given) - self.rows):
-            texts.insert(0, f"+{left_out} more")
+        texts = [_fitting(caveat, width)] if caveat else []
+        if selected is None and not texts and free >= MIN_PLOT_HEIGHT and width >= MIN_PLOT_WIDTH:
+            plotted = next(filter(has_changed, self._metrics), None)
+            return (
+                []
+                if plotted is None or plotted.rival
+                else draw_chart(replace(plotted, marks=()), AREA_TONE, width, free)
+            )
         if selected is not None:
             lines = wrap(clean(selected.description), max(10, width - 1))
             texts += clip_lines(lines, max(1, height // 4, free - len(texts)), width - 1)
@@ -158,7 +155,7 @@ class MetricTable(LineList):
         """Return the titles of the two columns of values."""
         heading = self._metrics[0].control_heading
         if heading.problem:
-            return [(f" {_first_that_fits(heading.problem, width - 1)}", "warn")]
+            return [(f" {_fitting(heading.problem, width - 1)}", "warn")]
         return _control_titles(heading, self._widths)
 
     def placeholder(self) -> str:
@@ -220,7 +217,7 @@ def _control_titles(heading: ControlHeading, widths: Widths) -> Line:
     divider = (" / ", "dim") if overhang or _divider(widths) != DIVIDER else (DIVIDER, "faint")
     room = widths.text - overhang  # titles that are not above their columns form a legend
     label = fit(heading.label, widths.control + overhang - len(DIVIDER), "right")
-    titles = [(fit(_first_that_fits(names, room), 1 + room, "right"), "dim"), divider, (label, "dim")]
+    titles = [(fit(_fitting(names, room), 1 + room, "right"), "dim"), divider, (label, "dim")]
     if widths.sparkline:
         titles.append((TREND.rjust((widths.unit and widths.unit + 1) + 1 + widths.sparkline), "dim"))
     return titles
@@ -231,8 +228,8 @@ def _without_start(line: Line, count: int) -> Line:
     return [(character, ink) for text, ink in line for character in text][count:]
 
 
-def _first_that_fits(texts: Sequence[str], width: int) -> str:
-    return next((text for text in map(clean, texts) if cells(text) <= width), clip(texts[-1], width))
+def _fitting(texts: Sequence[str], width: int) -> str:
+    return first_fitting(map(clean, texts), width, clip(texts[-1], width))
 
 
 def _row_text(metric: MetricView, widths: Widths) -> _RowText:
@@ -262,11 +259,11 @@ def _fit_pair(forms: PairForms, own_width: int, other_width: int) -> Pair:
 
 
 def _format_control(metric: MetricView, text: _RowText, widths: Widths) -> Line:
-    """Return the value and the value without the fault. Values that differ are bold."""
-    differs = metric.control not in ("", NOT_READY, UNKNOWN, metric.value)
+    """Return the value and the value without the fault. Values that differ widely are bold."""
+    differs = metric.control not in ("", NOT_READY, UNKNOWN) and differ_widely(metric.value, metric.control)
     divider = _divider(widths)
     return [
-        (text.value, "title!" if differs else _value_ink(metric)),
+        (text.value, "title!" if differs else "dim" if metric.value == NO_VALUE else "plain"),
         (divider, "faint"),
         (fit(text.other, widths.control - len(divider), "right"), "title" if differs else "dim"),
     ]

@@ -9,7 +9,6 @@ from widgets.kit.text import clean
 
 MAX_SYMBOL_LENGTH = 2  # a unit this short, such as s or /s, always follows its value
 MIN_LABEL_WIDTH = 6  # a value does not shorten its label further
-SINCE_FAULT = "since fault"
 NO_DATA = ("no data", "n/a")
 
 
@@ -25,9 +24,7 @@ def long_unit(metric: MetricView) -> str:
 
 
 def period_mark(metric: MetricView) -> str:
-    """Return a blank and the time that the value covers, if that is the whole run or the time since the fault."""
-    if metric.since_fault:
-        return f" {SINCE_FAULT}"
+    """Return a blank and `so far` if the value covers the whole run."""
     return f" {WHOLE_RUN}" if metric.cumulative else ""
 
 

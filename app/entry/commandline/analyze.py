@@ -120,7 +120,8 @@ def _format_result(recording: Recording, label: str, sim: Simulation, findings: 
     data = _result_data(recording, sim, findings, costs)
     failures = format_table(_failure_rows(data))
     shown = [one for period in costs for one in period["verdicts"] if one["unknown"] != NO_WORK]
-    verdicts = [(f"{one['time']:.3f}s", one["text"]) for one in shown]
+    shown += [period["recovery"] for period in costs if period["recovery"]]
+    verdicts = [(f"{one['time']:.3f}s", one["text"]) for one in sorted(shown, key=lambda one: one["time"])]
     unseen = format_table([("! warning", f"{one['text']}. {one['remedy']}.") for one in data.get("blind_spots", ())])
     coverage = describe_coverage(recording, sim)
     sections = title, failures, format_table(verdicts, right=[0]), coverage, unseen, format_table(rows, right=[0])

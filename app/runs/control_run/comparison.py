@@ -17,7 +17,6 @@ from engine.base.errors import CommandError
 from engine.base.viewdata.formatting import NO_FAULT
 from engine.base.viewdata.panes import AgentsView, MetricView
 from engine.runtime.observers.fault_log import FaultPeriodLog
-from engine.views.metrics import with_delays_since_fault
 
 
 class RunAndControl(TwoBranches):
@@ -65,7 +64,7 @@ class ControlFramer(BranchesFramer):
     def metrics(self) -> tuple[MetricView, ...]:
         """Return the run's metrics with the control's column, whichever side is selected."""
         run = self.sims[0]
-        rows = with_delays_since_fault(run, run.declared.metric_views(run))
+        rows = tuple(run.declared.metric_views(run))
         return with_control(rows, self._runs.control, self._runs.heading)
 
 

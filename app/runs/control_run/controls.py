@@ -1,21 +1,28 @@
-"""The control runs of a run: which one must stand where, and the verdict on each fault period."""
+"""The control runs of a run: which one must stand where, and the verdict and the recovery of each fault period."""
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from functools import cached_property
 
+from app.runs.control_run.recovery import Reading, RecoveryTracker
 from app.runs.control_run.run import ControlRun
+from app.runs.control_run.story import Story
 from app.runs.control_run.verdicts import Pair, Verdict, judge
 from app.runs.rewinding.history import History
+from engine.base.duration import NEVER
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.work import work_of
 from engine.runtime.event_loop import FinishedCheckError
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_log import Assessment, FaultPeriod, SharedMoment
 from engine.runtime.observers.totals import RunTotals, totals_of
+from engine.runtime.observers.work_trail import MAX_STEPS, point_of
 from engine.simulation import Simulation
 from engine.views.headline import end_reason
 
 MAX_KEPT = 2  # control runs in memory: the current one, and one that is being completed for its verdict
+STEPS_AT_ONCE = 20  # by which a control advances before it checks whether the recovery is over
 
 _Key = tuple[int, int]
 """A branch number and `FaultPeriod.events`. A branch only grows, so whatever has such a key stays valid."""
@@ -39,6 +46,8 @@ class ControlRuns:
         self._runs: dict[_Key, ControlRun] = {}  # the least recently used first
         self._control_totals: dict[_Key, dict[SharedMoment, RunTotals | str]] = {}  # or why there are none
         self._final: dict[_Key, list[Verdict]] = {}  # of the periods that have ended
+        self._trackers: dict[_Key, RecoveryTracker | None] = {}  # None if the scenario measures no work
+        self._failed_at: dict[_Key, int] = {}  # the earliest time (µs) at which a control is known to have a problem
 
     @property
     def sim(self) -> Simulation:
@@ -49,14 +58,15 @@ class ControlRuns:
     def current(self) -> ControlRun | None:
         """The control whose values are worth showing now, wherever it stands; None if there is none.
 
-        After a repair, the two runs drift apart by luck. The control then counts while the run is stalled, and
-        otherwise for no longer than the fault lasted.
+        After a repair, the two runs drift apart by luck. The control then counts until the recovery is over, while the
+        run is stalled, and otherwise for no longer than the fault lasted.
         """
-        sim, period = self._history.sim, self._log.open_period
-        if period is None:
+        if not self._log.periods:
             return None
+        sim, period = self._history.sim, self._log.periods[-1]
         is_recent = sim.now - period.repaired <= period.repaired - period.start.time
-        return self._control_of(period) if is_recent or stall_of(sim) else None
+        counts = self._is_recovering(period) or (period.end is None and (is_recent or stall_of(sim)))
+        return self._control_of(period) if counts else None
 
     @property
     def has_caught_up(self) -> bool:
@@ -71,8 +81,8 @@ class ControlRuns:
 
     @property
     def has_missing_verdict(self) -> bool:
-        """Whether a control has yet to reach an assessment."""
-        return self._next_to_compare() is not None
+        """Whether a control has yet to reach an assessment, or a reading of a recovery."""
+        return self._next_to_complete() is not None
 
     @property
     def latest_time(self) -> int:
@@ -95,6 +105,42 @@ class ControlRuns:
             self._final[key] = verdicts
         return verdicts
 
+    def story(self, period: FaultPeriod) -> Story | None:
+        """Return the recovery of `period` as of now, or as of its end or the next period if that came first.
+
+        Return None if the scenario measures no work, or if the control is behind or has a problem.
+        """
+        sim, tracker, work = self.sim, self._tracker_of(period), work_of(self.sim)
+        if tracker is None or work is None or self._has_missing_reading(period):
+            return None
+        end = self._end_of(period)
+        states = tracker.states_before(end)
+        if states[-1].is_final:
+            return Story(period, states[:-1], states[-1], work, self._luck)
+        if tracker.next_time < end:  # the control has failed, or `MAX_STEPS` have passed
+            return None
+        if period.events != self._log.periods[-1].events:
+            return Story(period, states[:-1], states[-1], work, self._luck) if len(states) > 1 else None
+        control = self._control_of(period)
+        if control.position != self._log.present() or control.problem or not (normal := work_of(control.history.sim)):
+            return None
+        reading = Reading(sim.now, point_of(sim.events, work), point_of(control.history.sim.events, normal))
+        if self._ends_here or self._is_run_over():
+            return Story(period, states, tracker.advance(states, reading, period, work.forks), work, self._luck)
+        return Story(period, states, tracker.preview(states, reading), work, self._luck)
+
+    def milestones(self, period: FaultPeriod) -> list[Story]:
+        """Return the known moments at which the run has recovered from `period`, and its last word, oldest first."""
+        tracker, work, end = self._tracker_of(period), work_of(self.sim), self._end_of(period)
+        if tracker is None or work is None:
+            return []
+        stories = [Story(period, (), one, work, self._luck) for one in tracker.milestones if one.reading.time < end]
+        is_cut_short = period.events != self._log.periods[-1].events or self._ends_here or self._is_run_over()
+        last = self.story(period) if is_cut_short else None
+        if last is None or (stories and stories[-1].recovery.ended == last.recovery.ended):
+            return stories
+        return [*stories, last]
+
     @cached_property
     def _luck(self) -> str:
         """The random process that Metrics names as a cause of differences; empty if there is none."""
@@ -106,27 +152,25 @@ class ControlRuns:
 
     def work(self, seconds: float) -> bool:
         """Work for about `seconds` on the latest period that needs it. Return whether that has a new result."""
-        missing = self._next_to_compare()
-        if missing is None or (missing[0].end is not None and not self._ends_here and not self.has_caught_up):
+        period = self._next_to_complete()
+        if period is None or not self.has_caught_up:
             return self.catch_up(seconds)
-        return self._compare(*missing, self._history.clock() + seconds)
+        return self._complete(period, self._history.clock() + seconds)
 
     def catch_up(self, seconds: float) -> bool:
-        """Move the control of the open period towards the run for about `seconds`. Return whether it has arrived.
+        """Move the control of the latest period towards the run for about `seconds`. Return whether it has arrived.
 
         It stops at each assessment that it passes, so that it need not return there.
         """
         deadline, log = self._history.clock() + seconds, self._log
-        while (missing := self._next_to_compare()) and missing[0].end is None:
-            if not self._compare(*missing, deadline):
-                return False
+        if log.periods and not self._complete(log.periods[-1], deadline):
+            return False
         control = self.current
         return control is None or control.seek(log.present(), self._history.sim.events, log.commands, deadline)
 
     def follow(self, seconds: float) -> None:
         """Like `catch_up`, but only if that is likely to be quick: the control has kept up, and need not rewind."""
-        period = self._log.open_period
-        control = None if period is None else self._control_of(period)
+        control = self._runs.get(self._key(self._log.periods[-1]))
         if control is not None and control.position is not None and control.position.time < self._history.sim.now:
             self.catch_up(seconds)
 
@@ -148,16 +192,72 @@ class ControlRuns:
         except FinishedCheckError:  # the header reports it
             return False
 
-    def _next_to_compare(self) -> tuple[FaultPeriod, Assessment] | None:
-        """Return the earliest assessment without a control's totals, in the latest period that has one."""
-        for period in reversed(self._log.periods):
-            key = self._key(period)
-            if period.end is None or key not in self._final:
-                totals = self._control_totals.get(key, {})
-                for assessment in self._assessments(period):
-                    if assessment.moment not in totals:
-                        return period, assessment
-        return None
+    def _next_to_complete(self) -> FaultPeriod | None:
+        """Return the latest period for which the control has yet to reach an assessment or a reading."""
+        periods = reversed(self._log.periods)
+        return next((one for one in periods if self._missing_assessment(one) or self._has_missing_reading(one)), None)
+
+    def _missing_assessment(self, period: FaultPeriod) -> Assessment | None:
+        """Return the earliest assessment of `period` that lacks the control's totals."""
+        key = self._key(period)
+        if period.end is not None and key in self._final:
+            return None
+        totals = self._control_totals.get(key, {})
+        return next((one for one in self._assessments(period) if one.moment not in totals), None)
+
+    def _has_missing_reading(self, period: FaultPeriod) -> bool:
+        tracker, end = self._tracker_of(period), self._end_of(period)
+        if tracker is None or tracker.next_time >= end or len(tracker.states) > MAX_STEPS:
+            return False
+        return self._next_stop(period, tracker) < self._failed_at.get(self._key(period), NEVER)
+
+    def _is_recovering(self, period: FaultPeriod) -> bool:
+        """Return whether the work since `period` is still compared, as far as is known."""
+        tracker, now = self._tracker_of(period), self.sim.now
+        if tracker is None or tracker.states_before(now)[-1].is_final:
+            return False
+        return tracker.next_time >= now or self._has_missing_reading(period)
+
+    def _end_of(self, period: FaultPeriod) -> int:
+        """Return the time (µs) at which the period after `period` starts, or else the present."""
+        periods = self._log.periods
+        following = bisect_right(periods, period.events, key=lambda one: one.events)
+        return periods[following].start.time if following < len(periods) else self.sim.now
+
+    def _next_stop(self, period: FaultPeriod, tracker: RecoveryTracker) -> int:
+        return min(tracker.next_time + 1 + STEPS_AT_ONCE * tracker.step, self._end_of(period))
+
+    def _complete(self, period: FaultPeriod, deadline: float) -> bool:
+        """Take the control to all assessments and readings of `period`. Return False if `deadline` comes first."""
+        while assessment := self._missing_assessment(period):
+            if not self._compare(period, assessment, deadline):
+                return False
+        while self._has_missing_reading(period):
+            if not self._read(period, deadline):
+                return False
+        return True
+
+    def _read(self, period: FaultPeriod, deadline: float) -> bool:
+        """Advance the recovery of `period` by some readings. Return False if the clock reaches `deadline` first."""
+        log, control, tracker = self._log, self._control_of(period), self._tracker_of(period)
+        assert tracker is not None
+        stop = self._next_stop(period, tracker)
+        if control.position is None or control.position.time < stop or control.problem:
+            if stop == self.sim.now:
+                moment, events = log.present(), self.sim.events
+            else:
+                shared = bisect_right(log.commands, stop, key=lambda one: one.moment.time)
+                moment, events = SharedMoment(stop, NEVER, shared), (log.trail.at(stop) or tracker.first).events
+            if not control.seek(moment, events, log.commands, deadline):
+                return False
+        if control.problem:
+            self._failed_at[self._key(period)] = stop
+            return True
+        work, control_trail = work_of(self.sim), control.history.sim.fault_log.trail
+        while (time := tracker.next_time) < stop and len(tracker.states) <= MAX_STEPS:
+            reading = Reading(time, log.trail.at(time) or tracker.first, control_trail.at(time) or tracker.first)
+            tracker.add(reading, period, work.forks if work else ())
+        return True
 
     def _compare(self, period: FaultPeriod, assessment: Assessment, deadline: float) -> bool:
         """Store the control's totals at `assessment`. Return False if the clock reaches `deadline` first."""
@@ -167,6 +267,13 @@ class ControlRuns:
         totals = control.problem or totals_of(control.history.sim, period.start.time)
         self._control_totals.setdefault(self._key(period), {})[assessment.moment] = totals
         return True
+
+    def _tracker_of(self, period: FaultPeriod) -> RecoveryTracker | None:
+        key, work = self._key(period), period.before.work
+        if key not in self._trackers:
+            step = self.sim.meters.step
+            self._trackers[key] = work and RecoveryTracker(period, work, step, has_luck=bool(self._luck))
+        return self._trackers[key]
 
     def _control_of(self, period: FaultPeriod) -> ControlRun:
         key = self._key(period)

@@ -9,11 +9,12 @@ from msgspec.structs import replace
 from app.base.recovery.watchdog import raise_if_stuck
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.run import TOO_LARGE, ControlRun
+from app.runs.control_run.wording import name_faults
 from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, NOT_READY, UNKNOWN
 from engine.base.viewdata.panes import ControlHeading, MetricView
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.runtime.observers.fault_log import FaultPeriodLog
-from engine.views.metrics import with_delays_since_fault, with_whole_run
+from engine.views.metrics import with_whole_run
 
 Rows = tuple[MetricView, ...]
 
@@ -25,7 +26,7 @@ def heading_of(log: FaultPeriodLog, key: str = "") -> ControlHeading:
     faults = log.periods[-1].faults
     if len(faults) > 1:
         return ControlHeading((f"last {len(faults):,} faults",), key=key)
-    return ControlHeading((faults[0], f"last {faults[0].split()[0]}", "last fault"), key=key)
+    return ControlHeading((f"last {name_faults(faults).removeprefix('the ')}", "last fault"), key=key)
 
 
 def with_current_control(rows: Rows, controls: ControlRuns, heading: ControlHeading, quoted: tuple[str, ...]) -> Rows:
@@ -33,7 +34,6 @@ def with_current_control(rows: Rows, controls: ControlRuns, heading: ControlHead
     control = controls.current
     if control is None:
         return rows
-    rows = with_delays_since_fault(controls.sim, rows)
     if not controls.has_caught_up:
         return tuple([replace(row, control=NOT_READY, control_heading=heading) for row in rows])
     return with_control(rows, control, heading, quoted)
@@ -50,7 +50,7 @@ def with_control(rows: Rows, control: ControlRun, heading: ControlHeading, quote
     try:
         with raise_if_stuck(lambda: True):
             own_rows = with_whole_run(sim, sim.declared.metric_views(sim), quoted)
-            counterparts = {row.name: row for row in with_delays_since_fault(sim, own_rows)}
+            counterparts = {row.name: row for row in own_rows}
     except SCENARIO_ERRORS as error:
         return _with_problem(rows, heading, f"the run without the fault failed: {format_error(error)}")
     since = control.period.start.time

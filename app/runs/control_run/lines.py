@@ -1,37 +1,79 @@
-"""The verdicts on a run's faults as lines of Events and as a candidate for the status line."""
+"""The recoveries from a run's faults and the verdicts on them, as lines of Events and for the status line."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from operator import attrgetter
+
+from msgspec.structs import replace
 
 from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.story import Story, summarize, tell
 from app.runs.control_run.verdicts import NO_WORK, Verdict
-from app.runs.control_run.wording import describe_at_several_lengths, describe_for_events, tone_of
+from app.runs.control_run.wording import describe_at_several_lengths, tone_of
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_log import FaultPeriod
 from engine.simulation import Simulation
 from engine.views.commands import command_headline
-from engine.views.headline import COMMANDED, COST, COST_SO_FAR, NO_COST
+from engine.views.headline import ACTED, COMMANDED, COST, COST_SO_FAR, NO_COST, RECOVERY, highest_ranking
 
 VERDICT_DISPLAY_TIME_S = 10.0  # real seconds in the status line
 INTERIM_DISPLAY_TIME_S = 5.0  # for the cost of an active fault, which is soon out of date
 MAX_LISTED_PERIODS = 200  # Events keeps only the latest lines
 
+TOLD_BY_RECOVERY = ("stall", "less work", "delay", "backlog")
+"""The kinds of effect that the screen leaves to the sentence about the recovery, which stays up to date."""
 
-def verdict_lines(sim: Simulation, controls: ControlRuns) -> Iterator[NarrationLine]:
-    """Yield a line for each known verdict, oldest first."""
+
+def cost_lines(sim: Simulation, controls: ControlRuns) -> list[NarrationLine]:
+    """Return a line for each known verdict and for each milestone of a recovery, oldest first."""
+    lines = []
     for period in sim.fault_log.periods[-MAX_LISTED_PERIODS:]:
-        for verdict in _shown_verdicts(controls, period):
-            fault_event = period.events + 1  # the line opens it
-            yield NarrationLine(
-                verdict.time, f"{describe_for_events(verdict)}.", tone_of(verdict), fault_event, is_summary=True
-            )
+        costs = [
+            (verdict.time, describe_at_several_lengths(verdict)[0], tone_of(verdict))
+            for verdict in _shown_verdicts(controls, period)
+        ]
+        for story in controls.milestones(period):
+            costs.append((story.time, summarize(story), "accent" if story.tone == "plain" else "warn"))
+        fault_event = period.events + 1  # the line opens it
+        lines += [NarrationLine(time, f"{text}.", tone, fault_event, is_summary=True) for time, text, tone in costs]
+    return sorted(lines, key=attrgetter("time"))
 
 
-def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float | None) -> Iterator[Headline]:
-    """Yield a headline for the verdict on the latest fault, if that is recent at `speed` or else the default speed."""
-    period, speed = sim.fault_log.periods[-1], speed or sim.declared.default_speed
+def with_costs(headline: Headline, controls: ControlRuns, story: Story | None, speed: float | None) -> Headline:
+    """Return the status line: the run's `headline`, the verdict on the latest fault, or its `story`.
+
+    `speed` is in virtual seconds per second. None stands for the default speed.
+    """
+    sim = controls.sim
+    speed = speed or sim.declared.default_speed
+    for verdict in verdict_headlines(sim, controls, speed):
+        if verdict.rank > headline.rank:
+            return highest_ranking([headline, verdict])
+    if story is None or headline.rank >= ACTED:
+        return headline
+    recovery = story.recovery
+    is_recent = sim.now - min(recovery.ended, story.time) <= VERDICT_DISPLAY_TIME_S * speed * SECOND
+    if recovery.is_final and sim.now - story.time > VERDICT_DISPLAY_TIME_S * speed * SECOND:
+        return headline
+    is_attacked = any(sim.agents[agent].mode != "honest" for agent in sim.lifecycle.misbehaved)
+    is_news = story.has_had_effect and (story.is_harmed or is_recent or recovery.is_final) and not is_attacked
+    own = Headline(tell(story), story.tone, RECOVERY if is_news else NO_COST, index=story.period.events + 1)
+    if headline.rank < own.rank or (is_news and headline.tone not in ("warn", "bad")):
+        return own
+    return _before_warning(own, headline) if is_news and story.is_harmed and not story.luck else headline
+
+
+def _before_warning(effect: Headline, warning: Headline) -> Headline:
+    """Return the `effect` of a fault, followed where it fits by the scenario's `warning`, which often is its cause."""
+    joined = [f"{first} · {second}" for first in effect.texts[1:] or effect.texts for second in warning.texts]
+    return replace(warning, texts=(*joined, *effect.texts), tone=effect.tone)
+
+
+def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float) -> Iterator[Headline]:
+    """Yield a headline for the verdict on the latest fault, if that is recent at `speed`."""
+    period = sim.fault_log.periods[-1]
     display_time = (VERDICT_DISPLAY_TIME_S if period.repair else INTERIM_DISPLAY_TIME_S) * speed * SECOND
     for verdict in _shown_verdicts(controls, period)[-1:]:
         is_current = verdict.faults == period.faults and verdict.is_repaired == (period.repair is not None)
@@ -40,7 +82,8 @@ def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float | Non
         texts, command = describe_at_several_lengths(verdict, period.start.time), command_headline(sim, speed)
         if command and period.repair and command.index == period.repair.events:
             yield Headline(_as_answer_to_repair(texts), tone_of(verdict), COMMANDED + 1, index=period.events + 1)
-        elif rank := _rank(sim, period, verdict):
+        else:
+            rank = NO_COST if not verdict.effects else COST if verdict.is_repaired else COST_SO_FAR
             yield Headline(texts, tone_of(verdict), rank, index=period.events + 1)
 
 
@@ -49,16 +92,12 @@ def _as_answer_to_repair(texts: tuple[str, ...]) -> tuple[str, ...]:
     return tuple([form for text in texts for form in (f"Repaired · {text}", text)])
 
 
-def _rank(sim: Simulation, period: FaultPeriod, verdict: Verdict) -> int:
-    """Return the rank of `verdict` in the status line, or 0 if it does not belong there.
-
-    A fault that ends by itself, as an attack does, has its own last sentence. A verdict of no cost would hide it.
-    """
-    if verdict.effects:
-        return COST if verdict.is_repaired else COST_SO_FAR
-    is_repaired_by_user = any(given.time == period.repaired for given in sim.series.latest_commands)
-    return NO_COST if is_repaired_by_user or not verdict.is_repaired or period.has_brief_end else 0
-
-
 def _shown_verdicts(controls: ControlRuns, period: FaultPeriod) -> list[Verdict]:
-    return [verdict for verdict in controls.verdicts(period) if verdict.unknown != NO_WORK]
+    """Return the verdicts that have something to add to the sentence about the recovery."""
+    shown: list[Verdict] = []
+    for verdict in controls.verdicts(period):
+        effects = tuple([effect for effect in verdict.effects if effect.kind not in TOLD_BY_RECOVERY])
+        is_repeated = bool(shown) and (shown[-1].effects, shown[-1].is_repaired) == (effects, verdict.is_repaired)
+        if (effects and not is_repeated) or verdict.remark or verdict.unknown not in ("", NO_WORK):
+            shown.append(verdict._replace(effects=effects, resumed_after=None))
+    return shown

@@ -6,6 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.control_run.recovery import Phase
+from app.runs.control_run.story import Story, summarize
 from app.runs.control_run.verdicts import Verdict
 from app.runs.control_run.wording import describe
 from app.runs.rewinding.history import History
@@ -13,6 +15,7 @@ from engine.base.duration import seconds
 from engine.runtime.observers.fault_log import FaultPeriod
 
 PROGRESS_INTERVAL_S = 0.1
+DIGITS = 4  # a reading is taken one microsecond before a round time
 
 
 def fault_costs(history: History, on_progress: Callable[[int], None] = lambda now: None) -> list[dict[str, Any]]:
@@ -23,13 +26,16 @@ def fault_costs(history: History, on_progress: Callable[[int], None] = lambda no
     if not has_control_runs(history.sim):
         return []
     controls = ControlRuns(history, ends_here=True)
-    while controls.has_missing_verdict:
+    while controls.has_work:
         controls.work(PROGRESS_INTERVAL_S)
         on_progress(controls.latest_time)
-    return [_period_data(period, controls.verdicts(period)) for period in history.sim.fault_log.periods]
+    return [
+        _period_data(period, controls.verdicts(period), controls.story(period))
+        for period in history.sim.fault_log.periods
+    ]
 
 
-def _period_data(period: FaultPeriod, verdicts: list[Verdict]) -> dict[str, Any]:
+def _period_data(period: FaultPeriod, verdicts: list[Verdict], story: Story | None) -> dict[str, Any]:
     """Return the cost of one fault period, as `analyze --json` prints it.
 
     Keys:
@@ -38,6 +44,8 @@ def _period_data(period: FaultPeriod, verdicts: list[Verdict]) -> dict[str, Any]
         verdicts: Each [verdict](verdicts.md#the-cost-of-a-fault) in turn; the last one stands. It has its `time`, its
             `text`, and its `effects`, the worst first. `unknown` is null, or the reason why there is no comparison.
             Only the JSON lists a verdict that is unknown because the scenario measures no work.
+        recovery: The [recovery](#recovery-from-a-fault). It is null if the scenario measures no work, or if the control
+            run has a problem.
 
     An effect has a `text`, an `amount` (a count, or seconds) and a `kind`: `violation`, `fraud`, `exception`, `stall`,
     `failed work`, `less work`, `delay` or `backlog`.
@@ -55,4 +63,28 @@ def _period_data(period: FaultPeriod, verdicts: list[Verdict]) -> dict[str, Any]
             }
             for verdict in verdicts
         ],
+        "recovery": story and _recovery_data(story),
+    }
+
+
+def _recovery_data(story: Story) -> dict[str, Any]:
+    """Return the recovery from one fault period, as `analyze --json` prints it. Times are in seconds.
+
+    Keys:
+        time: The end of the comparison: that of the recovery, the next fault or the end of the run.
+        text: The sentence that the screen shows at that time.
+        outage: The longest time for which no work was completed because of the faults; 0 if there was none.
+        caught_up_after: The time from the first fault until the run had caught up or its backlog was gone. It is null
+            if that has not happened, if the run was never behind, and where luck exceeds the effect, as in mining.
+        behind: The units of work that the run lacked at `time`; null where luck exceeds the effect.
+    """
+    recovery = story.recovery
+    outage = story.time - recovery.done_at if recovery.phase is Phase.STOPPED else 0
+    has_caught_up = recovery.phase in (Phase.CAUGHT_UP, Phase.DRAINED)
+    return {
+        "time": round(seconds(story.time), DIGITS),
+        "text": summarize(story),
+        "outage": round(seconds(max(outage, recovery.outage)), DIGITS),
+        "caught_up_after": round(seconds(recovery.ended - story.period.start.time), DIGITS) if has_caught_up else None,
+        "behind": None if story.luck else recovery.reading.gap,
     }

@@ -159,7 +159,7 @@ class _Comparison:
             is_normal = key in in_control or key in self._routine_harms or harm.origins is not None
             count = own_at_repair[key] - normal_at_repair[key] if is_normal else own[key] - normal[key]
             usual = normal_at_repair[key] - before[key] if is_normal else 0
-            if count > 0 and (not is_normal or _is_beyond_chance(usual + count, usual)):
+            if count > 0 and (not is_normal or is_beyond_chance(usual + count, usual)):
                 if usual > 0:
                     suffix = f" instead of {usual:,}"
                 else:
@@ -194,20 +194,21 @@ class _Comparison:
         if late > self._step and _have_finished_the_same_work(run, control):
             yield Effect("delay", "", f"finished the same work {format_seconds(late)} later", late / SECOND)
             return
-        if min(run.delay_count, control.delay_count) > before.delay_count:
-            own, normal = (
-                (side.delay_total - before.delay_total) / (side.delay_count - before.delay_count)
-                for side in (run, control)
-            )
-            if own > MIN_DELAY_RATIO * normal:
-                yield Effect(
-                    "delay", "", f"mean delay {format_metric(own)} s instead of {format_metric(normal)} s", own - normal
-                )
-                return
+        own, normal = mean_delay(before, run), mean_delay(before, control)
+        if own is not None and normal is not None and own > MIN_DELAY_RATIO * normal:
+            text = f"mean delay {format_metric(own)} s instead of {format_metric(normal)} s"
+            yield Effect("delay", "", text, own - normal)
+            return
         yield from _backlog(run, control)
 
 
-def _is_beyond_chance(own: int, normal: int) -> bool:
+def mean_delay(before: RunTotals, after: RunTotals) -> float | None:
+    """Return the mean delay in seconds of the work that has finished between two totals; None if none has."""
+    count = after.delay_count - before.delay_count
+    return (after.delay_total - before.delay_total) / count if count > 0 else None
+
+
+def is_beyond_chance(own: int, normal: int) -> bool:
     """Return whether the count `own` is well above `normal`, if both count independent random events."""
     return own - normal > MIN_DEVIATIONS * math.sqrt(max(0, own + normal))
 

@@ -11,31 +11,58 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 
 MAX_LISTED_FAULTS = 20
-MAX_NAMES_LENGTH = 60  # characters of commands that may precede the cost in Events
+
+_UNCOUNTABLE = {"message loss", "latency change", "message duplication", "message reordering", "clock skew"}
+_NOUNS = {
+    "crash": "crash",
+    "freeze": "freeze",
+    "partition": "partition",
+    "oneway": "partition",
+    "slow": "slowdown",
+    "skew": "clock skew",
+    "leave": "departure",
+    "byzantine": "attack",
+    "loss": "message loss",
+    "latency": "latency change",
+    "duplicate": "message duplication",
+    "reorder": "message reordering",
+    "bandwidth": "bandwidth limit",
+    "drop": "dropped message",
+    "edit": "edited message",
+}
+"""The noun for a fault, by the first word of its command."""
 
 _NAME_LIST = re.compile(r"[\w-]+(?:,[\w-]+){2,}")
 _NUMBERED_NAME = re.compile(r"(.*?)(\d{0,9})")
 
 
 def describe(verdict: Verdict) -> str:
-    """Return the whole verdict as a sentence without a full stop."""
-    return next(_sentences(verdict))
-
-
-def describe_for_events(verdict: Verdict) -> str:
-    """Return the sentence of `describe`, with a short name for the faults if their commands are long."""
-    whole, shorter, *_ = _sentences(verdict)
-    return whole if len(list_faults(verdict.faults)) <= MAX_NAMES_LENGTH else shorter
+    """Return the whole verdict with the commands of its faults, as a sentence without a full stop."""
+    so_far = "" if verdict.unknown or verdict.is_repaired else " so far"
+    return f"Cost of {list_faults(verdict.faults)}{so_far}: {next(_costs(verdict))}"
 
 
 def describe_at_several_lengths(verdict: Verdict, start: int | None = None) -> tuple[str, ...]:
-    """Return the sentence of `describe`, and then shorter ones. The names go first, and the worst effect last.
+    """Return the verdict for the screen, and then shorter forms. The name goes first, and the worst effect last.
 
     With the `start` (µs) of an active fault, they give the time compared in place of "so far", and so stay true.
     """
-    if start is None:
-        return tuple(dict.fromkeys(_sentences(verdict)))
-    return tuple(dict.fromkeys(_sentences(verdict, f" in the first {format_seconds(verdict.time - start)}")))
+    interim = " so far" if start is None else f" in the first {format_seconds(verdict.time - start)}"
+    so_far = "" if verdict.unknown or verdict.is_repaired else interim
+    costs, name = list(_costs(verdict)), name_faults(verdict.faults)
+    return tuple(dict.fromkeys([*[f"Cost of {name}{so_far}: {cost}" for cost in costs], f"Cost{so_far}: {costs[-1]}"]))
+
+
+def name_faults(faults: Sequence[str]) -> str:
+    """Name the commands `faults` in words, such as `the crash`, `the 2 crashes` or `the 3 faults`.
+
+    A scenario's own command is named by its first word.
+    """
+    verb, *other_verbs = dict.fromkeys([fault.split()[0] for fault in faults])
+    if verb not in _NOUNS and len(faults) == 1:
+        return f"“{verb}”"
+    noun = "fault" if other_verbs else _NOUNS.get(verb, "fault")
+    return f"the {noun}" if len(faults) == 1 or noun in _UNCOUNTABLE else f"the {plural(len(faults), noun)}"
 
 
 def tone_of(verdict: Verdict) -> Tone:
@@ -43,20 +70,6 @@ def tone_of(verdict: Verdict) -> Tone:
     if not verdict.effects:
         return "accent"
     return "bad" if verdict.effects[0].kind in ("violation", "fraud", "exception") else "warn"
-
-
-def _short_name(faults: Sequence[str]) -> str:
-    """Return the first word of an only fault in quotes, or the number of faults."""
-    return f"“{faults[0].split()[0]}”" if len(faults) == 1 else plural(len(faults), "fault")
-
-
-def _sentences(verdict: Verdict, interim: str = " so far") -> Iterator[str]:
-    so_far = "" if verdict.unknown or verdict.is_repaired else interim
-    whole, *shorter = _costs(verdict)
-    yield f"Cost of {list_faults(verdict.faults)}{so_far}: {whole}"
-    for cost in (whole, *shorter):
-        yield f"Cost of {_short_name(verdict.faults)}{so_far}: {cost}"
-    yield f"Cost{so_far}: {shorter[-1]}"
 
 
 def _costs(verdict: Verdict) -> Iterator[str]:
@@ -71,10 +84,7 @@ def _costs(verdict: Verdict) -> Iterator[str]:
         span = "" if verdict.compared_for is None else f" in the first {format_seconds(verdict.compared_for)}"
         span += verdict.luck and f" (includes {verdict.luck} luck)"
         yield _list_effects(verdict.effects, span) + (resumed and f"; work {resumed} of the repair")
-        for count in range(len(verdict.effects), 0, -1):
-            yield _list_effects(verdict.effects[:count], span) + (resumed and f"; work {resumed}")
-            yield _list_effects(verdict.effects[:count], span) + (resumed and f"; {resumed}")
-        yield _list_effects(verdict.effects[:1], span)
+        yield from [_list_effects(verdict.effects[:count], span) for count in range(len(verdict.effects), 0, -1)]
 
 
 def _list_effects(effects: Sequence[Effect], after_less_work: str) -> str:

@@ -364,7 +364,7 @@ class MetricView(Struct, frozen=True):
         control_series: The samples of the control run, which are NaN before the fault.
         control_heading: The heading of the control run's column.
         luck: The name of a random process, such as mining, that any fault changes. `control` then differs by chance.
-        since_fault: Whether the value leaves out the part of its `window` before the fault.
+        since_fault: Accepted for compatibility, and not drawn.
     """
 
     name: str
@@ -395,8 +395,6 @@ class MetricView(Struct, frozen=True):
     @property
     def period(self) -> str:
         """The time that the value covers, such as `last 3s` or `so far`; empty for a current value."""
-        if self.since_fault:
-            return "since the fault"
         return self.window_name or (WHOLE_RUN if self.cumulative else "")
 
     @property

@@ -14,6 +14,7 @@ from engine.runtime.liveness.follow_up import LONG_WATCH_EVENTS, Conclusion, Unm
 from engine.runtime.liveness.outlook import can_look_ahead, look_ahead
 
 if TYPE_CHECKING:
+    from engine.runtime.observers.work_trail import WorkTrail
     from engine.simulation import Simulation
 
 MIN_MESSAGE_DELAYS = 40  # a slow network is not a stall
@@ -78,13 +79,15 @@ def next_reading_time(sim: Simulation) -> int:
     return NEVER if start == NEVER else (max(start, sim.now, last.time + 1) // step + 1) * step - 1
 
 
-def take_reading(sim: Simulation) -> WorkReading:
-    """Return the reading that follows `sim.series.work`."""
+def take_reading(sim: Simulation, trail: WorkTrail | None = None) -> WorkReading:
+    """Return the reading that follows `sim.series.work`, and add the work to `trail`."""
     last, now = sim.series.work, sim.now
     if sim.events == last.events:
         return last._replace(time=now)
     unmet_since = min(last.unmet_since, now) if unmet_invariants(sim) else NEVER
     work = work_of(sim)
+    if trail is not None:
+        trail.add(now, sim.events, work)
     if work is None:
         return last._replace(time=now, events=sim.events, unmet_since=unmet_since)
     _, _, done, done_at, waiting_since, longest_wait, stalls, _ = last

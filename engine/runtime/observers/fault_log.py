@@ -6,7 +6,7 @@ each checkpoint, so it is the same after a rewind and in a replay. Only a run wi
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Hashable, Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -22,6 +22,7 @@ from engine.runtime.observers.active_faults import (
     link_setting,
 )
 from engine.runtime.observers.totals import RunTotals, totals_of
+from engine.runtime.observers.work_trail import WorkTrail
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -68,16 +69,19 @@ class FaultPeriod(NamedTuple):
     """The moment just before the first fault."""
     before: RunTotals
     """The totals at `start`, which the control shares."""
-    ratios: Mapping[str, tuple[float, float]] = {}
-    """The running totals of each recent ratio at `start`, for `Meters.mark_fault`."""
     assessments: tuple[Assessment, ...] = ()
-    """Taken after the first window, at each partial repair, `repair`, each later harm or recovery, and `end`."""
+    """Taken one window after each disturbance, at each partial repair, `repair`, each later harm or recovery, and `end`.
+
+    A disturbance is a fault, or the first action of a Byzantine agent.
+    """
     repair: Assessment | None = None
     """The moment since which no fault has been active. Once it is set, another fault starts another period."""
     end: SharedMoment | None = None
     """The moment one window after work follows the repair, or just before the next period. None until then."""
     has_brief_end: bool = False
     """Whether `repair` only ends the window of a fault that is over at once, whose damage may continue."""
+    fault_times: tuple[int, ...] = ()
+    """The time (µs) of each of the `faults`."""
 
     @property
     def repaired(self) -> int:
@@ -97,12 +101,17 @@ class FaultPeriodLog:
         self._sim = sim
         self.periods: list[FaultPeriod] = []
         self.commands: list[SharedCommand] = []
+        self.trail = WorkTrail()
         self._part_of_setup: frozenset[Hashable] = frozenset()
         """The faults from before the open period, such as a traitor that a parameter asks for. They need no repair."""
         self._named: dict[str, int] = {}
         """The active faults that the run's state does not show, with the time (µs) at which each ends, or NEVER."""
         self._due = NEVER
-        """The time (µs) of the first assessment while a fault is active, and afterwards that of the period's end."""
+        """The time (µs) of the next assessment while a fault is active, and afterwards that of the period's end."""
+        self._disturbed = 0
+        """The time (µs) of the latest disturbance."""
+        self._yet_to_act = 0
+        """The number of Byzantine agents that had not acted at the last command or update."""
         self._is_recovering = False
         """Whether, at the last update, the repaired run was stalled, or had work and had completed none."""
         self._has_started_fault = False  # during the command that is running
@@ -111,6 +120,11 @@ class FaultPeriodLog:
     def open_period(self) -> FaultPeriod | None:
         """The period that the run is in, or None."""
         return self.periods[-1] if self.periods and self.periods[-1].end is None else None
+
+    @property
+    def has_only_brief_fault(self) -> bool:
+        """Whether all that keeps the open period from its repair is a fault that was over at once."""
+        return _BRIEF in self._named and self.active_faults() - self._part_of_setup == {_BRIEF}
 
     @property
     def next_time(self) -> int:
@@ -152,26 +166,33 @@ class FaultPeriodLog:
         moment = SharedMoment(sim.now, rank_at(sim, sim.now), len(self.commands))
         before, period = self.active_faults(), self.open_period
         totals = totals_of(sim, period.start.time if period else sim.now)
-        ratios = sim.sampler.ratio_totals()
         self._has_started_fault = False
         yield
         after = self.active_faults()
         repaired = before - after
+        self._yet_to_act = len(sim.lifecycle.yet_to_act)
         if self._ends_hold_by_number(command):
             return
         if self._is_fault(command, has_added_fault=not after <= before):
             if period is None or period.repair is not None or before <= self._part_of_setup:
                 self._end_period(moment, sim.events - 1, totals)
-                self.periods.append(FaultPeriod((), sim.events - 1, moment, totals, ratios))
-                sim.meters.mark_fault(sim.now, ratios)
-                self._part_of_setup, self._due = before, sim.now + sim.meters.window
-            self._change_period(faults=(*self.periods[-1].faults, str(command)))
+                self.periods.append(FaultPeriod((), sim.events - 1, moment, totals))
+                self.trail.start(sim.now, sim.meters.step, sim.events - 1, totals.work)
+                self._part_of_setup = before
+            period = self.periods[-1]
+            self._change_period(faults=(*period.faults, str(command)), fault_times=(*period.fault_times, sim.now))
+            self._assess_after_window()
         elif isinstance(command, NEVER_FAULTS) or repaired <= self._part_of_setup:
             self._share(moment, command)
         else:
             self._look_for_repair(moment.rank, is_partly_repaired=True)
             if repaired & self._part_of_setup or self._leaves_other_setting(command):
                 self._share(moment, command)
+
+    def _assess_after_window(self) -> None:
+        """Schedule an assessment one window after the disturbance that happens now. An earlier one remains due."""
+        sim = self._sim
+        self._disturbed, self._due = sim.now, min(self._due, sim.now + sim.meters.window)
 
     def _ends_hold_by_number(self, command: c.Command) -> bool:
         """Return whether `command` repairs a hold by number, which the control of the latest period does not have."""
@@ -221,7 +242,11 @@ class FaultPeriodLog:
                 self._follow_recovery(period)
             return
         if is_due:
-            self._due = NEVER
+            following = self._disturbed + self._sim.meters.window
+            self._due = following if following > now else NEVER
+        if (yet_to_act := len(self._sim.lifecycle.yet_to_act)) < self._yet_to_act:
+            self._yet_to_act = yet_to_act
+            self._assess_after_window()
         self._look_for_repair(NEVER, is_partly_repaired=is_due or any(name != _BRIEF for name in expired))
         if _BRIEF in expired and self.periods[-1].repair is not None:
             self._change_period(has_brief_end=True)
@@ -268,13 +293,13 @@ class FaultPeriodLog:
 
     # Checkpoints
 
-    def state(self) -> tuple[Any, ...]:
+    def state(self) -> dict[str, Any]:
         """Return the log for a checkpoint."""
-        return self.periods, self.commands, self._part_of_setup, self._named, self._due, self._is_recovering
+        return {name: value for name, value in vars(self).items() if name not in ("_sim", "_has_started_fault")}
 
-    def load(self, state: tuple[Any, ...]) -> None:
+    def load(self, state: dict[str, Any]) -> None:
         """Restore the log from a checkpoint."""
-        self.periods, self.commands, self._part_of_setup, self._named, self._due, self._is_recovering = state
+        vars(self).update(state)
 
 
 def rank_at(sim: Simulation, time: int) -> int:

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import math
 from bisect import bisect_left
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import accumulate
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -132,14 +131,6 @@ def _bucket_width(bucket: int) -> float:
     return (1 if bucket < 2 * _SUB_BUCKETS else 1 << (bucket - _SUB_BUCKETS) // _SUB_BUCKETS) / 1_000_000
 
 
-class _SinceFault(NamedTuple):
-    """The data that lets the recent window start at the latest fault, which is usually in the middle of a step."""
-
-    time: int  # µs
-    totals: Mapping[str, tuple[float, float]]  # of each ratio, at that time
-    distributions: dict[str, Distribution]  # the values since then, for as long as the window includes the fault
-
-
 class Meters:
     """Named counters, gauges, rates and distributions of one run.
 
@@ -158,8 +149,6 @@ class Meters:
         self._recent_distributions: dict[str, dict[int, Distribution]] = {}  # name → step → its values
         self._step_totals: dict[int, Mapping[str, tuple[float, float]]] = {}  # step → metric → totals at its start
         self._merged_steps: dict[str, tuple[range, Distribution]] = {}  # a cache, which checkpoints leave out
-        self._fault: _SinceFault | None = None
-        self._cutoff: _SinceFault | None = None  # set only within `since_fault`
 
     def count(self, name: str, amount: int = 1) -> int:
         """Add `amount` to the counter `name` and return its new value."""
@@ -182,8 +171,6 @@ class Meters:
                 steps[step] = Distribution()
                 _drop_old_steps(steps)
             steps[step].add(value)
-            if self._fault is not None and self._clock.now < self._fault.time + self.window:
-                self._fault.distributions.setdefault(name, Distribution()).add(value)
 
     def percentile(self, name: str, share: float) -> float | None:
         """Return the percentile `share` (0 to 1) of the distribution `name`, or None if it is empty."""
@@ -215,24 +202,7 @@ class Meters:
 
     def window_start(self, now: int) -> int:
         """Return the time (µs) at which the window that ends at `now` starts."""
-        return self._first_step(now) * self._bucket_length if self._cutoff is None else self._cutoff.time
-
-    def mark_fault(self, now: int, totals: Mapping[str, tuple[float, float]]) -> None:
-        """Record that a fault period starts at `now` (µs), when the ratios have these running `totals`."""
-        self._fault = _SinceFault(now, totals, {})
-
-    def window_includes_fault(self, now: int) -> bool:
-        """Return whether the window that ends at `now` (µs) starts before the latest fault period."""
-        return self._fault is not None and self._first_step(now) * self._bucket_length < self._fault.time
-
-    @contextmanager
-    def since_fault(self, now: int) -> Iterator[None]:
-        """Within the block, leave the time before the latest fault period out of the window. Rates are not affected."""
-        self._cutoff = self._fault if self.window_includes_fault(now) else None
-        try:
-            yield
-        finally:
-            self._cutoff = None
+        return self._first_step(now) * self._bucket_length
 
     def _first_step(self, now: int) -> int:
         return max(0, now // self._bucket_length - RATE_BUCKETS + 1)
@@ -247,8 +217,6 @@ class Meters:
         return merged
 
     def _parts_of_window(self, name: str, now: int) -> tuple[Distribution | None, ...]:
-        if self._cutoff is not None:
-            return (self._cutoff.distributions.get(name),)
         return self._earlier_steps(name, now), self._recent_distributions.get(name, {}).get(now // self._bucket_length)
 
     def _earlier_steps(self, name: str, now: int) -> Distribution:
@@ -275,8 +243,7 @@ class Meters:
 
     def totals_before_window(self, name: str, now: int) -> tuple[float, float]:
         """Return the running totals of the ratio `name` at the start of the window."""
-        totals = self._step_totals.get(self._first_step(now), {}) if self._cutoff is None else self._cutoff.totals
-        return totals.get(name, (0, 0))
+        return self._step_totals.get(self._first_step(now), {}).get(name, (0, 0))
 
     def value(self, name: str) -> int:
         """Return the counter `name`, or 0 if nothing was counted."""

@@ -49,10 +49,10 @@ class MetricSampler:
         """Take the samples that are due at `next_time`."""
         sim = self._sim
         if self._step_end <= sim.now:
-            sim.meters.end_step(sim.now, self.ratio_totals())
+            sim.meters.end_step(sim.now, self._ratio_totals())
         is_reading_due, is_sample_due = self._reading_time <= sim.now, sim.series.next_time <= sim.now
         if is_reading_due:
-            sim.series.work = take_reading(sim)
+            sim.series.work = take_reading(sim, sim.fault_log.trail)
         if is_sample_due:
             values, recent, states = self._measure()
             sim.series.add(sim.now, values, states, self._theoretical_values(), recent)
@@ -80,7 +80,7 @@ class MetricSampler:
             sim.sample_error = sim.sample_error or error
             return b"", {}
 
-    def ratio_totals(self) -> dict[str, tuple[float, float]]:
+    def _ratio_totals(self) -> dict[str, tuple[float, float]]:
         """Return the running totals of each metric whose recent value is a `Ratio`."""
         sim = self._sim
         try:

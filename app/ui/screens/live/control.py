@@ -1,4 +1,4 @@
-"""Shows the control run on the live screen: its values in Metrics, and its verdicts in the status line and Events."""
+"""Shows the control run on the live screen: its chart and values in Metrics, and the cost of a fault in words."""
 
 from __future__ import annotations
 
@@ -8,19 +8,24 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
+from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.frames import heading_of, with_current_control
-from app.runs.control_run.lines import verdict_headlines, verdict_lines
+from app.runs.control_run.lines import cost_lines, with_costs
+from app.runs.control_run.story import Story
 from app.runs.control_run.wording import list_faults
 from app.runs.live.driver import SLICE
 from app.ui.bindings.actions import BY_ID
 from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
+from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Frame
-from engine.views.headline import highest_ranking
+from engine.base.viewdata.recovery import RecoveryView
 
 FINISH_SLICE_S = 0.1
+CHART_DISPLAY_TIME_S = 30.0  # real seconds at the default speed for which the chart outlasts the recovery
+MAX_STALE_STEPS = 2  # by which the chart of a playing run may be behind, so that a late control does not hide it
 
 
 class ControlRunController:
@@ -33,6 +38,9 @@ class ControlRunController:
         self.controls = ControlRuns(run.driver.history) if has_controls else None
         self._has_requested_time = False
         """Whether the driver calls `work`, or is about to. Waking it again would only draw another frame."""
+        self._story: Story | None = None
+        self.recovery: RecoveryView | None = None
+        """The chart of the latest fault, as of the latest frame that had the metrics."""
 
     @property
     def fault(self) -> str:
@@ -44,24 +52,41 @@ class ControlRunController:
         """Return `frame` with what is known about the controls, and request idle time for the rest."""
         controls, driver = self.controls, self._run.driver
         if controls is None or not self._run.sim.fault_log.periods:
+            self._story = self.recovery = None
             return frame
         has_time = driver.paused or driver.speed is not None  # at max speed, the run gets all of it
-        if has_time and (frame.metrics is not None or frame.headline is not None):
-            controls.follow(SLICE)  # the run has advanced since the last idle time
-        if frame.metrics is not None:
+        if frame.metrics is not None or frame.headline is not None:
+            if has_time:
+                controls.follow(SLICE)  # the run has advanced since the last idle time
+            self._update_story(controls, with_chart=frame.metrics is not None)
+        if frame.metrics is not None and not (self._story and self._story.recovery.is_final):
             heading = heading_of(self._run.sim.fault_log, displayed_key(self._host.app, BY_ID["compare"]))
             rows = with_current_control(frame.metrics, controls, heading, self._run.framer.quoted_metrics)
             frame = replace(frame, metrics=rows)
         if frame.events is not None:
-            lines = merge(frame.events, verdict_lines(self._run.sim, controls), key=attrgetter("time"))
+            lines = merge(frame.events, cost_lines(self._run.sim, controls), key=attrgetter("time"))
             frame = replace(frame, events=tuple(lines))
         if frame.headline is not None and self._host.tutorial is None:  # a tutorial's steps quote the status line
-            candidates = [frame.headline, *verdict_headlines(self._run.sim, controls, driver.speed)]
-            frame = replace(frame, headline=highest_ranking(candidates))
+            frame = replace(frame, headline=with_costs(frame.headline, controls, self._story, driver.speed))
         if driver.paused and not self._has_requested_time and controls.has_work:
             self._has_requested_time = True
             self._host.app.call_after_refresh(driver.wake)  # the effect of a key reaches the terminal first
         return frame
+
+    def _update_story(self, controls: ControlRuns, *, with_chart: bool) -> None:
+        """Follow the recovery from the latest fault. A tutorial has none, because its steps quote the table."""
+        sim, last = self._run.sim, self._story
+        period = sim.fault_log.periods[-1]
+        story = None if self._host.tutorial else controls.story(period)
+        is_same_fault = last is not None and last.period.events == period.events and not self._run.driver.paused
+        if story is None and last and is_same_fault and 0 <= sim.now - last.time <= MAX_STALE_STEPS * sim.meters.step:
+            return
+        self._story = story
+        if story is None or sim.now - story.time > CHART_DISPLAY_TIME_S * sim.declared.default_speed * SECOND:
+            self.recovery = None
+        elif with_chart:
+            control = None if story.recovery.is_final else controls.current
+            self.recovery = recovery_view(sim, story, control and control.history.sim)
 
     def work(self, seconds: float) -> bool:
         """Continue the control runs for about `seconds`. Return True if work remains."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from app.runs.live.driver import Driver
 from app.runs.live.other_seeds import OtherSeedRuns
-from engine.base.viewdata.panes import FigureView, MetricView, OtherSeeds
+from engine.base.viewdata.panes import FigureView, OtherSeeds
 from engine.views.metrics import histogram
 from widgets.metrics.pane import MetricsPane
 
@@ -20,10 +20,6 @@ class MetricDetailController:
         self._shown_seeds: OtherSeeds | None = None
         self.hides_other_seeds = False
         """True while a tutorial asks for a prediction, which the other seeds would give away."""
-
-    def show(self, metrics: tuple[MetricView, ...]) -> None:
-        self._pane.show(metrics)
-        self.refresh()
 
     def refresh(self) -> None:
         """Show the details of the enlarged metric, if there is one, and request idle time for the missing runs."""

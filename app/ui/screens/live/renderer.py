@@ -28,7 +28,7 @@ from app.ui.screens.live.replay_notice import replay_notice
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.viewdata.main_view import StageView
-from engine.base.viewdata.panes import Frame, Headline, StatusView
+from engine.base.viewdata.panes import Frame, Headline, MetricView, StatusView
 from engine.views.events import with_older_key_events
 from widgets.kit.drawing import Drawing
 from widgets.messages.traffic.trails import Pace
@@ -87,7 +87,7 @@ class FrameRenderer:
             "log": (messages.event_log, messages.show_log),
             "pending": (messages.pending, messages.show_pending),
             "main_view": (panes.main_view, self._show_main_views),
-            "metrics": (panes.metrics, metric_detail.show),
+            "metrics": (panes.metrics, self._show_metrics),
             "events": (panes.events, panes.events.show),
             "headline": (panes.status_line, self._show_status_line),
         }
@@ -199,6 +199,10 @@ class FrameRenderer:
         """Return the names of the agents whose code has raised an exception, in the order of their failures."""
         failures = [failure for sim in self._run.sims for failure in sim.failures]
         return tuple(dict.fromkeys(failure.agent or "the scenario" for failure in failures))
+
+    def _show_metrics(self, metrics: tuple[MetricView, ...]) -> None:
+        self._panes.metrics.show(metrics, self._control.recovery)
+        self._metric_detail.refresh()
 
     def _show_status_line(self, headline: Headline) -> None:
         self.headline = headline = self._playback.status_line(headline)

@@ -1,0 +1,52 @@
+"""The view data of the chart that Metrics draws after a fault."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from engine.base.tone import Tone
+
+
+class ComparedValue(Struct, frozen=True):
+    """A formatted value of the run and of the run without the fault. `is_much_worse` emphasizes it."""
+
+    label: str
+    own: str
+    normal: str
+    is_much_worse: bool
+
+
+class RecoveryView(Struct, frozen=True):
+    """The work of a run from a fault on, beside that of the run without the fault.
+
+    Each tuple of strings has one text at several lengths, the longest first.
+
+    Attributes:
+        start: The time of the fault, in µs.
+        sentences: For how long the work has stopped or lagged, and how much is missing.
+        tone: The colour of the sentence.
+        titles: What the chart counts, and over which time.
+        own: The run's values at equal intervals. The last one is exact.
+        normal: The same for the run without the fault; empty if luck exceeds the difference.
+        normal_label: The name of that run.
+        is_backlog: Whether the values are the unfinished work, of which the run has more. Otherwise they are the work done.
+        fault_share: The fraction of the chart's time for which the fault was active; 0 if it was over at once.
+        fault_labels: The fault and its duration.
+        end_label: `now`, or the time at which the comparison ended.
+        values_title: The time that the `values` cover.
+        values: The harms, the waiting work and the delay.
+    """
+
+    start: int
+    sentences: tuple[str, ...]
+    tone: Tone
+    titles: tuple[str, ...]
+    own: tuple[float, ...]
+    normal: tuple[float, ...]
+    normal_label: str
+    is_backlog: bool
+    fault_share: float
+    fault_labels: tuple[str, ...]
+    end_label: str
+    values_title: str = ""
+    values: tuple[ComparedValue, ...] = ()

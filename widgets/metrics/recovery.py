@@ -1,0 +1,146 @@
+"""The view of the Metrics pane after a fault: a sentence, and the work with and without the fault as one chart."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from operator import gt
+
+from engine.base.tone import Tone
+from engine.base.viewdata.recovery import ComparedValue, RecoveryView
+from widgets.kit.area import Area
+from widgets.kit.cached_drawing import CachedDrawing
+from widgets.kit.palette import text_ink
+from widgets.kit.sheet import Sheet
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit, wrap
+
+MIN_RECOVERY_WIDTH, MIN_RECOVERY_HEIGHT = 20, 4  # a sentence, two lines of chart and the time axis
+MIN_CHART_HEIGHT = 3  # before the sentence gets a second line, and before the title is drawn
+ROOMY_CHART_HEIGHT = 6  # before the values follow
+MAX_VALUES = 4
+MIN_SCALE = 4  # units of work, so that a single one does not fill the chart
+OWN_LABEL = "this run"
+DONE_TONE: Tone = "accent"
+GAP_TONE: Tone = "warn"
+FADE_PERCENT = 30
+GAP_GLYPH, GAP_INK = "▒", f"{GAP_TONE}~{FADE_PERCENT}/{GAP_TONE}~{FADE_PERCENT}"
+FAULT_GLYPH, FAULT_INK = "━", "bad/bad~76"
+
+
+class RecoveryChart(CachedDrawing, can_focus=True):
+    """Draws a `RecoveryView`."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.view: RecoveryView | None = None
+
+    def show(self, view: RecoveryView | None) -> None:
+        """Draw `view`."""
+        if view != self.view:
+            self.view = view
+            self.redraw_changed()
+
+    def lay_out(self, width: int, height: int) -> list[Line]:
+        """Return the lines of the view, indented by one cell."""
+        if self.view is None or width < MIN_RECOVERY_WIDTH or height < MIN_RECOVERY_HEIGHT:
+            return []
+        return [[(" ", "plain"), *line] for line in draw_recovery(self.view, width - 2, height)]
+
+
+def draw_recovery(view: RecoveryView, width: int, height: int) -> list[Line]:
+    """Return the sentence, the title, the chart, its time axis and the values, as far as they fit.
+
+    The parts keep their places while their texts change.
+    """
+    spare = height - 2 - MIN_CHART_HEIGHT
+    sentence_height, title_height = 1 + (spare >= 1), int(spare >= 2)
+    room = height - sentence_height - title_height - 1
+    values_height = min(1 + MAX_VALUES, room - ROOMY_CHART_HEIGHT) if view.values else 0
+    values_height = values_height if values_height > 1 else 0
+    ink = "title" if view.tone == "plain" else f"{text_ink(view.tone)}!"
+    lines: list[Line] = [[(text, ink)] for text in _sentence_lines(view.sentences, width, sentence_height)]
+    if title_height:
+        titles = list(map(clean, view.titles))
+        lines.append([(first_fitting(titles, width, clip(titles[-1], width)), "dim")])
+    lines += _draw_chart(view, width, room - values_height)
+    return lines + _draw_values(view, width)[:values_height]
+
+
+def _sentence_lines(texts: Sequence[str], width: int, height: int) -> list[str]:
+    """Return the longest of `texts` that fits in `height` lines, broken between its clauses if possible."""
+    for text in map(clean, texts):
+        for lines in (_wrap_clauses(text, width), list(wrap(text, width))):
+            if len(lines) <= height and max(map(cells, lines)) <= width:
+                return lines + [""] * (height - len(lines))
+    return [clip(clean(texts[-1]), width)] + [""] * (height - 1)
+
+
+def _wrap_clauses(text: str, width: int) -> list[str]:
+    first, *clauses = text.split("; ")
+    lines = [first]
+    for clause in clauses:
+        if cells(joined := f"{lines[-1]}; {clause}") < width:
+            lines[-1] = joined
+        else:
+            lines[-1:] = f"{lines[-1]};", clause
+    return lines
+
+
+def _draw_chart(view: RecoveryView, width: int, height: int) -> list[Line]:
+    """Return `height` lines of chart with the last values at the right, and the time axis."""
+    ends = [(round(view.own[-1]), OWN_LABEL, f"{GAP_TONE if view.is_backlog else DONE_TONE}!")]
+    if view.normal:
+        ends.append((round(view.normal[-1]), view.normal_label, "title"))
+    digits = max([2, *[len(f"{value:,}") for value, _, _ in ends]])
+    columns = max(1, width - 2 - digits - len(OWN_LABEL))
+    plot = Sheet(columns, height)
+    high = max(MIN_SCALE, *view.own, *view.normal)
+    area = Area(plot, 0, 0, high)
+    lower, upper = (view.normal, view.own) if view.is_backlog else (view.own, view.normal)
+    if has_gap := any(map(gt, upper, lower)):
+        area.fill(upper, GAP_TONE, fade=FADE_PERCENT)
+        area.hatch(GAP_GLYPH)
+    area.fill(lower, "dim" if view.is_backlog else DONE_TONE, fade=FADE_PERCENT)
+
+    sheet = Sheet(width, height + 1)
+    sheet.paste(plot, 0, 0)
+    y = -1
+    for index, (value, label, ink) in enumerate(sorted(ends, key=lambda end: -end[0])):
+        y = min(max(y + 1, area.row_of(value)), height - len(ends) + index)
+        sheet.put(columns + 1, y, f"{value:>{digits},}", ink)
+        sheet.put(columns + 2 + digits, y, label, "dim")
+    free_rows = [y for y in range(height) if sheet.is_free(columns + 1, y, digits)]
+    if has_gap and free_rows:
+        sheet.put(columns + digits, free_rows[-1], GAP_GLYPH, GAP_INK)
+        sheet.put(columns + 2 + digits, free_rows[-1], "backlog" if view.is_backlog else "missing", "dim")
+    _draw_axis(sheet, view, columns)
+    return sheet.lines()
+
+
+def _draw_axis(sheet: Sheet, view: RecoveryView, columns: int) -> None:
+    """Draw a bar below the time for which the fault was active. A label that is longer than the bar follows it."""
+    y, length = sheet.height - 1, max(1, round(columns * view.fault_share))
+    sheet.put(0, y, "─" * columns, "faint")
+    sheet.put(0, y, FAULT_GLYPH * length, FAULT_INK)
+    sheet.put(columns + 1, y, view.end_label, "dim")
+    labels = list(map(clean, view.fault_labels))
+    label = f" {first_fitting(labels, columns - 2, clip(labels[-1], columns - 2))} "
+    if cells(label) <= length:
+        sheet.put_text((length - cells(label)) // 2, y, label, "bad")
+    else:
+        sheet.put_text(length if length + cells(label) <= columns else 0, y, label, "bad")
+
+
+def _draw_values(view: RecoveryView, width: int) -> list[Line]:
+    """Return the values in two headed columns."""
+    heading = ComparedValue(view.values_title, OWN_LABEL, view.normal_label, is_much_worse=False)
+    rows = heading, *view.values
+    own_width, normal_width = 2 + max([cells(row.own) for row in rows]), 2 + max([cells(row.normal) for row in rows])
+    label_width = min(width - own_width - normal_width, max([cells(clean(row.label)) for row in rows]))
+    return [
+        [
+            (fit(clean(row.label), label_width), "dim" if row is heading else "plain"),
+            (fit(row.own, own_width, "right"), "dim" if row is heading else "warn!" if row.is_much_worse else "plain"),
+            (fit(row.normal, normal_width, "right"), "dim"),
+        ]
+        for row in rows
+    ]
