@@ -1,10 +1,9 @@
 """A demo without a screen: the commands that its list of actions offers, and the answers to them."""
 
-from operator import attrgetter
 from unittest.mock import Mock
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
-from app.runs.control_run.lines import verdict_headlines
+from app.runs.control_run.lines import verdict_headlines, with_costs
 from app.runs.live.command_trial import CommandTrial
 from app.runs.live.driver import Driver
 from app.runs.live.launch import launch_runs
@@ -55,12 +54,20 @@ class Demo:
         """Return the verdicts that are candidates for the status line."""
         if self.controls is None or not self.sim.fault_log.periods:
             return []
-        while self.controls.has_missing_verdict:
+        self.story()
+        return list(verdict_headlines(self.sim, self.controls, self.driver.speed))
+
+    def story(self):
+        """Return the recovery from the latest fault, or None."""
+        if self.controls is None or not self.sim.fault_log.periods:
+            return None
+        while self.controls.has_work:
             self.controls.work(1)
-        return list(verdict_headlines(self.sim, self.controls, None))
+        return self.controls.story(self.sim.fault_log.periods[-1])
 
     def headline(self):
-        return max([self.framer.frame(("headline",)).headline, *self.verdicts()], key=attrgetter("rank"))
+        own, story = self.framer.frame(("headline",)).headline, self.story()
+        return with_costs(own, self.controls, story, None) if self.controls and self.sim.fault_log.periods else own
 
     def status(self):
         return self.headline().texts[0]

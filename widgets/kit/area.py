@@ -69,7 +69,7 @@ class Area:
             self._crests[x] = y
 
     def hatch(self, glyph: str) -> None:
-        """Draw the full cells so far as `glyph`. They look the same in colour, and without it differ from a later fill."""
+        """Draw the full cells so far as `glyph`. It shows only without colour, and tells them from a later fill."""
         for row in self.sheet.cells:
             row[self.left :] = [glyph if cell == EIGHTHS[8] else cell for cell in row[self.left :]]
 

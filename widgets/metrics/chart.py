@@ -13,7 +13,7 @@ from widgets.kit.numerals import NUMERALS, large_number
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, clip_words, fit, fit_line, line_cells, wrap
 from widgets.metrics.pairs import DIVIDER, control_forms, pair_forms
-from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, period_mark, value_forms, with_unit
+from widgets.metrics.values import full_label, long_unit, period_mark, value_forms, with_unit
 
 SMALL_FRACTION = 0.1  # a percentage that stays below this is scaled to its maximum, not to 100%
 ROUND_FACTORS = (1, 1.5, 2, 3, 4, 5, 6, 8, 10)  # an axis ends at one of these times a power of ten
@@ -96,7 +96,7 @@ def _scale_label(metric: MetricView, value: float) -> str:
 
 def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: str) -> list[Line]:
     """Return the metric's label and, right-aligned in the last line, its values."""
-    values = _values(metric, width - 1 if title_height > 1 else width - 2 - min(cells(metric.label), MIN_LABEL_WIDTH))
+    values = _values(metric, width - 1 if title_height > 1 else width - 2 - cells(clean(metric.label)))
     above, name = _split_label(metric, width - 1, width - 2 - line_cells(values), title_height)
     room = width - 1 - line_cells(values) - (cells(name) + 2 if name else 0)
     theory = f"theory {clean(metric.theory)}  "

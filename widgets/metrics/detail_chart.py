@@ -16,7 +16,7 @@ from widgets.kit.area import RANGE_GLYPH, THEORY_TOLERANCE, Area, filled_column
 from widgets.kit.axis import labels, ticks
 from widgets.kit.glyphs import THEORY_LINE
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, clip, fit, format_count, line_cells, wrap
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit, format_count, line_cells, wrap
 from widgets.metrics.chart import SMALL_FRACTION, control_line, draw_chart
 from widgets.metrics.charts import AREA_TONE, SELECTED_TONE
 from widgets.metrics.legend import CONTROL_LINE, MARK_LABELS, OTHER_RUN
@@ -159,7 +159,7 @@ def _header_lines(layout: DetailLayout) -> list[Line]:
         head = [[name, (f"   {clean(metric.description)}", "dim")]]
     if others is None:
         return [*head, []]
-    summary = next((summary for summary in others.words if cells(summary) < width - 1), "")
+    summary = first_fitting(others.words, width - 2, "")
     claim, colon, rest = summary.partition(":")
     if not others.wanted:
         return [*head, [(f" {summary}", "dim")]]

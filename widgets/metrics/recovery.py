@@ -18,7 +18,7 @@ MIN_CHART_HEIGHT = 3  # before the sentence gets a second line, and before the t
 ROOMY_CHART_HEIGHT = 6  # before the values follow
 MAX_VALUES = 4
 MIN_SCALE = 4  # units of work, so that a single one does not fill the chart
-OWN_LABEL = "this run"
+OWN_LABEL, GAP_LABEL = "this run", "gap"
 DONE_TONE: Tone = "accent"
 GAP_TONE: Tone = "warn"
 FADE_PERCENT = 30
@@ -111,7 +111,7 @@ def _draw_chart(view: RecoveryView, width: int, height: int) -> list[Line]:
     free_rows = [y for y in range(height) if sheet.is_free(columns + 1, y, digits)]
     if has_gap and free_rows:
         sheet.put(columns + digits, free_rows[-1], GAP_GLYPH, GAP_INK)
-        sheet.put(columns + 2 + digits, free_rows[-1], "backlog" if view.is_backlog else "missing", "dim")
+        sheet.put(columns + 2 + digits, free_rows[-1], GAP_LABEL, "dim")
     _draw_axis(sheet, view, columns)
     return sheet.lines()
 

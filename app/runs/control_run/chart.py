@@ -81,7 +81,7 @@ def _sample(readings: Sequence[Reading], value_of: Callable[[Reading], int]) -> 
 
 
 def _compare(before: RunTotals, run: RunTotals, control: RunTotals, *, has_waiting: bool) -> Iterator[ComparedValue]:
-    """Yield the harms since the totals `before` the fault, the waiting work, and the mean delay if both runs have one."""
+    """Yield the harms since the totals `before` the fault, the waiting work, and any mean delay that both runs have."""
     if run.work is None or control.work is None:
         return
     own_harms, normal_harms = (side.count_harms() - before.count_harms() for side in (run, control))

@@ -1,7 +1,7 @@
 """Follows a run's recovery from a fault, one reading of its work and of the control's at a time.
 
-Each `Recovery` depends only on the readings up to its own. A rewind therefore shows what the screen showed before, and a
-duration does not change once it has ended.
+Each `Recovery` depends only on the readings up to its own. A rewind therefore shows what the screen showed before,
+and a duration does not change once it has ended.
 """
 
 from __future__ import annotations
@@ -75,7 +75,7 @@ class Recovery(Struct, frozen=True):
         relapsed: The reading at which the run last fell behind again; 0 if it never has.
         worst: The largest gap.
         most_waiting: The most units that have waited in a backlog.
-        is_fault_old: Whether a window has passed since the latest fault.
+        keeps_working: Whether the latest fault is older than a window, and the run has completed work within that.
         is_final: Whether the comparison is over. The runs would drift apart by luck from here on.
     """
 
@@ -92,7 +92,7 @@ class Recovery(Struct, frozen=True):
     relapsed: int = 0
     worst: int = 0
     most_waiting: int = 0
-    is_fault_old: bool = False
+    keeps_working: bool = False
     is_final: bool = False
 
 
@@ -146,8 +146,9 @@ class RecoveryTracker:
     ) -> Recovery:
         """Return the state at `reading`, which follows the `earlier` ones."""
         state = self._follow_pauses(earlier, reading)
-        has_recent_fault = _has_fault_between(period, reading.time - RATE_BUCKETS * self.step, reading.time)
-        state, is_repaired = replace(state, is_fault_old=not has_recent_fault), reading.time >= period.repaired
+        window_start = reading.time - RATE_BUCKETS * self.step
+        keeps_working = state.done_at > window_start and not _has_fault_between(period, window_start, reading.time)
+        state, is_repaired = replace(state, keeps_working=keeps_working), reading.time >= period.repaired
         if self._has_stopped(earlier, state, period):
             return _harmed(state, Phase.STOPPED)
         if self.has_luck:
@@ -219,15 +220,13 @@ class RecoveryTracker:
             return replace(state, phase=Phase.CAUGHT_UP, ended=now, is_final=since_repair >= 0)
         if since_repair < 0 or reading.gap <= 0:
             return state
-        if reading.own.waiting == 0 and self._has_only_missed(earlier, reading, period):
+        if reading.own.waiting == reading.normal.waiting == 0 and since_repair >= self.step:
             return replace(state, phase=Phase.MISSED, ended=now, is_final=True)
-        if since_repair >= STEADY_STEPS * self.step and _is_steady(first := earlier[-STEADY_STEPS].reading, reading):
-            return replace(state, phase=Phase.STEADY, ended=first.time, is_final=True)
+        if now - max(period.repaired, state.outage_end) >= STEADY_STEPS * self.step:
+            recent = [*[one.reading for one in earlier[-STEADY_STEPS:]], reading]
+            if _is_steady(recent):
+                return replace(state, phase=Phase.STEADY, ended=recent[0].time, is_final=True)
         return state
-
-    def _has_only_missed(self, earlier: list[Recovery], reading: Reading, period: FaultPeriod) -> bool:
-        """Return whether the gap of an idle run is work that it will never do, and not work that is yet to arrive."""
-        return reading.normal.waiting == 0 and earlier[-1].reading.time >= period.repaired
 
 
 def is_forked(forks: tuple[Fork, ...], period: FaultPeriod, time: int) -> bool:
@@ -253,10 +252,13 @@ def _has_extra_load(reading: Reading) -> bool:
     return reading.gap <= 0 and reading.backlog >= MIN_BACKLOG
 
 
-def _is_steady(first: Reading, last: Reading) -> bool:
-    """Return whether the run has worked at the control's pace between two readings, and has no backlog left."""
+def _is_steady(readings: list[Reading]) -> bool:
+    """Return whether the run has worked at the control's pace throughout `readings`, and has no backlog left."""
+    first, last, gaps = readings[0], readings[-1], [reading.gap for reading in readings]
     done = last.own.done - first.own.done
-    return done > 0 and last.backlog < NOTICEABLE and abs(last.gap - first.gap) <= max(1, math.isqrt(done) // 2)
+    chance = math.isqrt(max(0, done))  # the standard deviation of a count of random events
+    has_same_gap = abs(last.gap - first.gap) <= max(1, chance // 2) and max(gaps) - min(gaps) <= NOTICEABLE + chance
+    return done > 0 and has_same_gap and last.backlog < NOTICEABLE
 
 
 def _has_fault_between(period: FaultPeriod, start: int, end: int) -> bool:

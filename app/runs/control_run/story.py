@@ -15,6 +15,7 @@ from engine.runtime.observers.fault_log import FaultPeriod
 from engine.views.headline import format_stall_duration
 
 MIN_REVERTED = 2  # healthy runs often revert one block
+MIN_LAG_RATIO = 1.25  # a lag that is hardly longer than its outage is not worth a clause
 
 Texts = tuple[str, ...]
 """One sentence without a full stop at several lengths, the longest first."""
@@ -23,7 +24,8 @@ Texts = tuple[str, ...]
 class Story(NamedTuple):
     """A `recovery` from the faults of `period`, with what is needed to put it into words.
 
-    `earlier` has the states that precede it, from the fault on. `work` is the run's at the present. `luck` names a random process that exceeds any gap, or is empty.
+    `earlier` has the states that precede it, from the fault on. `work` is the run's at the present. `luck` names a
+    random process that exceeds any gap, or is empty.
     """
 
     period: FaultPeriod
@@ -99,8 +101,8 @@ def summarize(story: Story) -> str:
 
 
 def format_span(duration: int) -> str:
-    """Format a time or a duration (µs) in seconds, with a decimal only if it has one."""
-    return f"{duration / SECOND:,.1f}".removesuffix(".0") + " s"
+    """Format a time or a duration (µs) in seconds, without trailing zeros. A short one has up to two decimals."""
+    return f"{duration / SECOND:,.{2 if duration < 2 * SECOND else 1}f}".rstrip("0").rstrip(".") + " s"
 
 
 def _unharmed(story: Story) -> Texts:
@@ -108,7 +110,7 @@ def _unharmed(story: Story) -> Texts:
     recovery = story.recovery
     now, brief = _gap(story), _gap(story, with_noun=False)
     worst = f" (was at most {recovery.worst:,} behind)" if recovery.worst > max(0, recovery.reading.gap) else ""
-    if not recovery.is_fault_old:
+    if not recovery.keeps_working:
         return f"{now} since {story.fault}{worst}", f"{now} so far", f"{brief} so far"
     return (
         f"no outage since {story.fault}; {now}{worst}",
@@ -183,12 +185,11 @@ def _backlog(story: Story) -> Texts:
     recovery, waiting = story.recovery, story.recovery.reading.own.waiting
     span = format_stall_duration(story.time - recovery.began)
     now = f"{plural(waiting, story.work.noun)} unfinished"
-    normal = f"{recovery.reading.normal.waiting:,} without {story.fault}"
     outage = f"{_outage(story)}; " if recovery.outage else ""
     return (
-        f"{outage}backlog for {span}: {now}, {normal}",
-        f"backlog for {span}: {now}",
-        f"backlog {span}: {waiting:,} unfinished",
+        f"{outage}backlog for {span}; {now} instead of {recovery.reading.normal.waiting:,}",
+        f"backlog for {span}; {now}",
+        f"backlog {span}; {waiting:,} unfinished",
     )
 
 
@@ -263,5 +264,9 @@ def _past_harms(story: Story) -> Texts:
         lag = f"lagged {'at times ' * bool(recovery.relapsed)}for {span}"
         return lag, lag, f"lagged {span}"
     outage = _outage(story)
-    both = f"{outage}, behind for {span} in all" if recovery.ended - recovery.began > recovery.outage else outage
+    both = (
+        f"{outage}, behind for {span} in all"
+        if recovery.ended - recovery.began > MIN_LAG_RATIO * recovery.outage
+        else outage
+    )
     return both, outage, _outage(story, is_brief=True)

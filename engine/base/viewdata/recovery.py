@@ -29,7 +29,7 @@ class RecoveryView(Struct, frozen=True):
         own: The run's values at equal intervals. The last one is exact.
         normal: The same for the run without the fault; empty if luck exceeds the difference.
         normal_label: The name of that run.
-        is_backlog: Whether the values are the unfinished work, of which the run has more. Otherwise they are the work done.
+        is_backlog: Whether the values are the unfinished work. Otherwise they are the completed work.
         fault_share: The fraction of the chart's time for which the fault was active; 0 if it was over at once.
         fault_labels: The fault and its duration.
         end_label: `now`, or the time at which the comparison ended.

@@ -70,7 +70,7 @@ class FaultPeriod(NamedTuple):
     before: RunTotals
     """The totals at `start`, which the control shares."""
     assessments: tuple[Assessment, ...] = ()
-    """Taken one window after each disturbance, at each partial repair, `repair`, each later harm or recovery, and `end`.
+    """Taken a window after each disturbance, at each partial repair, `repair`, each later harm or recovery, and `end`.
 
     A disturbance is a fault, or the first action of a Byzantine agent.
     """
@@ -111,7 +111,7 @@ class FaultPeriodLog:
         self._disturbed = 0
         """The time (µs) of the latest disturbance."""
         self._yet_to_act = 0
-        """The number of Byzantine agents that had not acted at the last command or update."""
+        """The number of Byzantine agents that had not acted at the last update, or have turned Byzantine since."""
         self._is_recovering = False
         """Whether, at the last update, the repaired run was stalled, or had work and had completed none."""
         self._has_started_fault = False  # during the command that is running
@@ -170,7 +170,7 @@ class FaultPeriodLog:
         yield
         after = self.active_faults()
         repaired = before - after
-        self._yet_to_act = len(sim.lifecycle.yet_to_act)
+        self._yet_to_act = max(self._yet_to_act, len(sim.lifecycle.yet_to_act))
         if self._ends_hold_by_number(command):
             return
         if self._is_fault(command, has_added_fault=not after <= before):

@@ -7,7 +7,7 @@ import pytest
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.report import fault_costs
 from app.runs.control_run.verdicts import Effect, Verdict
-from app.runs.control_run.wording import describe, describe_at_several_lengths, describe_for_events, list_faults
+from app.runs.control_run.wording import describe, describe_at_several_lengths, list_faults, name_faults
 from app.runs.live.driver import Driver
 from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
@@ -150,9 +150,9 @@ def test_names_are_shortened_first_and_the_worst_effect_goes_last():
     effects = (Effect("stall", "", "stalled for 4 s"), Effect("less work", "", "11 requests fewer"))
     verdict = Verdict(0, 0, ("crash r1", "loss 5%", "crash r1"), True, effects)
     assert describe(verdict).startswith("Cost of “crash r1” (2 times) and “loss 5%”: stalled for 4 s; 11 requests")
-    assert describe_at_several_lengths(verdict)[1:] == (
-        "Cost of 3 faults: stalled for 4 s; 11 requests fewer",
-        "Cost of 3 faults: stalled for 4 s",
+    assert describe_at_several_lengths(verdict) == (
+        "Cost of the 3 faults: stalled for 4 s; 11 requests fewer",
+        "Cost of the 3 faults: stalled for 4 s",
         "Cost: stalled for 4 s",
     )
 
@@ -169,10 +169,18 @@ def test_consecutive_agents_are_named_as_a_range(fault, name):
     assert list_faults([fault]) == name
 
 
-def test_events_has_no_long_list_of_names_before_the_cost():
-    odd = ",".join(f"a-{number:02}" for number in range(1, 30, 2))
-    verdict = Verdict(0, 0, (f"partition {odd} | *",), True, (Effect("stall", "", "stalled for 4 s"),))
-    assert describe_for_events(verdict) == "Cost of “partition”: stalled for 4 s"
+@pytest.mark.parametrize(
+    ("faults", "name"),
+    [
+        (["crash state:working"], "the crash"),
+        (["crash r1", "crash 30%"], "the 2 crashes"),
+        (["loss 5%", "loss 20%"], "the message loss"),
+        (["partition a-01,a-03 | *", "freeze a-02"], "the 2 faults"),
+        (["spike 3x for 10s"], "“spike”"),
+    ],
+)
+def test_the_screen_names_faults_in_words(faults, name):
+    assert name_faults(faults) == name
 
 
 def test_gossip_is_charged_deliveries():
