@@ -15,10 +15,11 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.app import open_live_screen, screen_text, settle, within
 from tests.support.demos import partition_command
+from widgets.metrics.pane import FAULT
 
 STOPS = 5
 _SPARKLINE = r"[ ▁-▆▐│┃]*$"
-_ROW = re.compile(r"(?P<label>.+?)(?:(?P<whole_run> so far)| since fault)? +(?P<value>no data|n/a|[-<\d][^\s│]*)")
+_ROW = re.compile(r"(?P<label>.+?)(?P<whole_run> so far)? +(?P<value>no data|n/a|[-<\d][^\s│]*)")
 _ROW_WITH_CONTROL = re.compile(_ROW.pattern + r"(?: tx)? ?│ *(?P<control>no data|n/a|same|[-…?<\d]\S*)")
 
 
@@ -67,10 +68,12 @@ class Drawn(NamedTuple):
         }
 
 
-async def read(screen, pilot):
-    """Draw a frame and return its cells."""
+async def read(screen, pilot, *, with_chart=False):
+    """Draw a frame and return its cells. Metrics leaves the chart of a fault, unless it is read `with_chart`."""
     screen.control.finish()
     screen.draw(everything=True)
+    if not with_chart and (pane := screen.panes.metrics).shown_view == FAULT:
+        pane.shown_view = pane.view_name
     await settle(pilot, 1)
     lines = [line.ljust(screen.size.width) for line in screen_text(pilot.app).split("\n")]
     panes = screen.panes
@@ -84,14 +87,14 @@ def play_until(screen, now):
         pass
 
 
-async def rewind(screen, pilot, now):
+async def rewind(screen, pilot, now, **options):
     """Seek to the virtual time `now` (µs), and return the cells there."""
     screen.driver.go_to_time(now)
     while screen.driver.is_seeking:
         screen.driver._continue_seek(1.0)
     while screen.driver.runs.follow():
         pass
-    return await read(screen, pilot)
+    return await read(screen, pilot, **options)
 
 
 def demo_screen(name, seed, size, **options):

@@ -388,15 +388,14 @@ def test_the_legend_has_the_time_axis_the_lines_and_the_latest_marks_that_fit(wi
 
 
 @pytest.mark.integration
-async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_of_luck():
+async def test_a_narrow_table_with_a_control_keeps_every_row_and_warns_of_luck():
     labels = "height", "stale rate", "messages/request", "reorgs"
     pane = MetricsPane()
     async with without_box(pane, size=(24, 8)) as (_, pilot):
         pane.show(tuple(replace(RISING, name=label, label=label, control="9", luck="mining") for label in labels))
         await pilot.pause()
         lines = [line.removesuffix("8│   9").strip() for line in screen(pane.table)[1:] if line]
-        assert lines == ["height", "stale rate", "reorgs", "+1 more", "includes mining luck"]
-        assert pane.corner == "3 of 4"
+        assert lines == ["height", "stale rate", "messages/reque…", "reorgs", "includes mining luck"]
 
 
 @pytest.mark.integration
@@ -408,7 +407,7 @@ async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_o
             "last 3s",
             [
                 "with fault │ no fault",
-                "latency p50 since fault 1.01s │ 0.24s",
+                "latency p50 1.01s │ 0.24s",
                 "committed so far 64 │ same",
                 "latency p95 no data │ 0.30s",
             ],
@@ -418,14 +417,14 @@ async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_o
             "last 3s",
             [
                 "with fault │ no fault trend",
-                "latency p50 since fault 1.01s │ 0.24s",
+                "latency p50 1.01s │ 0.24s",
                 "committed so far 64 │ same",
                 "latency p95 no data │ 0.30s",
             ],
         ),
         (
             24,
-            "3s avg",
+            "rates 3s",
             [
                 "with fault / no fault",
                 "latency p50 1.0s│0.2s",

@@ -108,7 +108,7 @@ def test_the_sentence_agrees_with_the_two_runs(name):
             run.at(time * tick + tick)
             told.append((time, text))
             view = recovery_view(history.sim, story, None)
-            base = control.at(start * tick).done
+            base = control.at(start * tick - 1).done
             assert view.own[-1] == own.done - base
             if is_mining:
                 assert not view.normal

@@ -8,6 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from app.entry.commandline.cli import main
+from app.runs.control_run.lines import cost_lines
 from app.runs.links.reader import read_link
 from app.runs.links.writer import write_link
 from app.runs.live.replays import ensure_checked, open_replay_session
@@ -16,6 +17,7 @@ from app.ui.screens.live.compare import CompareScreen
 from app.ui.settings.settings import Settings
 from engine.base.commands.grammar import parse_script
 from engine.base.duration import SECOND
+from engine.declarations.work import work_of
 from scenarios.launch import read_script
 from scenarios.registry import find
 from swarmscope import simulate
@@ -112,52 +114,85 @@ async def test_a_second_fault_is_not_blamed_for_the_first():
         for seconds, control in ((8, "1"), (6, "0")):
             await frame_at(screen, pilot, seconds)
             assert (metric(screen, "view").value, metric(screen, "view").control) == ("1", control)
-            assert ("crash r3: with │  without" if seconds == 8 else "with fault │ no fault") in screen_text(pilot.app)
+            assert ("last crash: with │  without" if seconds == 8 else "with fault │ no fault") in screen_text(
+                pilot.app
+            )
 
 
-@pytest.mark.parametrize("size", [NARROW, WIDE])
-async def test_the_status_line_gives_the_verdict_at_the_repair_and_keeps_it_for_ten_seconds(size):
+def chart_ends(frame):
+    """Return the labelled ends of the chart of a fault, by label."""
+    return {label: int(value) for value, label in re.findall(r"(\d+) (this run|no fault)", "\n".join(frame.metrics))}
+
+
+@pytest.mark.parametrize("size", [NARROW, WIDE, (200, 55)])
+async def test_the_chart_and_the_status_line_give_the_gap_between_the_two_runs(size):
     outage = "at 2s crash r1,r2\nat 6s restart *"
-    cost = f"stalled for 4 s; {committed(6) - committed(6, outage)} requests fewer"
     async with demo_screen("pbft", 1, size, script=script(outage)) as (screen, pilot):
-        for seconds, is_shown in ((5.9, False), (6, True), (9, True), (9.4, False), (6, True)):  # at a speed of 0.3
-            (line,) = (await frame_at(screen, pilot, seconds)).status_line
-            assert (cost in line) == is_shown, line
-        events = " ".join(screen.panes.events._list.full_text.split())
-        assert f"Cost of “crash r1,r2”: {cost}." in events
+        for seconds in (4, 7.5, 4):
+            frame = await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
+            own, normal = (committed(seconds, commands) - committed(2) for commands in (outage, ""))
+            assert chart_ends(frame) == {"this run": own, "no fault": normal}
+            assert "▒" in "".join(frame.metrics)
+            for text in (frame.status_line[0], " ".join(frame.metrics)):
+                assert re.search(rf"\b{normal - own} (requests )?behind", re.sub(r"[│\s]+", " ", text)), text
 
 
-async def test_a_verdict_leaves_the_status_line_at_a_later_fault():
-    faults = script("at 2s crash r1,r2\nat 6s restart *\nat 7s loss 30%")
-    async with demo_screen("pbft", 1, WIDE, script=faults) as (screen, pilot):
-        screen.driver.speed = 10.0
-        for seconds, is_shown in ((6.9, True), (7.1, False)):
-            (line,) = (await frame_at(screen, pilot, seconds)).status_line
-            assert ("Cost of" in line) == is_shown, line
-
-
-async def test_events_gives_the_cost_of_a_period_that_max_speed_has_skipped():
-    sentence = rf"5\.000s . Cost of “crash r0,r1,c-1”: .*{committed(5) - committed(5, OUTAGE)} requests fewer"
+async def test_the_chart_stays_with_the_focus_and_v_reaches_the_other_views():
     async with demo_screen("pbft", 1, WIDE, script=script(OUTAGE)) as (screen, pilot):
-        play_until(screen, 14 * SECOND)  # as at max speed, the control has not even started
+        await rewind(screen, pilot, 4 * SECOND, with_chart=True)
+        seen = []
+        for key in ("4", "v", "v", "v"):
+            await press(pilot, key)
+            frame = await read(screen, pilot, with_chart=True)
+            seen.append(
+                (screen.panes.metrics.shown_view, bool(chart_ends(frame)), screen.panes.metrics.has_focus_within)
+            )
+        assert seen == [("fault", True, True), ("table", False, True), ("charts", False, True), ("fault", True, True)]
+
+
+async def test_the_chart_outlasts_the_recovery_and_returns_on_a_rewind():
+    async with demo_screen("pbft", 1, WIDE, script=script("at 2s crash r0\nat 6s restart r0")) as (screen, pilot):
+        for seconds, has_chart in ((1, False), (10, True), (40, False), (10, True)):
+            frame = await rewind(screen, pilot, seconds * SECOND, with_chart=True)
+            ends = chart_ends(frame)
+            assert bool(ends) == has_chart
+            assert not has_chart or (ends["this run"] >= ends["no fault"] and "caught up" in "".join(frame.metrics))
+            assert seconds != 10 or "After the crash: stopped" in screen_text(pilot.app)
+
+
+async def test_a_zoomed_chart_lists_the_harms_the_waiting_work_and_the_delay():
+    async with demo_screen("auction", 1, WIDE, script=script("at 5s loss 50%")) as (screen, pilot):
+        await rewind(screen, pilot, 30 * SECOND, with_chart=True)
+        await press(pilot, "4", "z")
+        text = screen_text(pilot.app)
+        own, normal = work_of(screen.sim), work_of(screen.control.controls.current.history.sim)
+        assert re.search(r"since the message loss +this run +no fault", text)
+        assert re.search(rf"unfinished now +{own.waiting} +{normal.waiting} ", text)
+        assert re.search(r"leases lost +\d+ +\d+", text)
+        assert "mean wait" in text
+
+
+async def test_events_gives_the_recovery_from_a_period_that_max_speed_has_skipped():
+    async with demo_screen("pbft", 1, WIDE, script=script(OUTAGE)) as (screen, pilot):
+        play_until(screen, 40 * SECOND)  # as at max speed, the control has not even started
         screen.draw(everything=True)
         await until(pilot, lambda: not screen.control.controls.has_work)
         assert "no fault" not in screen_text(pilot.app)
         await press(pilot, "d")
         assert "rewind into the fault period" in toasts(screen.app)[-1]
-        screen.app.clear_notifications()
-        await frame_at(screen, pilot, 5.1)
-        assert re.search(sentence, screen_text(pilot.app))
+        assert any(
+            line.text.startswith("After the crash: stopped") for line in cost_lines(screen.sim, screen.control.controls)
+        )
 
 
 @pytest.mark.parametrize("name", ["gossip", "auction", "pow", "pbft", "scaling"])
-async def test_a_narrow_pane_has_straight_columns_and_whole_labels(name):
+async def test_a_narrow_pane_has_straight_columns(name):
     async with demo_screen(name, 1, NARROW, script=script("at 3s loss 60%")) as (screen, pilot):
         title, *lines = [line[1:] for line in (await frame_at(screen, pilot, 40)).metrics]
         assert len({line.index("│") for line in lines if "│" in line}) == 1
         text = "\n".join(lines)
-        assert "no fault" in text and not re.search("….*│", text)
-        assert re.search(r"\d+s avg", title)
+        assert "no fault" in text
+        assert re.search(r"rates \d+s", title)
         assert ("mining luck" in text) == (name == "pow")
 
 
@@ -306,7 +341,7 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
             screen.run_command(command)
         forward(screen, 100)
         frame = await read(screen, pilot)
-        cost = re.search(r"Cost of “latency 200ms”: .*", screen.panes.events._list.full_text)[0]
+        costs, chart = cost_lines(screen.sim, screen.control.controls), screen.control.recovery
         screen.lifecycle.recording.open_recorder(file).finish()
         link = write_link("https://example.org/", "pbft", screen.session.params, screen.driver.runs)
     assert {row.control for row in frame.rows.values()} - {"same", "", "…"}
@@ -316,10 +351,10 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
         async with open_application(app) as pilot:
             live(app).driver.go_to_end()
             assert (await read(live(app), pilot)).rows == frame.rows
-            assert cost in live(app).panes.events._list.full_text
+            assert cost_lines(live(app).sim, live(app).control.controls) == costs != []
 
     for form, options in (("svg", ()), ("cast", ("--from", f"{frame.now}us"))):
         path = tmp_path / f"run.{form}"
         await asyncio.to_thread(main, ["export", file, "--to", form, "--size", "120x40", *options])
         text = re.sub(r"<[^>]*>|\\u001b\[[\d;]*\w|&#160;|\s", "", path.read_text())
-        assert all(f"{row.value}│{row.control}" in text for row in frame.rows.values())
+        assert f"{chart.own[-1]}thisrun" in text and f"{chart.normal[-1]}without" in text

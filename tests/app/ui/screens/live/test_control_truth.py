@@ -10,8 +10,6 @@ import pytest
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import CommandError
 from engine.base.viewdata.formatting import format_metric
-from engine.runtime.liveness.stalls import stall_of
-from engine.views.metrics import with_delays_since_fault
 from scenarios.launch import launch
 from swarmscope import simulate
 from tests.support.app import NARROW, WIDE, until
@@ -38,15 +36,13 @@ class Model:
         self.script = []
         self.without_faults = []
         self.repairs = ()
-        self.start = self.end = 0
 
-    def control_script(self, frame, is_stalled):
+    def control_script(self, frame):
         """Return the script of the control that `frame` shows, or None if it must show none.
 
-        After the repair, the column may stay while the run is stalled, or for as long as the fault lasted.
+        After the repair, the column may stay until the recovery is over.
         """
-        may_stay = frame.has_control and (is_stalled or frame.now <= self.end)
-        return "\n".join(self.without_faults) if self.repairs or may_stay else None
+        return "\n".join(self.without_faults) if self.repairs or frame.has_control else None
 
     def copy(self):
         other = Model()
@@ -61,14 +57,13 @@ class Model:
         if kind == "repair":
             self._give(screen, self.repairs[0])
             self.repairs = self.repairs[1:]
-            self.end = 2 * sim.now - self.start
         elif kind == "work" and sim.scenario.name in WORK:
             self.without_faults.append(self._give(screen, WORK[sim.scenario.name]))
         elif repair not in self.repairs and not (sim.scenario.name == "scaling" and " w-" in repair):
             # The coordinator would remove a faulty worker, which is a repair that this model cannot foresee.
             self._give(screen, fault)
             if not self.repairs:
-                self.without_faults, self.start = self.script[:-1], sim.now
+                self.without_faults = self.script[:-1]
             self.repairs = (*self.repairs, repair)
 
     def _give(self, screen, command):
@@ -82,22 +77,17 @@ def plain(label):
     return re.sub(r"^f\d+ ", "", label)
 
 
-def compare_with_independent_runs(run, frame, script, start):
-    """Check each drawn row against a run with `script`. Return how many rows differ from their control.
-
-    The delays of that run count from the time `start` (µs) on.
-    """
+def compare_with_independent_runs(run, frame, script):
+    """Check each drawn row against a run with `script`. Return how many rows differ from their control."""
     if script is None:
         assert not frame.has_control
         return 0
     kind, params, seconds = type(run.scenario), run.params, frame.now / SECOND
     params = {name: getattr(params, name) for name in params.__struct_fields__}
     sampled = launch(kind, params, run.seed, script, record=True)  # only such a run has recent values
-    sampled.run_to(start)
-    sampled.meters.mark_fault(start, sampled.sampler.ratio_totals())
     sampled.run(until=seconds)
     totals = simulate(kind, params, run.seed, until=seconds, script=script).metrics()
-    views = with_delays_since_fault(sampled, sampled.scenario.metric_views(sampled))
+    views = sampled.scenario.metric_views(sampled)
     assert frame.rows
     for label, row in frame.rows.items():
         pattern = ".*".join(re.escape(part.strip()) for part in plain(label).split("…"))
@@ -133,7 +123,7 @@ async def check(name, seed, size):
                     model.act(screen, random)
                 play_until(screen, sim.now + round(random.choice((1, 1, 6)) * random.uniform(1, 6) * second))
                 frame = await settled(screen, pilot)
-                seen.append((frame, model.copy(), model.control_script(frame, stall_of(sim) is not None)))
+                seen.append((frame, model.copy(), model.control_script(frame)))
 
         await play(Model(), STEPS)
         for live, _, _ in random.sample(seen, len(seen)):
@@ -141,7 +131,7 @@ async def check(name, seed, size):
             assert (await settled(screen, pilot)).metrics == live.metrics
         screen.driver.history.fork()
         await play(next(model for frame, model, _ in seen if frame.now == sim.now).copy(), 2)
-    return sum(compare_with_independent_runs(sim, frame, script, model.start) for frame, model, script in seen)
+    return sum(compare_with_independent_runs(sim, frame, script) for frame, _, script in seen)
 
 
 @pytest.mark.integration

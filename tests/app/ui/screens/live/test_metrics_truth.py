@@ -37,29 +37,20 @@ class Replay:
         self.start = 0
         self._totals = {}
 
-    def run_through(self, faults):
-        """Stop at each time in `faults`, and yield the recent metrics there by label.
-
-        A time maps to that of the fault before which no delay counts.
-        """
+    def run_through(self, times):
+        """Stop at each of `times`, and yield the recent metrics there by label."""
         sim = self.sim
         step = round(sim.scenario.rate_window * SECOND / 10)
-        starts = {now: max(0, now // step - 9) * step for now in faults}
+        starts = {now: max(0, now // step - 9) * step for now in times}
         ratios = {spec.name: spec.recent for spec in sim.scenario.metrics if isinstance(spec.recent, Ratio)}
-        delays = {spec.name for spec in sim.scenario.metrics if spec.unit == "s" or "delay" in spec.name}
         totals = {0: dict.fromkeys(ratios, (0, 0))}
-
-        def values_since(start):
-            self.start = start
-            values = self._from_meters(totals[start], totals[sim.now + 1])
-            return values | FROM_NOTES.get(sim.scenario.name, lambda replay: {})(self)
-
-        for time in sorted({*faults, *[start - 1 for start in (*starts.values(), *faults.values()) if start]}):
+        for time in sorted({*times, *[start - 1 for start in starts.values() if start]}):
             sim.run_to(time)
             totals[time + 1] = {name: ratio.totals(sim) for name, ratio in ratios.items()}
             if time in starts:
-                values, since_fault = values_since(starts[time]), values_since(max(starts[time], faults[time]))
-                values |= {name: value for name, value in since_fault.items() if name in delays}
+                self.start = starts[time]
+                values = self._from_meters(totals[self.start], totals[time + 1])
+                values |= FROM_NOTES.get(sim.scenario.name, lambda replay: {})(self)
                 yield {sim.scenario.metric_labels[name]: value for name, value in values.items()}
 
     def _from_meters(self, before, after):
@@ -145,9 +136,7 @@ FROM_NOTES = {
 def check_recent_values(run, frames):
     """Compare each drawn recent value with that of a replay. Return how many were compared."""
     compared = 0
-    starts = [period.start.time for period in run.fault_log.periods]
-    faults = {one.now: max([time for time in starts if time <= one.now]) if one.has_control else 0 for one in frames}
-    for frame, expected in zip(frames, Replay(run).run_through(faults), strict=True):
+    for frame, expected in zip(frames, Replay(run).run_through([frame.now for frame in frames]), strict=True):
         for label, row in frame.rows.items():
             if label in expected:
                 value = expected[label]
@@ -263,11 +252,13 @@ async def test_pbft_shows_the_effect_of_latency_until_its_repair_has_settled(siz
         ("gossip", 91, "at 4s partition a-0[1-8] | *", 11.6, "time to all"),
     ],
 )
-async def test_a_delay_has_no_data_if_no_work_has_finished_since_the_fault(name, seed, script, seconds, label):
+async def test_a_delay_keeps_its_value_although_no_work_has_finished_since_the_fault(
+    name, seed, script, seconds, label
+):
     async with demo_screen(name, seed, WIDE, script=script) as (screen, pilot):
         play_until(screen, round(seconds * SECOND))
         row = (await read(screen, pilot)).rows[label]
-        assert row.value == "no data" and float(row.control.removesuffix("s")) > 1
+        assert row.number > 1
 
 
 @pytest.mark.integration
