@@ -1,4 +1,4 @@
-"""Record the README's animation by pressing keys in the application: a forked chain, the heal, slow motion."""
+"""Record the README's animation by pressing keys in the application: a crash, its chart and the recovery."""
 
 from __future__ import annotations
 
@@ -20,12 +20,10 @@ from engine.base.duration import NEVER, SECOND
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 
-FILE = Path(__file__).parents[1] / "pictures" / "partition.gif"
+FILE = Path(__file__).parents[1] / "pictures" / "recovery.gif"
 SIZE = (120, 40)
 FPS = 10  # a message's trail lasts about five frames
-# With this seed both sides mine during the partition, and one reverts several blocks after it. The control run has no
-# fork of its own, so the `no fault` column of Metrics shows no stale block and no reorg.
-SEED = 428
+SEED = 5
 
 
 class ScreenRecorder:
@@ -67,20 +65,19 @@ class ScreenRecorder:
 
 
 async def record() -> GifAnimation:
-    session = Session("pow", with_preset(find("pow"), DEMO, {}), SEED)
+    session = Session("pbft", with_preset(find("pbft"), DEMO, {}), SEED)
     app = SwarmscopeApp(session, settings=Settings(), clock=lambda: 0.0)  # only the recorder advances the run
     async with app.run_test(size=SIZE) as pilot:
         await pilot.pause()
         recorder = ScreenRecorder(pilot)
-        await recorder.play(4)
-        await pilot.press("p", "enter")
-        await recorder.play(4)  # until both sides have a block of their own
-        await recorder.capture(3)
-        await recorder.press("h", 0.2)
-        await recorder.press("underscore", 4)  # slow motion, while the two sides exchange their blocks
-        await recorder.press("underscore", 4)
+        await recorder.play(9)
+        await recorder.capture(1.5)
+        await pilot.press("plus")
+        await recorder.press("c", 6)  # the primary is selected; the backups time out and change the view
+        await recorder.press("r", 4)
         recorder.hold(3)
-        assert recorder.screen.sim.metrics()["max_reorg_depth"] >= 2, "choose a seed that has a reorg"
+        chart = recorder.screen.control.recovery
+        assert chart is not None and "caught up" in chart.sentences[0], "choose a seed that recovers in time"
     return recorder.gif
 
 
