@@ -13,7 +13,7 @@ from widgets.kit.numerals import NUMERALS, large_number
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, clip_words, fit, fit_line, line_cells, wrap
 from widgets.metrics.pairs import DIVIDER, control_forms, pair_forms
-from widgets.metrics.values import full_label, long_unit, period_mark, value_forms, with_unit
+from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, period_mark, value_forms, with_unit
 
 SMALL_FRACTION = 0.1  # a percentage that stays below this is scaled to its maximum, not to 100%
 ROUND_FACTORS = (1, 1.5, 2, 3, 4, 5, 6, 8, 10)  # an axis ends at one of these times a power of ten
@@ -96,7 +96,8 @@ def _scale_label(metric: MetricView, value: float) -> str:
 
 def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: str) -> list[Line]:
     """Return the metric's label and, right-aligned in the last line, its values."""
-    values = _values(metric, width - 1 if title_height > 1 else width - 2 - cells(clean(metric.label)))
+    label_width = 0 if title_height > 1 else 1 + cells(clean(metric.label))
+    values = _values(metric, width - 1 - label_width, width - 1 - min(label_width, 1 + MIN_LABEL_WIDTH))
     above, name = _split_label(metric, width - 1, width - 2 - line_cells(values), title_height)
     room = width - 1 - line_cells(values) - (cells(name) + 2 if name else 0)
     theory = f"theory {clean(metric.theory)}  "
@@ -113,8 +114,11 @@ def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: 
     return [[(mark, ink), (above, ink)], [(" ", ink), *last]] if title_height > 1 else [[(mark, ink), *last]]
 
 
-def _values(metric: MetricView, width: int) -> Line:
-    """Return the metric's value, and its value in the control or the other run, if possible in `width` cells."""
+def _values(metric: MetricView, beside_label: int, width: int) -> Line:
+    """Return the metric's value, and its value in the control or the other run.
+
+    They take at most `beside_label` cells if they stay precise, and otherwise if possible `width`.
+    """
     if metric.control:
         forms, sign = control_forms(metric), (DIVIDER, "faint")
     elif metric.rival and metric.rival != metric.value:
@@ -122,6 +126,8 @@ def _values(metric: MetricView, width: int) -> Line:
     else:
         return [(with_unit(metric, metric.value), "title")]
     pairs = (*forms.precise, *forms.coarse)
+    if any(cells(sign[0].join(pair)) <= beside_label for pair in forms.precise):
+        width = beside_label
     own, other = min(pairs, key=lambda pair: max(width, cells(sign[0].join(pair))))
     return [(own, "title"), sign, (other, "dim" if metric.control else "title")]
 

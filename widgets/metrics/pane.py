@@ -184,7 +184,7 @@ class MetricsPane(Pane):
             wanted = self.recovery
         elif not is_table:
             wanted = self.detail if self.zoomed else self.charts
-        self.set_views((FAULT, *VIEWS) if self._has_recovery else VIEWS, self.shown_view)
+        self.set_views((*VIEWS, FAULT) if self._has_recovery else VIEWS, self.shown_view)
         if wanted is before:
             return
         focused = self.has_focus_within

@@ -406,7 +406,7 @@ async def test_a_narrow_table_with_a_control_keeps_every_row_and_warns_of_luck()
             43,
             "last 3s",
             [
-                "with fault │ no fault",
+                "with fault │ no fault trend",
                 "latency p50 1.01s │ 0.24s",
                 "committed so far 64 │ same",
                 "latency p95 no data │ 0.30s",
@@ -424,7 +424,7 @@ async def test_a_narrow_table_with_a_control_keeps_every_row_and_warns_of_luck()
         ),
         (
             24,
-            "rates 3s",
+            "rates: last 3s",
             [
                 "with fault / no fault",
                 "latency p50 1.0s│0.2s",
@@ -436,7 +436,7 @@ async def test_a_narrow_table_with_a_control_keeps_every_row_and_warns_of_luck()
 )
 async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width, corner, rows):
     delay = replace(RISING, label="latency p50", value="1.01", control="0.24", unit="s", window=3_000_000)
-    delay = replace(delay, since_fault=True)
+    delay = replace(delay, since_fault=True)  # accepted, and not drawn
     total = replace(RISING, label="committed", value="64", control="64", cumulative=True, earlier="12")
     pane = MetricsPane()
     async with without_box(pane, size=(width, 6)) as (_, pilot):

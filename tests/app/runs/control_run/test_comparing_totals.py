@@ -28,7 +28,7 @@ def verdicts(*sides, before=NOTHING, healthy=NOTHING):
     """Judge pairs of totals: the first at the repair, the others every 10 s after it."""
     pairs = [Pair(Assessment(moment(10 * at), at, 1, run), control) for at, (run, control) in enumerate(sides, 2)]
     assessments = tuple(pair.run for pair in pairs)
-    period = FaultPeriod(("crash a",), 1, moment(10), before, {}, assessments, assessments[0], assessments[-1].moment)
+    period = FaultPeriod(("crash a",), 1, moment(10), before, assessments, assessments[0], assessments[-1].moment)
     return judge(period, pairs, SECOND, healthy)
 
 

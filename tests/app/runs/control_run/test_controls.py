@@ -6,7 +6,6 @@ import pytest
 
 from app.runs.control_run.controls import ControlRuns
 from engine.base.commands.grammar import parse
-from engine.base.duration import SECOND
 from tests.app.runs.control_run.support import history_of
 
 
@@ -20,9 +19,9 @@ def test_faults_at_the_same_event_of_two_branches_have_their_own_controls():
     assert faults == ["crash a-01", "crash a-02"]
 
 
-@pytest.mark.parametrize(("time", "is_shown"), [(3 * SECOND, True), (3 * SECOND + 1, False)])
-def test_after_a_repair_a_control_counts_for_as_long_as_the_fault_lasted(time, is_shown):
-    history = history_of(
-        "gossip", 1, "at 1s loss 5%; at 2s loss 0%", time / SECOND, {"agents": 3, "update_interval": 2.0}
-    )
-    assert (ControlRuns(history).current is not None) == is_shown
+@pytest.mark.parametrize(("seconds", "is_shown"), [(11.9, True), (23, False)])
+def test_after_a_harmless_fault_a_control_counts_for_a_window_or_two(seconds, is_shown):
+    history = history_of("gossip", 1, "at 1s loss 5%; at 2s loss 0%", seconds, {"agents": 3, "update_interval": 2.0})
+    controls = ControlRuns(history)
+    assert controls.catch_up(1)
+    assert (controls.current is not None) == is_shown

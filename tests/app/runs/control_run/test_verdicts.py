@@ -134,16 +134,13 @@ def test_work_that_a_hold_prevents_is_not_charged_to_a_fault():
 
 
 @pytest.mark.parametrize(
-    ("script", "shown", "gone"),
-    [
-        ("at 2s crash r3; at 2.5s restart r3", 3, 3.1),
-        ("at 2s leave r3", 7.9, 8.1),
-        ("at 2s leave r1,r2", 30, None),
-    ],
+    ("script", "seconds", "is_shown"),
+    [("at 2s leave r3", 7.9, True), ("at 2s leave r3", 12, False), ("at 2s leave r1,r2", 30, True)],
 )
-def test_the_control_is_shown_while_the_run_is_stalled_or_for_as_long_as_the_fault_lasted(script, shown, gone):
-    assert ControlRuns(history_of("pbft", 3, script, shown)).current is not None
-    assert gone is None or ControlRuns(history_of("pbft", 3, script, gone)).current is None
+def test_the_control_is_shown_until_the_run_has_recovered(script, seconds, is_shown):
+    controls = ControlRuns(history_of("pbft", 3, script, seconds))
+    assert controls.catch_up(1)
+    assert (controls.current is not None) == is_shown
 
 
 def test_names_are_shortened_first_and_the_worst_effect_goes_last():

@@ -28,8 +28,7 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
     demo.play(0.5)
     demo.give(f"slow {last} 1x")
     demo.play(0.5)
-    earlier = demo.verdicts()
-    assert earlier or demo.controls is None
+    assert demo.story() or demo.controls is None
     with_badge = [f"crash {first}", f"partition {first} | *", "loss 30%"]
     behaviours = demo.behaviour_commands()
     commands = [*demo.listed_commands(), *behaviours]
@@ -50,7 +49,7 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
             assert headline.texts[0].startswith(f"{command.split()[1]} will ")
             assert headline.texts[0] in status_at_80_columns(demo)
         if len(demo.sim.fault_log.periods) > len(periods):
-            assert not [one for one in demo.verdicts() if f"slow {last} 2x" in one.texts[0]], command
+            assert "since the slowdown" not in headline.texts[0] or command.startswith("slow"), command
         demo.undo()
 
 
@@ -188,21 +187,25 @@ def test_a_shill_is_reported_with_what_the_contractors_have_lost():
 
 
 @pytest.mark.integration
-def test_the_cost_of_a_fault_in_mining_mentions_luck():
+def test_no_gap_is_claimed_in_mining():
     lines = statuses("pow", 201, [(22, "skew miner-1 +2s")], 25, step=0.5)
-    costs = [line for line in lines if line.startswith("Cost of")]
-    assert costs
-    assert all("fewer (includes mining luck)" in line for line in costs)
+    assert any("mining is too random" in line for line in lines)
+    assert not [line for line in lines if re.search("fewer|behind", line)]
 
 
 def test_a_second_fault_ends_the_verdict_on_the_first():
-    demo = Demo("pbft", 11)
-    demo.go_to(0.5)
-    demo.give("crash r1")
-    demo.go_to(3.6)
+    demo = Demo("auction", 4)
+    demo.go_to(5)
+    demo.give("crash c-0[1-4]")
+    demo.go_to(16)
     assert demo.verdicts()
-    demo.give("crash r2")
+    demo.give("crash c-05")
     assert not demo.verdicts()
+
+
+def test_the_effect_of_a_fault_precedes_the_warning_of_the_scenario():
+    (line,) = statuses("pbft", 5, [(3, "crash r0")], 6, step=6)
+    assert re.match(r"No request committed for [\d.]+ s; \d+ behind · .*r0", line)
 
 
 @pytest.mark.integration

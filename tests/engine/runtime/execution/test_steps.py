@@ -142,7 +142,8 @@ def test_a_fault_by_name_is_the_same_fault_as_by_number(verb):
     assert str(resolved) == verb.format(f"m{resolved.message}")
     numbered = launch("pbft", ONE_REQUEST, 0, f"at event {index} {resolved}", record=True)
     numbered.finish()
-    assert named.digest == numbered.digest and named.fault_log.state() == numbered.fault_log.state()
+    assert named.digest == numbered.digest and named.fault_log.periods == numbered.fault_log.periods
+    assert named.fault_log.commands == numbered.fault_log.commands
     assert isinstance(resolved, DropMessage) == verb.startswith("drop")
 
 

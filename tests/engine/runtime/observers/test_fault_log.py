@@ -77,9 +77,9 @@ def test_each_fault_is_charged_and_no_repair(faults, repairs):
     assert (period.faults, period.repaired) == (faults, len(faults + repairs) * SECOND)
 
 
-def test_a_remaining_fault_is_assessed_after_one_window_and_at_each_partial_repair():
+def test_a_remaining_fault_is_assessed_a_window_after_each_fault_and_at_each_partial_repair():
     (period,) = log_after("at 1s crash a-01,a-02; at 2s loss 5%; at 4s restart a-01; at 15s loss 0%", 40).periods
-    assert ([one.moment.time / SECOND for one in period.assessments], period.repair) == ([4, 11, 15], None)
+    assert ([one.moment.time / SECOND for one in period.assessments], period.repair) == ([4, 11, 12, 15], None)
 
 
 def test_a_period_lasts_for_as_long_as_the_run_is_stalled():

@@ -111,7 +111,7 @@ async def test_a_fault_that_touches_nothing_changes_no_metric():
 async def test_a_second_fault_is_not_blamed_for_the_first():
     commands = script("at 2s crash r0\nat 5s restart r0\nat 7s crash r3")
     async with demo_screen("pbft", 1, WIDE, script=commands) as (screen, pilot):
-        for seconds, control in ((8, "1"), (6, "0")):
+        for seconds, control in ((8, "1"), (4.9, "0")):
             await frame_at(screen, pilot, seconds)
             assert (metric(screen, "view").value, metric(screen, "view").control) == ("1", control)
             assert ("last crash: with │  without" if seconds == 8 else "with fault │ no fault") in screen_text(
@@ -134,7 +134,7 @@ async def test_the_chart_and_the_status_line_give_the_gap_between_the_two_runs(s
             assert chart_ends(frame) == {"this run": own, "no fault": normal}
             assert "▒" in "".join(frame.metrics)
             for text in (frame.status_line[0], " ".join(frame.metrics)):
-                assert re.search(rf"\b{normal - own} (requests )?behind", re.sub(r"[│\s]+", " ", text)), text
+                assert re.search(rf"\b{normal - own} (requests? )?behind", re.sub(r"[│\s]+", " ", text)), text
 
 
 async def test_the_chart_stays_with_the_focus_and_v_reaches_the_other_views():
@@ -273,7 +273,7 @@ async def test_charts_draw_the_control_from_the_fault_on():
         await frame_at(screen, pilot, 10)
         row = metric(screen, "committed")
         assert 0.15 < sum(map(math.isnan, row.control_series)) / len(row.series) <= 0.2
-        await press(pilot, "4", "z")
+        await press(pilot, "4", "v", "z")
         lines = screen_text(pilot.app).split("\n")
         assert f"no fault {committed(10)}" in "".join(lines)
         chart = [line for line in lines if re.match(r".[ \d]+[┤│]", line)]
