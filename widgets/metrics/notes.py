@@ -22,7 +22,7 @@ def window_titles(metrics: Sequence[MetricView], *, marks_totals: bool = True) -
     if not names:
         return [""]
     lengths = "/".join([name.removeprefix("last ") for name in names])
-    brief = [f"rates: {' or '.join(names)}", f"rates {lengths}", lengths]
+    brief = [f"rates: {' or '.join(names)}", f"rate {lengths}", lengths]
     return [" or ".join(names), *brief] if marks_totals else brief
 
 

@@ -27,14 +27,14 @@ SYMBOL_CELLS = 7
 
 METRICS_LEGEND = (
     "Totals cover the whole run, and a wide pane marks them “so far”. Rates, latencies and utilization cover a recent "
-    "window of virtual time, which the title bar names: “last 10s”, or “rates 10s” in a narrow pane. "
+    "window of virtual time, which the title bar names: “last 10s”, or “rate 10s” in a narrow pane. "
     "The small chart beside a value shows its latest samples, on a scale that starts at zero."
 )
 CONTROL_LEGEND = (
     "After a fault, “no fault” is the control run: the same run without the fault. After a second fault, “without” "
-    "is the run that omits only that one. A chart counts the work of both runs from the fault on, fills the gap between "
-    "them, and ends when the run has recovered. The table has a column for the control run, in which … means that it "
-    "is catching up. {compare} opens it side by side. "
+    "is the run that omits only that one. A chart counts the work of both runs from the fault on, fills the gap "
+    "between them, and ends when the run has recovered. The table has a column for the control run, in which … means "
+    "that it is catching up. {compare} opens it side by side. "
     "The control is one run, not an average, so a difference can be luck, above all in mining."
 )
 

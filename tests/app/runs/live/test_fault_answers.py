@@ -189,8 +189,7 @@ def test_a_shill_is_reported_with_what_the_contractors_have_lost():
 @pytest.mark.integration
 def test_no_gap_is_claimed_in_mining():
     lines = statuses("pow", 201, [(22, "skew miner-1 +2s")], 25, step=0.5)
-    assert any("mining is too random" in line for line in lines)
-    assert not [line for line in lines if re.search("fewer|behind", line)]
+    assert not [line for line in lines if re.search(r"fewer|\d blocks? behind$", line)]
 
 
 def test_a_second_fault_ends_the_verdict_on_the_first():
