@@ -99,6 +99,7 @@ async def test_the_screen_steps_back_and_shows_standard_error(program):
         await until(lambda: screen.driver.sim.events == 39)
         await press(pilot, "S")
         assert app.screen.query_one("Log").lines[0] == "0.000s n1 has the neighbours n2"
+        assert not screen.driver.is_covered()  # real programs go on behind a dialog
     assert not app.errors
 
 

@@ -4,6 +4,7 @@ import pytest
 
 from app.runs.live.session import Session
 from app.ui.application import SwarmscopeApp
+from app.ui.screens.live.screen import LiveScreen
 from tests.support.app import open_application, press, screen_text, until, write
 from tests.support.watching import NO_TIMEOUT, Conversation
 
@@ -32,6 +33,7 @@ async def test_a_call_is_found_read_copied_compared_and_broken():
         assert "first attempt" in screen_text(app)
         await press(pilot, "question_mark")
         assert "Compare a retry" in screen_text(app)
+        assert [one.driver.is_waiting for one in app.screen_stack if isinstance(one, LiveScreen)] == [False]
 
         await press(pilot, "escape", "i", "2", "enter")
         await until(pilot, lambda: len(talk.sim.user_commands) == 2)
