@@ -51,8 +51,9 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
     rule: Annotated[
         Rule,
         param(
-            "pricing rule. first-price: the winner's own bid; second-price: the runner-up's bid; english: an open "
-            "auction whose price moves in steps until one bidder remains"
+            "auction type and pricing rule, with sealed bids (such as Vickrey) or open ones. first-price: the "
+            "winner's own bid; second-price: the runner-up's bid; english: an open auction whose price moves in steps "
+            "until one bidder remains"
         ),
     ] = "second-price"
     bids: Annotated[

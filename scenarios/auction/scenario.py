@@ -197,7 +197,7 @@ class Auction(AuctionMetrics, AuctionInvariants):
         capability=arg("word", f"the required skill: {', '.join(CAPABILITIES)}"),
     )
     def announce(self, sim: Simulation, agent: int, size: int = 3, capability: str = "") -> None:
-        """add a task"""
+        """add a task; the manager announces the new item"""
         market = sim.agent(agent)
         params = self.params
         if not isinstance(market, Market):

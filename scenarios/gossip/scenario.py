@@ -86,7 +86,7 @@ class Gossip(GossipMetrics, GossipInvariants):
         text=arg("text", "the text of the update"),
     )
     def rumour(self, sim: Simulation, agent: int, text: str) -> None:
-        """publish a new update at an agent"""
+        """publish a new update at an agent; gossip spreads it"""
         publisher = _publisher(sim, agent, text)
         if len(publisher.learned) >= MAX_KEYS:
             raise CommandError(

@@ -133,7 +133,7 @@ class Pbft(PbftMetrics, PbftInvariants):
         amount=arg("int", "the amount to transfer"),
     )
     def pay(self, sim: Simulation, client: int, payee: int, amount: int) -> None:
-        """make a client request a transfer"""
+        """make a client request a transfer; the transaction sends money to another client"""
         payer = one_of(Client, sim, client)
         if not sim.lifecycle.is_alive(client):
             raise CommandError(f"{payer.name} is down and cannot send a request; restart it first")

@@ -186,7 +186,7 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
         fee=arg("int", "the miner's fee (default: 1)"),
     )
     def pay(self, sim: Simulation, payer: int, to: int, amount: int, fee: int = 1) -> None:
-        """sign and broadcast a payment from a node's account"""
+        """sign and broadcast a payment from a node's account; the transaction sends money to another node"""
         node = _running_miner(sim, payer)
         if to == payer:
             raise CommandError(f"{node.name} cannot pay itself; name a different payee")
@@ -262,7 +262,7 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
         share=arg("number", "its share of the new total, such as 0.3 or 30%; at most 0.999"),
     )
     def hashpower(self, sim: Simulation, agent: int, share: float) -> None:
-        """set a miner's share of the hash power; the other miners keep their hash rates"""
+        """set a miner's share of the hash power; the other miners keep their hash rates. Try a 51% attack"""
         if not 0 <= share <= 0.999:
             raise CommandError(f"the share of the hash power must be from 0 to 0.999, not {share:g}")
         others = sum(node.power for node in sim.alive(Miner) if node.id != agent)

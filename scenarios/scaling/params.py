@@ -45,23 +45,24 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     policy: Annotated[
         Policy,
         param(
-            "fixed: no scaling; target-utilisation: the Kubernetes autoscaler; queue-length: by tasks per worker; "
-            "predictive: by a load forecast; budget: target-utilisation within a budget"
+            "the autoscaler's policy. fixed: no scaling; target-utilisation: the Kubernetes autoscaler; "
+            "queue-length: by tasks per worker; predictive: by a load forecast; budget: target-utilisation within "
+            "a budget"
         ),
     ] = "target-utilisation"
     routing: Annotated[
         Routing,
         param(
-            "central: one shared queue. The others queue at the workers. random: any worker; round-robin: each in "
-            "turn; least-loaded: the shortest queue; two-choices: the shortest of a random sample; weighted: at "
-            "random, by speed; adaptive: measures these five, and shifts towards the best"
+            "the load balancer's rule. central: one shared queue. The others queue at the workers. random: any "
+            "worker; round-robin: each in turn; least-loaded: the shortest queue; two-choices: the shortest of a "
+            "random sample; weighted: at random, by speed; adaptive: measures these five, and shifts towards the best"
         ),
     ] = "central"
     choices: Annotated[int, param("two-choices: number of queues to sample", low=1, high=10)] = 2
     target: Annotated[float, param("target utilization; for queue-length, tasks per worker", low=0.01, high=100.0)] = (
         0.7
     )
-    startup: Annotated[float, param("start-up time of a new worker", unit="s", low=0.0, high=3600.0)] = 3.0
+    startup: Annotated[float, param("cold boot time of a new worker", unit="s", low=0.0, high=3600.0)] = 3.0
     horizon: Annotated[
         float, param("how long tasks arrive; the run ends when the last one is done", unit="s", low=0.001, high=1e7)
     ] = 180.0

@@ -220,7 +220,7 @@ class Scaling(ScalingInvariants):
         time=arg("duration", "how long it lasts"),
     )
     def spike(self, sim: Simulation, factor: int, for_: str, time: int) -> None:
-        """raise the load: multiply the arrival rate for a while"""
+        """raise the load: multiply the arrival rate for a while; a traffic burst can overload the workers"""
         clients = _open_clients(sim)
         clients.start_load_spike(factor, time, is_up=sim.lifecycle.is_up(clients.id))
         sim.start_fault("spike", time)
