@@ -56,9 +56,12 @@ def command_headline(sim: Simulation, speed: float) -> Headline | None:
 def _command_to_answer(sim: Simulation) -> UserCommand | None:
     """Return the latest command, or once time has passed the fault that came with it.
 
-    A suggested fault is often followed at once by a scenario's command that adds work.
+    A suggested fault is often followed at once by a scenario's command that adds work. A repair by hand is followed by
+    `cancel` if it was scheduled too.
     """
-    commands = sim.series.latest_commands
+    commands = list(sim.series.latest_commands)
+    while len(commands) > 1 and isinstance(commands[-1].command, c.Cancel) and commands[-2].time == commands[-1].time:
+        commands.pop()
     if not commands:
         return None
     latest = commands[-1]

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from itertools import zip_longest
 from string import digits
 from typing import NamedTuple
 
+from app.runs.live.field_values import AMOUNT_KINDS, find_name, read_agents, read_amount
 from engine.base.commands.grammar import parse
 from engine.base.commands.specs import ArgSpec, CommandSpec
 from engine.base.commands.values import quote
@@ -16,6 +17,8 @@ from engine.declarations.params import find_spec, named_values, parameter_text, 
 from engine.simulation import Simulation
 
 AGENT_ARGUMENT_KINDS = ("agent", "who")
+WHO = ArgSpec("who", "who", "names, a role, a count or 30%")
+"""The agents of a fault."""
 
 
 class CommandForm(NamedTuple):
@@ -27,32 +30,62 @@ class CommandForm(NamedTuple):
     args: tuple[ArgSpec, ...]
     values: tuple[str, ...]
     unchanged: tuple[str, ...] | None = None  # the values with which the command would change nothing
+    duration: str | None = None  # the text of the field `for`, if the command is a fault that can end by itself
 
     @property
     def is_complete(self) -> bool:
         """Whether each required argument has a value."""
         return all(value or one.optional or is_keyword(one) for one, value in zip(self.args, self.values, strict=True))
 
-    def command(self) -> str:
-        """Return the text of the command. Raise CommandError if a required value is empty."""
+    def command(self, names: Collection[str] = ()) -> str:
+        """Return the text of the command, in a run whose agents are `names`. Raises CommandError."""
         words = [self.name]
         for argument, value in zip(self.args, self.values, strict=True):
             if is_keyword(argument):
                 words.append(argument.choices[0])
             elif value:
-                words.append(_as_word(argument, value))
+                words.append(self._as_word(argument, value, names))
             elif argument.optional:
                 break
             else:
                 raise CommandError(f"{self.name} requires {argument.name}: {argument.help or argument.kind}")
         return " ".join(words)
 
+    def kind_of(self, argument: ArgSpec) -> str:
+        """Return the kind of value that `argument` takes. The amount of `skew` is a time or a percentage."""
+        return "skew" if (self.name, argument.kind) == ("skew", "duration") else argument.kind
 
-def _as_word(argument: ArgSpec, value: str) -> str:
-    """Return the text of a field as a command needs it. The label of a factor makes its `x` unnecessary."""
-    if argument.kind in ("word", "text"):
-        return quote(value)
-    return f"{value}x" if argument.kind == "factor" and value.replace(".", "", 1).isdecimal() else value
+    def _as_word(self, argument: ArgSpec, value: str, names: Collection[str]) -> str:
+        """Return the text of a field as a command needs it."""
+        kind = self.kind_of(argument)
+        if kind == "agent":
+            name = find_name(value, names)
+            return value if name is None else quote(name)
+        if kind == "who":
+            return read_agents(label_of(argument), value, names)
+        return read_amount(label_of(argument), kind, value) if kind in AMOUNT_KINDS else quote(value)
+
+
+class LinkForm(NamedTuple):
+    """The texts with which the link dialog opens. `value` is that of the `field`, which gets the focus."""
+
+    field: str = "latency"
+    value: str = ""
+    source: str = "*"
+    target: str = "*"
+    is_both_ways: bool = True
+    duration: str = ""
+
+    @property
+    def links(self) -> str:
+        """The links as a command writes them. The text is empty for all links."""
+        is_all = self.source == self.target == "*"
+        return "" if is_all else f"{self.source} {'-' if self.is_both_ways else '>'} {self.target}"
+
+
+def label_of(argument: ArgSpec) -> str:
+    """Return the label of the field for `argument`."""
+    return argument.name.replace("_", " ")
 
 
 def is_keyword(argument: ArgSpec) -> bool:

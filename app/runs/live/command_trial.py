@@ -39,9 +39,15 @@ class CommandTrial:
             with suppress(*SCENARIO_ERRORS):  # the run itself reports a state that cannot be copied
                 self._copies = {history.new_simulation(): history.sim.checkpoint() for history in runs.histories}
         self._stale = set(self._copies)
+        self._refusals: dict[str, str] = {}
 
     def refusal(self, text: str) -> str:
         """Return why no side of the run accepts the command `text`, or an empty string."""
+        if text not in self._refusals:
+            self._refusals[text] = self._try(text)
+        return self._refusals[text]
+
+    def _try(self, text: str) -> str:
         try:
             timed = parse(text, self._specs, typed=True)
         except CommandError as error:
@@ -64,17 +70,24 @@ class CommandTrial:
                     return ""
         return reasons[0] if reasons else ""
 
+    def form_refusal(self, form: CommandForm) -> str:
+        """Return why the run does not accept the values of `form`, or an empty string."""
+        try:
+            return self.refusal(form.command())
+        except CommandError as error:
+            return error.message
+
     def fill_in(self, spec: CommandSpec, sim: Simulation, selected: str) -> tuple[CommandForm, str]:
         """Return a form of `spec` with values that the run accepts, or else a form and its refusal."""
         form = example_form(spec, sim, selected)
-        if not form.is_complete or not (refusal := self.refusal(form.command())):
+        if not form.is_complete or not (refusal := self.form_refusal(form)):
             return form, ""
         suggested = _suggested_by(refusal, form)
         for other in (*_alternatives(spec, form, sim), *suggested):
-            if other.is_complete and not self.refusal(other.command()):
+            if other.is_complete and not self.form_refusal(other):
                 return other, ""
         if suggested:  # the first refusal would recommend values that are refused too
-            return suggested[0], self.refusal(suggested[0].command())
+            return suggested[0], self.form_refusal(suggested[0])
         return form, refusal
 
 

@@ -15,7 +15,10 @@ _FILLERS = frozenset(
     "and for in on at by from as is are be get gets so what when some please me they them".split()
 )
 _ENDING = re.compile(r"(?<=\w{3})(?:(?:(?<=([bdgmnpt]))\1)?(?:ing|ed)|ions?|ies|y|es|e|(?<!s)s)\Z")
-_AT_A_TIME = re.compile(r"\b(?:at|after) +\d[\w.]*", re.IGNORECASE)
+_HARMLESS = frozenset(
+    "now just right immediately one something someone selected current permanently forever agent agents "  # noqa: SIM905
+    "node nodes would like could should will you we into out up down off go goes become becomes".split()
+)
 _MIN_STEM_CHARS = 5  # for a stem that only starts a word, as "equivocate" starts "equivocator"
 _SPELLINGS = (("our", "or"), ("iz", "is"))  # as in rumour and utilization
 
@@ -39,6 +42,8 @@ class ActionEntry(NamedTuple):
     keywords: str = ""  # other words that a search finds it by
     has_effect: bool = True  # if not, a search ranks it lower
     shows_key: bool = True  # False if the key of `action` does less, or acts on another agent
+    ignores: tuple[str, ...] = ()  # the agents, amounts and words of the search that it does not use
+    command: str = ""  # the command that it runs at once, if any
 
 
 def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
@@ -46,17 +51,33 @@ def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
 
     A word matches a word with the same stem, or the start of a word. A whole word ranks above both. A match counts most
     in the title, then in the keywords, the heading and the help. The help alone is enough only if every word matches,
-    so that "double spend" does not find "Double the speed". The first number matches the keyword "number", and a time
-    as in "at 5s" matches the keyword "schedule".
+    so that "double spend" does not find "Double the speed". The first number matches the keyword "number".
     """
-    words = _words(_AT_A_TIME.sub("schedule", query))
+    words = _words(query)
     numbers = [word for word in words if word.isdecimal()]
     wanted = [*[word for word in words if word not in _FILLERS and not word[0].isdecimal()], *numbers[:1]] or words
     scored = [([_score(entry, word) for word in wanted], entry) for entry in entries] if wanted else []
     found = [(scores, entry) for scores, entry in scored if all(scores) or max(scores) > _HELP]
-    found.sort(key=lambda one: _rank(*one, is_whole_title=_words(one[1].title) == words))
+    found.sort(key=lambda one: _rank(*one, is_whole_title=_is_whole_title(one[1], words)))
     misses = found[0][0].count(0) if found else 0
     return [entry for scores, entry in found if scores.count(0) <= misses]
+
+
+def has_search_words(query: str) -> bool:
+    """Return whether `query` has a word other than those that any wish may have, such as "the"."""
+    return not _FILLERS.issuperset(_words(query))
+
+
+def unmatched_words(entry: ActionEntry, query: str) -> tuple[str, ...]:
+    """Return the words of `query` that `entry` does not match, and that could change what the user means."""
+    words = [word for word in _words(query) if word not in _FILLERS and word not in _HARMLESS]
+    return tuple([word for word in dict.fromkeys(words) if not word.isdecimal() and not _score(entry, word)])
+
+
+def _is_whole_title(entry: ActionEntry, words: tuple[str, ...]) -> bool:
+    """Return whether `words` are the title, or the title without its agent, as "make slow" is for Make r0 slow."""
+    title = _words(entry.title)
+    return words == title or (len(words) > 1 and words[0] in _FILLERS and words == (*title[:1], *title[-1:]))
 
 
 def _rank(scores: list[int], entry: ActionEntry, *, is_whole_title: bool) -> tuple[int, ...]:

@@ -2,24 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence, Set
+from collections.abc import Callable, Collection, Iterator, Sequence, Set
 from typing import Any, NamedTuple
 
+from app.runs.live.fault_settings import LINK_COMMANDS, set_link
 from engine.base.commands import vocabulary as c
 from engine.base.commands.values import quote
 from engine.runtime.execution.executor import HONEST
 from engine.runtime.lifecycle import DOWN
 from engine.runtime.observers.active_faults import NORMAL_SLOWNESS
 from engine.simulation import Simulation
-
-LINK_COMMANDS = {
-    "latency": c.SetLatency,
-    "loss": c.SetLoss,
-    "duplicate": c.SetDuplicate,
-    "reorder": c.SetReorder,
-    "bandwidth": c.SetBandwidth,
-}
-"""Each attribute of a link, and the command that sets it."""
 
 
 class Repair(NamedTuple):
@@ -44,8 +36,8 @@ def repair_of(given: Sequence[c.Command], runs: Sequence[Simulation]) -> Repair 
     return repairs[0] if repairs else None
 
 
-def active_repairs(runs: Sequence[Simulation], only: str = "") -> list[Repair]:
-    """Return a repair for each kind of active fault, or for each fault of the agent named `only`."""
+def active_repairs(runs: Sequence[Simulation], only: Collection[str] = ()) -> list[Repair]:
+    """Return a repair for each kind of active fault, or only for the faults of the agents named in `only`."""
     kinds = {c.Byzantine, c.Crash, c.Freeze, c.Slow, c.Skew, c.Partition, *LINK_COMMANDS.values()}
     modes = {agent.mode for sim in runs for agent in sim.agents} - {HONEST}
     repairs = list(_agent_repairs(kinds, modes, runs, only))
@@ -70,7 +62,7 @@ def link_resets(runs: Sequence[Simulation]) -> list[str]:
 
 def link_command(name: str, value: Any) -> str:
     """Return the command that sets the attribute `name` of every link to `value`."""
-    return str(LINK_COMMANDS[name]((value or None) if name == "bandwidth" else value))
+    return str(set_link(name, value))
 
 
 def _agent_names(runs: Sequence[Simulation], test: Callable[[Simulation, int], object]) -> list[str]:
@@ -95,8 +87,10 @@ def _network_repairs(kinds: Set[type], runs: Sequence[Simulation]) -> Iterator[R
         yield Repair("Restore the links", tuple(resets))
 
 
-def _agent_repairs(kinds: Set[type], modes: Set[str], runs: Sequence[Simulation], only: str = "") -> Iterator[Repair]:
-    """Yield a repair for each of these `kinds` of command and Byzantine `modes`, for all agents or the agent `only`."""
+def _agent_repairs(
+    kinds: Set[type], modes: Set[str], runs: Sequence[Simulation], only: Collection[str] = ()
+) -> Iterator[Repair]:
+    """Yield a repair for each of these `kinds` of command and Byzantine `modes`, for all agents or those in `only`."""
     if modes:  # a Byzantine agent may crash itself
         kinds = {*kinds, c.Crash}
     rules: tuple[tuple[type, Callable[[Simulation, int], object], str, str], ...] = (
@@ -109,6 +103,6 @@ def _agent_repairs(kinds: Set[type], modes: Set[str], runs: Sequence[Simulation]
     )
     for kind, is_faulty, title, command in rules:
         names = _agent_names(runs, is_faulty) if kind in kinds else []
-        if names := [name for name in names if name == only or not only]:
+        if names := [name for name in names if name in only or not only]:
             who = names[0] if len(names) == 1 else f"{len(names):,} agents"
             yield Repair(title.format(who), (command.format(",".join(map(quote, names))),))

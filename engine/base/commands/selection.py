@@ -83,7 +83,7 @@ class AgentDirectory:
         kinds = "agent, role or title" if self.titles else "agent or role"
         if hint := suggest(word[:200], known):
             return f"no {kinds} matches {shown!r}{hint}"
-        return f"no {kinds} matches {shown!r}{_example_names_hint(self.names)}{self._list_roles_and_titles()}"
+        return f"no {kinds} matches {shown!r}{example_names_hint(self.names)}{self._list_roles_and_titles()}"
 
     def _list_roles_and_titles(self) -> str:
         """List the roles and titles, for an error message."""
@@ -195,7 +195,8 @@ def _format_names(noun: str, known: Sequence[str]) -> str:
     return f", the {noun}{' is' if len(known) == 1 else 's are'} {', '.join(known[:MAX_LISTED_WORDS])}"
 
 
-def _example_names_hint(names: Mapping[str, int]) -> str:
+def example_names_hint(names: Mapping[str, int]) -> str:
+    """Return the end of an error message that lists the agents `names`, as in `; the agents are r0 to r3`."""
     if not names:
         return ": there are no agents"
     if len(names) == 1:

@@ -1,24 +1,34 @@
-"""Builds the list of what the user can do in a run now, and searches it."""
+"""Builds the list of what the user can do in a run now."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
-from functools import cache, partial
+from functools import partial
 
-from app.runs.live.named_agent import find_named_agent
+from app.runs.live.query import Query, named_agent
+from app.runs.live.query_reader import QueryReader
 from app.ui.bindings.actions import BY_ID, LIST_ID, TUTORIAL, UNDO_ID, Action
-from app.ui.bindings.entries import ActionEntry, search
-from app.ui.screens.live.action_wording import CONTROL_WORDING, KEYWORDS, PARAMETERS, PICTURE, Wording, keyed_entry
+from app.ui.bindings.entries import ActionEntry
+from app.ui.screens.live.action_search import ActionSearch
+from app.ui.screens.live.action_wording import (
+    CONTROL_WORDING,
+    KEYWORDS,
+    PARAMETERS,
+    PICTURE,
+    Wording,
+    keyed_entry,
+)
 from app.ui.screens.live.command_entries import NETWORK, REPAIRS, CommandEntries, agent_group
 from app.ui.screens.live.commands import CommandController
 from app.ui.screens.live.dialogs.action_list import ActionListDialog
+from app.ui.screens.live.dialogs.go_to import GoToDialog
 from app.ui.screens.live.export import ExportController
 from app.ui.screens.live.faults import FaultController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.lifecycle import LifecycleController
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
-from app.ui.screens.live.value_entries import parameter_entries
+from app.ui.screens.live.value_entries import go_to_target, parameter_entries, speed_entries
 from app.ui.screens.parameter_rules import FormParameters
 from engine.declarations.params import specs
 
@@ -57,31 +67,31 @@ class ActionListController:
         commands = None
         if not self._run.driver.runs.refusal:
             commands = CommandEntries(self._host, self._run, self._commands, self._faults, selected)
-        general = [*(commands.general() if commands else ()), *self._controls(), *self._parameters(), self._vary()]
-        if BY_ID["export"] in actions:
-            general.append(PICTURE.entry(CONTROLS, self._export.open_picture_dialog))
-        general = [_hide_if_unavailable(entry, unavailable) for entry in (*general, *others)]
+        controls = [*self._controls(), self._vary(), *(self._exports() if BY_ID["export"] in actions else ())]
+        parameter_entries_for = self._parameters()
 
-        @cache
-        def entries_for(agent: int, word: str) -> list[ActionEntry]:
-            """Return all entries, with `agent` in place of the selected one. A search names that agent by `word`."""
-            about_agent = [*(commands.about(agent, is_named=bool(word)) if commands else ()), self._inspect(agent)]
-            if word:
-                about_agent = [self._for_named_agent(entry, agent, word) for entry in about_agent]
-            repairs = commands.repairs(agent, word) if commands else ()
-            return self._arrange([*repairs, *about_agent, *general], agent, actions, unavailable)
+        def entries_for(query: Query) -> list[ActionEntry]:
+            entries = [
+                *(commands.entries(query) if commands else ()),
+                *self._inspect(query),
+                *[self._with_amount(_ignoring(query, entry), query) for entry in controls],
+                *parameter_entries_for(query),
+                *speed_entries(query, self._run.driver.set_speed),
+                *[_ignoring(query, entry) for entry in others],
+            ]
+            return self._arrange(entries, query, actions, unavailable)
 
-        def find(query: str) -> list[ActionEntry]:
-            named = find_named_agent(self._run.sim, query, selected)
-            entries, wish = entries_for(named.agent, named.word), named.query.replace(named.word, "").strip()
-            return search(
-                search(entries, wish) if wish and named.word else entries, named.query
-            )  # the name alone is no match
-
-        self._host.open_dialog(ActionListDialog(entries_for(selected, ""), find))
+        search = ActionSearch(
+            QueryReader(self._run.sim, selected),
+            entries_for,
+            commands.typed if commands else lambda query: None,
+            refuse=self._host.refuse,
+            select=self._selection.select_agent,
+        )
+        self._host.open_dialog(ActionListDialog(entries_for(Query()), search.find))
 
     def _arrange(
-        self, entries: list[ActionEntry], agent: int, actions: Sequence[Action], unavailable: Collection[str]
+        self, entries: list[ActionEntry], query: Query, actions: Sequence[Action], unavailable: Collection[str]
     ) -> list[ActionEntry]:
         """Sort `entries` by group, and make them agree with `actions`: one entry for each, and none for any other."""
         allowed = {action.id for action in actions}
@@ -90,31 +100,33 @@ class ActionListController:
         for action in actions:
             if action.id not in listed:
                 wording = Wording(action.label, action.help, KEYWORDS.get(action.id, ""))
-                entries.append(_hide_if_unavailable(keyed_entry(self._host.app, action, "", wording), unavailable))
-        own_group = agent_group(self._run.agent_name(agent))
+                entries.append(_ignoring(query, keyed_entry(self._host.app, action, "", wording)))
+        own_group = agent_group(self._selection.agent_name)
+        entries = [
+            one if one.group in (REPAIRS, own_group) else _hide_if_unavailable(one, unavailable) for one in entries
+        ]
         groups = REPAIRS, own_group, NETWORK, self._run.scenario.title, CONTROLS, ""
         return sorted(entries, key=lambda entry: groups.index(entry.group))
 
     # Agents
 
-    def _for_named_agent(self, entry: ActionEntry, agent: int, word: str) -> ActionEntry:
-        """Return `entry` for an agent that the search names by `word`. A key would act on the selected agent."""
-        return entry._replace(
+    def _inspect(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield the entry that inspects the agent of `query`, also while its key would open a message or an event."""
+        named = named_agent(query, self._run.sim)
+        agent = self._selection.agent if named is None else named
+        title = f"Inspect {self._run.agent_name(agent)}"
+        wording = Wording(title, "Look inside: its state, messages and timers", "agent show view details")
+        entry = keyed_entry(self._host.app, BY_ID["inspect"], agent_group(self._selection.agent_name), wording)
+        yield entry._replace(
             run=partial(self._select_and_run, agent, entry.run),
-            keywords=f"{entry.keywords} {word}",
-            shows_key=entry.shows_key and agent == self._selection.agent,
+            keywords=" ".join([entry.keywords, *(() if named is None else query.labels)]),
+            shows_key=agent == self._selection.agent,
+            ignores=query.unused(agents=named is not None),
         )
 
     def _select_and_run(self, agent: int, run: Callable[[], object]) -> object:
         self._selection.select_agent(agent)
         return run()
-
-    def _inspect(self, agent: int) -> ActionEntry:
-        """Return the entry that inspects `agent`, also while its key would open a selected message or event."""
-        name = self._run.agent_name(agent)
-        wording = Wording(f"Inspect {name}", "Look inside: its state, messages and timers", "agent show view details")
-        entry = keyed_entry(self._host.app, BY_ID["inspect"], agent_group(name), wording)
-        return entry._replace(run=partial(self._select_and_run, agent, entry.run))
 
     # Controls
 
@@ -130,12 +142,44 @@ class ActionListController:
         wording = Wording(action.label, action.help, " ".join([KEYWORDS[action.id], *choices]))
         return keyed_entry(self._host.app, action, "", wording)
 
-    def _parameters(self) -> Iterator[ActionEntry]:
-        if self._lifecycle.can_change_parameters:
-            open_dialog, sim = self._lifecycle.open_parameters_dialog, self._run.sim
-            yield PARAMETERS.entry(CONTROLS, open_dialog)
-            parameters = FormParameters(type(self._run.scenario), self._run.session.params, sim.seed)
-            yield from parameter_entries(parameters, sim.declared.switchable, open_dialog)
+    def _with_amount(self, entry: ActionEntry, query: Query) -> ActionEntry:
+        """Return `entry`, or for Go to, the entry that opens its form with the time or the event of `query`."""
+        if entry.action != BY_ID["go"] or (target := go_to_target(query, self._run.sim)) is None:
+            return entry
+        return entry._replace(
+            title=f"Go to {target}",
+            run=lambda: self._host.open_dialog(GoToDialog(self._run.driver, target)),
+            keywords=f"{entry.keywords} time event step",
+            ignores=query.unused(amounts=query.values[:1]),
+        )
+
+    def _exports(self) -> Iterator[ActionEntry]:
+        """Yield the entry that saves a picture."""
+        yield PICTURE.entry(CONTROLS, self._export.open_picture_dialog)
+
+    def _parameters(self) -> Callable[[Query], Iterator[ActionEntry]]:
+        """Return the function that yields the entries of the parameters for a search."""
+        if not self._lifecycle.can_change_parameters:
+            return lambda query: iter(())
+        open_dialog, sim = self._lifecycle.open_parameters_dialog, self._run.sim
+        parameters = FormParameters(type(self._run.scenario), self._run.session.params, sim.seed)
+        without_effect = parameters.without_effect({}) or set()
+        size = next((name for name in parameters.size_names[:1] if name.endswith("s")), "")  # `miners`, but not `f`
+
+        def entries_for(query: Query) -> Iterator[ActionEntry]:
+            if query.how_many and not query.labels and size:  # as in "40 agents"
+                entry = PARAMETERS.entry(CONTROLS, partial(open_dialog, size, query.how_many))
+                yield entry._replace(ignores=query.unused(amounts=[query.how_many]))
+            else:
+                yield _ignoring(query, PARAMETERS.entry(CONTROLS, open_dialog))
+            yield from parameter_entries(parameters, sim.declared.switchable, without_effect, query, open_dialog)
+
+        return entries_for
+
+
+def _ignoring(query: Query, entry: ActionEntry) -> ActionEntry:
+    """Return an `entry` that takes no agent or amount, marked with those that `query` has."""
+    return entry._replace(ignores=query.unused())
 
 
 def _hide_if_unavailable(entry: ActionEntry, unavailable: Collection[str]) -> ActionEntry:

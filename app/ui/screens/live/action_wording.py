@@ -22,6 +22,10 @@ class Wording(NamedTuple):
     def entry(self, group: str, run: Callable[[], object], action: Action | None = None) -> ActionEntry:
         return ActionEntry(self.title, self.help, group, run, action, self.keywords)
 
+    def about(self, agents: str) -> Wording:
+        """Return the wording with `agents` in place of the `{}` in its title."""
+        return self._replace(title=self.title.format(agents))
+
 
 def keyed_entry(app: App[Any], action: Action, group: str, wording: Wording) -> ActionEntry:
     """Return the entry that does what the key of `action` does."""
@@ -86,6 +90,34 @@ VIEW_HELP = {
 LAYOUT_KEYWORDS = {"hero": "lecture projector presentation present classroom beamer big bigger large"}
 """The search words of the layouts, by their keys."""
 
+AGENT_FAULTS = {
+    "crash": Wording("Crash {}", "Stop it; only its durable state survives", "agent node kill fail die offline"),
+    "crash several": Wording(
+        "Crash several at once",
+        "Stop a number or a share of the agents",
+        "kill fail number many multiple random agents nodes",
+    ),
+    "schedule": Wording(
+        "Schedule a fault", "Type a command with the time at which it runs", "later future timed crash"
+    ),
+    "freeze": Wording("Freeze {}", "Suspend it without losing its state", "agent node sleep hang suspend pause"),
+    "slow": Wording("Make {} slow", "Delay its work, timers and messages", "agent node down slower straggler times"),
+    "skew": Wording("Skew the clock of {}", "Set it ahead or behind", "agent node time drift wrong ahead behind"),
+    "byzantine": Wording(
+        "Make {} Byzantine",
+        "Choose how it breaks the protocol",
+        "agent node lie lying cheat attack attacker malicious traitor evil faulty dishonest misbehave",
+    ),
+    "leave": Wording("Remove {}", "It leaves the run permanently", "agent node delete fewer leave"),
+    "isolate": Wording("Isolate {}", "Partition it from all others", "agent node cut off disconnect rest network"),
+}
+"""The faults of agents. `{}` stands for the agents."""
+PARTITION = Wording(
+    "Partition the network",
+    "Split the agents into two sides",
+    "split cut separate divide half halves groups brain disconnect isolate netsplit minority fork rest others",
+)
+
 LINK_FAULTS = {
     "latency": Wording("Latency", "Delay each message", "delay lag slow slower jitter seconds ms add increase high"),
     "loss": Wording("Loss", "Drop a share of the messages", "lose lost drop lossy unreliable flaky rate percent add"),
@@ -108,20 +140,6 @@ PICTURE = Wording(
 )
 SWITCH_KEYWORDS = "switch protocol variant algorithm strategy another different"
 
-SYNONYMS = {
-    "pay": "money transaction payment send transfer",
-    "hashpower": "hashrate power 51 attack majority give",
-    "spike": "traffic burst surge overload more increase double triple",
-    "routing": "balancing balancer",
-    "policy": "autoscaler autoscaling",
-    "rule": "auction type pricing sealed bid",
-    "announce": "new item",
-    "second-price": "vickrey",
-    "rumour": "spread mongering",
-    "startup": "cold boot",
-}
-"""Other usual terms for the names of commands, parameters and choices."""
-
 REPAIR_HELP = {
     "heal": "Reconnect the sides of the network",
     "restart": "Recover from the crash with the durable state",
@@ -135,8 +153,8 @@ REPAIR_HELP = {
 LINK_REPAIR_HELP = "Remove the latency, loss and other link faults"
 REPAIR_KEYWORDS = {
     "heal": "reconnect network end",
-    "restart": "reboot revive bring back",
-    "thaw": "unfreeze resume wake",
+    "restart": "reboot revive bring back online dead",
+    "thaw": "unfreeze resume wake frozen",
     "byzantine": "honest",
 }
 """The search words that a repair has beside those of all repairs, by the name of its command."""

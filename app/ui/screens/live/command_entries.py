@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 
-from app.runs.live.command_forms import CommandForm, switch_form
+from app.runs.live.command_forms import AGENT_ARGUMENT_KINDS, WHO, CommandForm, LinkForm, switch_form
 from app.runs.live.command_trial import CommandTrial
+from app.runs.live.fault_settings import names_in
+from app.runs.live.field_values import LINK_AMOUNTS, is_amount, read_amount
+from app.runs.live.query import EVERYONE, Query, named_agent
+from app.runs.live.query_forms import fill_form, fill_link_form
+from app.runs.live.typed_command import typed_command
 from app.ui.bindings.actions import BY_ID, Action
 from app.ui.bindings.entries import ActionEntry
 from app.ui.guides.repairs import Repair, active_repairs
 from app.ui.screens.live.action_wording import (
+    AGENT_FAULTS,
     LINK_FAULTS,
     LINK_REPAIR_HELP,
+    PARTITION,
     REPAIR_HELP,
     REPAIR_KEYWORDS,
     SWITCH_KEYWORDS,
@@ -24,21 +31,26 @@ from app.ui.screens.live.commands import EXAMPLE_DELAY_S, CommandController
 from app.ui.screens.live.faults import FaultController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
-from app.ui.screens.live.value_entries import choice_entries, synonyms_of
-from engine.base.commands.grammar import parse
+from app.ui.screens.live.value_entries import choice_entries, choice_keywords
+from engine.base.commands.grammar import parse, parse_selector
 from engine.base.commands.specs import ArgSpec
-from engine.base.commands.values import quote
+from engine.base.commands.values import MILLION, quote
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import CommandError
+from engine.base.plural import plural
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.misbehaviour import Misbehaviour
 from engine.declarations.params import specs
 from engine.runtime.execution.executor import HONEST
+from engine.runtime.execution.paired_runs import selectors_in_command
 
 REPAIRS = "Repairs"
 NETWORK = "Network"
-WHO = ArgSpec("agents", "who", "a name, a role, or a share such as 30%")
+MAX_LISTED_AGENTS = 3
+FACTOR = ArgSpec("factor", "factor", "how many times slower; 1x is normal")
+CLOCK_ERROR = ArgSpec("error", "duration", "an offset such as -2s, or a drift such as +5%")
+_ADDING_WORDS = frozenset(["add", "join", "more", "extra", "spawn"])
 
 
 def agent_group(name: str) -> str:
@@ -47,7 +59,11 @@ def agent_group(name: str) -> str:
 
 
 class CommandEntries:
-    """The commands that the run accepts at its current position, while the agent `selected` is selected."""
+    """The commands that the run accepts at its current position, while the agent `selected` is selected.
+
+    The entries are built for one search, and each records the parts of it that it `ignores`. An entry runs its command
+    at once only if it has understood the whole search. Otherwise it opens its form, or the prompt.
+    """
 
     def __init__(
         self, host: ScreenHost, run: ShownRun, commands: CommandController, faults: FaultController, selected: int
@@ -59,37 +75,76 @@ class CommandEntries:
         self._selected = selected
         self._trial = CommandTrial(run.driver.runs)
 
-    def general(self) -> Iterator[ActionEntry]:
-        """Yield the entries that are the same for every agent."""
-        yield from self._network_faults()
-        yield from self._joins()
+    def entries(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield all entries, with the agents, amounts and times of `query`."""
+        yield from self._repairs(query)
+        yield from self._crashes(query)
+        yield from self._agent_faults(query)
+        yield from self._byzantine_faults(query)
+        yield from self._removals(query)
+        yield from self._partitions(query)
+        yield from self._link_faults(query)
+        yield from self._scenario_commands(query)
+        yield from self._joins(query)
 
-    def about(self, agent: int, *, is_named: bool) -> Iterator[ActionEntry]:
-        """Yield the entries that act on `agent`. `is_named` is whether a search names it."""
-        name = self._run.agent_name(agent)
-        yield from self._agent_faults(agent)
-        yield from self._other_crashes(name)
-        if is_named and not self._run.sim.lifecycle.is_down(agent):  # so that "restart r2" does not find Reset
-            restart = Wording(f"Restart {name}", "Not possible: it is not down", REPAIR_KEYWORDS["restart"])
-            yield from self._command(f"restart {quote(name)}", "", restart)
-        yield from self._byzantine_modes(agent, is_named=is_named)
-        yield from self._link_faults(name if is_named else "")
-        yield from self._scenario_commands(name)
+    def typed(self, query: Query) -> ActionEntry | None:
+        """Return the entry that runs `query` itself, if that is a command with an argument that the run accepts."""
+        timed = typed_command(query, self._commands.specs, self._run.sims)
+        if timed is None or not self._host.accepts(timed.command) or self._trial.refusal(str(timed)):
+            return None
+        selectors = list(selectors_in_command(timed.command))
+        names = names_in(selectors[0], self._run.sims) if len(selectors) == 1 else []
+        is_spelled_out = not names or ",".join(map(quote, names)) == str(selectors[0])
+        help_text = "Run this command" if is_spelled_out else f"Run this command on {_describe(names)}"
+        run = partial(self._commands.run_and_draw, str(timed))
+        return ActionEntry(str(timed), help_text, "", run, command=str(timed))
+
+    # The agents of a search
+
+    def _subject(self, query: Query) -> int | None:
+        """Return the one agent that `query` is about: the one that it names, or else the selected one."""
+        if not query.agents:
+            return None if query.unmatched else self._selected
+        return named_agent(query, self._run.sim)
+
+    def _names_in(self, terms: tuple[str, ...]) -> list[str]:
+        """Return the agents that these terms of a selector name. A count or a share names none."""
+        try:
+            return names_in(parse_selector(",".join(terms)), [self._run.sim])
+        except CommandError:
+            return []
+
+    def _who(self, query: Query) -> str:
+        """Return the selector of a fault's agents. It is empty if an unmatched word may be meant as a name."""
+        return ",".join(query.agents) or ("" if query.unmatched else quote(self._run.agent_name(self._selected)))
+
+    @property
+    def _own_group(self) -> str:
+        return agent_group(self._run.agent_name(self._selected))
 
     # Repairs
 
-    def repairs(self, agent: int, word: str) -> Iterator[ActionEntry]:
-        """Yield the repairs of the faults of `agent`, which a search finds by `word`, and then those of each kind."""
-        own = active_repairs(self._run.sims, only=self._run.agent_name(agent))
+    def _repairs(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield the repairs of the faults of the agents that `query` is about, and then those of each kind."""
+        names = self._names_in(query.agents) if query.agents else [self._run.agent_name(self._selected)]
+        own = active_repairs(self._run.sims, only=names) if names and not query.has_two_sides else []
         for repair in dict.fromkeys([*own, *active_repairs(self._run.sims)]):
-            if all(map(self._accepts, repair.commands)):
-                command = repair.commands[0].partition(" ")[0]
-                keywords = (
-                    f"repair fix recover agent {REPAIR_KEYWORDS.get(command, '')} {word if repair in own else ''}"
+            command = repair.commands[0].partition(" ")[0]
+            keywords = f"repair fix recover agent {REPAIR_KEYWORDS.get(command, '')}"
+            wording = Wording(repair.title, REPAIR_HELP.get(command, LINK_REPAIR_HELP), keywords)
+            is_for_all = query.agents == (EVERYONE,)
+            if command == "heal" and query.agents and not is_for_all:  # it cannot be limited to some agents
+                entries = self._command(query._replace(unmatched=query.agents), repair.commands, REPAIRS, wording)
+            else:
+                entries = self._command(
+                    query, repair.commands, REPAIRS, wording, uses_agents=repair in own or is_for_all
                 )
-                wording = Wording(repair.title, REPAIR_HELP.get(command, LINK_REPAIR_HELP), keywords)
-                run = partial(self._commands.run_and_draw, *repair.commands)
-                yield wording.entry(REPAIRS, run, self._key_of_repair(repair))
+            yield from [entry._replace(action=self._key_of_repair(repair)) for entry in entries]
+        if names and query.agents and not any(repair.commands[0].startswith("restart") for repair in own):
+            is_one = len(names) == 1
+            reason = f"Not possible: {'it is not' if is_one else 'none of them is'} down"
+            restart = Wording(f"Restart {_describe(names)}", reason, REPAIR_KEYWORDS["restart"])
+            yield from self._command(query, [f"restart {self._who(query)}"], "", restart)  # or "restart r2" finds Reset
 
     def _key_of_repair(self, repair: Repair) -> Action | None:
         """Return the action whose key gives exactly this repair."""
@@ -99,136 +154,314 @@ class CommandEntries:
             return None if "," in who else BY_ID["restart"]
         return BY_ID["heal"] if command == "heal" else None
 
-    # Faults
+    # Faults of agents
 
-    def _agent_faults(self, agent: int) -> Iterator[ActionEntry]:
-        sim, name = self._run.sim, self._run.agent_name(agent)
-        group, who = agent_group(name), quote(name)
-        is_down = sim.lifecycle.is_down(agent)
-        crash = Wording(f"Crash {name}", "Stop it; only its durable state survives", "agent node kill fail die offline")
-        yield self._keyed("crash", "" if is_down else group, crash)._replace(has_effect=not is_down)
-        freeze = Wording(f"Freeze {name}", "Suspend it without losing its state", "agent node sleep hang suspend pause")
-        if sim.lifecycle.is_up(agent):
-            yield from self._command(f"freeze {who}", group, freeze)
+    def _crashes(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield the entries that crash the agents of `query`, that crash several agents, and that crash some later."""
+        sim, crash, agent = self._run.sim, BY_ID["crash"], self._subject(query)
+        is_down = agent is not None and sim.lifecycle.is_down(agent)
+        if agent == self._selected and not query.unused(agents=True) and not query.unmatched:
+            name = sim.names[agent]
+            entry = self._keyed("crash", "" if is_down else self._own_group, AGENT_FAULTS["crash"].about(name))
+            entries = [entry._replace(keywords=_keywords(entry.keywords, query), command=f"crash {quote(name)}")]
+        else:
+            entries = [one._replace(shows_key=False) for one in self._fault(query, "crash", runs_at_once=True)]
+        yield from [entry._replace(action=crash, has_effect=not is_down) for entry in entries]
+        if not query.agents and not query.amounts:
+            wording = AGENT_FAULTS["crash several"]
+            form = CommandForm("crash", wording.title, wording.help, (WHO,), ("2",), duration="")
+            for entry in self._form(query, form, "", wording.keywords):
+                yield entry._replace(action=crash, shows_key=False)
+        delay = max(1, round(EXAMPLE_DELAY_S * sim.declared.default_speed))
+        time = (sim.now // SECOND + delay) * SECOND if query.time is None else query.time
+        run = partial(self._commands.open_prompt, f"at {format_duration(time)} crash {self._who(query)}")
+        unused = query.unused(agents=not query.has_two_sides, time=True)
+        yield AGENT_FAULTS["schedule"].entry("", run, crash)._replace(shows_key=False, ignores=unused)
+
+    def _agent_faults(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield the faults that always open a form. Without a search, they skip a selected agent that is down."""
+        sim, agent = self._run.sim, self._subject(query)
+        is_asked_for = agent is None or bool(query.agents or query.values)
+        if is_asked_for or sim.lifecycle.is_up(self._selected):
+            yield from self._fault(query, "freeze")
         elif (other := next(filter(sim.lifecycle.is_up, sim.present()), None)) is not None:
-            form = CommandForm("freeze", "Freeze another agent", freeze.help, (WHO,), (quote(sim.names[other]),))
-            yield from self._form(form, "", freeze.keywords)
-        if not is_down:
-            factor = ArgSpec("factor", "factor", "how many times slower; 1x is normal")
-            slow = CommandForm(
-                "slow", f"Make {name} slow", "Delay its work, timers and messages", (WHO, factor), (who, "10x")
-            )
-            yield from self._form(slow, group, "agent node down slower straggler times")
-            error = ArgSpec("error", "duration", "an offset such as -2s, or a drift such as +5%")
-            skew = CommandForm(
-                "skew", f"Skew the clock of {name}", "Set it ahead or behind", (WHO, error), (who, "+2s")
-            )
-            yield from self._form(skew, group, "agent node time drift wrong ahead behind")
-        modes = self._run.scenario.misbehaviours
-        if not is_down and (sim.agent(agent).mode != HONEST or any(self._is_for(mode, agent) for mode in modes)):
-            keywords = "agent node lie lying cheat attack attacker malicious traitor evil faulty dishonest misbehave"
-            yield self._keyed(
-                "misbehave", group, Wording(f"Make {name} Byzantine", "Choose how it breaks the protocol", keywords)
-            )
-        if len(sim.present()) > 1:
-            leave = Wording(f"Remove {name}", "It leaves the run permanently", "agent node delete fewer leave")
-            yield from self._command(f"leave {who}", group, leave)
-            isolate = Wording(f"Isolate {name}", "Partition it from all others", "agent node cut off disconnect")
-            yield from self._command(f"partition {who} | *", "", isolate)
+            freeze = AGENT_FAULTS["freeze"]
+            values = (quote(sim.names[other]),)
+            form = CommandForm("freeze", "Freeze another agent", freeze.help, (WHO,), values, duration="")
+            yield from self._form(query, form, "", freeze.keywords)
+        if is_asked_for or not sim.lifecycle.is_down(self._selected):
+            yield from self._fault(query, "slow", (FACTOR, "10x"))
+            yield from self._fault(query, "skew", (CLOCK_ERROR, "+2s"))
 
-    def _byzantine_modes(self, agent: int, *, is_named: bool) -> Iterator[ActionEntry]:
-        """Yield an entry for each mode. If `agent` lacks it and no search names `agent`, use another agent."""
-        sim = self._run.sim
-        candidates = [one for one in (agent, *(() if is_named else sim.present())) if not sim.lifecycle.is_down(one)]
-        for mode in self._run.scenario.misbehaviours:
-            target = next((one for one in candidates if self._is_for(mode, one)), None)
-            if target is not None:
-                wording = Wording(f"Make {sim.names[target]} Byzantine: {mode.name}", mode.help)
-                run = partial(self._faults.open_byzantine_mode, target, mode.name)
-                yield wording.entry("", run, BY_ID["misbehave"])._replace(shows_key=False)
+    def _removals(self, query: Query) -> Iterator[ActionEntry]:
+        if len(self._run.sim.present()) > 1:
+            yield from self._fault(query, "leave", runs_at_once=True, can_end=False)
+
+    def _fault(
+        self, query: Query, name: str, *fields: tuple[ArgSpec, str], runs_at_once: bool = False, can_end: bool = True
+    ) -> Iterator[ActionEntry]:
+        """Yield the entry of the command `name` for the agents of `query`. `fields` are its other arguments."""
+        arguments, values = zip((WHO, self._who(query)), *fields, strict=True)
+        form = CommandForm(name, "", "", arguments, values, duration="" if can_end else None)
+        wording = AGENT_FAULTS[name].about(self._describe_selector(fill_form(form, query).form.values[0]))
+        form = form._replace(title=wording.title, help=wording.help)
+        yield from self._form(query, form, self._own_group, wording.keywords, runs_at_once=runs_at_once)
+
+    def _describe_selector(self, selector: str) -> str:
+        """Return the agents of `selector` for a title."""
+        if selector in ("", EVERYONE):
+            return "all agents" if selector else "agents"
+        if is_amount("count", selector):
+            return f"{selector} of the agents"
+        names = self._names_in((selector,))
+        return _describe(names) if names and " of " not in selector else selector
+
+    def _byzantine_faults(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield the entry of the Byzantine dialog, and one for each mode.
+
+        If the selected agent lacks a mode and `query` names no agent, the entry of that mode is for another agent.
+        """
+        sim, modes, agent = self._run.sim, self._run.scenario.misbehaviours, self._subject(query)
+        is_selection = agent is not None and not query.agents
+        agents = [sim.ids[name] for name in self._names_in(query.agents)] or list(sim.present())
+        if is_selection:
+            agents = [one for one in (self._selected, *agents) if not sim.lifecycle.is_down(one)]
+        who = self._who(query)
+        is_possible = self._selected in agents and (
+            sim.agent(self._selected).mode != HONEST or any(self._is_for(mode, self._selected) for mode in modes)
+        )
+        if is_possible or not is_selection:
+            wording = AGENT_FAULTS["byzantine"].about(self._describe_selector(who))
+            entry = self._byzantine_entry(query, wording, who, "")
+            if agent == self._selected and not query.duration:
+                entry = entry._replace(run=self._keyed("misbehave", "", wording).run, shows_key=True)
+            yield entry._replace(group=self._own_group)
+        for mode in modes:
+            if (target := next((one for one in agents if self._is_for(mode, one)), None)) is not None:
+                selector = quote(sim.names[target]) if is_selection else who
+                wording = Wording(f"Make {self._describe_selector(selector)} Byzantine: {mode.name}", mode.help)
+                yield self._byzantine_entry(query, wording, selector, mode.name)
+
+    def _byzantine_entry(self, query: Query, wording: Wording, who: str, mode: str) -> ActionEntry:
+        run = partial(self._faults.open_byzantine_dialog, mode, who, query.duration)
+        return wording.entry("", run, BY_ID["misbehave"])._replace(
+            keywords=_keywords(wording.keywords, query),
+            shows_key=False,
+            ignores=query.unused(agents=not query.has_two_sides, duration=True),
+        )
 
     def _is_for(self, mode: Misbehaviour, agent: int) -> bool:
         return declared_by(mode).is_for(type(self._run.sim.agent(agent)))
 
-    def _network_faults(self) -> Iterator[ActionEntry]:
-        if len(self._run.sim.present()) > 1:
-            keywords = "split cut separate divide half halves groups brain disconnect isolate netsplit minority fork"
-            partition = Wording("Partition the network", "Split the agents into two sides", keywords)
-            yield self._keyed("partition", NETWORK, partition)
-        yield self._keyed("links", NETWORK, Wording("Link faults", "Delay, lose or duplicate messages", "network"))
+    # Faults of the network
 
-    def _link_faults(self, name: str) -> Iterator[ActionEntry]:
-        """Yield an entry for each field of the link dialog. With a `name`, they apply to the selected agent's links."""
-        for field, wording in LINK_FAULTS.items():
-            run = partial(self._faults.open_link_dialog, field, is_for_selected=bool(name))
-            title = f"{wording.title} on the links of {name}" if name else f"{wording.title} on all links"
-            wording = Wording(title, wording.help, f"{wording.keywords} messages packets network")
-            yield wording.entry("", run, BY_ID["links"])._replace(shows_key=False)
+    def _partitions(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield the entry of the partition dialog, and the one that separates the agents of `query` from others."""
+        if len(self._run.sim.present()) < 2:
+            return
+        ticked, amounts = self._ticked(query)
+        entry = self._keyed("partition", NETWORK, PARTITION)
+        if ticked or query.duration:
+            entry = entry._replace(run=partial(self._faults.open_partition_dialog, ticked, query.duration))
+        uses_agents = bool(ticked) and not amounts
+        keywords = _keywords(entry.keywords, query) if ticked else entry.keywords
+        unused = query.unused(agents=uses_agents, amounts=amounts, duration=True)
+        entry = entry._replace(keywords=keywords, ignores=unused)
+        if query.time is not None and not (ticked or query.duration):
+            entry = self._scheduled(entry, query, "partition 50% | *")
+        yield entry
 
-    def _other_crashes(self, name: str) -> Iterator[ActionEntry]:
-        """Yield the entries that crash several agents, and that crash the agent `name` later."""
-        crash = BY_ID["crash"]
-        who = ArgSpec("agents", "who", "a count, a share such as 30%, a role, or names with commas")
-        form = CommandForm("crash", "Crash several at once", "Stop a number or a share of the agents", (who,), ("2",))
-        keywords = "kill fail number two three many multiple half random agents nodes"
-        for entry in self._form(form, "", keywords):
-            yield entry._replace(action=crash, shows_key=False)
-        seconds = self._run.sim.now // SECOND + max(1, round(EXAMPLE_DELAY_S * self._run.sim.declared.default_speed))
-        wording = Wording(
-            "Schedule a fault", "Type a command with the time at which it runs", "later future timed crash"
+        who, other = (
+            (",".join(query.who), ",".join(query.whom)) if query.has_two_sides else (self._who(query), EVERYONE)
         )
-        run = partial(self._commands.open_prompt, f"at {format_duration(seconds * SECOND)} crash {quote(name)}")
-        yield wording.entry("", run, crash)._replace(shows_key=False)
+        wording = AGENT_FAULTS["isolate"].about(self._describe_selector(who))
+        is_one_way = query.has_two_sides and query.is_one_way
+        if query.has_two_sides:
+            ends = f"{self._describe_selector(who)} {'to' if is_one_way else 'and'} {self._describe_selector(other)}"
+            title = f"Cut the link {'from' if is_one_way else 'between'} {ends}"
+            wording = Wording(title, "Partition them; the other links stay", f"{PARTITION.keywords} partition block")
+        elif query.agents and (query.time is not None or not ticked):  # which the dialog cannot do
+            wording = wording._replace(keywords=f"{wording.keywords} {PARTITION.keywords}")
+        mark = ">" if is_one_way else "|"
+        other_side = ArgSpec("to" if is_one_way else "from", "who", "* is all other agents")
+        arguments = WHO, ArgSpec("", "word", choices=(mark,)), other_side
+        form = CommandForm("partition", wording.title, wording.help, arguments, (who, mark, other), duration="")
+        sides = query._replace(who=(who,), whom=(other,)) if query.agents else query
+        yield from self._form(sides, form, "", wording.keywords, runs_at_once=True)
+
+    def _ticked(self, query: Query) -> tuple[list[str], list[str]]:
+        """Return the agents that `query` puts on one side of a partition, and the amount that counts them, if any."""
+        sim = self._run.sim
+        if query.has_two_sides or query.how_many:
+            return [], []
+        if query.agents or not query.values or not is_amount("count", query.values[0]):
+            return self._names_in(query.agents), []
+        names = [sim.names[agent] for agent in sim.present()]
+        try:
+            [term] = parse_selector(query.values[0]).items
+        except (CommandError, ValueError):
+            return [], []
+        count = term.count or round((term.share or 0) * len(names) / MILLION)
+        return (names[:count], [query.values[0]]) if 0 < count < len(names) else ([], [])
+
+    def _link_faults(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield the entry of the link dialog, and one for each of its fields."""
+        form, _ = fill_link_form("latency", query._replace(values=()))
+        entry = self._keyed("links", NETWORK, Wording("Link faults", "Delay, lose or duplicate messages", "network"))
+        if form != LinkForm():
+            entry = entry._replace(run=partial(self._faults.open_link_dialog, form), shows_key=False)
+        yield entry._replace(
+            keywords=_keywords(entry.keywords, query), ignores=query.unused(agents=True, duration=True)
+        )
+        for field, wording in LINK_FAULTS.items():
+            form, unused = fill_link_form(field, query)
+            title = f"{wording.title} {self._describe_links(form)}"
+            wording = Wording(
+                title, wording.help, _keywords(f"{wording.keywords} messages packets network links", query)
+            )
+            entry = wording.entry("", partial(self._faults.open_link_dialog, form), BY_ID["links"])
+            entry = entry._replace(shows_key=False, ignores=unused)
+            if query.time is not None and not query.duration:
+                with suppress(CommandError):
+                    command = f"{field} {read_amount(field, LINK_AMOUNTS[field], form.value)} {form.links}".strip()
+                    entry = self._scheduled(entry, query, command)
+            yield entry
+
+    def _describe_links(self, form: LinkForm) -> str:
+        source, target = self._describe_selector(form.source), self._describe_selector(form.target)
+        if not form.links:
+            return "on all links"
+        if not form.is_both_ways:
+            return f"from {source} to {target}"
+        return f"on the links of {source}" if form.target == EVERYONE else f"between {source} and {target}"
 
     # The scenario's commands
 
-    def _scenario_commands(self, agent: str) -> Iterator[ActionEntry]:
+    def _scenario_commands(self, query: Query) -> Iterator[ActionEntry]:
         """Yield the scenario's commands and switches. Only a search finds a command that the run refuses."""
-        scenario, sim = self._run.scenario, self._run.sim
+        scenario, sim, agent = self._run.scenario, self._run.sim, self._subject(query)
         switchable = () if "switch" in self._commands.specs else sim.declared.switchable
         explanations = {spec.name: spec.help for spec in specs(sim.scenario.Params)}
         offered = set()
         for spec in declared_by(scenario).user_command_specs():
-            form, refusal = self._trial.fill_in(spec, sim, agent)
-            run = partial(self._host.open_command_form, form)
-            current = form.unchanged[-1] if form.unchanged else ""
-            keywords = f"{form.help} {synonyms_of(spec.name, current)} {SWITCH_KEYWORDS if current else ''}"
+            example, refusal = self._trial.fill_in(spec, sim, sim.names[self._selected if agent is None else agent])
+            form, unused = fill_form(example, query)
             if refusal and spec.name not in switchable:
-                yield ActionEntry(form.title, f"Not possible: {refusal}", "", run, keywords=form.help)
-            elif not refusal and (not form.is_complete or self._accepts(form.command())):
+                reason = self._trial.form_refusal(form)
+                help_text = f"Not possible: {reason}" if reason else form.help
+                run = partial(self._host.open_command_form, form)
+                yield ActionEntry(form.title, help_text, "", run, keywords=form.help, ignores=unused)
+            elif not refusal and (not example.is_complete or self._accepts_form(example)):
                 offered.add(spec.name)
-                yield ActionEntry(form.title, form.help, scenario.title, run, keywords=keywords)
-                yield from choice_entries(form, explanations.get(spec.name, ""), self._host.open_command_form)
+                yield from self._form_and_choices(query, example, explanations.get(spec.name, ""))
         for name in switchable:
             form = switch_form(name, sim)
-            if name not in offered and self._accepts(form.command()):
-                yield from self._form(form, scenario.title, f"{SWITCH_KEYWORDS} {synonyms_of(name, form.values[-1])}")
-                yield from choice_entries(form, explanations[name], self._host.open_command_form)
+            if name not in offered and self._accepts_form(form):
+                yield from self._form_and_choices(query, form, explanations[name])
 
-    def _joins(self) -> Iterator[ActionEntry]:
+    def _form_and_choices(self, query: Query, form: CommandForm, explanation: str) -> Iterator[ActionEntry]:
+        """Yield the entry of `form`, and one for each of its choices. `explanation` is the help of its parameter."""
+        keywords = form.help
+        if form.unchanged:
+            keywords = f"{SWITCH_KEYWORDS} {choice_keywords(explanation, form.unchanged[-1])}"
+            if not form.args[-1].choices and query.values:  # a parameter with a typed value
+                form = form._replace(values=(*form.values[:-1], query.values[0]))
+                query = query._replace(values=query.values[1:])
+        yield self._form_entry(query, form, self._run.scenario.title, keywords)
+        form, unused = fill_form(form, query)
+        for entry in choice_entries(form, explanation, self._host.open_command_form):
+            yield entry._replace(ignores=unused)
+
+    def _joins(self, query: Query) -> Iterator[ActionEntry]:
         sim = self._run.sim
         roles: list[str] = []
         with suppress(*SCENARIO_ERRORS):  # a scenario raises if nothing can join
             roles = [sim.declared.newcomer(role) for role in dict.fromkeys(agent.role for agent in sim.agents)]
+        counts = [amount for amount in query.amounts if amount.isdecimal()][:1]
+        counts = [] if _ADDING_WORDS.isdisjoint(query.text.split()) else counts  # "5 workers" is a total
+        count = counts[0] if counts else "1"
         for role in dict.fromkeys(roles):
-            command = f"join 1 {quote(role)}"
-            if not self._trial.refusal(command):
-                title = "Add an agent" if len(set(roles)) == 1 else f"Add an agent: {role}"
-                wording = Wording(title, f"One more {role} joins the run", f"new node join {role}")
-                yield from self._command(command, self._run.scenario.title, wording)
+            if not self._trial.refusal(f"join 1 {quote(role)}"):
+                title = "Add an agent" if count == "1" else f"Add {count} agents"
+                help_text = f"One more {role} joins the run" if count == "1" else f"Each joins the run as a {role}"
+                title += "" if len(set(roles)) == 1 else f": {role}"
+                wording = Wording(title, help_text, f"new node join {role} {'number more' if counts else ''}")
+                commands, group = [f"join {count} {quote(role)}"], self._run.scenario.title
+                yield from self._command(query, commands, group, wording, uses_agents=False, amounts=counts)
 
     # Entries
 
     def _keyed(self, action_id: str, group: str, wording: Wording) -> ActionEntry:
         return keyed_entry(self._host.app, BY_ID[action_id], group, wording)
 
-    def _command(self, command: str, group: str, wording: Wording) -> Iterator[ActionEntry]:
-        if self._accepts(command):
-            yield wording.entry(group, partial(self._commands.run_and_draw, command))
+    def _command(
+        self,
+        query: Query,
+        commands: Sequence[str],
+        group: str,
+        wording: Wording,
+        *,
+        uses_agents: bool = True,
+        amounts: Sequence[str] = (),
+    ) -> Iterator[ActionEntry]:
+        """Yield the entry that runs `commands`, which have no form. They use these `amounts` of `query`."""
+        if not all(map(self._accepts, commands)):
+            return
+        entry = wording.entry(group, partial(self._commands.run_and_draw, *commands))._replace(
+            keywords=_keywords(wording.keywords, query) if uses_agents else wording.keywords,
+            ignores=query.unused(agents=uses_agents, amounts=amounts),
+        )
+        if len(commands) > 1:
+            yield entry
+        elif query.time is not None:
+            yield self._scheduled(entry, query, commands[0])
+        elif query.unmatched:
+            yield entry._replace(run=partial(self._commands.open_prompt, commands[0]))
+        else:
+            yield entry._replace(command=commands[0])
 
-    def _form(self, form: CommandForm, group: str, keywords: str) -> Iterator[ActionEntry]:
-        if self._accepts(form.command()):
-            yield Wording(form.title, form.help, keywords).entry(group, partial(self._host.open_command_form, form))
+    def _form(
+        self, query: Query, form: CommandForm, group: str, keywords: str, *, runs_at_once: bool = False
+    ) -> Iterator[ActionEntry]:
+        """Yield the entry of a built-in command's `form`, unless real programs cannot be given that command."""
+        anyone = quote(self._run.agent_name(self._selected))
+        if self._accepts_form(form if form.is_complete else form._replace(values=(anyone, *form.values[1:]))):
+            yield self._form_entry(query, form, group, keywords, runs_at_once=runs_at_once)
+
+    def _form_entry(
+        self, query: Query, example: CommandForm, group: str, keywords: str, *, runs_at_once: bool = False
+    ) -> ActionEntry:
+        """Return the entry that opens the form `example` with the values of `query`.
+
+        With `runs_at_once`, it skips the form if `query` has nothing but the names of agents.
+        """
+        form, unused = fill_form(example, query)
+        if not unused and any(argument.kind in AGENT_ARGUMENT_KINDS for argument in form.args):
+            keywords = _keywords(keywords, query)
+        run = partial(self._host.open_command_form, form)
+        entry = ActionEntry(form.title, form.help, group, run, keywords=keywords, ignores=unused)
+        with suppress(CommandError):  # the form reports a value that is missing or invalid
+            if query.time is not None and not form.duration:
+                return self._scheduled(entry, query, form.command())
+            if runs_at_once and not (query.unused(agents=True) or query.is_group or query.unmatched):
+                return entry._replace(run=partial(self._commands.run_and_draw, form.command()), command=form.command())
+        return entry
+
+    def _scheduled(self, entry: ActionEntry, query: Query, command: str) -> ActionEntry:
+        """Return `entry` for the time of `query`. It opens the prompt with its `command`."""
+        time = f"at {format_duration(query.time or 0)}"
+        return entry._replace(
+            title=f"{entry.title} {time}",
+            run=partial(self._commands.open_prompt, f"{time} {command}"),
+            shows_key=False,
+            ignores=tuple([part for part in entry.ignores if part != time]),
+        )
+
+    def _accepts_form(self, form: CommandForm) -> bool:
+        try:
+            return self._accepts(form.command())
+        except CommandError:  # the form reports an invalid value
+            return True
 
     def _accepts(self, command: str) -> bool:
         try:
@@ -236,3 +469,12 @@ class CommandEntries:
         except CommandError:
             return False
         return timed is not None and self._host.accepts(timed.command)
+
+
+def _keywords(keywords: str, query: Query) -> str:
+    """Return the `keywords` of an entry that acts on the agents of `query`, with the words that stand for those."""
+    return " ".join([keywords, *query.labels, "number" if query.how_many and query.agents else ""])
+
+
+def _describe(names: Sequence[str]) -> str:
+    return ", ".join(names) if len(names) <= MAX_LISTED_AGENTS else plural(len(names), "agent")

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from functools import partial
 
+from app.runs.live.timed_repairs import TimedRepairs
 from app.ui.screens.dialog import CommandDialog
+from app.ui.screens.live.dialogs.fault import FaultDialog
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.prompt_bar import PromptBar
 from app.ui.screens.live.shown_run import ShownRun
@@ -36,6 +38,7 @@ class CommandController:
         self._host = host
         self._run = run
         self._history = history
+        self.repairs = TimedRepairs(run.driver, partial(host.inform, timeout=8))
         self.prompt = PromptBar(
             ":",
             self._prompt_hint(),
@@ -51,12 +54,13 @@ class CommandController:
         """The scenario's own commands, by name."""
         return {spec.name: spec for spec in self._run.scenario.commands}
 
-    def run(self, text: str) -> None:
-        """Run or schedule the command `text`. Raises CommandError."""
+    def run(self, text: str, duration: int | None = None) -> None:
+        """Run or schedule the command `text`, and repair its fault after `duration` µs. Raises CommandError."""
         scheduled = parse(text, self.specs, typed=True)
         if scheduled is None:
             return
-        self._run.driver.apply(scheduled)
+        with self.repairs.following(None if scheduled.has_trigger else scheduled.command, duration):
+            self._run.driver.apply(scheduled)
         if isinstance(scheduled.command, Stop):
             self._host.inform(self._stop_conditions() or "No stop conditions are set.")
         elif self._host.tutorial:
@@ -74,13 +78,14 @@ class CommandController:
 
     def open_dialog(self, dialog: CommandDialog) -> None:
         """Show a dialog, and run the commands that the user builds in it."""
-        dialog.run_command = partial(self._run_in_group, object())
+        dialog.run_command = partial(self._run_for_dialog, dialog, object())
         dialog.bottom_notice = self.new_branch_notice()
         self._host.open_dialog(dialog)
 
-    def _run_in_group(self, group: object, text: str) -> None:
+    def _run_for_dialog(self, dialog: CommandDialog, group: object, text: str) -> None:
+        duration = dialog.duration() if isinstance(dialog, FaultDialog) else None
         with self._run.driver.undo_log.one_action(group):
-            self.run(text)
+            self.run(text, duration)
 
     def new_branch_notice(self) -> str:
         """Return a notice that a command would start a branch here, or "" if it would not."""

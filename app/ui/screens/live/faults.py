@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
-from app.runs.live.command_forms import CommandForm, form_with, is_keyword
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
+from app.runs.live.command_forms import CommandForm, LinkForm, form_with, is_keyword
+from app.runs.live.fault_settings import names_in
 from app.ui.guides.repairs import down_agents, link_resets
 from app.ui.screens.dialog import CommandDialog
 from app.ui.screens.live.commands import CommandController
@@ -15,12 +20,11 @@ from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.commands import vocabulary
-from engine.base.commands.grammar import parse
+from engine.base.commands.grammar import parse, parse_selector
 from engine.base.commands.selection import REST
 from engine.base.commands.values import Selector, quote
 from engine.base.commands.vocabulary import Command, ScheduledCommand
 from engine.declarations.authoring.overrides import declared_by
-from engine.runtime.execution.conditions import agents_selected_by
 from engine.runtime.execution.executor import HONEST
 
 LinkCommand = (
@@ -31,6 +35,7 @@ LinkCommand = (
     | vocabulary.SetBandwidth
 )
 PREFILLED_NOTICE = "Filled in by the tutorial: press enter"
+ALL_LINKS = LinkForm()
 
 
 class FaultController:
@@ -89,7 +94,8 @@ class FaultController:
         else:
             self._host.inform("Nothing to heal: the network is not partitioned.")
 
-    def open_partition_dialog(self) -> None:
+    def open_partition_dialog(self, ticked: Sequence[str] = (), duration: str = "") -> None:
+        """Open the partition dialog with the agents `ticked` on one side, or else with the scenario's partition."""
         if self._host.refuse_if_read_only():
             return
         sim = self._run.driver.sim  # every side has the agents of the first one
@@ -107,64 +113,61 @@ class FaultController:
                 self._open_prefilled(PartitionDialog(names, selected, self._names_in(side), one_way=one_way))
             case vocabulary.Partition() | vocabulary.OneWay():
                 self._open_prefilled(None)
+            case _ if ticked:
+                self._commands.open_dialog(PartitionDialog(names, selected, ticked, duration=duration))
             case _:
-                self._commands.open_dialog(self._default_partition_dialog(names, selected))
+                self._commands.open_dialog(self._default_partition_dialog(names, selected, duration))
 
-    def _default_partition_dialog(self, names: list[str], selected: str) -> PartitionDialog:
+    def _default_partition_dialog(self, names: list[str], selected: str, duration: str) -> PartitionDialog:
         """Return the dialog with the scenario's partition preselected, or with halves if that leaves a side empty."""
         sim = self._run.driver.sim
         default = declared_by(self._run.scenario).default_partition(sim)
         ticked = [sim.names[agent] for agent in sim.present() if agent in default.side]
         if not 0 < len(ticked) < len(names):
-            return PartitionDialog(names, selected)
-        dialog = PartitionDialog(names, selected, ticked)
+            return PartitionDialog(names, selected, duration=duration)
+        dialog = PartitionDialog(names, selected, ticked, duration=duration)
         dialog.top_notice = f"Default: {default.description}"
         return dialog
 
-    def open_link_dialog(self, field: str = "latency", *, is_for_selected: bool = False) -> None:
-        """Open the link dialog on `field`, for all links or for those of the selected agent."""
+    def open_link_dialog(self, form: LinkForm = ALL_LINKS) -> None:
+        """Open the link dialog with the values of `form`, or with those that a tutorial asks for."""
         if self._host.refuse_if_read_only():
             return
-        selected = self._selection.agent_name
+        sims = list(dict.fromkeys([self._run.sim, *self._run.sims]))
         expected = self._expected_command()
         if isinstance(expected, LinkCommand):
-            self._open_prefilled(None if expected.links else LinkDialog(self._run.sim, selected, prefill=expected))
+            self._open_prefilled(LinkDialog(sims, _link_form_of(expected)))
         else:
-            self._commands.open_dialog(
-                LinkDialog(self._run.sim, selected, field=field, is_for_selected=is_for_selected)
-            )
+            self._commands.open_dialog(LinkDialog(sims, form))
 
     def open_dialog_for_link(self, first: int, second: int) -> None:
         """Open the link dialog for the link between two agents."""
-        if not self._host.refuse_if_read_only():
-            link = self._run.agent_name(first), self._run.agent_name(second)
-            self._commands.open_dialog(LinkDialog(self._run.sim, self._selection.agent_name, link))
+        source, target = (quote(self._run.agent_name(agent)) for agent in (first, second))
+        self.open_link_dialog(LinkForm(source=source, target=target))
 
-    def open_byzantine_mode(self, agent: int, mode: str) -> None:
-        """Select `agent`, and open its Byzantine dialog on `mode`."""
-        self._selection.select_agent(agent)
-        self.open_byzantine_dialog(mode)
-
-    def open_byzantine_dialog(self, highlighted: str = "") -> None:
+    def open_byzantine_dialog(self, highlighted: str = "", who: str | None = None, duration: str = "") -> None:
+        """Open the Byzantine dialog on the mode `highlighted`, for the selector `who` or else the selected agent."""
         if self._host.refuse_if_read_only():
             return
         scenario, sims = self._run.scenario, self._run.sims
         modes = scenario.misbehaviours
-        name = self._selection.agent_name
+        who = quote(self._selection.agent_name) if who is None else who
+        named = names_in(parse_selector(who), sims) if who else []
         expected = self._expected_command()
         if isinstance(expected, vocabulary.Byzantine) and (
-            not is_listed(expected.mode, modes) or name not in self._names_in(expected.who)
+            not is_listed(expected.mode, modes) or set(named).isdisjoint(self._names_in(expected.who))
         ):
             self._open_prefilled(None)
             return
         if not modes:
             self._host.inform(f"{scenario.title} has no Byzantine faults. Use crash, freeze or slow.")
             return
-        if all(self._is_down_on_each_side(name)):
-            self._host.refuse(f"Cannot make {name} Byzantine: it is down. Restart it, or select another agent.")
+        if len(named) == 1 and all(self._is_down_on_each_side(named[0])):
+            self._host.refuse(f"Cannot make {named[0]} Byzantine: it is down. Restart it, or select another agent.")
             return
-        agents = [sim.agent(sim.ids[name]) for sim in sims if name in sim.ids]
-        current = next((agent.mode for agent in agents if agent.mode != HONEST), HONEST)
+        agents = [agent for sim in sims for agent in map(sim.agent, sim.present()) if agent.name in named or not named]
+        faulty = [agent.mode for agent in agents if agent.mode != HONEST and len(named) == 1]
+        current = next(iter(faulty), HONEST)
         applicable = [mode for mode in modes if any(declared_by(mode).is_for(type(agent)) for agent in agents)]
         if not applicable and current == HONEST:
             eligible = [
@@ -174,20 +177,25 @@ class FaultController:
                 if any(declared_by(mode).is_for(type(agent)) for mode in modes)
             ]
             roles = " or ".join(dict.fromkeys(agent.role for agent in eligible))
-            self._host.inform(f"{name} has no Byzantine faults. Select any {roles}.")
+            self._host.inform(f"{who} has no Byzantine faults. Select any {roles}.")
             return
+        mode = expected.mode if isinstance(expected, vocabulary.Byzantine) else highlighted
+        dialog = ByzantineDialog(who, current, applicable, mode, duration=duration, names=self._agent_names())
         if isinstance(expected, vocabulary.Byzantine):
-            dialog = ByzantineDialog(name, current, applicable, expected.mode)
-            self._open_prefilled(dialog if is_listed(expected.mode, applicable) else None)
+            self._open_prefilled(dialog if is_listed(mode, applicable) else None)
         else:
-            self._commands.open_dialog(ByzantineDialog(name, current, applicable, highlighted))
+            self._commands.open_dialog(dialog)
+
+    def _agent_names(self) -> dict[str, None]:
+        """Return the names of the agents of all sides."""
+        return dict.fromkeys(name for sim in self._run.sims for name in sim.names)
 
     def open_command_form(self, form: CommandForm) -> None:
         """Ask for the arguments of a command, or run it at once if it has none."""
         if all(map(is_keyword, form.args)):
             self._commands.run_and_draw(form.command())
         else:
-            self._commands.open_dialog(CommandFormDialog(form))
+            self._commands.open_dialog(CommandFormDialog(form, self._agent_names()))
 
     # Tutorials
 
@@ -231,5 +239,11 @@ class FaultController:
         """Return the agents that `selector` names, or none if it picks any at random."""
         if any(item.count is not None or item.share is not None for item in selector.items):
             return []
-        sim = self._run.sim
-        return [self._run.agent_name(agent) for item in selector.items for agent in agents_selected_by(sim, item.name)]
+        return names_in(selector, [self._run.sim])
+
+
+def _link_form_of(command: LinkCommand) -> LinkForm:
+    """Return the values with which the link dialog gives `command`."""
+    field, _, value = str(replace(command, links=None)).partition(" ")
+    links = command.links
+    return LinkForm(field, value, str(links.left), str(links.right), links.both) if links else LinkForm(field, value)

@@ -7,13 +7,20 @@ from collections.abc import Callable, Collection, Iterator
 from functools import partial
 
 from app.runs.live.command_forms import CommandForm
+from app.runs.live.driver import MAX_SPEED, MIN_SPEED
+from app.runs.live.query import Query
 from app.ui.bindings.entries import ActionEntry
-from app.ui.screens.fields import SEED
-from app.ui.screens.live.action_wording import SYNONYMS
+from app.ui.screens.fields import SEED, choices_of
 from app.ui.screens.parameter_rules import FormParameters
+from engine.base.duration import format_duration, parse_duration
+from engine.base.errors import ParameterError
+from engine.base.numbers import read_float
+from engine.base.separators import normalize_number
 from engine.declarations.params import ParamSpec
+from engine.simulation import Simulation
 
 SIZE_KEYWORDS = "number size more fewer agents nodes"
+MAX_AMOUNT_CHARS = 16
 
 
 def choice_entries(
@@ -28,30 +35,35 @@ def choice_entries(
             if chosen.values != form.unchanged:
                 help_text = describe_choice(explanation, choice) or form.help
                 run = partial(open_form, chosen)
-                yield ActionEntry(
-                    f"{form.title}: {choice}", help_text, "", run, keywords=f"switch {SYNONYMS.get(choice, '')}"
-                )
+                yield ActionEntry(f"{form.title}: {choice}", help_text, "", run, keywords="switch")
 
 
 def parameter_entries(
-    parameters: FormParameters, switchable: Collection[str], open_dialog: Callable[[str, str], None]
+    parameters: FormParameters,
+    switchable: Collection[str],
+    without_effect: Collection[str],
+    query: Query,
+    open_dialog: Callable[[str, str], None],
 ) -> Iterator[ActionEntry]:
     """Yield an entry for each parameter that is not `switchable`, and one for each of its other choices.
 
-    `open_dialog` takes the name of the parameter, and a new value or "".
+    A parameter without choices gets the first value of `query`. `open_dialog` takes the name of the parameter, and a
+    new value or "".
     """
-    without_effect = parameters.without_effect({}) or set()
     for spec in parameters.specs:
         if spec.name in switchable:
             continue
         has_effect = spec.name not in without_effect
+        is_counted = any(label.removesuffix("s") in spec.name for label in query.labels)  # 7 replicas are not f=7
+        value = next(iter(() if choices_of(spec) else query.amounts if is_counted else query.values), "")
         yield ActionEntry(
-            f"Set {spec.name}",
+            f"Set {spec.name}: {value}" if value else f"Set {spec.name}",
             f"New run: {spec.help}",
             "",
-            partial(open_dialog, spec.name, ""),
+            partial(open_dialog, spec.name, value),
             keywords=_keywords_of(spec, is_size=spec.name in parameters.size_names[:1]),
             has_effect=has_effect,
+            ignores=query.unused(amounts=[value]),
         )
         for choice in spec.choices:
             if choice != spec.default:
@@ -62,21 +74,60 @@ def parameter_entries(
                     help_text,
                     "",
                     run,
-                    keywords=f"switch {SYNONYMS.get(choice, '')}",
+                    keywords="switch",
                     has_effect=has_effect,
+                    ignores=query.unused(),
                 )
+
+
+def speed_entries(query: Query, set_speed: Callable[[float], None]) -> Iterator[ActionEntry]:
+    """Yield the entry that plays at the speed that `query` has, as in "speed 4x"."""
+    value = next(iter(query.values), "")
+    speed = read_float(normalize_number(value.strip("x"))) if len(value) < MAX_AMOUNT_CHARS else None
+    is_absolute = set(query.text.split()) <= {
+        "set",
+        "the",
+        "speed",
+        "play",
+        "playback",
+        "run",
+        "to",
+        "at",
+    }  # no "faster"
+    if speed is not None and MIN_SPEED <= speed <= MAX_SPEED and is_absolute:
+        help_text = "Set the virtual seconds that pass in each real second"
+        entry = ActionEntry(f"Speed {speed:g}×", help_text, "", partial(set_speed, speed), keywords="play playback run")
+        yield entry._replace(ignores=query.unused(amounts=[value]))
+
+
+def go_to_target(query: Query, sim: Simulation) -> str | None:
+    """Return the time or the event that `query` leads to, as in "go to 5s" or "back 3 events", or None."""
+    value, words = next(iter(query.values), ""), set(query.text.split())
+    direction = -1 if words & {"back", "rewind"} else 1 if words & {"forward", "ahead", "skip", "step"} else 0
+    direction = 0 if "to" in words else direction
+    if value.isdecimal() and len(value) < MAX_AMOUNT_CHARS and words & {"event", "events", "step", "steps"}:
+        return f"#{max(0, sim.events + direction * int(value)) if direction else value}"
+    try:
+        time = parse_duration(value)
+    except ParameterError:
+        return None
+    return format_duration(max(0, sim.now + direction * time) if direction else time)
 
 
 def _keywords_of(spec: ParamSpec, *, is_size: bool) -> str:
     if spec.name == SEED.name:
         return "same choose number"
     size_words = f"{SIZE_KEYWORDS} {spec.help}" if is_size else ""
-    return f"{synonyms_of(spec.name, str(spec.default) if spec.choices else '')} {size_words}"
+    return f"{choice_keywords(spec.help, str(spec.default)) if spec.choices else ''} {size_words}"
 
 
-def synonyms_of(name: str, choice: str) -> str:
-    """Return the search words of the command or parameter `name`, whose current value is `choice` or ""."""
-    return f"{choice} {SYNONYMS.get(name, '')} {SYNONYMS.get(choice, '')}"
+def choice_keywords(explanation: str, current: str) -> str:
+    """Return the search words of a parameter with choices: its `current` one, and what `explanation` says first.
+
+    In "pricing rule. first-price: the winner's own bid", that is "pricing rule".
+    """
+    subject = explanation.partition(". ")[0]
+    return f"{current} {'' if ':' in subject else subject}"
 
 
 def describe_choice(explanation: str, choice: str) -> str:

@@ -5,7 +5,6 @@ import pytest
 from app.runs.live.command_forms import example_form, switch_form
 from app.runs.live.command_trial import CommandTrial
 from app.runs.live.launch import start_session
-from app.runs.live.named_agent import find_named_agent
 from app.runs.live.session import Session
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
@@ -90,19 +89,3 @@ def test_a_form_accepts_a_percentage_as_a_number_and_a_factor_without_its_x():
     driver = open_demo("scaling")
     form = example_form(specs_of(driver)["spike"], driver.sim, "w-1")
     assert form._replace(values=("2.5", "for", "9s")).command() == "spike 2.5x for 9s"
-
-
-def test_a_search_names_an_agent_by_its_name_number_title_role_or_state():
-    sim = open_demo("pbft").sim
-    sim.run_to(SECOND)
-    expected = {
-        "crash R2": "r2",
-        "crash replica 1": "r1",
-        "crash the primary": "r0",
-        "crash a client": "c-1",
-        "crash a backup": "r3",
-        "slow c-2 5x": "c-2",
-        "crash r0 and r1": "r3",
-        "crash": "r3",
-    }
-    assert {query: sim.names[find_named_agent(sim, query, sim.ids["r3"]).agent] for query in expected} == expected

@@ -47,7 +47,6 @@ def titles(query, entries=ENTRIES):
         ("equivocation", ["Equivocator"]),
         ("crash", ["Crash r0", "Crash several agents", "Schedule a fault"]),
         ("crash 30%", ["Crash several agents"]),
-        ("crash at 10s", ["Schedule a fault"]),
         ("restart", ["Reset", "Restart"]),
         ("reset", ["Reset", "Reset sizes"]),
         ("[/", []),

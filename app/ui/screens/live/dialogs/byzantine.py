@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from rich.table import Table
 from rich.text import Text
@@ -11,33 +11,53 @@ from textual.app import ComposeResult
 from textual.widgets import Input, OptionList
 from textual.widgets.option_list import Option
 
-from app.ui.screens.dialog import CommandDialog
+from app.runs.live.command_forms import WHO
+from app.runs.live.field_values import read_agents
 from app.ui.screens.form import Form, FormRow, MarkedOptionList
+from app.ui.screens.live.dialogs.fault import FaultDialog
 from engine.base.commands.values import quote
 from engine.declarations.misbehaviour import Dictated, Misbehaviour
 from engine.runtime.execution.executor import HONEST
 
 
-class ByzantineDialog(CommandDialog):
-    """Asks which of `modes` an agent should follow. `current` and `prefill` are mode names, with any arguments."""
+class ByzantineDialog(FaultDialog):
+    """Asks which of `modes` the agents of the selector `who` should follow, and for how long.
+
+    `current` and `prefill` are mode names, with any arguments. `names` are the agents of the run.
+    """
 
     HEADING = "Byzantine fault"
 
-    def __init__(self, agent: str, current: str, modes: Sequence[Misbehaviour], prefill: str = "") -> None:
-        super().__init__()
-        self.DESCRIPTION = f"Choose the behaviour of {agent}. Current behaviour: {current}."
-        self._agent = agent
+    def __init__(
+        self,
+        who: str,
+        current: str,
+        modes: Sequence[Misbehaviour],
+        prefill: str = "",
+        *,
+        duration: str = "",
+        names: Collection[str] = (),
+    ) -> None:
+        super().__init__(duration)
+        self.DESCRIPTION = "Choose a behaviour." if current == HONEST else f"Current behaviour: {current}."
+        self._names = names
+        self._who_field = Input(who, id="mode-who", compact=True)
+        self._arguments_field = Input(id="mode-arguments", compact=True)
+        self._arguments_row = FormRow("arguments", self._arguments_field)
         self._current = current
         self._modes = [Misbehaviour(HONEST, "follows the protocol"), *modes]
         self._prefill = prefill
         self._prefilled_name = prefill.partition(" ")[0]
 
     def fields(self) -> ComposeResult:
-        """Yield the list of modes, and an input if one of them takes arguments."""
+        """Yield the list of modes and the inputs. There is one for arguments only if a mode takes any."""
         width = max(len(mode.name) for mode in self._modes)
         yield MarkedOptionList(*(Option(_mode_row(mode, width), id=mode.name) for mode in self._modes), id="modes")
-        if any(isinstance(mode, Dictated) for mode in self._modes):
-            yield Form(FormRow("arguments", Input(id="mode-arguments", compact=True)))
+        with Form():
+            if any(isinstance(mode, Dictated) for mode in self._modes):
+                yield self._arguments_row
+            yield FormRow("who", self._who_field, WHO.help)
+            yield self.duration_row()
 
     def on_mount(self) -> None:
         """Highlight the prefilled mode, or else the first fault. For a Byzantine agent the default is honest."""
@@ -59,24 +79,23 @@ class ByzantineDialog(CommandDialog):
         """Show the prefilled or current arguments of the highlighted mode, or else its example."""
         mode = self._highlighted_mode
         name, _, arguments = (self._prefill or self._current).partition(" ")
-        for row in self.query(FormRow):
-            row.visible = isinstance(mode, Dictated)
-            if isinstance(mode, Dictated):
-                row.query_one(Input).value = arguments if arguments and name == mode.name else mode.words
+        self._arguments_row.visible = isinstance(mode, Dictated)
+        if isinstance(mode, Dictated):
+            self._arguments_field.value = arguments if arguments and name == mode.name else mode.words
 
     @on(OptionList.OptionSelected)
     def action_submit(self) -> None:
         """Apply the highlighted mode. If it takes arguments, ask for them first."""
         mode = self._highlighted_mode
         if isinstance(self.focused, OptionList) and isinstance(mode, Dictated) and mode.name != self._prefilled_name:
-            self.query_one(Input).focus()
+            self._arguments_field.focus()
         else:
             super().action_submit()
 
     def commands(self) -> list[str]:
         mode = self._highlighted_mode
-        text = f"{mode.name} {self.query_one(Input).value.strip()}" if isinstance(mode, Dictated) else mode.name
-        return [f"byzantine {quote(self._agent)} {quote(text)}"]
+        text = f"{mode.name} {self._arguments_field.value.strip()}" if isinstance(mode, Dictated) else mode.name
+        return [f"byzantine {read_agents(WHO.name, self._who_field.value.strip(), self._names)} {quote(text)}"]
 
 
 def is_listed(mode: str, modes: Sequence[Misbehaviour]) -> bool:

@@ -17,15 +17,16 @@ _EVENT_NUMBER = re.compile(r"(?:event\s*|#)\s*([0-9]{1,15})")
 
 
 class GoToDialog(Dialog):
-    """Asks for a time or an event, and moves the run there."""
+    """Asks for a time or an event, and moves the run there. The field starts with `target`."""
 
     HEADING = "Go to a time or event"
     DESCRIPTION = "Enter a time such as 12.5s or 2m, or an event such as #1234. It may be in the future."
     ACCEPT = "Go"
 
-    def __init__(self, driver: Driver) -> None:
+    def __init__(self, driver: Driver, target: str = "") -> None:
         super().__init__()
         self._driver = driver
+        self._target = target
 
     def fields(self) -> ComposeResult:
         sim, branch = self._driver.sim, self._driver.history.branch
@@ -33,7 +34,8 @@ class GoToDialog(Dialog):
         if branch.events > sim.events:
             position += f"; latest: {format_duration(branch.now)}, event {branch.events:,}"
         yield Label(position)
-        yield Form(FormRow("time or event", Input(placeholder="12.5s, or #1234", id="go-to-target", compact=True)))
+        field = Input(self._target, placeholder="12.5s, or #1234", id="go-to-target", compact=True)
+        yield Form(FormRow("time or event", field))
 
     def action_accept(self) -> None:
         try:

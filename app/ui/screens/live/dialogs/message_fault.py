@@ -5,6 +5,7 @@ from __future__ import annotations
 from textual.app import ComposeResult
 from textual.widgets import Input, Select
 
+from app.runs.live.field_values import read_amount
 from app.ui.screens.dialog import CommandDialog
 from app.ui.screens.form import Dropdown, Form, FormRow
 
@@ -28,6 +29,7 @@ OPTIONS = {  # name → initial value and placeholder
     "share": ("", "100%"),
     "skip": ("", "0 messages pass first"),
 }
+AMOUNTS = {"count": "int", "share": "percentage", "skip": "int"}  # option → kind
 
 
 class MessageFaultDialog(CommandDialog):
@@ -49,9 +51,9 @@ class MessageFaultDialog(CommandDialog):
         if action == "off":
             return ["fault off"]
         values = {name: self._value_of(name) for name in OPTIONS}
-        if values["share"]:
-            values["share"] = values["share"].removesuffix("%") + "%"
-        delay = [self._value_of("delay")] if action == "delay" else []
+        for name, kind in AMOUNTS.items():
+            values[name] = values[name] and read_amount(name, kind, values[name])
+        delay = [read_amount("delay by", "duration", self._value_of("delay"))] if action == "delay" else []
         options = [f"{name}={value}" for name, value in values.items() if value]
         return [" ".join(["fault", action, *delay, direction, *options])]
 

@@ -69,7 +69,7 @@ WISHES = {
         "freeze": "Freeze another agent",
         "pause": "Pause",
         "40 agents": "Change parameters",
-        "add 3 agents": "Add an agent",
+        "add 3 agents": "Add 3 agents",
         "save": "Save",
         "routing": "Switch routing",
         "predictive": "Policy: predictive",
@@ -108,7 +108,7 @@ async def test_ordinary_words_find_the_right_entry_first(name):
     async with open_live_screen(find(name).presets["demo"], scenario=name) as (screen, pilot):
         forward(screen, 50)
         if name != "gossip":
-            await choose_action(pilot, "freeze")
+            screen.run_command(f"freeze {screen.selection.agent_name}")
         dialog = await action_list(pilot)
         assert {wish: dialog.find(wish)[0].title for wish in WISHES[name]} == WISHES[name]
 
@@ -145,7 +145,7 @@ async def test_a_search_opens_the_form_on_the_agent_the_field_or_the_value_that_
 async def test_an_active_fault_offers_its_repair_first():
     async with open_live_screen() as (screen, pilot):
         assert "Thaw a-01" not in titles(await entries_of(pilot))
-        await choose_action(pilot, "freeze")
+        await choose_action(pilot, "freeze a1")
         assert "Freeze a-01" not in titles(await entries_of(pilot))
         await press(pilot, "i", "enter")
         assert commands(screen) == ["freeze a-01", "thaw a-01"]
@@ -160,16 +160,6 @@ async def test_an_active_fault_offers_its_repair_first():
             ("Restore the links", None),
             ("End the holds", None),
         ]
-
-
-async def test_a_refused_command_is_found_only_by_a_search_which_gives_the_reason():
-    async with open_live_screen(find("pow").presets["demo"], scenario="pow") as (screen, pilot):
-        dialog = await action_list(pilot)
-        assert "Release" not in titles(dialog.entries) and "is not eclipsed" in dialog.find("release")[0].help
-        screen.run_command("eclipse miner-4 miner-2")
-        await choose_action(pilot, "release")
-        await press(pilot, "enter")
-        assert commands(screen)[-1] == "release miner-4"
 
 
 async def test_a_read_only_run_lists_only_controls():
@@ -192,5 +182,5 @@ async def test_the_list_shows_keys_counts_hidden_entries_and_survives_a_search_w
         await press(pilot, "ctrl+u", "down")
         [marked] = [line for line in screen_text(pilot.app).splitlines() if "▸" in line]
         assert "Freeze a-01" in marked
-        await press(pilot, "enter")
+        await press(pilot, "enter", "enter")
         assert commands(screen) == ["freeze a-01"]

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from textual.widgets import Input, Select
+from textual.widgets import Checkbox, Input
 
 from engine.views.faults import active_faults
-from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, toasts
+from tests.support.app import NARROW, choose_action, open_live_screen, press, screen_text, settle, toasts
 
 pytestmark = pytest.mark.integration
 
@@ -28,7 +28,8 @@ async def test_the_link_dialog_shows_the_current_values_and_resets_them():
         await press(pilot, "l")
         dialog = screen.app.screen
         assert "5% or 80%" in screen_text(screen.app)
-        dialog.query_one(Select).value = "outgoing"
+        dialog.query_one("#link-from", Input).value = "a1"
+        dialog.query_one(Checkbox).value = False
         await settle(pilot)
         assert dialog.query_one("#link-loss", Input).placeholder == "5%"
         await pilot.click("#reset-links")
@@ -45,3 +46,20 @@ async def test_restart_takes_the_only_crashed_agent_and_byzantine_refuses_one():
         screen.run_command("crash a-03,a-04")
         await press(pilot, "r")
         assert "Select one of the 2 agents that are down" in toasts(screen.app)[0]
+
+
+async def test_each_fault_form_schedules_its_repair_in_the_same_undo_step():
+    async with open_live_screen() as (screen, pilot):
+        for wish, repair in (
+            ("crash a2 for 5s", "restart a-02"),
+            ("lose 20% from a1 to a3 for 5s", "loss 0% a-01 > a-03"),
+            ("partition for 5s", "heal"),
+            ("a3 and a4 liar for 5s", "byzantine a-03,a-04 honest"),
+        ):
+            await choose_action(pilot, wish)
+            assert ("heal ends every partition" in screen_text(screen.app)) == (repair == "heal")
+            await press(pilot, "enter")
+            assert [str(timed) for timed in screen.sim.pending] == [f"at 5s {repair}"]
+            assert f"Repair due at 5s: {repair}" in screen_text(screen.app)
+            await press(pilot, "backspace")
+            assert not screen.sim.pending and not screen.sim.commands

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from textual.pilot import Pilot
-from textual.widgets import Input, OptionList, Select, Static
+from textual.widgets import Input, OptionList, Static
 
 from app.runs.live.session import Session
 from app.ui.application import SwarmscopeApp
@@ -904,7 +904,8 @@ async def test_links_of_all_or_of_the_selected_agent() -> None:
             await press(pilot, "l")
             dialog = screen.app.screen
             assert isinstance(dialog, LinkDialog)
-            dialog.query_one(Select).value = ("all", "agent", "outgoing")[where]
+            dialog.query_one("#link-from", Input).value = ("*", "a-01", "a-01")[where]
+            dialog.query_one("#link-both-ways").value = where < 2
             dialog.query_one("#link-loss", Input).value = "50"
             await press(pilot, "enter")
             assert commands(screen)[where:] == [command]
@@ -914,9 +915,9 @@ async def test_links_of_all_or_of_the_selected_agent() -> None:
 async def test_the_link_dialog_takes_any_agent() -> None:
     async with open_live_screen({"agents": 1000}) as (screen, pilot):
         names = screen.sim.names
-        await press(pilot, "l", *"800ms", "up", "right", "enter")
-        await press(pilot, "l", *"9ms", "up", "x", "enter")
-        assert "There is no agent 'x'" in screen_text(screen.app)
+        await press(pilot, "l", *"800ms", "up", "up", "up", "right", "right", "enter")
+        await press(pilot, "l", *"9ms", "up", "up", "up", "x", "enter")
+        assert "matches 'x'" in screen_text(screen.app)
         await press(pilot, "backspace", *names[776], "enter")
         assert commands(screen) == [f"latency 800ms {names[1]} - *", f"latency 9ms {names[776]} - *"]
 

@@ -1,0 +1,185 @@
+"""Faults that end by themselves. Each repair is an ordinary command with a time."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from typing import NamedTuple
+
+from app.runs.live.driver import Driver
+from app.runs.live.fault_settings import (
+    PARTITIONS,
+    Setting,
+    Settings,
+    commands_for,
+    current_settings,
+    overwritten,
+    settings_set_by,
+    value_of,
+)
+from engine.base.commands import vocabulary as c
+from engine.base.duration import NEVER, brief_duration
+from engine.simulation import Simulation
+
+_STATES = ("down", "frozen")  # A command is refused for an agent that has the state already.
+
+
+class _Change(NamedTuple):
+    """The settings `before` and `after` a command, and those that it has `touched` on any side."""
+
+    before: Settings
+    after: Settings
+    touched: list[Setting]
+
+
+class TimedRepairs:
+    """Schedules the repairs of faults that have a duration, and keeps them in step with the user's later commands.
+
+    A later command on the same agent or link takes it out of the repair. The repair then neither fails nor ends a
+    fault that it was not meant for. Commands that a script or the prompt has scheduled stay as they are.
+    `inform` shows a sentence to the user.
+    """
+
+    def __init__(self, driver: Driver, inform: Callable[[str], None]) -> None:
+        self._driver = driver
+        self._inform = inform
+        self._scheduled: set[c.ScheduledCommand] = set()  # on any branch
+
+    @property
+    def _sims(self) -> list[Simulation]:
+        return [history.sim for history in self._driver.runs.histories]
+
+    @contextmanager
+    def following(self, command: c.Command | None = None, duration: int | None = None) -> Iterator[None]:
+        """Update the repairs after the block has changed the run, in the same undo step. Raises CommandError.
+
+        `command` is the one that the block runs, if that is known. Its effect ends after `duration` µs.
+        """
+        repairs = {timed: settings_set_by(timed.command, self._sims) for timed in self._pending_repairs()}
+        if duration is None and not repairs:
+            yield
+            return
+        named = {} if command is None else settings_set_by(command, self._sims)
+        earlier = list(map(current_settings, self._sims))
+        with self._driver.undo_log.one_action():
+            yield
+            if command is not None or not (self._driver.is_seeking or self._driver.runs.next_branch):
+                change = _compare(earlier, list(map(current_settings, self._sims)), named)
+                pending = {timed: repairs[timed] for timed in self._pending_repairs() if timed in repairs}
+                self._update(pending, change, NEVER if duration is None else self._driver.sim.now + duration)
+
+    def _pending_repairs(self) -> list[c.ScheduledCommand]:
+        if not self._scheduled:
+            return []
+        pending = dict.fromkeys(timed for sim in self._sims for timed in sim.pending if timed in self._scheduled)
+        return sorted(pending, key=lambda timed: timed.at or 0)
+
+    def _update(self, pending: Mapping[c.ScheduledCommand, Settings], change: _Change, end: int) -> None:
+        """Take the settings of `change` out of the `pending` repairs, and schedule their own repair at `end` (µs)."""
+        before, after, touched = change
+        repairs: dict[int, Settings] = defaultdict(dict)
+        for timed, settings in pending.items():
+            repairs[timed.at or 0] |= settings
+        expected = before  # at `end`, if the latest command had not been given
+        updated: dict[int, Settings] = defaultdict(dict)
+        for due, repair in repairs.items():
+            if due <= end:
+                expected = overwritten(expected, repair)
+            updated[due] = _without_touched(repair, touched, after, is_due_first=due <= end)
+        heal_due = next((due for due, repair in updated.items() if PARTITIONS in repair), None)
+        notices = []
+        if PARTITIONS in touched and heal_due is not None:
+            notices.append(f"The heal that is due at {brief_duration(heal_due)} will also end this partition.")
+        elif end != NEVER:
+            own = _repair_of(touched, expected, after)
+            updated[end] = overwritten(updated[end], own)
+            notices.append(f"The repair is due at {brief_duration(end)}." if own else "There is nothing to repair.")
+
+        notices += self._reschedule(pending, repairs, updated)
+        if notices:
+            self._inform(" ".join(notices))
+
+    def _reschedule(
+        self, pending: Iterable[c.ScheduledCommand], old: Mapping[int, Settings], new: Mapping[int, Settings]
+    ) -> list[str]:
+        """Replace the `old` repairs, whose commands are `pending`, with the `new`. Return a notice for each change."""
+        outdated = [due for due, repair in old.items() if not repair.items() <= new[due].items()]
+        if outdated:
+            self._cancel([timed for timed in pending if timed.at in outdated])
+        for due, repair in sorted(new.items()):
+            scheduled = {} if due in outdated else old.get(due, {})
+            additions = {one: value for one, value in repair.items() if one not in scheduled}
+            for_all_links = {one.name for one in additions if one.target is None}  # which clears the single links
+            self._schedule(additions | {one: value for one, value in repair.items() if one.name in for_all_links}, due)
+        outcomes = {due: "now leaves out what this command changed" if new[due] else "is cancelled" for due in outdated}
+        return [f"The repair at {brief_duration(due)} {outcome}." for due, outcome in outcomes.items()]
+
+    def _schedule(self, repair: Settings, due: int) -> None:
+        everyone = list(dict.fromkeys(sim.names[agent] for sim in self._sims for agent in sim.present()))
+        for command in commands_for(repair, everyone):
+            timed = c.ScheduledCommand(command, at=due)
+            self._driver.apply(timed)
+            self._scheduled.add(timed)
+
+    def _cancel(self, outdated: Sequence[c.ScheduledCommand]) -> None:
+        """Cancel the commands `outdated`. The language can only cancel all commands, so give the others again."""
+        crashes = dict.fromkeys(crash for sim in self._sims for crash in sim.lifecycle.crash_points.waiting)
+        kept = [timed for timed in self._driver.runs.future_commands() if timed not in outdated]
+        for timed in (c.ScheduledCommand(c.Cancel()), *map(c.ScheduledCommand, crashes), *kept):
+            self._driver.apply(timed)
+
+
+def _compare(earlier: Sequence[Settings], later: Sequence[Settings], named: Settings) -> _Change:
+    """Return the change between the settings of all sides. The command has `named` some, which may not have changed."""
+    before = {one: value for side in reversed(earlier) for one, value in side.items()}
+    after = {one: value for side in reversed(later) for one, value in side.items()}
+    changed: dict[Setting, None] = {}
+    for old, new in zip(earlier, later, strict=True):
+        for one in old | new:
+            if (one in old, old.get(one)) != (one in new, new.get(one)):
+                changed[one] = None
+                before |= {one: old[one]} if one in old else {}
+                after |= {one: new[one]} if one in new else {}
+    changed |= dict.fromkeys(one for one in named if one.name not in _STATES)
+    return _Change(before, after, list(changed))
+
+
+def _without_touched(repair: Settings, touched: Sequence[Setting], after: Settings, *, is_due_first: bool) -> Settings:
+    """Return what remains of a pending `repair` after a command has given the `touched` settings their values `after`.
+
+    Unless the repair `is_due_first`, the effect of the command ends earlier, and the repair still has its work to do.
+    """
+    remaining = dict(repair)
+    for setting in touched:
+        whole_network = Setting(setting.name)
+        if setting == PARTITIONS:  # `heal` cannot spare the new partition
+            if not (after[PARTITIONS] and is_due_first):
+                remaining.pop(setting, None)
+        elif not is_due_first and setting.name not in _STATES:
+            continue
+        elif setting == whole_network:
+            remaining = {one: value for one, value in remaining.items() if one.name != setting.name}
+        elif whole_network in remaining and setting in after:
+            remaining[setting] = after[setting]
+        else:
+            remaining.pop(setting, None)
+    return remaining
+
+
+def _repair_of(touched: Sequence[Setting], expected: Settings, after: Settings) -> Settings:
+    """Return the settings that change the `touched` ones from their values `after` a fault to the `expected` ones."""
+    repair: Settings = {}
+    for setting in touched:
+        if setting == PARTITIONS:
+            repair[setting] = 0
+        elif setting.name in _STATES:
+            repair |= {setting: False} if after.get(setting) else {}
+        elif setting.target is None:
+            repair |= {one: value for one, value in expected.items() if one.name == setting.name}
+        elif value_of(setting, expected) != value_of(setting, after):
+            repair[setting] = value_of(setting, expected)
+            if setting.name == "drift":  # also remove the error that the drift has caused
+                offset = Setting("offset", setting.target)
+                repair[offset] = expected[offset]
+    return repair

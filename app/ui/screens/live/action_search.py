@@ -1,0 +1,99 @@
+"""Searches the list of actions. No result acts on other agents than the search names, or drops one of its values."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from app.runs.live.query import Query, named_agent
+from app.runs.live.query_reader import QueryReader
+from app.ui.bindings.actions import BY_ID
+from app.ui.bindings.entries import ActionEntry, has_search_words, search, unmatched_words
+from engine.base.commands.selection import example_names_hint
+from engine.base.errors import abbreviate
+
+
+class ActionSearch:
+    """Finds the entries for what the user types.
+
+    `entries_for` builds all entries for a search, and `typed` the one that runs the search as a command. `refuse` tells
+    the user why something was not done, and `select` selects an agent.
+    """
+
+    def __init__(
+        self,
+        reader: QueryReader,
+        entries_for: Callable[[Query], Sequence[ActionEntry]],
+        typed: Callable[[Query], ActionEntry | None],
+        *,
+        refuse: Callable[[str], None],
+        select: Callable[[int], None],
+    ) -> None:
+        self._reader = reader
+        self._entries_for = entries_for
+        self._typed = typed
+        self._refuse = refuse
+        self._select = select
+
+    def find(self, text: str) -> list[ActionEntry]:
+        """Return the entries for the search `text`, the best first. Each `ignores` only words that nothing matches.
+
+        If the entries that match cannot use an agent or a value of the search, the only entry says so.
+        """
+        query = self._reader.read(text)
+        matches = self._matches(query, text)
+        found = _usable(matches, query)
+        if found and (unmatched := unmatched_words(found[0], query.text)):
+            found = _usable(self._matches(query._replace(unmatched=unmatched), text), query)
+            found = [entry._replace(ignores=unmatched) for entry in found]
+        if typed := self._typed(query):
+            same = [entry for entry in found if entry.command == typed.command]
+            found = [*(same[:1] or [typed]), *[entry for entry in found if entry not in same]]
+        if not found:
+            return [self._refusal(query, matches[0])] if matches else []
+        if (agent := named_agent(query, self._reader.sim)) is not None:
+            found = [entry._replace(run=partial(self._select_and_run, agent, entry.run)) for entry in found]
+        return found
+
+    def _matches(self, query: Query, text: str) -> list[ActionEntry]:
+        """Return the entries that match the words of `query`, whether or not they can use the rest."""
+        entries = self._entries_for(query)
+        if has_search_words(query.wish):
+            entries = search(entries, query.wish) if query.labels else entries  # the agents alone are no match
+        elif query.agents and not query.is_group:  # only agents: begin with an entry that changes nothing
+            about = [entry for entry in entries if entry.group and query.agents[0].strip('"') in entry.title]
+            about.sort(key=lambda entry: entry.action != BY_ID["inspect"])
+            return [*about, *[entry for entry in search(entries, query.text) if entry not in about]]
+        elif query.agents:  # as in "40 agents", which asks for no fault
+            entries = self._entries_for(query._replace(labels=(), who=(), whom=()))
+        return search(entries, f"{query.text} {query.how_many}" if query.text else text)
+
+    def _refusal(self, query: Query, best: ActionEntry) -> ActionEntry:
+        """Return the entry that says why `best`, which matches the words of `query`, is not offered."""
+        sim = self._reader.sim
+        if query.unknown:
+            names = {sim.names[agent]: agent for agent in sim.present()}
+            reason = f"No agent matches “{abbreviate(query.unknown[0])}”{example_names_hint(names)}"
+        elif query.duration and query.time is not None:
+            reason = "An action can have a start time or a duration, but not both"
+        else:
+            reason = f"“{best.title}” cannot use “{abbreviate(' '.join(best.ignores))}”"
+        return ActionEntry("Not possible", reason, "", partial(self._refuse, f"{reason}."), has_effect=False)
+
+    def _select_and_run(self, agent: int, run: Callable[[], object]) -> object:
+        self._select(agent)
+        return run()
+
+
+def _usable(entries: Sequence[ActionEntry], query: Query) -> list[ActionEntry]:
+    """Return the entries that use all parts of `query`. What looks like a name may be a word of one, as `p95` is."""
+    return [
+        entry._replace(ignores=())
+        for entry in entries
+        if all(part in query.unknown and _is_word_of(entry, part) for part in entry.ignores)
+    ]
+
+
+def _is_word_of(entry: ActionEntry, word: str) -> bool:
+    return re.search(rf"(?<![\w-]){re.escape(word)}(?![\w-])", f"{entry.title} {entry.help}", re.IGNORECASE) is not None

@@ -1,0 +1,70 @@
+"""The list of actions and the command controller of a run, without a screen."""
+
+from functools import cache
+from types import SimpleNamespace
+
+from app.runs.live.launch import start_session
+from app.runs.live.session import Session
+from app.ui.bindings.actions import LIVE
+from app.ui.screens.live.action_list import ActionListController
+from app.ui.screens.live.commands import CommandController
+from app.ui.screens.live.shown_run import ShownRun
+from engine.base.duration import NEVER, SECOND
+from engine.views.framing import Framer
+from scenarios.registry import find
+from tests.support.app import Clock
+
+
+class Recorder:
+    """Stands for a controller. Each call of a method that is not in `members` becomes an item of `calls`."""
+
+    def __init__(self, calls, **members):
+        self._calls = calls
+        vars(self).update(members)
+
+    def __getattr__(self, name):
+        return lambda *arguments, **_: self._calls.append((name, *arguments))
+
+
+class Screenless:
+    """A paused demo. `commands` changes the run, while the entries of the list only record what they would do."""
+
+    def __init__(self, scenario, selected="", accepts=lambda command: True, **params):
+        session = Session(scenario, {**find(scenario).presets["demo"], **params}, 1, paused=True)
+        self.driver = start_session(session, Clock())
+        self.sim = self.driver.sim
+        self.run = ShownRun(self.driver, session, Framer(self.sim))
+        self.selected = selected or self.sim.names[0]
+        self.calls = []
+        self.host = Recorder(self.calls, tutorial=None, accepts=accepts, app=Recorder(self.calls))
+        self.commands = CommandController(self.host, self.run, [])
+
+    def play_to(self, seconds):
+        self.driver.history.advance(round(seconds * SECOND), NEVER)
+
+    def open_list(self):
+        """Return the dialog of the list of actions."""
+        selection = SimpleNamespace(
+            agent=self.sim.ids[self.selected], agent_name=self.selected, select_agent=lambda agent: None
+        )
+        commands = Recorder(self.calls, specs=self.commands.specs)
+        others = Recorder(self.calls, can_change_parameters=True)
+        ActionListController(self.host, self.run, selection, commands, others, others, others).open(LIVE, (), [])
+        return self.calls.pop()[1]
+
+    def effect_of(self, entry):
+        """Return the one call that `entry` makes. A form is given as its name, its values and its duration."""
+        self.calls.clear()
+        entry.run()
+        [(name, *arguments)] = self.calls
+        if name == "open_command_form":
+            return name, arguments[0].name, *arguments[0].values, arguments[0].duration
+        return name, *arguments
+
+
+@cache
+def demo_list(scenario, selected=""):
+    """Return a demo after its first events and its list of actions, for tests that change neither."""
+    demo = Screenless(scenario, selected)
+    demo.driver.history.advance(NEVER, 50)
+    return demo, demo.open_list()

@@ -1,0 +1,82 @@
+"""Which commands the list of actions offers in each state of a run."""
+
+from engine.base.commands import vocabulary as c
+from tests.app.ui.screens.live.support import Screenless
+
+
+def demo_after(*commands, scenario="pbft", selected="r1", **options):
+    demo = Screenless(scenario, selected, **options)
+    demo.play_to(0.05)
+    for command in commands:
+        demo.commands.run(command)
+    return demo, demo.open_list()
+
+
+def titles(dialog, group):
+    return [entry.title for entry in dialog.entries if entry.group == group]
+
+
+def repairs(dialog):
+    return [(entry.title, entry.action and entry.action.key) for entry in dialog.entries if entry.group == "Repairs"]
+
+
+def test_the_faults_follow_the_health_of_the_selected_agent():
+    others = ["Make r1 slow", "Skew the clock of r1", "Make r1 Byzantine", "Remove r1", "Inspect r1"]
+    assert titles(demo_after()[1], "Selected agent: r1") == ["Crash r1", "Freeze r1", *others]
+    assert titles(demo_after("crash r1")[1], "Selected agent: r1") == others[-2:]
+    demo, dialog = demo_after("freeze r0,r1")
+    assert titles(dialog, "Selected agent: r1") == ["Crash r1", *others]
+    assert demo.effect_of(dialog.find("freeze")[0]) == ("open_command_form", "freeze", "r2", "")
+    assert demo.effect_of(dialog.find("freeze r1")[0]) == ("open_command_form", "freeze", "r1", "")
+
+
+def test_a_repair_shows_a_key_only_if_that_key_gives_the_same_command():
+    assert repairs(demo_after("crash r2", "partition r0 | *")[1]) == [("Restart r2", "r"), ("Heal", "h")]
+    assert repairs(demo_after("crash r1,r2")[1]) == [("Restart r1", "r"), ("Restart 2 agents", None)]
+    assert repairs(demo_after("crash r2,r3", "loss 5%")[1]) == [("Restart 2 agents", None), ("Restore the links", None)]
+    assert demo_after("crash r1,r2")[1].find("revive r2")[0].action is None
+
+
+def test_a_repair_is_limited_to_the_agents_that_the_search_names():
+    demo, dialog = demo_after("crash r0,r2,r3", "partition r1 | *")
+    assert demo.effect_of(dialog.find("revive r2 and r3")[0]) == ("run_and_draw", "restart r2,r3")
+    assert demo.effect_of(dialog.find("restart all")[0]) == ("run_and_draw", "restart r0,r2,r3")
+    assert dialog.find("restart r1")[0].help == "Not possible: it is not down"
+    assert demo.effect_of(dialog.find("restart bob")[0]) == ("open_prompt", "restart r0,r2,r3")
+    assert demo.effect_of(dialog.find("reconnect r1")[0]) == ("open_prompt", "heal")
+
+
+def test_a_byzantine_mode_is_offered_for_an_agent_that_has_it_unless_the_search_names_another():
+    demo, dialog = demo_after("crash c-1")
+    assert demo.effect_of(dialog.find("two-faced")[0]) == ("open_byzantine_dialog", "two-faced", "c-2", "")
+    assert demo.effect_of(dialog.find("equivocator")[0]) == ("open_byzantine_dialog", "equivocator", "r1", "")
+    assert not [entry for entry in dialog.find("r2 two-faced") if "two-faced" in entry.title]
+
+
+def test_the_last_agent_can_be_neither_removed_nor_partitioned():
+    _, dialog = demo_after("leave r0,r2,r3,client")
+    assert not [entry for entry in dialog.entries if entry.title.startswith(("Remove", "Isolate", "Partition the"))]
+
+
+def test_a_command_that_real_programs_cannot_be_given_is_not_offered():
+    _, dialog = demo_after("crash r2", accepts=lambda command: not isinstance(command, c.Freeze | c.Restart))
+    assert not repairs(dialog) and not dialog.find("freeze r3")
+    assert "Make r1 slow" in titles(dialog, "Selected agent: r1")
+
+
+def test_a_scenario_command_is_listed_only_while_the_run_accepts_it():
+    demo, dialog = demo_after(scenario="pow", selected="miner-3")
+    assert "Release" not in titles(dialog, "Proof of work") and "is not eclipsed" in dialog.find("release")[0].help
+    assert demo.effect_of(dialog.find("hashpower")[0])[2] == "miner-3"
+    demo.commands.run("eclipse miner-4 miner-2")
+    dialog = demo.open_list()
+    assert "Release" in titles(dialog, "Proof of work")
+    assert demo.effect_of(dialog.find("release")[0]) == ("open_command_form", "release", "miner-4", None)
+
+
+def test_a_scheduled_fault_starts_in_the_future():
+    demo, dialog = demo_after()
+    _, text = demo.effect_of(dialog.find("schedule")[0])
+    demo.commands.run(text)
+    [pending] = demo.sim.pending
+    assert pending.at > demo.sim.now and str(pending.command) == "crash r1"

@@ -1,0 +1,107 @@
+"""A fault with a duration ends by itself, whatever the user does in the meantime."""
+
+import random
+
+import pytest
+
+from app.ui.screens.live.due_repairs import with_due_repairs
+from engine.base.duration import SECOND
+from engine.base.viewdata.panes import NarrationLine
+from engine.runtime.observers.active_faults import built_in_faults
+from tests.app.ui.screens.live.support import Screenless
+
+
+def gossip_after(*steps):
+    """Return a small run after `steps`: a command, a command with its duration in seconds, or a time to play to."""
+    demo = Screenless("gossip", agents=4)
+    demo.play_to(1)
+    for step in steps:
+        if isinstance(step, int):
+            demo.play_to(step)
+        elif isinstance(step, str):
+            demo.commands.run(step)
+        else:
+            demo.commands.run(step[0], step[1] * SECOND)
+    return demo
+
+
+def pending(demo):
+    return [str(timed) for timed in demo.sim.pending]
+
+
+def refusals(demo):
+    return [note for note in demo.sim.trace.notes if note.kind == "refused"]
+
+
+@pytest.mark.parametrize(
+    ("steps", "repairs"),
+    [
+        (["crash a-01", ("crash a-01,a-02", 5)], ["at 6s restart a-02"]),
+        (["slow a-01 2x", ("slow a-01,a-02 9x", 5)], ["at 6s slow a-01 2x", "at 6s slow a-02 1x"]),
+        ([("skew a-01 +5%", 5)], ["at 6s skew a-01 +0%", "at 6s skew a-01 +0s"]),
+        ([("byzantine a-01 liar", 5)], ["at 6s byzantine a-01 honest"]),
+        ([("latency 1s a-01 - *", 5)], ["at 6s latency default a-01 - *"]),
+        (["loss 5% a-01 > a-02", ("loss 50%", 5)], ["at 6s loss 0%", "at 6s loss 5% a-01 > a-02"]),
+        ([("crash a-01", 5), ("crash a-02", 5)], ["at 6s restart a-01", "at 6s restart a-02"]),
+        # A repair by hand, or a later fault, takes its agents and links out of the repair.
+        ([("crash a-01,a-02", 5), "restart a-01", "crash a-01"], ["at 6s restart a-02"]),
+        ([("freeze a-01", 5), "crash a-01"], []),
+        ([("slow a-01,a-02 3x", 5), "leave a-02"], ["at 6s slow a-01 1x"]),
+        ([("partition a-01 | *", 5), "heal", "partition a-02 | *"], []),
+        ([("loss 30%", 5), "loss 30%"], []),
+        ([("loss 30%", 5), "loss 80% a-01 > a-02"], ["at 6s loss 0%", "at 6s loss 80% a-01 > a-02"]),
+        ([("loss 30%", 5), ("loss 50%", 9)], ["at 10s loss 0%"]),
+        ([("loss 30%", 5), ("loss 50%", 2)], ["at 3s loss 30%", "at 6s loss 0%"]),
+        (["at 9s crash a-03", ("crash a-01", 5), "restart a-01"], ["at 9s crash a-03"]),
+        (["crash a-01", "at 9s restart a-01", "restart a-01"], ["at 9s restart a-01"]),
+    ],
+)
+def test_the_repair_restores_only_what_the_fault_changed(steps, repairs):
+    assert pending(gossip_after(*steps)) == repairs
+
+
+def test_the_repair_names_the_agents_that_were_drawn_and_is_undone_with_the_fault():
+    demo = gossip_after(("crash 2", 5))
+    down = [name for name in demo.sim.names if demo.sim.lifecycle.is_down(demo.sim.ids[name])]
+    assert pending(demo) == [f"at 6s restart {','.join(down)}"]
+    demo.commands.run("restart *")
+    demo.driver.undo()
+    assert len(pending(demo)) == 1
+    demo.driver.undo()
+    assert not pending(demo) and not demo.sim.commands and not demo.driver.undo_log
+
+
+def test_the_user_is_told_what_happens_to_a_repair():
+    demo = gossip_after(("partition a-01 | *", 5), "partition a-02 | *", "heal")
+    assert [text for _, text in demo.calls] == [
+        "The repair is due at 6s.",
+        "The heal that is due at 6s will also end this partition.",
+        "The repair at 6s is cancelled.",
+    ]
+
+
+def test_events_ends_with_the_repairs_of_active_faults():
+    demo = gossip_after(("crash a-01", 5), "at 3s crash a-02", "at 4s restart a-02", "at 5s heal")
+    first = NarrationLine(0, "Started")
+    assert [line.text for line in with_due_repairs((first,), demo.sim)] == ["Started", "Repair due at 6s: restart a-01"]
+    demo.play_to(7)
+    assert with_due_repairs((first,), demo.sim) == (first,)
+
+
+FAULTS = [
+    *("crash {}", "freeze {}", "slow {} 3x", "slow {} 5x", "skew {} +1s", "skew {} +5%", "byzantine {} silent"),
+    *("loss 40%", "loss 60% {} > *", "loss 20% {} - a-04", "latency 1s", "latency 2s {} - *", "partition {} | *"),
+]
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_overlapping_faults_with_durations_all_end_without_a_refusal(seed):
+    choose, demo = random.Random(seed), gossip_after()
+    for time in range(2, 10):
+        agent = choose.choice(["a-01", "a-02", "a-03"])
+        if not demo.sim.lifecycle.is_up(demo.sim.ids[agent]):
+            demo.commands.run(f"{'restart' if demo.sim.lifecycle.is_down(demo.sim.ids[agent]) else 'thaw'} {agent}")
+        demo.commands.run(choose.choice(FAULTS).format(agent), choose.randint(1, 8) * SECOND)
+        demo.play_to(time)
+    demo.play_to(20)
+    assert (list(built_in_faults(demo.sim)), pending(demo), refusals(demo)) == ([], [], [])
