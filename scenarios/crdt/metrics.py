@@ -66,7 +66,7 @@ class CrdtMetrics(Scenario):
         theory="k − 1 of k concurrent writes to an lww-register",
     )
 
-    @metric(theory="0 once all updates are delivered")
+    @metric(unit="replicas", theory="0 once all updates are delivered")
     def divergent(self, sim: Simulation) -> int:
         """Replicas whose value differs from that of the first, including those that are down."""
         return len(divergent_replicas(sim))

@@ -65,7 +65,7 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     )
     key_event_labels: ClassVar[Mapping[str, str]] = {"resolved": "conflict resolved"}
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "divergent": "replicas differing",
+        "divergent": "out of sync",
         "conflicts": "conflicts",
         "lost_updates": "lost updates",
         "updates": "updates",

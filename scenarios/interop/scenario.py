@@ -91,7 +91,7 @@ class Interop(InteropInvariants):
         "bad-signature": "invalid signature",
     }
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "completed": "tasks completed",
+        "completed": "tasks done",
         "tool_calls": "tool calls",
         "tool_executions": "executions",
         "executions_per_call": "per call",

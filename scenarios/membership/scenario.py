@@ -103,7 +103,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     )
     phases = "ping", "ack"
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "served": "requests served",
+        "served": "requests done",
         "failed_requests": "failed",
         "false_positives": "false deaths",
         "detection_periods": "detection",

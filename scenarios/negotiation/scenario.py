@@ -89,7 +89,7 @@ class Negotiation(NegotiationInvariants):
     )
     phases = "acquire", "grant", "release"
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "granted": "requests granted",
+        "granted": "allocations",
         "deadlocks": "deadlocks",
         "aborted": "aborted",
         "waiting_p95": "waiting p95",
