@@ -103,6 +103,6 @@ class Demo:
         for sim in self.sims:
             for mode in sim.scenario.misbehaviours:
                 agents = [sim.agent(agent) for agent in sim.present()]
-                suited = [agent.name for agent in agents if mode.is_for(type(agent)) and agent.mode != mode.name]
+                suited = [agent.name for agent in agents if mode.suits(agent) and agent.mode != mode.name]
                 commands += [f"byzantine {name} {mode.name}" for name in suited[:1]]
         return list(dict.fromkeys(commands))

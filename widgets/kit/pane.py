@@ -13,7 +13,7 @@ from widgets.kit import frame
 from widgets.kit.clickable import hint_line, without_keys
 from widgets.kit.drawing import Drawing
 from widgets.kit.strips import LeanStrip
-from widgets.kit.text import Line, cells, clean, clip, line_cells
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, line_cells
 
 NEXT_VIEW_HINT = "`v` Next view"
 _CELLS_BESIDE_HEADING = 6  # the pane's number, the blanks, and the right end of the title bar
@@ -282,7 +282,7 @@ class Pane(Drawing):
             ink = "accent!" if self.notice else "chosen"
             brief = override.partition(" ")[2] if self.notice else override.partition("  ")[0]
             variants = [[(clean(text), ink)] for text in (override, brief)]
-        return next((line for line in variants if line_cells(line) <= room), [])
+        return first_fitting(variants, room, [])
 
     def on_click(self, event: events.Click) -> None:
         """Focus the pane. If a view name was clicked, select that view."""

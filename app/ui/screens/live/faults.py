@@ -168,13 +168,13 @@ class FaultController:
         agents = [agent for sim in sims for agent in map(sim.agent, sim.present()) if agent.name in named or not named]
         faulty = [agent.mode for agent in agents if agent.mode != HONEST and len(named) == 1]
         current = next(iter(faulty), HONEST)
-        applicable = [mode for mode in modes if any(declared_by(mode).is_for(type(agent)) for agent in agents)]
+        applicable = [mode for mode in modes if any(declared_by(mode).suits(agent) for agent in agents)]
         if not applicable and current == HONEST:
             eligible = [
                 agent
                 for sim in sims
                 for agent in sim.agents
-                if any(declared_by(mode).is_for(type(agent)) for mode in modes)
+                if any(declared_by(mode).suits(agent) for mode in modes)
             ]
             roles = " or ".join(dict.fromkeys(agent.role for agent in eligible))
             self._host.inform(f"{who} has no Byzantine faults. Select any {roles}.")
