@@ -44,6 +44,7 @@ _SPELLED_AMOUNT = re.compile(
 
 _ALL = ("all", "every", "everyone", "everybody", "everything")
 _ARTICLES = ("the", "a", "an", "of", "random")
+_ADDITIONAL = ("more", "extra")
 _CONJUNCTIONS = ("and", ",", "&")
 _LEADERS = ("leader", "primary", "master")  # Each stands for whichever of them the scenario has.
 _EXCEPT = ("except", "but")
@@ -218,7 +219,7 @@ class _Parser:
         start = self._position
         relation = self._word() if self._word() in (*_ONE_WAY, *_BOTH_WAYS, *_EXCEPT, "between", "among", "and") else ""
         self._position += bool(relation)
-        while self._word() in _ARTICLES and self._position > start and not self._amount(1).isdecimal():
+        while self._word() in ("the", "a", "an") and self._position > start and not self._amount(1).isdecimal():
             self._position += 1
         terms = self._read_numbered()
         for read in (self._read_name, self._read_group):
@@ -293,9 +294,12 @@ class _Parser:
         amount = self._amount() or ("" if first == "one" else _NUMBER_WORDS.get(first, ""))
         if amount and not re.fullmatch(r"[0-9]{1,9}|[0-9.]+%", amount):
             return None
+        if first == "random" and (following_noun := self._reader.noun(self._word(1))) and not following_noun.is_plural:
+            amount = "1"
         length = 1 if amount or first in _ALL else 0
-        while length and self._word(length) in _ARTICLES:
+        while length and self._word(length) in (*_ARTICLES, *_ADDITIONAL):
             length += 1
+        additional = [word for word in map(self._word, range(length)) if word in _ADDITIONAL]
         nouns: list[_Noun] = []
         while noun := self._reader.noun(self._word(length)):
             nouns.append(noun)
@@ -309,7 +313,7 @@ class _Parser:
         if not (specific or is_all or (amount and nouns)):
             return None
         self._position += length if nouns else 1
-        self._words += [noun.word for noun in nouns if noun not in specific]
+        self._words += [*additional, *[noun.word for noun in nouns if noun not in specific]]
         self._add_labels([*([first] if is_all else []), *[noun.word for noun in specific]])
         is_group = bool(amount) or is_all or nouns[-1].is_plural
         self._query = self._query._replace(is_group=self._query.is_group or is_group)

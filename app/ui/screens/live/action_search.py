@@ -62,6 +62,8 @@ class ActionSearch:
         if has_search_words(query.wish):
             entries = search(entries, query.wish) if query.labels else entries  # the agents alone are no match
         elif query.agents and not query.is_group:  # only agents: begin with an entry that changes nothing
+            if len(query.agents) > 1:  # Inspect takes one agent, so let the other entries ask first
+                entries = self._entries_for(query._replace(unmatched=query.agents))
             about = [entry for entry in entries if entry.group and query.agents[0].strip('"') in entry.title]
             about.sort(key=lambda entry: entry.action != BY_ID["inspect"])
             return [*about, *[entry for entry in search(entries, query.text) if entry not in about]]
@@ -75,6 +77,8 @@ class ActionSearch:
         if query.unknown:
             names = {sim.names[agent]: agent for agent in sim.present()}
             reason = f"No agent matches “{abbreviate(query.unknown[0])}”{example_names_hint(names)}"
+        elif query.has_two_sides and set(query.names) & set(best.ignores):
+            reason = f"“{best.title}” takes neither a range of agents nor two sides"
         elif query.duration and query.time is not None:
             reason = "An action can have a start time or a duration, but not both"
         else:

@@ -119,8 +119,12 @@ PARTITION = Wording(
 )
 
 LINK_FAULTS = {
-    "latency": Wording("Latency", "Delay each message", "delay lag slow slower jitter seconds ms add increase high"),
-    "loss": Wording("Loss", "Drop a share of the messages", "lose lost drop lossy unreliable flaky rate percent add"),
+    "latency": Wording(
+        "Latency", "Delay each message", "delay lag slow down slower jitter seconds ms add increase high"
+    ),
+    "loss": Wording(
+        "Loss", "Drop a share of the messages", "lose lost drop block lossy unreliable flaky rate percent add"
+    ),
     "duplicate": Wording("Duplication", "Deliver a share of the messages twice", "duplicate twice"),
     "reorder": Wording("Reordering", "Deliver a share of the messages out of order", "reorder order shuffle"),
     "bandwidth": Wording("Bandwidth", "Limit the bytes per second", "limit throttle"),

@@ -94,8 +94,11 @@ class CommandEntries:
             return None
         selectors = list(selectors_in_command(timed.command))
         names = names_in(selectors[0], self._run.sims) if len(selectors) == 1 else []
-        is_spelled_out = not names or ",".join(map(quote, names)) == str(selectors[0])
-        help_text = "Run this command" if is_spelled_out else f"Run this command on {_describe(names)}"
+        help_text = "Run this command"
+        if any(term.count or term.share for selector in selectors for term in selector.items):
+            help_text += " on agents drawn at random"
+        elif names and ",".join(map(quote, names)) != str(selectors[0]):
+            help_text += f" on {_describe(names)}"
         run = partial(self._commands.run_and_draw, str(timed))
         return ActionEntry(str(timed), help_text, "", run, command=str(timed))
 

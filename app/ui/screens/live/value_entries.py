@@ -19,7 +19,7 @@ from engine.base.separators import normalize_number
 from engine.declarations.params import ParamSpec
 from engine.simulation import Simulation
 
-SIZE_KEYWORDS = "number size more fewer agents nodes"
+SIZE_KEYWORDS = "number size scale more fewer agents nodes"
 MAX_AMOUNT_CHARS = 16
 
 
