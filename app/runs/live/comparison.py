@@ -11,7 +11,7 @@ from typing import NamedTuple, Self
 
 from app.runs.live.driver import Driver
 from app.runs.live.runs import Runs
-from app.runs.recordings.diff import find_divergence
+from app.runs.recordings.divergence import describe_agreement, find_divergence
 from app.runs.rewinding.branches import Branch, BranchTree, Position
 from app.runs.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
@@ -74,12 +74,11 @@ class SharedPrefix(NamedTuple):
 
     def describe(self, labels: Sequence[str]) -> tuple[str, ...]:
         """Describe the divergence in three sentences, or its absence in one. `labels` name the branches."""
+        agreement = f"No divergence in {describe_agreement(self.events)}"
         if self.is_open:
-            return (
-                f"No divergence in {self.events:,} events, up to {format_duration(self.compared)}. P searches further.",
-            )
+            return (f"{agreement}, up to {format_duration(self.compared)}. P searches further.",)
         if self.moment == NEVER:
-            return (f"No divergence in {self.events:,} events before {self.left}.",)
+            return (f"{agreement} before {self.left}.",)
         return (
             f"Diverged at {format_duration(self.moment)}, after {self.events:,} shared events.",
             f"{labels[0]}: {self.left}",
@@ -90,8 +89,10 @@ class SharedPrefix(NamedTuple):
         """Describe the divergence in one line of at most `width` characters, shortening the longer side first."""
         head, *sides = self.describe(labels)
         if not sides:
-            short = f"No divergence before {self.left}."
-            return head if len(head) <= width or self.is_open else abbreviate(short, width)
+            end = (
+                f"up to {format_duration(self.compared)}. P searches further" if self.is_open else f"before {self.left}"
+            )
+            return head if len(head) <= width else abbreviate(f"No divergence in events {end}.", width)
         line = f"{head[:-1]} · {' | '.join(sides)}"
         if len(line) <= width:
             return line

@@ -1,97 +1,21 @@
-"""Find the first event at which two runs diverge, and compare two recordings."""
+"""Compare two recordings: their setup, the first event at which they diverge, and their final metrics."""
 
 from __future__ import annotations
 
-import math
-from collections.abc import Iterator, Sequence
-from itertools import islice
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
+from app.runs.recordings.divergence import describe_agreement, find_divergence
 from app.runs.recordings.format import default_params
 from app.runs.recordings.recording import Recording
 from app.runs.recordings.replay import go_to, start_replay
 from app.runs.rewinding.branches import Branch, DigestMark
 from app.runs.rewinding.history import History
-from engine.base.duration import NEVER, format_duration
+from engine.base.duration import format_duration
 from engine.base.viewdata.formatting import format_metric
 from engine.declarations.params import named_values, read_params
 from engine.simulation import Simulation
-
-FIRST_STEP_EVENTS = 250
-MAX_STEP_EVENTS = 20_000  # The step between digest comparisons grows up to this size.
-
-
-class Divergence(NamedTuple):
-    """Where two runs diverge: the number of shared events, the time (µs), and each run's next event as text."""
-
-    shared: int
-    moment: int
-    left: str
-    right: str
-
-
-def find_divergence(
-    left: History, right: History, ends: Sequence[int], timeout_s: float = math.inf
-) -> Divergence | None:
-    """Return the first event at which two runs differ, or None. Both runs must start at a shared point.
-
-    The search advances both runs. It stops at the divergence, at the smaller of `ends` (event counts), or after
-    `timeout_s` real seconds.
-    """
-    deadline = left.clock() + timeout_s
-    end = min(ends)
-    shared = min(left.sim.events, right.sim.events)
-    step = FIRST_STEP_EVENTS
-    while shared < end:
-        left_notes, right_notes = (
-            _run_and_collect_notes(history, min(step, end - shared)) for history in (left, right)
-        )
-        if left.sim.digest != right.sim.digest or left_notes != right_notes:
-            for history in (left, right):
-                history.go_to(shared)
-            return _step_to_divergence(left, right, shared)
-        if left.sim.events == shared or left.clock() > deadline:
-            break
-        shared = left.sim.events
-        step = min(MAX_STEP_EVENTS, 4 * step)
-    return None
-
-
-def _run_and_collect_notes(history: History, events: int) -> list[tuple[int, str]]:
-    """Run up to `events` events, and return the event index and kind of each new note.
-
-    The digest does not cover message contents, so notes can reveal a divergence that it misses.
-    """
-    before = history.sim.trace.note_count
-    history.advance(NEVER, events)
-    trace = history.sim.trace
-    return [(note.index, note.kind) for note in islice(reversed(trace.notes), trace.note_count - before)][::-1]
-
-
-def _step_to_divergence(left: History, right: History, shared: int) -> Divergence:
-    while True:
-        left_notes, right_notes = (_run_and_collect_notes(history, 1) for history in (left, right))
-        if left.sim.digest != right.sim.digest:
-            moment = min(left.sim.now, right.sim.now)
-            return Divergence(shared, moment, _describe_last_event(left.sim), _describe_last_event(right.sim))
-        if left_notes != right_notes:
-            first, second = (", ".join(kind for _, kind in notes) or "no notes" for notes in (left_notes, right_notes))
-            return Divergence(
-                shared,
-                left.sim.now,
-                f"{_describe_last_event(left.sim)}: {first}",
-                f"{_describe_last_event(right.sim)}: {second}",
-            )
-        shared = left.sim.events
-
-
-def _describe_last_event(sim: Simulation) -> str:
-    event = sim.trace.event(sim.events)
-    if event is None:
-        return "no more events"
-    peer = f"from {event.peer}" if event.peer and event.peer_id != event.agent_id else ""
-    return " ".join(filter(None, [format_duration(event.time), event.kind, event.agent, peer, event.summary]))
 
 
 def compare(first: Recording, second: Recording, numbers: tuple[int, int] = (1, 1)) -> list[str]:
@@ -105,11 +29,12 @@ def compare(first: Recording, second: Recording, numbers: tuple[int, int] = (1, 
     if first.seed != second.seed:
         lines.append(f"seed: {first.seed} | {second.seed}")
     lines += _compare_params(first, second)
+    is_same_setup = not lines
     for side, run in enumerate(first.runs):
         left = start_replay(first, numbers[0], side)
         right = start_replay(second, numbers[1], side)
         label = f"{run.label}: " if run.label else ""
-        lines += [label + line for line in _compare_runs(left, right)]
+        lines += [label + line for line in _compare_runs(left, right, is_same_setup=is_same_setup)]
     return lines
 
 
@@ -133,7 +58,8 @@ def _param_text(recording: Recording, name: str) -> str:
     return recording.params.get(name, default_params(recording.kind).get(name, "")) or '""'
 
 
-def _compare_runs(left: History, right: History) -> Iterator[str]:
+def _compare_runs(left: History, right: History, *, is_same_setup: bool) -> Iterator[str]:
+    """Describe the divergence and the final metrics. Yield nothing for the same run."""
     ends = [_advance_to_end(history) for history in (left, right)]
     for history in (left, right):
         history.go_to(0)
@@ -142,8 +68,10 @@ def _compare_runs(left: History, right: History) -> Iterator[str]:
         yield f"they share {split_point.shared:,} events, and diverge at {format_duration(split_point.moment)}:"
         yield f"  {split_point.left}"
         yield f"  {split_point.right}"
-    elif ends[0].events != ends[1].events:
-        yield f"one ends after event {ends[0].events:,}, the other after event {ends[1].events:,}"
+    elif not is_same_setup or ends[0].events != ends[1].events:
+        yield f"no divergence in {describe_agreement(min(end.events for end in ends))}; agent state is not compared"
+        if ends[0].events != ends[1].events:
+            yield f"one ends after event {ends[0].events:,}, the other after event {ends[1].events:,}"
     for history, end in zip((left, right), ends, strict=True):
         go_to(history, end, history.branch.number)
     for name, first, second in differing_metrics(left.sim, right.sim):

@@ -26,7 +26,8 @@ from app.base.system.platforms import IS_WINDOWS
 from app.entry.commandline import cli
 from app.runs.live.driver import Driver
 from app.runs.recordings.check import check
-from app.runs.recordings.diff import compare, differing_metrics, find_divergence
+from app.runs.recordings.diff import compare, differing_metrics
+from app.runs.recordings.divergence import find_divergence
 from app.runs.recordings.format import MAGIC, split_branch_suffix
 from app.runs.recordings.reader import parse_recording, read
 from app.runs.recordings.recorder import Recorder

@@ -223,7 +223,7 @@ def test_branches_without_a_divergence_are_reported() -> None:
     events = driver.history.branch.events
     labels = ("branch 1", "branch 2")
     assert pair.runs.shared_prefix.describe(labels) == (
-        f"No divergence in {events:,} events before branch 2 ends at 3s.",
+        f"No divergence in {events:,} events or their contents before branch 2 ends at 3s.",
     )
     assert pair.runs.shared_prefix.describe_in_one_line(labels, 30).endswith("…")
 
@@ -240,7 +240,9 @@ def test_a_long_search_for_the_divergence_continues_on_request(monkeypatch: pyte
     labels = ("branch 1", "branch 2")
     seen = [pair.runs.shared_prefix]
     assert seen[0].is_open and FORK < seen[0].compared < 20 * SECOND
-    assert seen[0].describe(labels)[0].startswith(f"No divergence in {seen[0].events:,} events, up to ")
+    assert (
+        seen[0].describe(labels)[0].startswith(f"No divergence in {seen[0].events:,} events or their contents, up to ")
+    )
     here = pair.sim.now, digests(pair)
     while not pair.runs.go_to_divergence(pair):
         assert (pair.sim.now, digests(pair)) == here
