@@ -21,7 +21,7 @@ from engine.base.duration import SECOND, parse_duration
 HERE = Path(__file__).parent
 LOCK_SERVICE = HERE / "lock_service.py"
 WITH_DEFAULT_RUNS = ("fd11aa0", "71bdb66", "b20f924f")  # Later releases set parameters and a time limit.
-VIOLATING = {"own-parcels", "own-rumours"}  # These scripts violate an invariant on purpose.
+VIOLATING = {"own-parcels", "own-rumours", "own-batons"}  # These scripts violate an invariant on purpose.
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning")
 

@@ -66,6 +66,10 @@ SETTINGS = {
         {"crash": "f8", "own": "f7", "tour.back": "ctrl+u", "menu.list": "f6", "pending.last": "G"},
         "",
     ),
+    "6b2f9c75/settings/keys.toml": (
+        {"crash": "f8", "own": "f7", "layout": "ctrl+l", "export": "ctrl+e"},
+        "swarmscope-light",
+    ),
 }
 
 
@@ -133,15 +137,25 @@ def test_every_released_action_id_can_be_bound(surface, tmp_path):
         assert not settings.warnings and any("super+f9" in keys for keys in settings.keys.values()), action_id
 
 
-@pytest.mark.parametrize("themes", sorted(HERE.glob("*/themes")), ids=lambda path: path.parent.name)
-def test_the_theme_has_all_its_colours(themes):
-    [theme], warnings = user_themes(themes)
+@pytest.mark.parametrize("path", sorted(HERE.glob("*/themes/paper.toml")), ids=lambda path: path.parents[1].name)
+def test_the_theme_has_all_its_colours(path):
+    [theme], warnings = user_themes(path.parent)
     assert (theme.name, theme.dark, warnings) == ("paper", False, [])
     assert (theme.background, theme.foreground, theme.accent) == ("#fbf7ee", "#2b2b2b", "#006d7a")
     assert (theme.success, theme.warning, theme.error) == ("#2a6e2f", "#8f5200", "#b0261e")
     inks = [theme.variables[f"ink-{name}"] for name in ("chosen", "blue", "violet", "rose")]
     assert inks == ["#7a5c00", "#2f5fc4", "#7450b5", "#a8477a"]
     assert theme.variables["agents"] == "#1f6fb2 #a45a00 #00705a"
+
+
+def test_the_dark_theme_has_all_its_colours():
+    [theme], warnings = user_themes(HERE / "6b2f9c75/themes")
+    assert (theme.name, theme.dark, warnings) == ("slate", True, [])
+    assert (theme.background, theme.foreground, theme.accent) == ("#202830", "#e8e8e0", "#7fd0c8")
+    assert (theme.success, theme.warning, theme.error) == ("#8fd18a", "#f0c060", "#ff8070")
+    inks = [theme.variables[f"ink-{name}"] for name in ("chosen", "blue", "violet", "rose")]
+    assert inks == ["#ffe680", "#86b0ff", "#c0a0ff", "#ff9cc8"]
+    assert theme.variables["agents"] == "#86b0ff #f0c060 #8fd18a"
 
 
 # State files. The release fd11aa0 wrote none.
@@ -215,8 +229,9 @@ def test_versioned_state_files_keep_their_values_through_an_update(release, monk
     assert files["layouts.json"]["data"]["market medium"].items() <= layout.items()
 
 
-def test_a_saved_run_opens_on_its_stored_branch(monkeypatch):
-    install_state(HERE / "5c32c1de", monkeypatch)
+@pytest.mark.parametrize("release", ["5c32c1de", "6b2f9c75"])
+def test_a_saved_run_opens_on_its_stored_branch(release, monkeypatch):
+    install_state(HERE / release, monkeypatch)
     branches = {run.scenario: open_replay_session(run.file_with_branch).replay.branch for run in recent_runs()}
     assert branches == {"quorum": 1, "crdt": 1, "market": 2}
 
