@@ -72,6 +72,15 @@ class MainViewBody(CachedDrawing, can_focus=True):
         return self._viewport.selected
 
     @property
+    def viewport(self) -> Viewport:
+        """The scroll position, the zoom level and the selection. Setting it posts no message."""
+        return self._viewport
+
+    @viewport.setter
+    def viewport(self, viewport: Viewport) -> None:
+        self._set_viewport(viewport)
+
+    @property
     def selection_owner(self) -> int | None:
         """The id of the agent that owns the selected item, such as a block or a message, or None."""
         from widgets.main_view.registry import owner_of  # imported late, so that the menu opens sooner
@@ -273,6 +282,15 @@ class MainViewPane(Pane):
     def selected(self) -> str:
         """The key of the selected item, or ""."""
         return self._body.selected
+
+    @property
+    def viewport(self) -> Viewport:
+        """The scroll position, the zoom level and the selection. Setting it posts no message."""
+        return self._body.viewport
+
+    @viewport.setter
+    def viewport(self, viewport: Viewport) -> None:
+        self._body.viewport = viewport
 
     @property
     def selection_owner(self) -> int | None:

@@ -36,6 +36,7 @@ DASHES = {"DOUBLE DASH": 2, "TRIPLE DASH": 3, "QUADRUPLE DASH": 4}
 SHADES = {"░": 64, "▒": 128, "▓": 191}
 SQUARES = {"■": 255, "□": 0}  # The font's squares fill the width of the cell, so a row of them could not be counted.
 PAUSE = "‖"  # The only glyph of the interface that the font lacks.
+NOT_A_CHARACTER = "\uffff"  # No font has it.
 # Indexed by a bit mask minus 1. The bits are upper left, upper right, lower left and lower right.
 QUADRANTS = "▘▝▀▖▌▞▛▗▚▐▜▄▙▟█"
 BRAILLE = ((0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2), (0, 3), (1, 3))  # column and row of each bit
@@ -58,6 +59,12 @@ def character_mask(character: str, bold: bool = False, cells: int = 1, scale: in
     image = _text_mask(character, size, scale, 0)
     # The bundled font has no bold face, so overprint with a small offset.
     return ImageChops.lighter(image, _text_mask(character, size, scale, BOLD_OFFSET)) if bold else image
+
+
+@lru_cache(maxsize=8192)
+def can_draw(character: str) -> bool:
+    """Return False for a character that the font lacks, and draws as an empty box."""
+    return character_mask(character).tobytes() != character_mask(NOT_A_CHARACTER).tobytes()
 
 
 def _text_mask(character: str, size: tuple[int, int], scale: int, offset: float) -> Image.Image:

@@ -30,7 +30,8 @@ def export(
 ) -> str:
     """Export `run`, from its start up to `end`, and return a summary of the file. Raises ExportError or FileError.
 
-    If the export fails or is interrupted, it leaves no file, and an older one stays as it was.
+    A second line of the summary is a warning. If the export fails or is interrupted, it leaves no file, and an older
+    one stays as it was.
     """
     request.check(end)
     span = TimeSpan(run if isinstance(run, Runs) else Runs(run, lambda: 0.0), end)

@@ -316,14 +316,8 @@ def select_single_side(recording: Recording, label: str | None, purpose: str) ->
 )
 @click.option("--events", hidden=True, help="Limit a sequence diagram to these events, for the live screen.")
 @click.option("--theme", hidden=True, help="Draw a picture in this theme, for the live screen.")
-@click.option(
-    "--focus",
-    type=click.Choice(["main", "agents", "messages", "metrics", "events"]),
-    hidden=True,
-    help="Focus this pane in a picture, for the live screen.",
-)
-@click.option("--agent", hidden=True, help="Select this agent in a picture, for the live screen.")
-@click.option("--metric", hidden=True, help="Select this metric in a picture, for the live screen.")
+@click.option("--screen", "screen_file", hidden=True, help="Draw a picture with this view, for the live screen.")
+@click.option("--last-event", type=click.IntRange(0), hidden=True, help="End at this event, for the live screen.")
 @click.option("--branches", metavar="LIST", help="Branches to write as executions of one ShiViz log: all, or 1,3.")
 @side_option
 @allow_changed_option
@@ -337,6 +331,8 @@ def export(
     size: str | None,
     branches: str | None,
     events: str | None,
+    screen_file: str | None,
+    last_event: int | None,
     side: str | None,
     allow_changed: bool,
     scenario_file: str | None,
@@ -364,6 +360,7 @@ def export(
         parse_events,
         parse_size,
     )
+    from app.runs.export.screen_view import read_screen_view
     from app.runs.live.launch import combine_runs
     from app.runs.live.runs import Runs
     from app.runs.recordings.format import split_branch_suffix
@@ -381,12 +378,15 @@ def export(
         side_index = select_single_side(recording, side, SINGLE_RUN_FORMATS.get(format_name, "the export"))
         runs = Runs(start_replay(recording, number, side_index), time.perf_counter)
         end = last_digest(recording, number, side_index)
+    if last_event is not None:
+        end = end._replace(events=min(last_event, end.events))
     request = ExportRequest(
         format_name,
         out or default_output_path(file, format_name),
         size=None if size is None else parse_size(size),
         branches=None if branches is None else parse_branches(branches, len(recording.runs[side_index].branches)),
         events=None if events is None else parse_events(events),
+        screen=None if screen_file is None else read_screen_view(screen_file),
         **options,
     )
     check_outputs((request.out,), (split_branch_suffix(file)[0],))
@@ -412,6 +412,11 @@ def export(
                 summary = export_branches(recording, side_index, request, on_progress, force=force)
         except SignalError:
             raise KeyboardInterrupt from None
+    summary, _, warning = summary.partition("\n")
+    if warning and report_progress:  # The live screen shows the last line of the standard output.
+        summary = f"{summary}; {warning}"
+    elif warning:
+        print_error(warning)
     if not is_stdout(request.out):
         print_text(f"{request.out}: {summary}")
     return 0

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import lru_cache
 from typing import NamedTuple
 
@@ -9,7 +10,9 @@ from rich.cells import cell_len
 from rich.color import Color
 from rich.style import Style
 
+from app.base.reports.cells import can_draw
 from app.entry.pictures.headless_app import Cell
+from engine.base.plural import abbreviate_list
 
 RGB = tuple[int, int, int]
 FOREGROUND = (214, 219, 227)
@@ -47,6 +50,16 @@ def _to_rgb(colour: Color | None, default: RGB) -> RGB:
         return default
     red, green, blue = colour.get_truecolor()
     return red, green, blue
+
+
+def with_font_warning(summary: str, characters: Iterable[str], alternative: str) -> str:
+    """Add a line to `summary` if the font lacks some of the painted `characters`. The format `alternative` has them."""
+    missing = [character for character in dict.fromkeys(characters) if not can_draw(character)]
+    if not missing:
+        return summary
+    return (
+        f"{summary}\nthe font lacks {abbreviate_list(missing)}, so the image has empty boxes; use {alternative} instead"
+    )
 
 
 def blend(back: RGB, fore: RGB, part: float) -> RGB:

@@ -7,12 +7,13 @@ palette, and index 255 is transparent. The second pass paints the frames and wri
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
 from typing import BinaryIO
 
 from PIL import GifImagePlugin, Image, ImageChops
 
 from app.base.reports.cells import HEIGHT, WIDTH, character_mask
-from app.entry.pictures.cell_style import RGB, CellStyle, blend, resolve_style
+from app.entry.pictures.cell_style import RGB, CellStyle, blend, resolve_style, with_font_warning
 from app.entry.pictures.headless_app import Animation, Frame, split_into_cells
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan
@@ -34,7 +35,7 @@ def write_gif(file: BinaryIO, span: TimeSpan, request: ExportRequest, progress: 
     gif = GifAnimation(animation.size, animation.fps)
     animation.run(lambda _, lines: gif.add(lines), lambda share, text: progress(CAPTURE_SHARE * share, text))
     gif.write(file, lambda share, text: progress(CAPTURE_SHARE + (1 - CAPTURE_SHARE) * share, text))
-    return animation.summary()
+    return with_font_warning(animation.summary(), gif.characters(), "asciicast")
 
 
 class GifAnimation:
@@ -53,6 +54,10 @@ class GifAnimation:
             self._changes.append((self._frames, change))
         self._previous = lines
         self._frames += 1
+
+    def characters(self) -> Iterator[str]:
+        """Yield the character of each cell that is painted."""
+        return (style.character for _, change in self._changes for style in change.values())
 
     def write(self, file: BinaryIO, progress: Progress) -> None:
         changes = self._changes

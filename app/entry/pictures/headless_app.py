@@ -9,9 +9,8 @@ from typing import Any, NamedTuple
 
 import anyio
 from rich.cells import cell_len
+from rich.segment import Segment
 from rich.style import Style
-from textual.color import Color
-from textual.filter import ANSIToTruecolor
 from textual.pilot import Pilot
 from textual.strip import Strip
 
@@ -26,16 +25,18 @@ from app.runs.export.request import (
     ExportError,
     ExportRequest,
 )
-from app.runs.export.time_span import Progress, TimeSpan
+from app.runs.export.screen_view import ScreenView
+from app.runs.export.time_span import PROGRESS_S, Progress, TimeSpan
 from app.runs.live.driver import Driver
 from app.runs.live.runs import Runs
 from app.runs.live.session import Session
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.live.layout_presets import MESSAGES
+from app.ui.screens.live.multi_run import MultiRunScreen
 from app.ui.screens.live.screen import LiveScreen
+from app.ui.screens.live.screen_view import apply_moment, apply_view, rendered_lines
 from app.ui.settings.settings import Settings
 from app.ui.settings.themes import THEMES_FOLDER, user_themes
-from app.ui.textual_internals import render_screen
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
 from engine.declarations.authoring.overrides import declared_by
@@ -97,30 +98,29 @@ class _ManualDriver(Driver):
 def run_headless(
     span: TimeSpan, request: ExportRequest, capture: Callable[[HeadlessScreen], Awaitable[None]], *, is_paused: bool
 ) -> None:
-    """Open the live screen with the size, theme, selection, pane and view of `request`, and await `capture` on it.
+    """Open the live screen with the size, theme, pane and views of `request`, and await `capture` on it.
 
     The screen shows the run at the speed of `request`, which sets the length of the messages' trails even in a pause.
     """
     view = VIEW_ALIASES.get(request.view or "", request.view) or VIEWS[0]
     if view not in VIEWS:
         raise ExportError(f"the Messages pane has no view {view!r}; choose one of {', '.join(VIEWS)}")
+    shown = request.screen or ScreenView()
     span.sim.record = True  # The charts need the metric history.
 
     async def run() -> None:
         app = HeadlessApp(span.runs, _speed_of(span, request), request.theme or "", is_paused=is_paused)
         async with app.run_test(size=request.size or DEFAULT_SIZE) as pilot:
-            headless = HeadlessScreen(app, pilot, span, request.agent or "")
+            headless = HeadlessScreen(app, pilot, span, shown.agent)
             await headless.wait_for_layout()
             pane = request.pane or ALL_PANES
             app.screen.query_one(MessagesPane).view_name = view
-            if request.metric:
-                headless.screen.panes.metrics.select(request.metric)
-            if pane != ALL_PANES:
-                await headless.show_only(PANES.index(pane) + 1)
-            elif request.focus is not None:
-                headless.screen.action_pane(PANES.index(request.focus) + 1)
+            if request.screen is not None:
+                await headless.take_view(request.screen, pane)
             elif request.view is not None:
                 headless.screen.action_pane(MESSAGES)
+            if pane != ALL_PANES:
+                await headless.show_only(PANES.index(pane) + 1)
             await capture(headless)
 
     asyncio.run(run())
@@ -148,11 +148,22 @@ class HeadlessScreen:
         assert isinstance(self.app.screen, LiveScreen)
         return self.app.screen
 
+    async def take_view(self, view: ScreenView, pane: str) -> None:
+        """Show what another screen shows. Metrics alone has its zoomed view, unless that screen has zoomed it too."""
+        screen, metrics = self.screen, self.screen.panes.metrics
+        if isinstance(screen, MultiRunScreen):
+            screen.show_side(view.side)
+        apply_view(screen, view)
+        await self.wait_for_layout()
+        if (pane != "metrics" or metrics.zoomed) and view.metrics_view not in ("", metrics.view_name):
+            metrics.action_next_view()
+
     async def show_only(self, number: int) -> None:
         """Fill the screen below the status line with the pane `number`, and remove all key hints."""
         screen, panes = self.screen, self.screen.panes
-        screen.action_pane(number)
-        screen.action_zoom()
+        screen.pane_layout.go_to_pane(number)
+        if not screen.pane_layout.is_zoomed:
+            screen.action_zoom()
         await self.wait_for_layout()
         screen.set_focus(None)
         for row in (panes.tabs, screen.query_one("#below-panes"), panes.footer):
@@ -178,6 +189,8 @@ class HeadlessScreen:
         self.screen.control.finish(lambda now: report(now, 0.5, "repeating the run without the fault"))
         if (agent := self.screen.sim.ids.get(self._selected)) is not None:
             self.screen.selection.mark_agent(agent)
+        while self.screen.findings.work(PROGRESS_S):
+            pass
         self.screen.draw(everything=True)
         await self.wait_for_layout()
         self.screen.metric_detail.finish_other_seed_runs()
@@ -188,13 +201,8 @@ class HeadlessScreen:
             await self._pilot.pause(0)
 
     def lines(self) -> Frame:
-        """Return the rendered lines of the screen. A theme of terminal colours gets those of a typical terminal."""
-        lines = render_screen(self.screen)
-        if not self.app.current_theme.ansi:
-            return lines
-        colours = self.app.ansi_theme
-        to_rgb = ANSIToTruecolor(colours)
-        return [line.apply_filter(to_rgb, Color(*colours.background_color)) for line in lines]
+        """Return the rendered lines of the screen."""
+        return rendered_lines(self.screen)
 
 
 class Screenshot(NamedTuple):
@@ -210,10 +218,17 @@ def take_screenshot(span: TimeSpan, request: ExportRequest, progress: Progress) 
     """Capture the paused screen at the time `request.at`, or else at the end. A single pane is as high as it needs."""
     moment = span.end.now if request.at is None else request.at
     summary = f"{PANE_NAMES.get(request.pane or ALL_PANES, 'the screen')} at {round(seconds(moment), 2):,g} s"
+    shown = request.screen or ScreenView()
+    if shown.copy is not None:
+        copied = [Strip([Segment(text, Style.parse(style)) for text, style in line]) for line in shown.copy.lines]
+        return Screenshot(copied, moment, shown.copy.is_dark, summary)
     taken: list[Screenshot] = []
 
     async def capture(headless: HeadlessScreen) -> None:
         await headless.go_to(moment, progress)
+        if shown.moment is not None:
+            apply_moment(headless.screen, shown.moment)
+            await headless.wait_for_layout()
         lines = _without_empty_bottom(headless.lines()) if request.pane in PANES else headless.lines()
         taken.append(Screenshot(lines, moment, headless.app.current_theme.dark, summary))
 

@@ -7,7 +7,7 @@ from typing import BinaryIO
 from PIL import Image
 
 from app.base.reports.cells import HEIGHT, WIDTH, character_mask
-from app.entry.pictures.cell_style import resolve_style
+from app.entry.pictures.cell_style import resolve_style, with_font_warning
 from app.entry.pictures.headless_app import Frame, split_into_cells, take_screenshot
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan
@@ -19,7 +19,8 @@ def write_png(file: BinaryIO, span: TimeSpan, request: ExportRequest, progress: 
     """Write a screenshot of the time `request.at` (default: the end) to `file`, and return a summary."""
     screenshot = take_screenshot(span, request, progress)
     paint(screenshot.lines).save(file, "PNG")
-    return screenshot.summary
+    characters = [character for line in screenshot.lines for character, _ in split_into_cells(line)]
+    return with_font_warning(screenshot.summary, characters, "SVG")
 
 
 def paint(lines: Frame) -> Image.Image:

@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 from typing import NamedTuple
 
+from app.runs.export.screen_view import ScreenView
 from app.runs.recordings.format import split_branch_suffix
 from app.runs.rewinding.branches import DigestMark
 from engine.base.duration import format_duration
@@ -53,7 +54,7 @@ MAX_SPEED = 1e6
 DEFAULT_FPS = 10
 DEFAULT_SIZE = (120, 40)
 
-_SCREEN_OPTIONS = frozenset({"pane", "view", "size", "speed", "theme", "focus", "agent", "metric"})
+_SCREEN_OPTIONS = frozenset({"pane", "view", "size", "speed", "theme", "screen"})
 _STILL_OPTIONS = _SCREEN_OPTIONS | {"at"}
 _ANIMATION_OPTIONS = _SCREEN_OPTIONS | {"since", "until", "fps"}
 _DIAGRAM_OPTIONS = frozenset({"since", "until", "why", "events"})
@@ -70,6 +71,7 @@ _SUPPORTED_OPTIONS = {
     "perfetto": frozenset({"since", "until"}),
     "exercise": frozenset({"until"}),
 }
+_IMAGE_SUFFIXES = (".png", ".svg", ".gif", ".jpg", ".jpeg", ".webp", ".pdf")  # Programs open a file by these.
 _FLAGS = {"since": "--from"}  # Every other flag has the name of its field.
 _TIME_HINTS = dict.fromkeys(STILL_FORMATS, "a screenshot shows a single moment")
 
@@ -96,12 +98,11 @@ class ExportRequest(NamedTuple):
     why: str | None = None
     events: tuple[int, ...] | None = None  # the exact events of a causal trace that the screen shows
     theme: str | None = None
-    focus: str | None = None  # the pane that has the focus on the screen
-    agent: str | None = None  # the name of the agent that the screen has selected
-    metric: str | None = None  # the name of the metric that the screen has selected
+    screen: ScreenView | None = None  # what the live screen shows, if it has started the export
 
     def check(self, end: DigestMark) -> None:
         """Raise ExportError if an option does not fit the format or a run that ends at `end`."""
+        self._check_suffix()
         supported = _SUPPORTED_OPTIONS[self.format]
         for field in self._fields[2:]:
             if getattr(self, field) is not None and field not in supported:
@@ -130,6 +131,12 @@ class ExportRequest(NamedTuple):
                 f"an animation needs a speed of {MIN_SPEED:g} to {MAX_SPEED:,.0f} virtual seconds per second, "
                 "such as --speed 4"
             )
+
+    def _check_suffix(self) -> None:
+        suffix, own = Path(self.out).suffix.lower(), FORMATS[self.format]
+        if suffix != own and suffix in _IMAGE_SUFFIXES:
+            other = f", or use --to {suffix[1:]}" if suffix in FORMATS.values() else ""
+            raise ExportError(f"--to {self.format} cannot write a {suffix} file; end the name with {own}{other}")
 
     def _count_csv_rows(self, end: DigestMark) -> int:
         since, until = self.time_span(end)

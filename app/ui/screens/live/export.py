@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Protocol
 
 from app.base.storage.temporary import temporary_folder
 from app.base.system.platforms import IS_BROWSER, needs_terminal
@@ -16,7 +17,9 @@ from app.runs.export.request import (
     PANES,
     SCREEN_FORMATS,
     SINGLE_RUN_FORMATS,
+    STILL_FORMATS,
 )
+from app.runs.export.screen_view import ScreenView
 from app.runs.live.recording import LiveRecording
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.live.dialogs.export import ExportDialog
@@ -25,7 +28,6 @@ from app.ui.screens.live.dialogs.export_trace import TraceExportDialog
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout import LayoutController
 from app.ui.screens.live.panes import LivePanes
-from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.commands import vocabulary as c
 from engine.base.errors import ParameterError, SwarmscopeError
@@ -41,6 +43,12 @@ _RASTER_FORMATS = ("png", "gif")  # They need Pillow, which the browser lacks.
 _DICTATING = c.Hold | c.Fire | c.MessageStep | c.DropMessage | c.DeliverMessage | c.DuplicateMessage | c.EditMessage
 
 
+class DescribeScreen(Protocol):
+    """Returns the view of the live screen."""
+
+    def __call__(self, *, with_moment: bool, with_copy: bool) -> ScreenView: ...
+
+
 class ExportController:
     """Exports a run in another process, which reads a temporary recording. Pictures get the look of the screen."""
 
@@ -50,13 +58,13 @@ class ExportController:
         run: ShownRun,
         panes: LivePanes,
         layout: LayoutController,
-        selection: SelectionController,
         recording: LiveRecording,
+        describe_screen: DescribeScreen,
     ) -> None:
         self._host = host
         self._run = run
         self._layout = layout
-        self._selection = selection
+        self._describe_screen = describe_screen
         self._panes = panes
         self._recording = recording
 
@@ -107,17 +115,36 @@ class ExportController:
             raise ParameterError(needs_terminal(f"{job.format.upper()} export", command))
         if job.out in exports.progress:
             raise ParameterError(f"An export to {job.out} is already running. Choose another file name.")
-        options = (*job.options, *self._appearance_options(job), *self._side_options(job))
-        job = job._replace(options=(*options, "--scenario", run.session.scenario))
+        options = [*job.options, *self._appearance_options(job), *self._side_options(job), *self._end_options(job)]
         folder = temporary_folder(fallback=Path(job.out).absolute().parent)
         file = str(Path(folder.name) / "run.swarm")
         try:
             self._recording.open_recorder(file).finish()
+            if job.format in SCREEN_FORMATS:
+                view_file = Path(folder.name) / "screen.json"
+                self._screen_view(job).write(view_file)
+                options += ["--screen", str(view_file)]
         except SwarmscopeError as error:
             folder.cleanup()
             app.notify(str(error), title="Export failed", severity="error")
             return
+        job = job._replace(options=(*options, "--scenario", run.session.scenario))
         exports.start(job, f"{file}#{run.driver.history.branch.number}", folder)
+
+    def _ends_now(self, job: ExportJob) -> bool:
+        """Return whether the export shows the current time, or ends at it."""
+        return _option(job, "--at" if job.format in STILL_FORMATS else "--until") == f"{self._run.sim.now}us"
+
+    def _end_options(self, job: ExportJob) -> list[str]:
+        """Return the option that ends the export at the current event. After a rewind, later ones may have its time."""
+        sim = self._run.sim if job.format in SINGLE_RUN_FORMATS else self._run.driver.sim
+        return ["--last-event", str(sim.events)] if self._ends_now(job) else []
+
+    def _screen_view(self, job: ExportJob) -> ScreenView:
+        """Return what a picture or an animation takes from the screen."""
+        is_of_this_moment = job.format in STILL_FORMATS and self._ends_now(job)
+        has_same_look = _option(job, "--pane") == ALL_PANES and _option(job, "--theme") in ("", self._host.app.theme)
+        return self._describe_screen(with_moment=is_of_this_moment, with_copy=is_of_this_moment and has_same_look)
 
     def _side_options(self, job: ExportJob) -> list[str]:
         """Return the option that limits a format that holds a single run to the selected side."""
@@ -126,7 +153,7 @@ class ExportController:
         return [f"--side={label}" for label, sim in sides.items() if sim is run.sim]
 
     def _appearance_options(self, job: ExportJob) -> list[str]:
-        """Return the options that give a picture the size, theme, selection, view and speed of the screen."""
+        """Return the options that give a picture the screen's size, theme, view of Messages and speed."""
         if job.format not in SCREEN_FORMATS:
             return []
         app, run = self._host.app, self._run
@@ -135,15 +162,17 @@ class ExportController:
         options = ["--size", f"{columns}x{rows}"]
         if "--theme" not in job.options:
             options.append(f"--theme={app.theme}")
-        options += ["--focus", self._focused_pane, f"--agent={self._selection.agent_name}"]
-        if job.options[job.options.index("--pane") + 1] in (ALL_PANES, "messages"):
+        if _option(job, "--pane") in (ALL_PANES, "messages"):
             options += ["--view", self._panes.messages.view_name]
-        if (metric := self._panes.metrics.selected_metric) is not None:
-            options.append(f"--metric={metric.name}")
         speed = run.driver.speed
         if speed is not None and (job.format in ANIMATION_FORMATS or speed != declared_by(run.scenario).default_speed):
             options += ["--speed", f"{speed:g}"]
         return options
+
+
+def _option(job: ExportJob, flag: str) -> str:
+    """Return the value that the form has given the option `flag`, or an empty string."""
+    return job.options[job.options.index(flag) + 1] if flag in job.options else ""
 
 
 def _diagram_start(sim: Simulation) -> int:

@@ -58,6 +58,8 @@ class PlaybackController:
         self._slow_motion: _SlowMotion | None = None
         is_hunt_result = run.session.found and run.session.replay
         self._hunt_event = run.driver.sim.events if is_hunt_result else None  # where the hunt's violation is
+        self.fixed_headline: Headline | None = None
+        """The status line of a picture, which repeats that of another screen."""
 
     # The header, the status line and the timeline
 
@@ -68,6 +70,8 @@ class PlaybackController:
 
     def status_line(self, headline: Headline) -> Headline:
         """Return the summary of the last step while the run stays there, or else the scenario's `headline`."""
+        if self.fixed_headline is not None:
+            return self.fixed_headline
         run, step = self._run, self._steps.summary
         if step is not None and isinstance(run.framer, RunsFramer):  # steps follow the first side
             return replace(step, texts=tuple([f"{run.framer.labels[0]}: {text}" for text in step.texts]))

@@ -44,6 +44,7 @@ from app.ui.screens.live.pending import PendingController
 from app.ui.screens.live.playback import PlaybackController
 from app.ui.screens.live.prompt_bar import PromptBar
 from app.ui.screens.live.renderer import FrameRenderer
+from app.ui.screens.live.screen_view import describe_screen
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.suggestion import SuggestionController
@@ -120,7 +121,9 @@ class LiveScreen(SizedScreen):
         self.metric_detail = MetricDetailController(panes.metrics, driver)
         self.findings = FindingsController(self, run, panes.events, self.pane_layout, self.filters)
         self.lifecycle = LifecycleController(self, run)
-        self.export = ExportController(self, run, panes, self.pane_layout, self.selection, self.lifecycle.recording)
+        self.export = ExportController(
+            self, run, panes, self.pane_layout, self.lifecycle.recording, partial(describe_screen, self)
+        )
         self.actions = ActionListController(
             self, run, self.selection, self.commands, self.faults, self.lifecycle, self.export
         )

@@ -15,8 +15,10 @@ import pytest
 from app import program
 from app.entry.commandline import export as exporting
 from app.entry.commandline.cli import main
+from app.runs.export.request import ExportError, ExportRequest
 from app.runs.recordings.reader import read
 from app.runs.recordings.replay import start_replay
+from app.runs.rewinding.branches import DigestMark
 from engine.base.duration import NEVER, SECOND
 from tests.support.paths import ROOT
 
@@ -282,3 +284,21 @@ def test_a_per_agent_metric_has_a_column_per_agent(capsys: pytest.CaptureFixture
     for name, values in per_agent.items():
         assert name not in row
         assert {f"{name}.{agent}": str(value) for agent, value in values.items()}.items() <= row.items()
+
+
+@pytest.mark.integration
+def test_a_png_names_the_characters_that_its_font_lacks(run_cli, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    run_cli("run voting -p 'profile=茶>é:3; é>茶:2' --seed 1 --record vote.swarm")
+    output = run_cli("export vote.swarm --to png --size 80x24")
+    assert "the font lacks 茶, so the image has empty boxes; use SVG instead" in output.err
+    assert output.out.startswith("vote.png: the screen at") and "font" not in output.out
+
+
+@pytest.mark.parametrize(
+    ("format_name", "out", "advice"),
+    [("png", "slide.svg", r"\.png, or use --to svg$"), ("svg", "a.PNG", "--to png$"), ("gif", "a.jpg", r"with \.gif$")],
+)
+def test_the_suffix_of_another_image_format_is_refused(format_name, out, advice):
+    with pytest.raises(ExportError, match=advice):
+        ExportRequest(format_name, out).check(DigestMark(0, 0, ""))

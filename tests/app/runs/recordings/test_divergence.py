@@ -13,39 +13,42 @@ from app.runs.rewinding.history import History
 from scenarios.launch import launch
 
 PAYMENTS = """
-from typing import Literal
-from swarmscope import Agent, Message, Params, Role, Scenario
+from typing import Annotated, Literal
+from swarmscope import Agent, Message, NetworkParams, Note, Role, Scenario, param
+
+class Params(NetworkParams, frozen=True, kw_only=True):
+    amount: Annotated[float, param("the amount of a payment")] = 5.0
+    equal: Annotated[int, param("the first payments, whose amount is 1")] = 0
+    limit: Annotated[int, param("the largest amount without a note")] = 9
+    label: Annotated[Literal["rent", "loan"], param("the purpose")] = "rent"
 
 class Pay(Message):
     amount: float
     label: str
 
+class Large(Note):
+    pass
+
 class Payer(Agent):
-    sent: int = 0
+    def __init__(self, params):
+        self.terms, self.sent = params, 0
 
     def on_start(self):
-        self.ctx.set_timer("pay", 1000)
+        self.ctx.set_timer("pay", 100_000)
 
-    def on_timer(self, name):
+    def on_timer(self, key):
         self.sent += 1
-        params = self.ctx.params
-        self.ctx.send(1 - self.id, Pay(params.amount if self.sent > params.equal else 1.0, params.label))
-        self.ctx.set_timer("pay", 1000)
+        self.ctx.send(1 - self.id, Pay(self.terms.amount if self.sent > self.terms.equal else 1.0, self.terms.label))
+        self.ctx.set_timer("pay", 100_000)
 
-    def on_message(self, sender, message):
-        pass
+    def on_pay(self, sender, message):
+        if message.amount > self.terms.limit:
+            self.ctx.note(Large())
 
 class Payments(Scenario):
-    name = "payments"
-
-    class Params(Params):
-        amount: float = 5.0
-        equal: int = 0
-        unused: int = 0
-        label: Literal["rent", "loan"] = "rent"
-
-    def roles(self):
-        return [Role("p{}", Payer, count=2)]
+    name = title = "payments"
+    Params = Params
+    roles = (Role("p{}", Payer, 2),)
 """
 
 
@@ -66,7 +69,13 @@ def diverge(scenario, ours, theirs, events=300):
 def test_runs_that_differ_only_in_a_message_diverge_there(payments, amount, equal):
     found = diverge(payments, {"equal": equal}, {"equal": equal, "amount": amount}, 7_000)
     assert " amount=5" in found.left and f" amount={amount} in Pay from p" in found.right
-    assert 4 * equal <= found.shared < 4 * equal + 300
+    assert 4 * equal <= found.shared < 4 * equal + 10
+
+
+@pytest.mark.integration
+def test_runs_with_equal_messages_diverge_at_a_different_note(payments):
+    found = diverge(payments, {}, {"limit": 4})
+    assert found.left.endswith(": no notes") and found.right.endswith(": large")
 
 
 @pytest.mark.integration
@@ -84,7 +93,7 @@ def test_a_field_that_names_the_changed_choice_counts_if_nothing_else_differs(pa
 @pytest.mark.integration
 def test_diff_names_the_field_or_says_what_it_compared(payments, run_cli, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    for name, setting in {"a": "amount=5", "b": "amount=7", "c": "unused=1"}.items():
+    for name, setting in {"a": "amount=5", "b": "amount=7", "c": "limit=8"}.items():
         run_cli(f"run payments.py -p {setting} --seed 1 --events 200 --record {name}.swarm")
     assert "amount=7 in Pay" in run_cli("diff a.swarm b.swarm --scenario payments.py", 1).out
     agreement = "no divergence in 200 events or their contents; agent state is not compared"

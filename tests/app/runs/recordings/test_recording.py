@@ -35,7 +35,6 @@ from app.runs.recordings.recording import Recording, RecordingError
 from app.runs.recordings.replay import start_replay
 from app.runs.recordings.source import hash_source
 from app.runs.recordings.tracefile import TraceWriter, to_json_types
-from app.runs.rewinding.history import History
 from engine.base.commands.grammar import parse
 from engine.base.commands.vocabulary import Crash, ScheduledCommand
 from engine.base.duration import NEVER
@@ -617,19 +616,6 @@ def test_runs_diverge_at_the_first_different_event(recorded: str) -> None:
     assert compare(one, one) == []
     assert any("restart" in line for line in compare(one, other))
     assert compare(one, one._replace(scenario="pow")) == ["the scenarios differ: gossip | pow"]
-
-
-@pytest.mark.integration
-def test_runs_with_equal_digests_diverge_at_a_different_note() -> None:
-    left, right = (
-        History(launch("gossip", {"mode": mode}, 1, record=True), lambda: 0.0) for mode in ("push-pull", "pull")
-    )
-    apart = find_divergence(left, right, (400, 400))
-    assert apart is not None
-    assert left.sim.digest == right.sim.digest
-    assert left.sim.metrics()["coverage"] > right.sim.metrics()["coverage"]
-    assert apart.left.endswith(": heard")
-    assert apart.right.endswith(": no notes")
 
 
 def test_metrics_that_agree_are_not_listed() -> None:
