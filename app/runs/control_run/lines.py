@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.story import Story, summarize, tell
-from app.runs.control_run.verdicts import NO_WORK, Verdict
+from app.runs.control_run.verdicts import LATE, NO_WORK, Effect, Verdict
 from app.runs.control_run.wording import describe_at_several_lengths, tone_of
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline, NarrationLine
@@ -92,11 +92,16 @@ def _as_answer_to_repair(texts: tuple[str, ...]) -> tuple[str, ...]:
     return tuple([form for text in texts for form in (f"Repaired · {text}", text)])
 
 
+def _is_told_by_recovery(effect: Effect, verdict: Verdict) -> bool:
+    """Return whether the sentence about the recovery covers `effect`. In mining, it has the reorg after the repair."""
+    return effect.kind in TOLD_BY_RECOVERY or (bool(verdict.luck) and effect.subject.startswith(LATE))
+
+
 def _shown_verdicts(controls: ControlRuns, period: FaultPeriod) -> list[Verdict]:
     """Return the verdicts that have something to add to the sentence about the recovery."""
     shown: list[Verdict] = []
     for verdict in controls.verdicts(period):
-        effects = tuple([effect for effect in verdict.effects if effect.kind not in TOLD_BY_RECOVERY])
+        effects = tuple([effect for effect in verdict.effects if not _is_told_by_recovery(effect, verdict)])
         is_repeated = bool(shown) and (shown[-1].effects, shown[-1].is_repaired) == (effects, verdict.is_repaired)
         if (effects and not is_repeated) or verdict.remark or verdict.unknown not in ("", NO_WORK):
             shown.append(verdict._replace(effects=effects, resumed_after=None))

@@ -25,6 +25,7 @@ MIN_LATE_HARM = 2  # a healthy run can have one in progress at any moment, such 
 MIN_NAMED_SPAN_RATIO = 1.25
 WHOLE_SECONDS_FROM = 3
 
+LATE = "late "  # starts the subject of a harm that has followed the repair
 NO_WORK = "this scenario does not measure its work"
 """The reason for an unknown cost that only the JSON output reports, because it says nothing about the fault."""
 
@@ -167,7 +168,7 @@ class _Comparison:
                 yield Effect(kind, subject, f"{plural(count + max(usual, 0), harm.noun)} {harm.verb}{suffix}", count)
             late = own[key] - own_at_repair[key]
             if harm.origins is not None and late - (normal[key] - normal_at_repair[key]) >= MIN_LATE_HARM:
-                yield Effect(kind, f"late {subject}", f"{plural(late, harm.noun)} {harm.verb} afterwards", late)
+                yield Effect(kind, LATE + subject, f"{plural(late, harm.noun)} {harm.verb} afterwards", late)
 
     def _stall(self, run: Assessment, control: RunTotals) -> Iterator[Effect]:
         now = run.moment.time
