@@ -54,20 +54,20 @@ class Demo:
         """Return the verdicts that are candidates for the status line."""
         if self.controls is None or not self.sim.fault_log.periods:
             return []
-        self.story()
+        self.snapshot()
         return list(verdict_headlines(self.sim, self.controls, self.driver.speed))
 
-    def story(self):
+    def snapshot(self):
         """Return the recovery from the latest fault, or None."""
         if self.controls is None or not self.sim.fault_log.periods:
             return None
         while self.controls.has_work:
             self.controls.work(1)
-        return self.controls.story(self.sim.fault_log.periods[-1])
+        return self.controls.snapshot(self.sim.fault_log.periods[-1])
 
     def headline(self):
-        own, story = self.framer.frame(("headline",)).headline, self.story()
-        return with_costs(own, self.controls, story, None) if self.controls and self.sim.fault_log.periods else own
+        own, snapshot = self.framer.frame(("headline",)).headline, self.snapshot()
+        return with_costs(own, self.controls, snapshot, None) if self.controls and self.sim.fault_log.periods else own
 
     def status(self):
         return self.headline().texts[0]

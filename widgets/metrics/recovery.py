@@ -21,8 +21,8 @@ MIN_SCALE = 4  # units of work, so that a single one does not fill the chart
 OWN_LABEL, GAP_LABEL = "this run", "gap"
 DONE_TONE: Tone = "accent"
 GAP_TONE: Tone = "warn"
-FADE_PERCENT = 30
-GAP_GLYPH, GAP_INK = "▒", f"{GAP_TONE}~{FADE_PERCENT}/{GAP_TONE}~{FADE_PERCENT}"
+DONE_FADE_PERCENT, GAP_FADE_PERCENT = 16, 46  # some themes have one colour for both tones
+GAP_GLYPH, GAP_INK = "▒", f"{GAP_TONE}~{GAP_FADE_PERCENT}/{GAP_TONE}~{GAP_FADE_PERCENT}"
 FAULT_GLYPH, FAULT_INK = "━", "bad/bad~76"
 
 
@@ -97,9 +97,9 @@ def _draw_chart(view: RecoveryView, width: int, height: int) -> list[Line]:
     area = Area(plot, 0, 0, high)
     lower, upper = (view.normal, view.own) if view.is_backlog else (view.own, view.normal)
     if has_gap := any(map(gt, upper, lower)):
-        area.fill(upper, GAP_TONE, fade=FADE_PERCENT)
+        area.fill(upper, GAP_TONE, fade=GAP_FADE_PERCENT)
         area.hatch(GAP_GLYPH)
-    area.fill(lower, "dim" if view.is_backlog else DONE_TONE, fade=FADE_PERCENT)
+    area.fill(lower, "dim" if view.is_backlog else DONE_TONE, fade=DONE_FADE_PERCENT)
 
     sheet = Sheet(width, height + 1)
     sheet.paste(plot, 0, 0)
@@ -109,7 +109,7 @@ def _draw_chart(view: RecoveryView, width: int, height: int) -> list[Line]:
         sheet.put(columns + 1, y, f"{value:>{digits},}", ink)
         sheet.put(columns + 2 + digits, y, label, "dim")
     free_rows = [y for y in range(height) if sheet.is_free(columns + 1, y, digits)]
-    if has_gap and free_rows:
+    if has_gap and free_rows and not view.is_backlog:  # a backlog has the colour of its label
         sheet.put(columns + digits, free_rows[-1], GAP_GLYPH, GAP_INK)
         sheet.put(columns + 2 + digits, free_rows[-1], GAP_LABEL, "dim")
     _draw_axis(sheet, view, columns)
@@ -123,7 +123,7 @@ def _draw_axis(sheet: Sheet, view: RecoveryView, columns: int) -> None:
     sheet.put(0, y, FAULT_GLYPH * length, FAULT_INK)
     sheet.put(columns + 1, y, view.end_label, "dim")
     labels = list(map(clean, view.fault_labels))
-    label = f" {first_fitting(labels, columns - 2, clip(labels[-1], columns - 2))} "
+    label = first_fitting([f" {label} " for label in labels], columns, clip(labels[-1], columns))
     if cells(label) <= length:
         sheet.put_text((length - cells(label)) // 2, y, label, "bad")
     else:
@@ -132,7 +132,7 @@ def _draw_axis(sheet: Sheet, view: RecoveryView, columns: int) -> None:
 
 def _draw_values(view: RecoveryView, width: int) -> list[Line]:
     """Return the values in two headed columns."""
-    heading = ComparedValue(view.values_title, OWN_LABEL, view.normal_label, is_much_worse=False)
+    heading = ComparedValue("since the fault", OWN_LABEL, view.normal_label, is_much_worse=False)
     rows = heading, *view.values
     own_width, normal_width = 2 + max([cells(row.own) for row in rows]), 2 + max([cells(row.normal) for row in rows])
     label_width = min(width - own_width - normal_width, max([cells(clean(row.label)) for row in rows]))

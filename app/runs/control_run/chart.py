@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 
 from app.runs.control_run.recovery import MIN_BACKLOG, Phase, Reading
-from app.runs.control_run.story import Story, format_span, tell
+from app.runs.control_run.sentences import RecoverySnapshot, describe_recovery, format_moment, format_span
 from app.runs.control_run.verdicts import MIN_DELAY_RATIO, is_beyond_chance, mean_delay
 from engine.base.duration import NEVER
 from engine.base.plural import plural_noun
@@ -18,14 +18,14 @@ from engine.views.headline import format_stall_duration
 SAMPLES = 120
 
 
-def recovery_view(sim: Simulation, story: Story, control: Simulation | None) -> RecoveryView:
-    """Return the chart of `story`, which is about the latest fault of `sim`.
+def recovery_view(sim: Simulation, snapshot: RecoverySnapshot, control: Simulation | None) -> RecoveryView:
+    """Return the chart of `snapshot`, which is about the latest fault of `sim`.
 
     `control` stands at the same moment as `sim`. It is None once the comparison is over.
     """
-    period, work, recovery = story.period, story.work, story.recovery
-    start, span = period.start.time, story.time - period.start.time
-    readings = [*[state.reading for state in story.earlier], recovery.reading]
+    period, work, recovery = snapshot.period, snapshot.work, snapshot.recovery
+    start, span = period.start.time, snapshot.time - period.start.time
+    readings = [*[state.reading for state in snapshot.earlier], recovery.reading]
     if is_backlog := recovery.phase in (Phase.BACKLOG, Phase.DRAINED):
         subject = f"unfinished {plural_noun(work.noun)}"
         own, normal = _sample(readings, lambda one: one.own.waiting), _sample(readings, lambda one: one.normal.waiting)
@@ -34,35 +34,40 @@ def recovery_view(sim: Simulation, story: Story, control: Simulation | None) -> 
         own = _sample(readings, lambda one: one.own.done - base)
         normal = _sample(readings, lambda one: one.normal.done - base)
     is_brief = period.has_brief_end or (period.repair is None and sim.fault_log.has_only_brief_fault)
-    since = f"since {story.fault} at {format_span(start)}"
+    if recovery.is_final:
+        spans = (
+            f"from {format_moment(start)} to {format_moment(snapshot.time)}",
+            f"until {format_moment(snapshot.time)}",
+        )
+    else:
+        spans = (f"since {snapshot.fault} at {format_moment(start)}", f"since {snapshot.fault}")
     values: tuple[ComparedValue, ...] = ()
-    if control is not None and not story.luck:
+    if control is not None and not snapshot.luck:
         totals = totals_of(sim, start), totals_of(control, start)
         values = tuple(_compare(period.before, *totals, has_waiting=not is_backlog))
     return RecoveryView(
         start=start,
-        sentences=tell(story),
-        tone=story.tone,
-        titles=(f"{subject} {since}", f"{subject} since {format_span(start)}", subject),
+        sentences=describe_recovery(snapshot),
+        tone=snapshot.tone,
+        titles=(*[f"{subject} {span}" for span in spans], subject),
         own=own,
-        normal=() if story.luck else normal,
+        normal=() if snapshot.luck else normal,
         normal_label=NO_FAULT if len(sim.fault_log.periods) == 1 else WITHOUT,
         is_backlog=is_backlog,
         fault_share=0.0 if is_brief else min(1.0, (period.repaired - start) / max(1, span)),
-        fault_labels=_fault_labels(story, is_brief=is_brief),
-        end_label=f"at {format_span(story.time)}" if recovery.is_final else "now",
-        values_title=f"since {story.fault}",
+        fault_labels=_fault_labels(snapshot, is_brief=is_brief),
+        end_label=format_moment(snapshot.time) if recovery.is_final else "now",
         values=values,
     )
 
 
-def _fault_labels(story: Story, *, is_brief: bool) -> tuple[str, ...]:
+def _fault_labels(snapshot: RecoverySnapshot, *, is_brief: bool) -> tuple[str, ...]:
     """Return the fault and its duration, in words that cannot be read as a time."""
-    name, period = story.fault.removeprefix("the "), story.period
+    name, period = snapshot.fault.removeprefix("the "), snapshot.period
     if is_brief:
         return (name,)
     if period.repaired == NEVER:
-        return f"{name} for {format_stall_duration(story.time - period.start.time)} so far", f"{name} ongoing", name
+        return f"{name} for {format_stall_duration(snapshot.time - period.start.time)} so far", f"{name} ongoing", name
     return f"{name} lasted {format_span(period.repaired - period.start.time)}", name
 
 

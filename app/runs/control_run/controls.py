@@ -7,7 +7,7 @@ from functools import cached_property
 
 from app.runs.control_run.recovery import Reading, RecoveryTracker
 from app.runs.control_run.run import ControlRun
-from app.runs.control_run.story import Story
+from app.runs.control_run.sentences import RecoverySnapshot
 from app.runs.control_run.verdicts import Pair, Verdict, judge
 from app.runs.rewinding.history import History
 from engine.base.duration import NEVER
@@ -105,7 +105,7 @@ class ControlRuns:
             self._final[key] = verdicts
         return verdicts
 
-    def story(self, period: FaultPeriod) -> Story | None:
+    def snapshot(self, period: FaultPeriod) -> RecoverySnapshot | None:
         """Return the recovery of `period` as of now, or as of its end or the next period if that came first.
 
         Return None if the scenario measures no work, or if the control is behind or has a problem.
@@ -116,30 +116,34 @@ class ControlRuns:
         end = self._end_of(period)
         states = tracker.states_before(end)
         if states[-1].is_final:
-            return Story(period, states[:-1], states[-1], work, self._luck)
+            return RecoverySnapshot(period, states[:-1], states[-1], work, self._luck)
         if tracker.next_time < end:  # the control has failed, or `MAX_STEPS` have passed
             return None
         if period.events != self._log.periods[-1].events:
-            return Story(period, states[:-1], states[-1], work, self._luck) if len(states) > 1 else None
+            return RecoverySnapshot(period, states[:-1], states[-1], work, self._luck) if len(states) > 1 else None
         control = self._control_of(period)
         if control.position != self._log.present() or control.problem or not (normal := work_of(control.history.sim)):
             return None
         reading = Reading(sim.now, point_of(sim.events, work), point_of(control.history.sim.events, normal))
         if self._ends_here or self._is_run_over():
-            return Story(period, states, tracker.advance(states, reading, period, work.forks), work, self._luck)
-        return Story(period, states, tracker.preview(states, reading), work, self._luck)
+            return RecoverySnapshot(
+                period, states, tracker.advance(states, reading, period, work.forks), work, self._luck
+            )
+        return RecoverySnapshot(period, states, tracker.preview(states, reading), work, self._luck)
 
-    def milestones(self, period: FaultPeriod) -> list[Story]:
+    def milestones(self, period: FaultPeriod) -> list[RecoverySnapshot]:
         """Return the known moments at which the run has recovered from `period`, and its last word, oldest first."""
         tracker, work, end = self._tracker_of(period), work_of(self.sim), self._end_of(period)
         if tracker is None or work is None:
             return []
-        stories = [Story(period, (), one, work, self._luck) for one in tracker.milestones if one.reading.time < end]
+        snapshots = [
+            RecoverySnapshot(period, (), one, work, self._luck) for one in tracker.milestones if one.reading.time < end
+        ]
         is_cut_short = period.events != self._log.periods[-1].events or self._ends_here or self._is_run_over()
-        last = self.story(period) if is_cut_short else None
-        if last is None or (stories and stories[-1].recovery.ended == last.recovery.ended):
-            return stories
-        return [*stories, last]
+        last = self.snapshot(period) if is_cut_short else None
+        if last is None or (snapshots and snapshots[-1].recovery.ended == last.recovery.ended):
+            return snapshots
+        return [*snapshots, last]
 
     @cached_property
     def _luck(self) -> str:

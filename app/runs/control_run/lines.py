@@ -8,7 +8,7 @@ from operator import attrgetter
 from msgspec.structs import replace
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.story import Story, summarize, tell
+from app.runs.control_run.sentences import RecoverySnapshot, describe_recovery, summarize
 from app.runs.control_run.verdicts import LATE, NO_WORK, Effect, Verdict
 from app.runs.control_run.wording import describe_at_several_lengths, tone_of
 from engine.base.duration import SECOND
@@ -34,15 +34,17 @@ def cost_lines(sim: Simulation, controls: ControlRuns) -> list[NarrationLine]:
             (verdict.time, describe_at_several_lengths(verdict)[0], tone_of(verdict))
             for verdict in _shown_verdicts(controls, period)
         ]
-        for story in controls.milestones(period):
-            costs.append((story.time, summarize(story), "accent" if story.tone == "plain" else "warn"))
+        for snapshot in controls.milestones(period):
+            costs.append((snapshot.time, summarize(snapshot), "accent" if snapshot.tone == "plain" else "warn"))
         fault_event = period.events + 1  # the line opens it
         lines += [NarrationLine(time, f"{text}.", tone, fault_event, is_summary=True) for time, text, tone in costs]
     return sorted(lines, key=attrgetter("time"))
 
 
-def with_costs(headline: Headline, controls: ControlRuns, story: Story | None, speed: float | None) -> Headline:
-    """Return the status line: the run's `headline`, the verdict on the latest fault, or its `story`.
+def with_costs(
+    headline: Headline, controls: ControlRuns, snapshot: RecoverySnapshot | None, speed: float | None
+) -> Headline:
+    """Return the status line: the run's `headline`, the verdict on the latest fault, or its `snapshot`.
 
     `speed` is in virtual seconds per second. None stands for the default speed.
     """
@@ -51,23 +53,25 @@ def with_costs(headline: Headline, controls: ControlRuns, story: Story | None, s
     for verdict in verdict_headlines(sim, controls, speed):
         if verdict.rank > headline.rank:
             return highest_ranking([headline, verdict])
-    if story is None or headline.rank >= ACTED:
+    if snapshot is None or headline.rank >= ACTED:
         return headline
-    recovery = story.recovery
-    is_recent = sim.now - min(recovery.ended, story.time) <= VERDICT_DISPLAY_TIME_S * speed * SECOND
-    if recovery.is_final and sim.now - story.time > VERDICT_DISPLAY_TIME_S * speed * SECOND:
+    recovery = snapshot.recovery
+    is_recent = sim.now - min(recovery.ended, snapshot.time) <= VERDICT_DISPLAY_TIME_S * speed * SECOND
+    if recovery.is_final and sim.now - snapshot.time > VERDICT_DISPLAY_TIME_S * speed * SECOND:
         return headline
     is_attacked = any(sim.agents[agent].mode != "honest" for agent in sim.lifecycle.misbehaved)
-    is_news = story.has_had_effect and (story.is_harmed or is_recent or recovery.is_final) and not is_attacked
-    own = Headline(tell(story), story.tone, RECOVERY if is_news else NO_COST, index=story.period.events + 1)
+    is_news = snapshot.has_had_effect and (snapshot.is_harmed or is_recent or recovery.is_final) and not is_attacked
+    own = Headline(
+        describe_recovery(snapshot), snapshot.tone, RECOVERY if is_news else NO_COST, index=snapshot.period.events + 1
+    )
     if headline.rank < own.rank or (is_news and headline.tone not in ("warn", "bad")):
         return own
-    return _before_warning(own, headline) if is_news and story.is_harmed and not story.luck else headline
+    return _before_warning(own, headline) if is_news and snapshot.is_harmed and not snapshot.luck else headline
 
 
 def _before_warning(effect: Headline, warning: Headline) -> Headline:
     """Return the `effect` of a fault, followed where it fits by the scenario's `warning`, which often is its cause."""
-    joined = [f"{first} · {second}" for first in effect.texts[1:] or effect.texts for second in warning.texts]
+    joined = [f"{first} · {second}" for first in effect.texts for second in warning.texts]
     return replace(warning, texts=(*joined, *effect.texts), tone=effect.tone)
 
 

@@ -64,7 +64,7 @@ class Recovery(Struct, frozen=True):
     """The state of a recovery at one `reading`. Times are in µs.
 
     Attributes:
-        done_at: The reading that followed the run's latest completion, from which a stall counts too.
+        done_at: The reading that followed the run's latest completion, or else the fault. A stall counts from it too.
         normal_done_at: The same for the control.
         normal_pause: The control's longest time without a completion. A pause that is no longer is no outage.
         outage: The longest outage that has ended.
@@ -105,12 +105,11 @@ class RecoveryTracker:
     def __init__(self, period: FaultPeriod, work: Work, step: int, *, has_luck: bool) -> None:
         self.step = step
         self.has_luck = has_luck
-        self._start = start = period.start.time
+        start = period.start.time
         self._longest_gap = round(work.longest_gap * SECOND)
         self.first = first = point_of(period.events, work)
         self._first_step = start // step
-        done_at = period.before.done_at if period.before.done_at < start else self._time_of(1)
-        self.states = [Recovery(Reading(start, first, first), done_at, start, start)]
+        self.states = [Recovery(Reading(start, first, first), start, start, start)]
         self.milestones: list[Recovery] = []
         """The states in which the run has recovered while the fault remained, and the final one."""
 
@@ -177,7 +176,7 @@ class RecoveryTracker:
 
     def _is_outage(self, earlier: list[Recovery], state: Recovery) -> bool:
         """Return whether the run's pause up to `state` is longer than normal, and has cost it work."""
-        pause = state.reading.time - max(state.done_at, self._start)
+        pause = state.reading.time - state.done_at
         if not earlier or pause < MIN_OUTAGE_STEPS * self.step or pause <= state.normal_pause + self.step:
             return False
         if self.has_luck and pause <= self._longest_gap:

@@ -7,7 +7,7 @@ from typing import Any
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.recovery import Phase
-from app.runs.control_run.story import Story, summarize
+from app.runs.control_run.sentences import RecoverySnapshot, summarize
 from app.runs.control_run.verdicts import Verdict
 from app.runs.control_run.wording import describe
 from app.runs.rewinding.history import History
@@ -30,12 +30,12 @@ def fault_costs(history: History, on_progress: Callable[[int], None] = lambda no
         controls.work(PROGRESS_INTERVAL_S)
         on_progress(controls.latest_time)
     return [
-        _period_data(period, controls.verdicts(period), controls.story(period))
+        _period_data(period, controls.verdicts(period), controls.snapshot(period))
         for period in history.sim.fault_log.periods
     ]
 
 
-def _period_data(period: FaultPeriod, verdicts: list[Verdict], story: Story | None) -> dict[str, Any]:
+def _period_data(period: FaultPeriod, verdicts: list[Verdict], snapshot: RecoverySnapshot | None) -> dict[str, Any]:
     """Return the cost of one fault period, as `analyze --json` prints it.
 
     Keys:
@@ -63,11 +63,11 @@ def _period_data(period: FaultPeriod, verdicts: list[Verdict], story: Story | No
             }
             for verdict in verdicts
         ],
-        "recovery": story and _recovery_data(story),
+        "recovery": snapshot and _recovery_data(snapshot),
     }
 
 
-def _recovery_data(story: Story) -> dict[str, Any]:
+def _recovery_data(snapshot: RecoverySnapshot) -> dict[str, Any]:
     """Return the recovery from one fault period, as `analyze --json` prints it. Times are in seconds.
 
     Keys:
@@ -78,13 +78,15 @@ def _recovery_data(story: Story) -> dict[str, Any]:
             if that has not happened, if the run was never behind, and where luck exceeds the effect, as in mining.
         behind: The units of work that the run lacked at `time`; null where luck exceeds the effect.
     """
-    recovery = story.recovery
-    outage = story.time - recovery.done_at if recovery.phase is Phase.STOPPED else 0
+    recovery = snapshot.recovery
+    outage = snapshot.time - recovery.done_at if recovery.phase is Phase.STOPPED else 0
     has_caught_up = recovery.phase in (Phase.CAUGHT_UP, Phase.DRAINED)
     return {
-        "time": round(seconds(story.time), DIGITS),
-        "text": summarize(story),
+        "time": round(seconds(snapshot.time), DIGITS),
+        "text": summarize(snapshot),
         "outage": round(seconds(max(outage, recovery.outage)), DIGITS),
-        "caught_up_after": round(seconds(recovery.ended - story.period.start.time), DIGITS) if has_caught_up else None,
-        "behind": None if story.luck else recovery.reading.gap,
+        "caught_up_after": round(seconds(recovery.ended - snapshot.period.start.time), DIGITS)
+        if has_caught_up
+        else None,
+        "behind": None if snapshot.luck else recovery.reading.gap,
     }

@@ -12,7 +12,7 @@ from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.frames import heading_of, with_current_control
 from app.runs.control_run.lines import cost_lines, with_costs
-from app.runs.control_run.story import Story
+from app.runs.control_run.sentences import RecoverySnapshot
 from app.runs.control_run.wording import list_faults
 from app.runs.live.driver import SLICE
 from app.ui.bindings.actions import BY_ID
@@ -38,7 +38,7 @@ class ControlRunController:
         self.controls = ControlRuns(run.driver.history) if has_controls else None
         self._has_requested_time = False
         """Whether the driver calls `work`, or is about to. Waking it again would only draw another frame."""
-        self._story: Story | None = None
+        self._snapshot: RecoverySnapshot | None = None
         self.recovery: RecoveryView | None = None
         """The chart of the latest fault, as of the latest frame that had the metrics."""
 
@@ -52,14 +52,14 @@ class ControlRunController:
         """Return `frame` with what is known about the controls, and request idle time for the rest."""
         controls, driver = self.controls, self._run.driver
         if controls is None or not self._run.sim.fault_log.periods:
-            self._story = self.recovery = None
+            self._snapshot = self.recovery = None
             return frame
         has_time = driver.paused or driver.speed is not None  # at max speed, the run gets all of it
         if frame.metrics is not None or frame.headline is not None:
             if has_time:
                 controls.follow(SLICE)  # the run has advanced since the last idle time
-            self._update_story(controls, with_chart=frame.metrics is not None)
-        if frame.metrics is not None and not (self._story and self._story.recovery.is_final):
+            self._update_snapshot(controls, with_chart=frame.metrics is not None)
+        if frame.metrics is not None and not (self._snapshot and self._snapshot.recovery.is_final):
             heading = heading_of(self._run.sim.fault_log, displayed_key(self._host.app, BY_ID["compare"]))
             rows = with_current_control(frame.metrics, controls, heading, self._run.framer.quoted_metrics)
             frame = replace(frame, metrics=rows)
@@ -67,26 +67,31 @@ class ControlRunController:
             lines = merge(frame.events, cost_lines(self._run.sim, controls), key=attrgetter("time"))
             frame = replace(frame, events=tuple(lines))
         if frame.headline is not None and self._host.tutorial is None:  # a tutorial's steps quote the status line
-            frame = replace(frame, headline=with_costs(frame.headline, controls, self._story, driver.speed))
+            frame = replace(frame, headline=with_costs(frame.headline, controls, self._snapshot, driver.speed))
         if driver.paused and not self._has_requested_time and controls.has_work:
             self._has_requested_time = True
             self._host.app.call_after_refresh(driver.wake)  # the effect of a key reaches the terminal first
         return frame
 
-    def _update_story(self, controls: ControlRuns, *, with_chart: bool) -> None:
+    def _update_snapshot(self, controls: ControlRuns, *, with_chart: bool) -> None:
         """Follow the recovery from the latest fault. A tutorial has none, because its steps quote the table."""
-        sim, last = self._run.sim, self._story
+        sim, last = self._run.sim, self._snapshot
         period = sim.fault_log.periods[-1]
-        story = None if self._host.tutorial else controls.story(period)
+        snapshot = None if self._host.tutorial else controls.snapshot(period)
         is_same_fault = last is not None and last.period.events == period.events and not self._run.driver.paused
-        if story is None and last and is_same_fault and 0 <= sim.now - last.time <= MAX_STALE_STEPS * sim.meters.step:
+        if (
+            snapshot is None
+            and last
+            and is_same_fault
+            and 0 <= sim.now - last.time <= MAX_STALE_STEPS * sim.meters.step
+        ):
             return
-        self._story = story
-        if story is None or sim.now - story.time > CHART_DISPLAY_TIME_S * sim.declared.default_speed * SECOND:
+        self._snapshot = snapshot
+        if snapshot is None or sim.now - snapshot.time > CHART_DISPLAY_TIME_S * sim.declared.default_speed * SECOND:
             self.recovery = None
         elif with_chart:
-            control = None if story.recovery.is_final else controls.current
-            self.recovery = recovery_view(sim, story, control and control.history.sim)
+            control = None if snapshot.recovery.is_final else controls.current
+            self.recovery = recovery_view(sim, snapshot, control and control.history.sim)
 
     def work(self, seconds: float) -> bool:
         """Continue the control runs for about `seconds`. Return True if work remains."""

@@ -171,10 +171,7 @@ class FaultController:
         applicable = [mode for mode in modes if any(declared_by(mode).suits(agent) for agent in agents)]
         if not applicable and current == HONEST:
             eligible = [
-                agent
-                for sim in sims
-                for agent in sim.agents
-                if any(declared_by(mode).suits(agent) for mode in modes)
+                agent for sim in sims for agent in sim.agents if any(declared_by(mode).suits(agent) for mode in modes)
             ]
             roles = " or ".join(dict.fromkeys(agent.role for agent in eligible))
             self._host.inform(f"{who} has no Byzantine faults. Select any {roles}.")

@@ -28,7 +28,7 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
     demo.play(0.5)
     demo.give(f"slow {last} 1x")
     demo.play(0.5)
-    assert demo.story() or demo.controls is None
+    assert demo.snapshot() or demo.controls is None
     with_badge = [f"crash {first}", f"partition {first} | *", "loss 30%"]
     behaviours = demo.behaviour_commands()
     commands = [*demo.listed_commands(), *behaviours]
@@ -204,7 +204,7 @@ def test_a_second_fault_ends_the_verdict_on_the_first():
 
 def test_the_effect_of_a_fault_precedes_the_warning_of_the_scenario():
     (line,) = statuses("pbft", 5, [(3, "crash r0")], 6, step=6)
-    assert re.match(r"No request committed for [\d.]+ s; \d+ behind · .*r0", line)
+    assert re.match(r"No request committed for [\d.]+ s; \d+ requests behind · .*r0", line)
 
 
 @pytest.mark.integration
