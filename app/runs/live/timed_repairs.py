@@ -22,6 +22,7 @@ from engine.base.commands import vocabulary as c
 from engine.base.duration import NEVER, brief_duration
 from engine.simulation import Simulation
 
+NOTHING_TO_REPAIR = "The command has changed nothing so far, so no repair is scheduled."
 _STATES = ("down", "frozen")  # A command is refused for an agent that has the state already.
 
 
@@ -94,7 +95,7 @@ class TimedRepairs:
         elif end != NEVER:
             own = _repair_of(touched, expected, after)
             updated[end] = overwritten(updated[end], own)
-            notices.append(f"The repair is due at {brief_duration(end)}." if own else "There is nothing to repair.")
+            notices.append(f"The repair is due at {brief_duration(end)}." if own else NOTHING_TO_REPAIR)
 
         notices += self._reschedule(pending, repairs, updated)
         if notices:
