@@ -15,7 +15,7 @@ from typing import NamedTuple
 import anyio
 
 from app.runs.live.choice_pacer import ChoicePacer
-from app.runs.live.pace import MAX_LAG_S, Pace
+from app.runs.live.pace import Pace
 from app.runs.live.runs import Runs
 from app.runs.live.undo import UndoLog
 from app.runs.rewinding.branches import Branch
@@ -40,9 +40,6 @@ CHUNKS_PER_SLICE = 4  # after each chunk of events, the driver checks the clock 
 CHUNKS_PER_LONG_SLICE = 2  # each chunk has a fixed cost, and no key is expected
 RUN_TIME_PER_DRAW_TIME = 30  # at max speed, a frame is followed by this multiple of the time it took to build
 MAX_FRAME_GAP_S = 0.8  # but by no more than this
-RUN_TIME_PER_DRAW_TIME_BEHIND = 6  # the same two limits at a fixed speed, while the run is far behind
-MAX_FRAME_GAP_BEHIND_S = 0.15
-FAR_BEHIND_S = MAX_LAG_S / 2
 SWITCH_INTERVAL = 0.0005  # so that the thread that writes to the terminal is not kept waiting
 SUSPENSION_GAP_S = 1.0  # a longer gap between slices means that the process or the machine was suspended
 MIN_SPEED, MAX_SPEED = 1 / 1024, 4096.0
@@ -250,10 +247,11 @@ class Driver:
             now = self.clock()
             self._notify_if_due(now)
             has_idle_time = not is_unpaced and not self._pace.lag
-            if not is_unpaced:  # end the long gap that follows a frame at max speed, or far behind
-                next_frame = min(next_frame, now + self.frame + (0 if has_idle_time else MAX_FRAME_GAP_BEHIND_S))
+            if not is_unpaced:  # end the long gap that follows a frame at max speed
+                next_frame = min(next_frame, now + self.frame)
             may_wait = not has_idle_time and is_loop_busy()  # perhaps a key has just arrived
-            if now >= next_frame + (self.frame if may_wait else 0):
+            if now >= next_frame + (self.frame if may_wait else 0) and self._pace.allows_frame(now):
+                self._pace.record_frame(now)
                 self._measure_rate(now)
                 if not is_output_busy():
                     on_frame()
@@ -290,12 +288,10 @@ class Driver:
 
         The gap leaves time for keys and the engine. At max speed, where nothing moves smoothly anyway, the engine gets
         most of the time however expensive the frames are. The gap is longest while the user is typing, because a key
-        must wait for a frame that is in progress. At a fixed speed, expensive frames are rarer only while the run is
-        far behind.
+        must wait for a frame that is in progress.
         """
         if not is_unpaced:
-            needed = RUN_TIME_PER_DRAW_TIME_BEHIND * draw_time if self._pace.lag > FAR_BEHIND_S else 0
-            return max(self.frame / 2, min(needed, MAX_FRAME_GAP_BEHIND_S))
+            return self.frame / 2
         if self._is_typing:
             return max(1.5 * self.frame, MAX_FRAME_GAP_S)
         return max(1.5 * self.frame, min(RUN_TIME_PER_DRAW_TIME * draw_time, MAX_FRAME_GAP_S))
@@ -368,7 +364,7 @@ class Driver:
         elif self._choices.is_delaying:  # virtual time stands still meanwhile
             self._restart_pace()
         else:
-            self._pace.record_slice(self._last_slice, self.sim.now, is_complete=is_complete)
+            self._pace.record_slice(began, self._last_slice, self.sim.now, is_complete=is_complete)
 
     def _stop_when_over(self, done: int) -> None:
         """Pause once at the event that ends the run, which max speed would otherwise fly past.

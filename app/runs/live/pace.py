@@ -5,6 +5,9 @@ from __future__ import annotations
 from engine.base.duration import SECOND
 
 MAX_LAG_S = 0.25  # a run catches up on this much real time, and drops the rest
+FAR_BEHIND_S = MAX_LAG_S / 2
+RUN_SHARE_FAR_BEHIND = 0.8  # of the real time from one frame to the next; the rest includes the time to paint
+MAX_FRAME_GAP_S = 0.4  # a frame waits no longer than this for that share
 MEASURING_PERIOD_S = 1.0
 KEPT_PACE = 0.95  # a run that reaches this share of its speed counts as keeping up
 
@@ -17,6 +20,8 @@ class Pace:
         self._anchor = self._period_start = (real, virtual)
         self._has_dropped_time = False  # in the current period
         self._was_slow = False  # in the previous period
+        self._last_frame = real
+        self._run_time = 0.0  # seconds in slices since the last frame
         self.lag = 0.0
         """The real seconds by which the last slice left the run behind its schedule."""
         self.speed_reached: float | None = None
@@ -36,8 +41,19 @@ class Pace:
         self._anchor = (real - MAX_LAG_S if self._was_slow else real, virtual)
         self._has_dropped_time |= self._was_slow
 
-    def record_slice(self, real: float, virtual: int, *, is_complete: bool) -> None:
-        """Record that a slice has ended at these times. It `is_complete` if it has run all events that were due."""
+    def allows_frame(self, real: float) -> bool:
+        """Return whether a frame may be drawn at the `real` time. A run that is far behind first gets its share."""
+        elapsed = real - self._last_frame
+        return self.lag <= FAR_BEHIND_S or self._run_time >= RUN_SHARE_FAR_BEHIND * elapsed or elapsed > MAX_FRAME_GAP_S
+
+    def record_frame(self, real: float) -> None:
+        """Record that a frame starts at the `real` time."""
+        self._last_frame = real
+        self._run_time = 0.0
+
+    def record_slice(self, began: float, real: float, virtual: int, *, is_complete: bool) -> None:
+        """Record a slice from `began` to `real`, up to the time `virtual`. It `is_complete` if no event is due."""
+        self._run_time += real - began
         self.lag = 0.0 if is_complete else max(0, self.target(real) - virtual) / (self._speed * SECOND)
         if self.lag > MAX_LAG_S:
             self.lag = MAX_LAG_S
