@@ -99,7 +99,8 @@ class FrameRenderer:
         driver = self._run.driver
         frames = FRAMES_PER_DRAW_AT_MAX_SPEED if driver.speed is None else 1
         self._frame_number += frames
-        if is_behind_dialog and self._frame_number % PERIOD_BEHIND_DIALOG >= frames and not driver.paused:
+        is_still = driver.paused or driver.is_waiting
+        if is_behind_dialog and self._frame_number % PERIOD_BEHIND_DIALOG >= frames and not is_still:
             return
         parts = self._choose_parts(everything=everything, is_behind_dialog=is_behind_dialog)
         shows_status = STATUS in parts
@@ -192,7 +193,7 @@ class FrameRenderer:
             panes.header.show_error(self._error_text("status", error))
         else:
             with self._show_errors_in(panes.header):
-                is_paused = driver.paused and not driver.is_seeking
+                is_paused = driver.is_waiting or (driver.paused and not driver.is_seeking)
                 report = self._run.session.differences
                 mark = "" if report is None else report.mark
                 panes.header.show(status, driver.speed_label, is_paused, self._failed_agents(), mark, driver.end_label)

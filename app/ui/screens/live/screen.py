@@ -341,10 +341,10 @@ class LiveScreen(SizedScreen):
 
     @on(HeaderBar.ReplayMarkClicked)
     def show_differences(self) -> None:
-        """Show how this replay differs from its recording. The run is paused while the dialog is open."""
+        """Show how this replay differs from its recording."""
         report = self.session.differences
         assert report is not None
-        self.app.push_screen(ReplayReportDialog(report), self.playback.pause_for_mode())
+        self.open_dialog(ReplayReportDialog(report))
 
     # Time
 

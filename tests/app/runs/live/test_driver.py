@@ -188,7 +188,7 @@ async def test_the_label_gives_the_speed_reached_until_the_run_keeps_up(world, f
     set_load(here, 4.0)
     here.frame_cost = frame_cost
     real = here.clock.now
-    await here.advance(5.0)
+    await here.advance(3 + 20 * frame_cost)
     reached = (here.sim.seconds - 30) / (here.clock.now - real)
     assert float(here.driver.speed_label.removeprefix("32×, reaching ")[:-1]) == pytest.approx(reached, rel=0.4)
     assert here.driver.effective_speed == pytest.approx(reached, rel=0.4)
