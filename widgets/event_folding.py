@@ -36,7 +36,6 @@ def fold(lines: Sequence[NarrationLine], rows: int, width: int) -> dict[int, tup
                 break
             grant(position, len(_wrapped(lines[position], width)))
 
-    grant_whole(summaries[:1])
     for position in essential:
         grant(position, 1)
     grant_whole([*summaries, *essential, *others])
@@ -62,8 +61,12 @@ def _by_importance(lines: Sequence[NarrationLine], start: int) -> tuple[list[int
         if lines[position].is_summary and not 0 < lines[position].index < lines[start].index  # not of an earlier fault
     ]
     latest = max([faults[0], *commands[:1], *(summaries or recovery)[:1]])
-    essential = [faults[0], *failures[-1:], latest, *by_role.get("detection", []), *recovery, *faults, *commands[:1]]
-    return summaries, essential, [len(lines) - 1, *failures, *commands, *by_role.get("notable", []), *newest_first]
+    essential = [faults[0], *failures[-1:], latest, *by_role.get("detection", [])]
+    further = [*recovery, *faults, *commands[:1]]
+    if not summaries:  # otherwise their whole text matters more
+        essential += further
+    others = [*further, len(lines) - 1, *failures, *commands, *by_role.get("notable", []), *newest_first]
+    return summaries, essential, others
 
 
 def _is_same_step(line: NarrationLine, other: NarrationLine) -> bool:

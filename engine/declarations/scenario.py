@@ -187,7 +187,7 @@ class Scenario(compat.DeprecatedScenario):
     hunt_window: float = 0.0
     metrics: tuple[MetricSpec, ...] = ()
     foremost: ClassVar[tuple[str, ...]] = ()
-    live_metrics: ClassVar[tuple[LiveMetricSpec, ...]] = ()
+    live_metrics: tuple[LiveMetricSpec, ...] = ()
     metric_labels: ClassVar[Mapping[str, str]] = {}
     key_event_labels: ClassVar[Mapping[str, str]] = {}
     rate_window: float = 10.0

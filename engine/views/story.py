@@ -36,7 +36,7 @@ _WORD = re.compile(r"[\w-]+")
 
 
 class _Topic(NamedTuple):
-    """What lines have in common if they report the same thing."""
+    """The properties that lines share if they report the same thing."""
 
     kind: str  # of the note
     tone: Tone

@@ -39,9 +39,11 @@ def test_a_violation_and_the_latest_command_are_shown():
     assert shown(lines_of("fault", "failure", *STORY[2:]), 3) == ["fault", "failure", "recovery"]
 
 
-def test_a_summary_never_folds_and_the_latest_is_whole():
+def test_a_summary_never_folds_and_gets_the_rows_that_the_detection_leaves():
     assert shown(lines_of(*STORY, "command", "summary", "routine"), 3) == ["fault", "detection", "summary"]
-    assert shown(lines_of(*STORY, "summary of the cost"), 3, 12) == ["fault", "summary of", "the cost"]
+    long = lines_of(*STORY, "summary of the cost")
+    assert shown(long, 3, 12) == ["fault", "detection", "summary of…"]
+    assert shown(long, 4, 12) == ["fault", "detection", "summary of", "the cost"]
     summaries = [f"summary {number}" for number in range(4)]
     assert shown(lines_of(*STORY, *summaries), 3) == ["fault", *summaries]
 

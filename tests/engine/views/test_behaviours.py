@@ -1,4 +1,4 @@
-"""What the screen says about Byzantine agents."""
+"""The sentences about Byzantine agents."""
 
 import pytest
 
