@@ -58,6 +58,8 @@ class PendingController:
         self._causes = causes
         self._is_real_time = run.scenario.name in REAL_TIME_SCENARIOS
         self._before_manual_mode: ScreenState | None = None
+        self.was_manual_before_undo: bool | None = None
+        """The mode before an undo that the screen has yet to follow, or None."""
 
     @property
     def is_manual(self) -> bool:
@@ -119,13 +121,27 @@ class PendingController:
     def _leave_manual_mode(self) -> None:
         self._give(c.Unhold())
         self._selection.deselect_items()
-        self.restore_screen()
+        self._restore_screen()
 
-    def restore_screen(self) -> None:
+    def _restore_screen(self) -> None:
         """If manual mode has ended, put the screen back as it was when the user started the mode."""
         if self._before_manual_mode is not None and not self.is_manual:
             self._before_manual_mode.restore()
             self._before_manual_mode = None
+
+    def follow_undo(self) -> None:
+        """Once an undo is complete, show manual mode if it has returned, or restore the screen if it has ended."""
+        if self.was_manual_before_undo is None or self._run.driver.is_seeking:
+            return
+        was_manual, self.was_manual_before_undo = self.was_manual_before_undo, None
+        if was_manual:
+            self._restore_screen()
+        elif self.is_manual:
+            self._before_manual_mode = ScreenState(self._host, self._run, self._panes, self._layout, self._selection)
+            self._pause()
+            self._show_view()
+            self._list.select_new_message()
+            self._selection.select_in_pane(self._messages)
 
     def explain_escape(self) -> None:
         """Name the key that ends manual mode. Escape does not, because that would release what the user holds."""

@@ -275,6 +275,7 @@ class LiveScreen(SizedScreen):
 
     def draw(self, *, everything: bool = False) -> None:
         if self.is_mounted:
+            self.pending.follow_undo()
             if self.tutorial:
                 self.tutorial.update()
             self.suggestions.update()
@@ -478,7 +479,7 @@ class LiveScreen(SizedScreen):
             self.search_actions()
 
     def action_next_fault(self) -> None:
-        with self.driver.undo_log.one_action():
+        with self.driver.undo_log.one_action(), self.commands.repairs.following():
             self.suggestions.advance()
 
     def action_undo_or_go_back(self) -> None:
@@ -488,8 +489,7 @@ class LiveScreen(SizedScreen):
         else:
             self.tutorial.go_back()
             self.driver.undo_log.forget_after(self.driver.sim.events)
-        if was_manual:
-            self.pending.restore_screen()
+        self.pending.was_manual_before_undo = was_manual
         self.draw(everything=True)
 
     def action_command(self) -> None:

@@ -63,3 +63,11 @@ async def test_each_fault_form_schedules_its_repair_in_the_same_undo_step():
             assert f"Repair due at 5s: {repair}" in screen_text(screen.app)
             await press(pilot, "backspace")
             assert not screen.sim.pending and not screen.sim.commands
+
+
+async def test_undoing_the_end_of_manual_mode_shows_that_mode():
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "space", "u", "u", "backspace")
+        assert (screen.driver.paused, screen.panes.messages.view_name) == (True, "pending")
+        await press(pilot, "u")
+        assert not screen.driver.paused and screen.panes.messages.view_name != "pending"
