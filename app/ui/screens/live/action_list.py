@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 
+from app.runs.export.request import STILL_FORMATS
 from app.runs.live.query import Query, named_agent
 from app.runs.live.query_reader import QueryReader
 from app.ui.bindings.actions import BY_ID, LIST_ID, TUTORIAL, UNDO_ID, Action
@@ -12,6 +13,7 @@ from app.ui.bindings.entries import ActionEntry
 from app.ui.screens.live.action_search import ActionSearch
 from app.ui.screens.live.action_wording import (
     CONTROL_WORDING,
+    EXPORT_KEYWORDS,
     KEYWORDS,
     PARAMETERS,
     PICTURE,
@@ -21,6 +23,7 @@ from app.ui.screens.live.action_wording import (
 from app.ui.screens.live.command_entries import NETWORK, REPAIRS, CommandEntries, agent_group
 from app.ui.screens.live.commands import CommandController
 from app.ui.screens.live.dialogs.action_list import ActionListDialog
+from app.ui.screens.live.dialogs.export_form import FORMAT_LABELS
 from app.ui.screens.live.dialogs.go_to import GoToDialog
 from app.ui.screens.live.export import ExportController
 from app.ui.screens.live.faults import FaultController
@@ -154,8 +157,14 @@ class ActionListController:
         )
 
     def _exports(self) -> Iterator[ActionEntry]:
-        """Yield the entry that saves a picture."""
+        """Yield the entry that saves a picture, and one for each format."""
         yield PICTURE.entry(CONTROLS, self._export.open_picture_dialog)
+        for name, label in FORMAT_LABELS.items():
+            title, _, description = label.partition(": ")
+            open_dialog = self._export.open_picture_dialog if name in STILL_FORMATS else self._export.open_dialog
+            keywords = f"save download {EXPORT_KEYWORDS.get(name, '')}"
+            wording = Wording(f"Export: {title}", description[:1].upper() + description[1:], keywords)
+            yield wording.entry("", partial(open_dialog, name))
 
     def _parameters(self) -> Callable[[Query], Iterator[ActionEntry]]:
         """Return the function that yields the entries of the parameters for a search."""

@@ -70,7 +70,7 @@ KEYWORDS = {
     "command": "script",
     "link": "share url",
     "save": "record recording repeat replay reproduce reproducible repeatable share students class keep run file",
-    "export": "gif animation video movie csv data diagram exercise handout homework assignment students",
+    "export": "download file",
     "over": "restart start over again simulation",
     "new-seed": "random another different",
     "menu": "scenario demo another other tutorial open",
@@ -142,6 +142,14 @@ PICTURE = Wording(
     "Write this moment to an image file: the whole screen or one pane",
     "slide slides screenshot image png svg photo snapshot figure capture take export light dark",
 )
+EXPORT_KEYWORDS = {
+    "gif": "video movie",
+    "cast": "cast asciinema",
+    "exercise": "homework assignment students",
+    "csv": "data spreadsheet",
+    "jsonl": "jsonl",
+}
+"""The search words of the export formats, beside their labels."""
 SWITCH_KEYWORDS = "switch protocol variant algorithm strategy another different"
 
 REPAIR_HELP = {

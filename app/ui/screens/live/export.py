@@ -68,18 +68,15 @@ class ExportController:
         self._panes = panes
         self._recording = recording
 
-    def open_dialog(self) -> None:
-        """Ask how to export the run so far."""
+    def open_dialog(self, format: str = "") -> None:
+        """Ask how to export the run so far. The form opens on `format`, if that is given."""
         sim = self._run.sim
-        self._host.open_dialog(
-            ExportDialog(
-                self._stem, sim.now, self._pane, self._start, _diagram_start(sim), is_dictated=self._is_dictated()
-            )
-        )
+        format = format or ("exercise" if self._is_dictated() else "")
+        self._host.open_dialog(ExportDialog(self._stem, sim.now, self._pane, self._start, _diagram_start(sim), format))
 
-    def open_picture_dialog(self) -> None:
-        """Ask how to save a picture of the current moment."""
-        self._host.open_dialog(PictureDialog(self._stem, self._run.sim.now, self._pane, self._start))
+    def open_picture_dialog(self, format: str = "") -> None:
+        """Ask how to save a picture of the current moment. The form opens on `format`, if that is given."""
+        self._host.open_dialog(PictureDialog(self._stem, self._run.sim.now, self._pane, self._start, format))
 
     def open_trace_dialog(self, events: Sequence[int]) -> None:
         """Ask how to export the causal trace that consists of the events with these indices."""

@@ -18,8 +18,9 @@ class PictureDialog(ExportForm):
     HEADING = "Save a picture"
     ACCEPT = "Save"
 
-    def __init__(self, stem: str, now: int, pane: str, start: StartExport) -> None:
-        super().__init__(stem, ("svg",) if IS_BROWSER else STILL_FORMATS, start)
+    def __init__(self, stem: str, now: int, pane: str, start: StartExport, format: str = "") -> None:
+        formats = ("svg",) if IS_BROWSER else STILL_FORMATS
+        super().__init__(stem, formats, start, format if format in formats else "")
         self.DESCRIPTION = f"The picture shows the run at {format_seconds(now, 2)}s."
         self._now = now
         self._pane_field = Dropdown(PANE_CHOICES, pane, id="export-pane")

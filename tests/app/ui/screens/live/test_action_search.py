@@ -49,6 +49,8 @@ PBFT = {
     "partition r0 r1 for 5s": ("open_partition_dialog", ["r0", "r1"], "5s"),
     "make r1 and r2 silent for 5s": ("open_byzantine_dialog", "silent", "r1,r2", "5s"),
     "timeout 2s": ("open_parameters_dialog", "timeout", "2s"),
+    "csv": ("open_dialog", "csv"),
+    "svg": ("open_picture_dialog", "svg"),
     "r2": ("run_action", "screen.inspect"),
     "crash r4": ("refuse", "No agent matches “r4”; the agents are r0 to r3, c-1 to c-2."),
     "crash r1 and replica 7": ("refuse", "No agent matches “replica 7”; the agents are r0 to r3, c-1 to c-2."),
