@@ -254,7 +254,7 @@ class CommandEntries:
         )
 
     def _is_for(self, mode: Misbehaviour, agent: int) -> bool:
-        return declared_by(mode).is_for(type(self._run.sim.agent(agent)))
+        return declared_by(mode).suits(self._run.sim.agent(agent))
 
     # Faults of the network
 

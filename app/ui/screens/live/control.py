@@ -19,6 +19,7 @@ from app.ui.bindings.actions import BY_ID
 from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
+from engine.base.commands.in_words import selectors_in_words
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Frame
 from engine.base.viewdata.recovery import RecoveryView
@@ -45,8 +46,9 @@ class ControlRunController:
     @property
     def fault(self) -> str:
         """The faults that the current control leaves out; empty if there is no control."""
-        has_control = self.controls is not None and self.controls.current is not None
-        return list_faults(self._run.sim.fault_log.periods[-1].faults) if has_control else ""
+        if self.controls is None or self.controls.current is None:
+            return ""
+        return list_faults([selectors_in_words(fault) for fault in self._run.sim.fault_log.periods[-1].faults])
 
     def add_to(self, frame: Frame) -> Frame:
         """Return `frame` with what is known about the controls, and request idle time for the rest."""
