@@ -70,7 +70,9 @@ class MetricsPane(Pane):
         self._selected_name = ""  # empty until the user selects a metric, although a cursor is always drawn
         self._user_chose_view = False
         self._recovery_view: RecoveryView | None = None
-        self._chosen_for_fault: tuple[int, bool] | None = None  # a fault's time, and whether the user wants its chart
+        self.wants_fault_chart: bool | None = None
+        """Whether the user has chosen or left the chart of the latest fault. The next fault resets it to None."""
+        self._fault_time: int | None = None  # of the latest chart, in µs
         bodies = self.charts, self.table, self.detail, self.recovery
         super().__init__(*bodies, number=number, views=VIEWS, name=name, id=id, classes=classes)
 
@@ -89,6 +91,10 @@ class MetricsPane(Pane):
     def show(self, metrics: tuple[MetricView, ...], recovery: RecoveryView | None = None) -> None:
         """Draw `metrics`, or the `recovery` from the latest fault."""
         self._metrics, self._recovery_view = metrics, recovery
+        if recovery is not None:
+            if self._fault_time not in (None, recovery.start):
+                self.wants_fault_chart = None
+            self._fault_time = recovery.start
         self._redraw()
 
     def _redraw(self) -> None:
@@ -111,7 +117,7 @@ class MetricsPane(Pane):
     @shown_view.setter
     def shown_view(self, name: str) -> None:
         if self._recovery_view is not None:
-            self._chosen_for_fault = self._recovery_view.start, name == FAULT
+            self.wants_fault_chart = name == FAULT
         if name != FAULT:
             self._user_chose_view = True
             self.view_name = name
@@ -124,11 +130,8 @@ class MetricsPane(Pane):
 
     @property
     def _shows_recovery(self) -> bool:
-        if self._recovery_view is None or not self._has_recovery:
-            return False
-        if self._chosen_for_fault and self._chosen_for_fault[0] == self._recovery_view.start:
-            return self._chosen_for_fault[1]
-        return not (self.prefers_charts or self.filter_summary)
+        is_default = not (self.prefers_charts or self.filter_summary)
+        return self._has_recovery and (is_default if self.wants_fault_chart is None else self.wants_fault_chart)
 
     def pin(self, names: tuple[str, ...]) -> None:
         """Show these metrics first from the next frame on, because a tutorial refers to them."""

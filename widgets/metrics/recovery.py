@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import nan
 from operator import gt
 
 from engine.base.tone import Tone
@@ -23,7 +24,7 @@ DONE_TONE: Tone = "accent"
 GAP_TONE: Tone = "warn"
 DONE_FADE_PERCENT, GAP_FADE_PERCENT = 16, 46  # some themes have one colour for both tones
 GAP_GLYPH, GAP_INK = "▒", f"{GAP_TONE}~{GAP_FADE_PERCENT}/{GAP_TONE}~{GAP_FADE_PERCENT}"
-FAULT_GLYPH, FAULT_INK = "━", "bad/bad~76"
+FAULT_GLYPH, FAULT_INK = "━", "bad/bad~66"
 
 
 class RecoveryChart(CachedDrawing, can_focus=True):
@@ -99,6 +100,8 @@ def _draw_chart(view: RecoveryView, width: int, height: int) -> list[Line]:
     if has_gap := any(map(gt, upper, lower)):
         area.fill(upper, GAP_TONE, fade=GAP_FADE_PERCENT)
         area.hatch(GAP_GLYPH)
+        least = high / (8 * height)  # a cell has one colour, and the gap matters more than the line at zero
+        lower = tuple([nan if low < least <= up - low else low for low, up in zip(lower, upper, strict=True)])
     area.fill(lower, "dim" if view.is_backlog else DONE_TONE, fade=DONE_FADE_PERCENT)
 
     sheet = Sheet(width, height + 1)
@@ -125,9 +128,9 @@ def _draw_axis(sheet: Sheet, view: RecoveryView, columns: int) -> None:
     labels = list(map(clean, view.fault_labels))
     label = first_fitting([f" {label} " for label in labels], columns, clip(labels[-1], columns))
     if cells(label) <= length:
-        sheet.put_text((length - cells(label)) // 2, y, label, "bad")
+        sheet.put_text((length - cells(label)) // 2, y, label, "plain")
     else:
-        sheet.put_text(length if length + cells(label) <= columns else 0, y, label, "bad")
+        sheet.put_text(length if length + cells(label) <= columns else 0, y, label, "plain")
 
 
 def _draw_values(view: RecoveryView, width: int) -> list[Line]:

@@ -156,7 +156,8 @@ class HeadlessScreen:
         apply_view(screen, view)
         await self.wait_for_layout()
         if (pane != "metrics" or metrics.zoomed) and view.metrics_view not in ("", metrics.view_name):
-            metrics.action_next_view()
+            metrics.shown_view = view.metrics_view
+        metrics.wants_fault_chart = view.wants_fault_chart
 
     async def show_only(self, number: int) -> None:
         """Fill the screen below the status line with the pane `number`, and remove all key hints."""

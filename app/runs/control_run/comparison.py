@@ -31,7 +31,7 @@ class RunAndControl(TwoBranches):
 
     def _continue_search(self) -> None:
         period = self.control.period
-        self.shared_prefix = SharedPrefix(period.events, period.start.time, list_faults(self._faults), "not given")
+        self.shared_prefix = SharedPrefix(period.events, period.start.time, list_faults(self._faults))
 
     @property
     def can_advance(self) -> bool:

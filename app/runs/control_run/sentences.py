@@ -96,7 +96,8 @@ def describe_recovery(snapshot: RecoverySnapshot) -> Texts:
 def summarize(snapshot: RecoverySnapshot) -> str:
     """Return the whole sentence with the name of the fault, for Events and `analyze`."""
     whole = describe_recovery(snapshot)[0]
-    return whole if snapshot.fault in whole else f"After {snapshot.fault}: {whole[0].lower()}{whole[1:]}"
+    start = "After" if snapshot.time >= snapshot.period.repaired else "During"
+    return whole if snapshot.fault in whole else f"{start} {snapshot.fault}: {whole[0].lower()}{whole[1:]}"
 
 
 def format_span(duration: int) -> str:
@@ -173,6 +174,7 @@ def _missed(snapshot: RecoverySnapshot) -> Texts:
         f"{harm}; {end}; {missing}",
         f"{short}; {end}; {missing}",
         f"{short}; back to normal; {gap:,} missing",
+        f"{brief}; normal again; {gap:,} missing",
         f"{brief}; {gap:,} missing",
     )
 
@@ -184,6 +186,7 @@ def _steady(snapshot: RecoverySnapshot) -> Texts:
         f"{harm}; {pace}; still {_gap(snapshot)} {then}",
         f"{short}; {pace}; still {gap} {then}",
         f"{short}; normal pace; {gap}",
+        f"{brief}; normal pace; {gap}",
         f"{brief}; {gap}",
     )
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from app.runs.control_run.verdicts import Effect, Verdict, format_seconds
+from engine.base.commands.in_words import selectors_in_words
 from engine.base.plural import plural
 from engine.base.tone import Tone
 
@@ -93,7 +94,8 @@ def _list_effects(effects: Sequence[Effect], after_less_work: str) -> str:
 
 def list_faults(faults: Sequence[str]) -> str:
     """List the commands in quotes. One that was repeated appears once, with its count."""
-    counts = {_with_ranges(fault): faults.count(fault) for fault in list(dict.fromkeys(faults))[:MAX_LISTED_FAULTS]}
+    listed = list(dict.fromkeys(faults))[:MAX_LISTED_FAULTS]
+    counts = {selectors_in_words(_with_ranges(fault)): faults.count(fault) for fault in listed}
     names = [f"“{fault}”" + (f" ({count:,} times)" if count > 1 else "") for fault, count in counts.items()]
     if rest := len(faults) - sum(counts.values()):
         names.append(plural(rest, "more fault"))

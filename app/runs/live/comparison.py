@@ -58,7 +58,7 @@ class SharedPrefix(NamedTuple):
 
     `left` and `right` describe each branch's first different event. If one branch ends before they diverge, `moment` is
     NEVER and `left` describes that end. If the search has only reached the time `compared`, `moment` is NEVER and both
-    texts are empty.
+    texts are empty. A control run only lacks a fault, so its `right` is empty.
     """
 
     events: int
@@ -73,17 +73,14 @@ class SharedPrefix(NamedTuple):
         return self.moment == NEVER and not self.left
 
     def describe(self, labels: Sequence[str]) -> tuple[str, ...]:
-        """Describe the divergence in three sentences, or its absence in one. `labels` name the branches."""
+        """Describe the divergence in up to three sentences, or its absence in one. `labels` name the branches."""
         agreement = f"No divergence in {describe_agreement(self.events)}"
         if self.is_open:
             return (f"{agreement}, up to {format_duration(self.compared)}. P searches further.",)
         if self.moment == NEVER:
             return (f"{agreement} before {self.left}.",)
-        return (
-            f"Diverged at {format_duration(self.moment)}, after {self.events:,} shared events.",
-            f"{labels[0]}: {self.left}",
-            f"{labels[1]}: {self.right}",
-        )
+        sides = [f"{label}: {event}" for label, event in zip(labels, (self.left, self.right), strict=True) if event]
+        return f"Diverged at {format_duration(self.moment)}, after {self.events:,} shared events.", *sides
 
     def describe_in_one_line(self, labels: Sequence[str], width: int) -> str:
         """Describe the divergence in one line of at most `width` characters, shortening the longer side first."""
@@ -101,6 +98,8 @@ class SharedPrefix(NamedTuple):
         if width < len(head) + MIN_DETAIL_WIDTH:
             head = f"Diverged at {format_duration(self.moment)}."
             sides = [side.removeprefix("branch ") for side in sides]
+        if len(sides) == 1:
+            return abbreviate(f"{head[:-1]} · {sides[0]}", width)
         room = width - len(f"{head[:-1]} · ") - len(" | ")
         first = max(room // 2, room - len(sides[1]))
         one = abbreviate(sides[0], first)

@@ -58,12 +58,13 @@ def picture_lines(file):
     [
         ("pbft", ["full_stop", "c", "down", "c", "comma"]),
         ("pbft", DELIVERIES),
+        pytest.param("pbft", ["c", *["full_stop"] * 3, "4", "v"], marks=pytest.mark.slow),
         pytest.param("pbft", ["3", "v", "v", "v", "slash", *"commit", "enter", "4", "v"], marks=pytest.mark.slow),
         pytest.param("gossip", ["5", "slash", *"a-0", "enter", "z", "full_stop"], marks=pytest.mark.slow),
         pytest.param("gossip", ["2", "down", "w", "5", "v"], marks=pytest.mark.slow),
         pytest.param("finality", ["1", "1", "full_stop"], marks=pytest.mark.slow),
     ],
-    ids=["rewind", "deliveries", "filter", "zoom", "findings", "side"],
+    ids=["rewind", "deliveries", "table after a fault", "filter", "zoom", "findings", "side"],
 )
 def test_a_picture_has_the_text_of_the_screen(scenario, keys, exports):
     async def use_the_screen():
