@@ -55,7 +55,7 @@ def draw_recovery(view: RecoveryView, width: int, height: int) -> list[Line]:
     spare = height - 2 - MIN_CHART_HEIGHT
     sentence_height, title_height = 1 + (spare >= 1), int(spare >= 2)
     room = height - sentence_height - title_height - 1
-    values_height = min(1 + MAX_VALUES, room - ROOMY_CHART_HEIGHT) if view.values else 0
+    values_height = min(1 + MAX_VALUES, room - ROOMY_CHART_HEIGHT) if view.values is not None else 0
     values_height = values_height if values_height > 1 else 0
     ink = "title" if view.tone == "plain" else f"{text_ink(view.tone)}!"
     lines: list[Line] = [[(text, ink)] for text in _sentence_lines(view.sentences, width, sentence_height)]
@@ -91,7 +91,8 @@ def _draw_chart(view: RecoveryView, width: int, height: int) -> list[Line]:
     ends = [(round(view.own[-1]), OWN_LABEL, f"{GAP_TONE if view.is_backlog else DONE_TONE}!")]
     if view.normal:
         ends.append((round(view.normal[-1]), view.normal_label, "title"))
-    digits = max([2, *[len(f"{value:,}") for value, _, _ in ends]])
+    sign = "" if view.is_backlog else "+"  # the work counts from the fault, unlike the totals in other panes
+    digits = max([2, *[len(f"{value:{sign},}") for value, _, _ in ends]])
     columns = max(1, width - 2 - digits - len(OWN_LABEL))
     plot = Sheet(columns, height)
     high = max(MIN_SCALE, *view.own, *view.normal)
@@ -109,7 +110,7 @@ def _draw_chart(view: RecoveryView, width: int, height: int) -> list[Line]:
     y = -1
     for index, (value, label, ink) in enumerate(sorted(ends, key=lambda end: -end[0])):
         y = min(max(y + 1, area.row_of(value)), height - len(ends) + index)
-        sheet.put(columns + 1, y, f"{value:>{digits},}", ink)
+        sheet.put(columns + 1, y, f"{value:>{sign}{digits},}", ink)
         sheet.put(columns + 2 + digits, y, label, "dim")
     free_rows = [y for y in range(height) if sheet.is_free(columns + 1, y, digits)]
     if has_gap and free_rows and not view.is_backlog:  # a backlog has the colour of its label
@@ -135,6 +136,8 @@ def _draw_axis(sheet: Sheet, view: RecoveryView, columns: int) -> None:
 
 def _draw_values(view: RecoveryView, width: int) -> list[Line]:
     """Return the values in two headed columns."""
+    if not view.values:
+        return []
     heading = ComparedValue("since the fault", OWN_LABEL, view.normal_label, is_much_worse=False)
     rows = heading, *view.values
     own_width, normal_width = 2 + max([cells(row.own) for row in rows]), 2 + max([cells(row.normal) for row in rows])

@@ -41,7 +41,7 @@ def recovery_view(sim: Simulation, snapshot: RecoverySnapshot, control: Simulati
         )
     else:
         spans = (f"since {snapshot.fault} at {format_moment(start)}", f"since {snapshot.fault}")
-    values: tuple[ComparedValue, ...] = ()
+    values: tuple[ComparedValue, ...] | None = None
     if control is not None and not snapshot.luck:
         totals = totals_of(sim, start), totals_of(control, start)
         values = tuple(_compare(period.before, *totals, has_waiting=not is_backlog))
@@ -94,8 +94,8 @@ def _compare(before: RunTotals, run: RunTotals, control: RunTotals, *, has_waiti
         own, normal = own_harms[noun, verb], normal_harms[noun, verb]
         is_much_worse = is_beyond_chance(own, normal) or not normal
         yield ComparedValue(f"{plural_noun(noun)} {verb}", f"{own:,}", f"{normal:,}", is_much_worse)
-    if has_waiting and run.work.waiting is not None and control.work.waiting is not None:
-        own, normal = run.work.waiting, control.work.waiting
+    own, normal = run.work.waiting or 0, control.work.waiting or 0
+    if has_waiting and own > normal:  # a fault that stops the arrivals would seem to help
         yield ComparedValue("unfinished now", f"{own:,}", f"{normal:,}", own >= max(2 * normal, normal + MIN_BACKLOG))
     own_delay, normal_delay = mean_delay(before, run), mean_delay(before, control)
     if own_delay is not None and normal_delay is not None:

@@ -33,7 +33,7 @@ class RecoveryView(Struct, frozen=True):
         fault_share: The fraction of the chart's time for which the fault was active; 0 if it was over at once.
         fault_labels: The fault and its duration.
         end_label: `now`, or the time at which the comparison ended.
-        values: The harms and the delay since the fault, and the waiting work.
+        values: The harms and the delay since the fault, and the waiting work. None if they are not compared.
     """
 
     start: int
@@ -47,4 +47,4 @@ class RecoveryView(Struct, frozen=True):
     fault_share: float
     fault_labels: tuple[str, ...]
     end_label: str
-    values: tuple[ComparedValue, ...] = ()
+    values: tuple[ComparedValue, ...] | None = None

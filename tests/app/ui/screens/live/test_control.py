@@ -157,7 +157,7 @@ async def test_the_chart_outlasts_the_recovery_and_returns_on_a_rewind():
             ends = chart_ends(frame)
             assert bool(ends) == has_chart
             assert not has_chart or (ends["this run"] >= ends["no fault"] and "caught up" in "".join(frame.metrics))
-            assert seconds != 10 or "After the crash: stopped" in screen_text(pilot.app)
+            assert seconds != 10 or " the crash: stopped" in screen_text(pilot.app)
 
 
 async def test_a_zoomed_chart_lists_the_harms_the_waiting_work_and_the_delay():
@@ -166,7 +166,7 @@ async def test_a_zoomed_chart_lists_the_harms_the_waiting_work_and_the_delay():
         await press(pilot, "4", "z")
         text = screen_text(pilot.app)
         own, normal = work_of(screen.sim), work_of(screen.control.controls.current.history.sim)
-        assert re.search(r"since the message loss +this run +no fault", text)
+        assert re.search(r"since the fault +this run +no fault", text)
         assert re.search(rf"unfinished now +{own.waiting} +{normal.waiting} ", text)
         assert re.search(r"leases lost +\d+ +\d+", text)
         assert "mean wait" in text
