@@ -10,7 +10,8 @@ GUIDE = Guide(
     ),
     main_view=(
         "The main view follows the latest update (`f1`, `f2`, …). It stays on an update that you publish until that "
-        "has reached every agent that it can. The ring shows the agents and their messages or, with more than 20 "
+        "has reached every agent that it can. The coverage in Metrics is that of the same update. "
+        "The ring shows the agents and their messages or, with more than 20 "
         "agents, only the latest infections. The chart "
         "plots coverage against the theoretical curve. Select an agent to see the path that the update took to it, "
         "or click a message to see its content. "
