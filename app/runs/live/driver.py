@@ -28,9 +28,9 @@ from engine.base.errors import CommandError
 from engine.simulation import Simulation
 
 FRAME = 1 / 30  # the default seconds between frames while the run is playing
-SLICE = 0.004  # seconds per slice of idle work, and at max speed while the user is typing
-LONG_SLICE = 0.016  # seconds per slice at max speed otherwise
-PACED_SLICE = 0.008  # seconds per slice at a fixed speed
+SLICE = 0.004  # seconds per slice of idle work, of a seek, or of a run without idle time while the user is typing
+LONG_SLICE = 0.016  # seconds per slice at max speed, or far behind a fixed speed
+PACED_SLICE = 0.008  # seconds per slice at a fixed speed otherwise
 OBSERVER_INTERVAL_S = 0.5  # seconds between calls to the observers
 SLEEP_S = 0.001  # seconds of sleep between slices
 SKIPPED_SLICES_AFTER_KEY = 8  # slices skipped after a key, each at least 1 ms, so that the screen can respond
@@ -202,6 +202,11 @@ class Driver:
     def _is_typing(self) -> bool:
         return self.clock() < self._typing_until
 
+    @property
+    def _wants_long_slice(self) -> bool:
+        """Whether the run needs all the time that it can get, and no key is expected."""
+        return (self.speed is None or self._pace.is_far_behind) and not (self._is_typing or self.is_seeking)
+
     async def run(
         self,
         on_frame: Callable[[], None],
@@ -233,10 +238,10 @@ class Driver:
                 continue
             is_unpaced = self.speed is None or self._seek is not None
             try:
-                if is_unpaced:
-                    self._run_slice(SLICE if self._is_typing or self.is_seeking else LONG_SLICE, is_loop_busy)
-                elif self._pace.lag:
-                    self._run_slice(SLICE if self._is_typing else PACED_SLICE, is_loop_busy)
+                if self._wants_long_slice:
+                    self._run_slice(LONG_SLICE, is_loop_busy)
+                elif is_unpaced or self._pace.lag:
+                    self._run_slice(SLICE if is_unpaced or self._is_typing else PACED_SLICE, is_loop_busy)
                 else:
                     self._run_slice(PACED_SLICE)
             except BaseException as error:  # a slice never awaits, so even a CancelledError is from the scenario
@@ -336,7 +341,7 @@ class Driver:
         if began - self._last_slice > SUSPENSION_GAP_S:
             self._pace.skip_gap(began, self.sim.now)
         target = NEVER if self.speed is None else self._pace.target(began)
-        chunks = CHUNKS_PER_LONG_SLICE if self.speed is None and not self._is_typing else CHUNKS_PER_SLICE
+        chunks = CHUNKS_PER_LONG_SLICE if self._wants_long_slice else CHUNKS_PER_SLICE
         end, chunk_s = began + budget, budget / chunks
         while True:
             before = clock()

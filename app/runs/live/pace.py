@@ -27,6 +27,11 @@ class Pace:
         self.speed_reached: float | None = None
         """The speed in the last measuring period, if the run could not keep up in it."""
 
+    @property
+    def is_far_behind(self) -> bool:
+        """Whether the run lags by more than a few frames explain, so that speed matters more than smooth motion."""
+        return self.lag > FAR_BEHIND_S
+
     def target(self, real: float) -> int:
         """Return the virtual time (µs) that is due at the `real` time."""
         anchor_real, anchor_virtual = self._anchor
@@ -44,7 +49,8 @@ class Pace:
     def allows_frame(self, real: float) -> bool:
         """Return whether a frame may be drawn at the `real` time. A run that is far behind first gets its share."""
         elapsed = real - self._last_frame
-        return self.lag <= FAR_BEHIND_S or self._run_time >= RUN_SHARE_FAR_BEHIND * elapsed or elapsed > MAX_FRAME_GAP_S
+        has_had_share = self._run_time >= RUN_SHARE_FAR_BEHIND * elapsed
+        return not self.is_far_behind or has_had_share or elapsed > MAX_FRAME_GAP_S
 
     def record_frame(self, real: float) -> None:
         """Record that a frame starts at the `real` time."""

@@ -237,7 +237,7 @@ async def test_a_paused_run_stays_paused_after_it_was_covered(world) -> None:
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize(("speed", "budget"), [(None, LONG_SLICE), (4096.0, PACED_SLICE)])
+@pytest.mark.parametrize(("speed", "budget"), [(None, LONG_SLICE), (4096.0, LONG_SLICE), (64.0, PACED_SLICE)])
 async def test_no_slice_takes_longer_than_its_budget_by_much(
     world: Callable[..., World], speed: float | None, budget: float
 ) -> None:
