@@ -71,3 +71,10 @@ async def test_undoing_the_end_of_manual_mode_shows_that_mode():
         assert (screen.driver.paused, screen.panes.messages.view_name) == (True, "pending")
         await press(pilot, "u")
         assert not screen.driver.paused and screen.panes.messages.view_name != "pending"
+
+
+async def test_a_repair_by_a_suggestion_cancels_the_scheduled_one():
+    async with open_live_screen() as (screen, pilot):
+        await choose_action(pilot, "crash a2 for 500s")
+        await press(pilot, "enter", "N")
+        assert not active_faults(screen.sim) and not screen.sim.pending
