@@ -7,12 +7,14 @@ from collections.abc import Sequence
 from engine.base.viewdata.panes import NarrationLine, StoryRole
 from widgets.kit.text import clean, clip_lines, clip_words, format_count, wrap
 
+KEPT_SUMMARIES = 2  # such as the recovery and the failed work; earlier ones are usually out of date
+
 
 def fold(lines: Sequence[NarrationLine], rows: int, width: int) -> dict[int, tuple[str, ...]]:
     """Return the wrapped text of the `lines` that stay in view in `rows` of `width` cells, by their position.
 
     The result is in order. It is empty if no line is a fault, or if all lines since the first fault fit.
-    The fault and the summaries are never left out, so they can need more than `rows`.
+    The fault and the latest summaries are never left out, so they can need more than `rows`.
     """
     start = next((position for position, line in enumerate(lines) if line.role == "fault"), None)
     if start is None or rows < 1:
@@ -21,7 +23,7 @@ def fold(lines: Sequence[NarrationLine], rows: int, width: int) -> dict[int, tup
     if len(story) <= rows and sum([len(_wrapped(lines[position], width)) for position in story]) <= rows:
         return {}
     summaries, essential, others = _by_importance(lines, start)
-    heights = dict.fromkeys([*summaries, essential[0]], 1)
+    heights = dict.fromkeys([*summaries[:KEPT_SUMMARIES], essential[0]], 1)
 
     def grant(position: int, wanted: int) -> None:
         """Give the line at `position` up to `wanted` rows, as far as any are left."""

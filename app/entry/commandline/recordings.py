@@ -317,6 +317,14 @@ def select_single_side(recording: Recording, label: str | None, purpose: str) ->
 @click.option("--events", hidden=True, help="Limit a sequence diagram to these events, for the live screen.")
 @click.option("--theme", hidden=True, help="Draw a picture in this theme, for the live screen.")
 @click.option("--screen", "screen_file", hidden=True, help="Draw a picture with this view, for the live screen.")
+@click.option(
+    "--focus",
+    type=click.Choice(["main", "agents", "messages", "metrics", "events"]),
+    hidden=True,
+    help="Focus this pane in a picture.",
+)
+@click.option("--agent", hidden=True, help="Select this agent in a picture.")
+@click.option("--metric", hidden=True, help="Select this metric in a picture.")
 @click.option("--last-event", type=click.IntRange(0), hidden=True, help="End at this event, for the live screen.")
 @click.option("--branches", metavar="LIST", help="Branches to write as executions of one ShiViz log: all, or 1,3.")
 @side_option
@@ -332,6 +340,9 @@ def export(
     branches: str | None,
     events: str | None,
     screen_file: str | None,
+    focus: str | None,
+    agent: str | None,
+    metric: str | None,
     last_event: int | None,
     side: str | None,
     allow_changed: bool,
@@ -359,6 +370,7 @@ def export(
         parse_branches,
         parse_events,
         parse_size,
+        view_with,
     )
     from app.runs.export.screen_view import read_screen_view
     from app.runs.live.launch import combine_runs
@@ -386,7 +398,7 @@ def export(
         size=None if size is None else parse_size(size),
         branches=None if branches is None else parse_branches(branches, len(recording.runs[side_index].branches)),
         events=None if events is None else parse_events(events),
-        screen=None if screen_file is None else read_screen_view(screen_file),
+        screen=view_with(focus, agent, metric) if screen_file is None else read_screen_view(screen_file),
         **options,
     )
     check_outputs((request.out,), (split_branch_suffix(file)[0],))

@@ -196,3 +196,11 @@ def default_output_path(file: str, format_name: str) -> str:
     path = Path(name)
     stem = path.stem if number == 1 else f"{path.stem}-{number}"
     return str(path.with_name(stem + FORMATS[format_name]))
+
+
+def view_with(focus: str | None, agent: str | None, metric: str | None) -> ScreenView | None:
+    """Return the view with the focus on one of `PANES`, and a selected agent and metric. Return None without any."""
+    if not (focus or agent or metric):
+        return None
+    number = PANES.index(focus) + 1 if focus else 0
+    return ScreenView((number, number, False) if number else None, agent=agent or "", metric=metric or "")
