@@ -42,7 +42,7 @@ class Harm(Struct, frozen=True):
             raise ScenarioError("Harm.count must be a whole number")
 
 
-class Fork(NamedTuple):
+class ChainFork(NamedTuple):
     """A time in which agents followed different branches of a chain.
 
     Attributes:
@@ -88,7 +88,7 @@ class Work(Struct, frozen=True):
         harms: The counts of failed work and of frauds, the worst first, such as `Harm("request", "timed out", 3)`. The
             verdict on a fault compares them.
         delay: The name of the distribution in `sim.meters` that has the seconds for which each unit has waited.
-        forks: The latest forks, as `Fork`, if the work is the blocks of a chain.
+        forks: The latest forks, as `ChainFork`, if the work is the blocks of a chain.
         why_missed: The reason, as a clause, why work that a fault has prevented is not done later.
     """
 
@@ -99,7 +99,7 @@ class Work(Struct, frozen=True):
     longest_gap: float = 0.0
     harms: tuple[Harm, ...] = ()
     delay: str = ""
-    forks: tuple[Fork, ...] = ()
+    forks: tuple[ChainFork, ...] = ()
     why_missed: str = ""
 
     def __post_init__(self) -> None:

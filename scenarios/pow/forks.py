@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.declarations.work import Fork
+from engine.declarations.work import ChainFork
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.pow.chain import BlockRecord
@@ -14,14 +14,14 @@ ENDED_FORKS = "ended forks"  # a table of the latest ones by their start, with t
 REMEMBERED_FORKS = 64
 
 
-def latest_forks(sim: Simulation) -> tuple[Fork, ...]:
+def latest_forks(sim: Simulation) -> tuple[ChainFork, ...]:
     """Return the forks that have ended lately, and the current one if there is one."""
-    forks = [Fork(start, end, depth) for start, (end, depth) in sim.meters.tables.get(ENDED_FORKS, {}).items()]
+    forks = [ChainFork(start, end, depth) for start, (end, depth) in sim.meters.tables.get(ENDED_FORKS, {}).items()]
     if len(trees := competing_trees(sim)) > 1:
         height = fork_height_of(trees) + 1
         first_blocks = {tree.id_at(height): tree.block_at(height) for tree in trees if tree.id_at(height)}
         found = sorted([_found_at(sim, record) for record in first_blocks.values()])
-        forks += [Fork(start) for start in found[1:2]]
+        forks += [ChainFork(start) for start in found[1:2]]
     return tuple(forks)
 
 

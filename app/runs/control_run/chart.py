@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from app.runs.control_run.recovery import MIN_BACKLOG, Phase, Reading
+from app.runs.control_run.recovery import MIN_BACKLOG, PairedReading, Phase
 from app.runs.control_run.sentences import RecoverySnapshot, describe_recovery, format_moment, format_span
 from app.runs.control_run.verdicts import MIN_DELAY_RATIO, is_beyond_chance, mean_delay
 from engine.base.duration import NEVER
@@ -71,7 +71,7 @@ def _fault_labels(snapshot: RecoverySnapshot, *, is_brief: bool) -> tuple[str, .
     return f"{name} lasted {format_span(period.repaired - period.start.time)}", name
 
 
-def _sample(readings: Sequence[Reading], value_of: Callable[[Reading], int]) -> tuple[float, ...]:
+def _sample(readings: Sequence[PairedReading], value_of: Callable[[PairedReading], int]) -> tuple[float, ...]:
     """Return the values at equal intervals from the first to the last of `readings`, with straight lines between."""
     start, span = readings[0].time, readings[-1].time - readings[0].time
     samples: list[float] = []

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_right
 from functools import cached_property
 
-from app.runs.control_run.recovery import Reading, RecoveryTracker
+from app.runs.control_run.recovery import PairedReading, RecoveryTracker
 from app.runs.control_run.run import ControlRun
 from app.runs.control_run.sentences import RecoverySnapshot
 from app.runs.control_run.verdicts import Pair, Verdict, judge
@@ -124,7 +124,7 @@ class ControlRuns:
         control = self._control_of(period)
         if control.position != self._log.present() or control.problem or not (normal := work_of(control.history.sim)):
             return None
-        reading = Reading(sim.now, point_of(sim.events, work), point_of(control.history.sim.events, normal))
+        reading = PairedReading(sim.now, point_of(sim.events, work), point_of(control.history.sim.events, normal))
         if self._ends_here or self._is_run_over():
             return RecoverySnapshot(
                 period, states, tracker.advance(states, reading, period, work.forks), work, self._luck
@@ -259,7 +259,7 @@ class ControlRuns:
             return True
         work, control_trail = work_of(self.sim), control.history.sim.fault_log.trail
         while (time := tracker.next_time) < stop and len(tracker.states) <= MAX_STEPS:
-            reading = Reading(time, log.trail.at(time) or tracker.first, control_trail.at(time) or tracker.first)
+            reading = PairedReading(time, log.trail.at(time) or tracker.first, control_trail.at(time) or tracker.first)
             tracker.add(reading, period, work.forks if work else ())
         return True
 

@@ -14,7 +14,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.base.duration import NEVER, SECOND
-from engine.declarations.work import Fork, Work
+from engine.declarations.work import ChainFork, Work
 from engine.runtime.observers.fault_log import FaultPeriod
 from engine.runtime.observers.meters import RATE_BUCKETS
 from engine.runtime.observers.work_trail import NO_QUEUE, WorkPoint, point_of
@@ -42,7 +42,7 @@ class Phase(Enum):
     """The backlog is gone."""
 
 
-class Reading(NamedTuple):
+class PairedReading(NamedTuple):
     """The work of the run and of its control at `time` (µs)."""
 
     time: int
@@ -79,7 +79,7 @@ class Recovery(Struct, frozen=True):
         is_final: Whether the comparison is over. The runs would drift apart by luck from here on.
     """
 
-    reading: Reading
+    reading: PairedReading
     done_at: int
     normal_done_at: int
     began: int
@@ -109,7 +109,7 @@ class RecoveryTracker:
         self._longest_gap = round(work.longest_gap * SECOND)
         self.first = first = point_of(period.events, work)
         self._first_step = start // step
-        self.states = [Recovery(Reading(start, first, first), start, start, start)]
+        self.states = [Recovery(PairedReading(start, first, first), start, start, start)]
         self.milestones: list[Recovery] = []
         """The states in which the run has recovered while the fault remained, and the final one."""
 
@@ -122,7 +122,7 @@ class RecoveryTracker:
         """Return the states that precede `time` (µs), and at least the first."""
         return self.states[: 1 + time // self.step - self._first_step]
 
-    def add(self, reading: Reading, period: FaultPeriod, forks: tuple[Fork, ...]) -> None:
+    def add(self, reading: PairedReading, period: FaultPeriod, forks: tuple[ChainFork, ...]) -> None:
         """Append the state at `reading`, which is that of `next_time`."""
         last, state = self.states[-1], self.advance(self.states, reading, period, forks)
         self.states.append(state)
@@ -131,7 +131,7 @@ class RecoveryTracker:
         if has_recovered or (state.is_final and not is_told):
             self.milestones.append(state)
 
-    def preview(self, earlier: list[Recovery], reading: Reading) -> Recovery:
+    def preview(self, earlier: list[Recovery], reading: PairedReading) -> Recovery:
         """Return the last of the `earlier` states with a `reading` from before the next one is due.
 
         The counts are those of `reading`. Only an outage can end in it, since the next reading is certain to agree.
@@ -141,7 +141,7 @@ class RecoveryTracker:
         return replace(state, reading=reading, most_waiting=max(state.most_waiting, waiting))
 
     def advance(
-        self, earlier: list[Recovery], reading: Reading, period: FaultPeriod, forks: tuple[Fork, ...]
+        self, earlier: list[Recovery], reading: PairedReading, period: FaultPeriod, forks: tuple[ChainFork, ...]
     ) -> Recovery:
         """Return the state at `reading`, which follows the `earlier` ones."""
         state = self._follow_pauses(earlier, reading)
@@ -161,7 +161,7 @@ class RecoveryTracker:
     def _time_of(self, index: int) -> int:
         return (self._first_step + index) * self.step - 1
 
-    def _follow_pauses(self, earlier: list[Recovery], reading: Reading) -> Recovery:
+    def _follow_pauses(self, earlier: list[Recovery], reading: PairedReading) -> Recovery:
         """Return the last state with `reading`, and with the pauses that it ends."""
         last, now = earlier[-1], reading.time
         state = replace(last, reading=reading, worst=max(last.worst, reading.gap))
@@ -228,7 +228,7 @@ class RecoveryTracker:
         return state
 
 
-def is_forked(forks: tuple[Fork, ...], period: FaultPeriod, time: int) -> bool:
+def is_forked(forks: tuple[ChainFork, ...], period: FaultPeriod, time: int) -> bool:
     """Return whether a fork that began before the repair of `period` lasts at `time` (µs)."""
     return any(fork.start <= min(time, period.repaired) and (fork.end is None or fork.end > time) for fork in forks)
 
@@ -246,12 +246,12 @@ def _is_overdue(earlier: list[Recovery], done: int) -> bool:
     return step_ago.normal.done - done >= NOTICEABLE or window_ago.normal.done > done
 
 
-def _has_extra_load(reading: Reading) -> bool:
+def _has_extra_load(reading: PairedReading) -> bool:
     """Return whether work piles up although the run does no less than the control."""
     return reading.gap <= 0 and reading.backlog >= MIN_BACKLOG
 
 
-def _is_steady(readings: list[Reading]) -> bool:
+def _is_steady(readings: list[PairedReading]) -> bool:
     """Return whether the run has worked at the control's pace throughout `readings`, and has no backlog left."""
     first, last, gaps = readings[0], readings[-1], [reading.gap for reading in readings]
     done = last.own.done - first.own.done

@@ -10,7 +10,7 @@ from app.runs.control_run.wording import name_faults
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.tone import Tone
-from engine.declarations.work import Fork, Work
+from engine.declarations.work import ChainFork, Work
 from engine.runtime.observers.fault_log import FaultPeriod
 from engine.views.headline import format_stall_duration
 
@@ -63,7 +63,7 @@ class RecoverySnapshot(NamedTuple):
         return is_forked(self.work.forks, self.period, self.time)
 
     @property
-    def ended_forks(self) -> list[Fork]:
+    def ended_forks(self) -> list[ChainFork]:
         """The forks that the fault can have caused, and that are over. A brief one during the fault may be luck."""
         start, repaired = self.period.start.time, self.period.repaired
         return [

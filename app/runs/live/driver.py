@@ -15,7 +15,7 @@ from typing import NamedTuple
 import anyio
 
 from app.runs.live.choice_pacer import ChoicePacer
-from app.runs.live.pace import Pace
+from app.runs.live.pace import PaceKeeper
 from app.runs.live.runs import Runs
 from app.runs.live.undo import UndoLog
 from app.runs.rewinding.branches import Branch
@@ -572,7 +572,7 @@ class Driver:
 
     def _restart_pace(self) -> None:
         """Count virtual time from the present moment. Max speed has no schedule, and never uses this one."""
-        self._pace = Pace(self.speed or MAX_SPEED, self.clock(), self.sim.now)
+        self._pace = PaceKeeper(self.speed or MAX_SPEED, self.clock(), self.sim.now)
 
     def _restart_measurements(self) -> None:
         """Leave the time until now, in which the run may have stood still, out of its pace and its event rate."""

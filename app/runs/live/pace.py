@@ -12,7 +12,7 @@ MEASURING_PERIOD_S = 1.0
 KEPT_PACE = 0.95  # a run that reaches this share of its speed counts as keeping up
 
 
-class Pace:
+class PaceKeeper:
     """A run's schedule at `speed` virtual seconds per real second, from the `real` (s) and `virtual` (µs) time."""
 
     def __init__(self, speed: float, real: float, virtual: int) -> None:

@@ -93,7 +93,7 @@ class ControlRunController:
             self.recovery = None
         elif with_chart:
             control = None if snapshot.recovery.is_final else controls.current
-            self.recovery = recovery_view(sim, snapshot, control and control.history.sim)
+            self.recovery = recovery_view(sim, snapshot, None if control is None else control.history.sim)
 
     def work(self, seconds: float) -> bool:
         """Continue the control runs for about `seconds`. Return True if work remains."""
