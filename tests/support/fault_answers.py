@@ -7,6 +7,7 @@ from app.runs.control_run.lines import verdict_headlines, with_costs
 from app.runs.live.command_trial import CommandTrial
 from app.runs.live.driver import Driver
 from app.runs.live.launch import launch_runs
+from app.runs.live.query import Query
 from app.runs.live.side_by_side_frames import SidesFramer
 from app.ui.screens.live.command_entries import CommandEntries
 from engine.base.commands.grammar import parse
@@ -92,7 +93,7 @@ class Demo:
         run = Mock(driver=self.driver, sim=self.sim, sims=self.sims, scenario=self.runs.scenario)
         run.agent_name = self.sim.name_of
         listed = CommandEntries(host, run, commands, Mock(), 0)
-        for entry in (*listed.repairs(0, ""), *listed.about(0, is_named=False), *listed.general()):
+        for entry in listed.entries(Query()):
             if entry.action is None and not entry.help.startswith("Not possible"):
                 entry.run()
         return given

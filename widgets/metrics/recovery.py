@@ -93,7 +93,7 @@ def _draw_chart(view: RecoveryView, width: int, height: int) -> list[Line]:
         ends.append((round(view.normal[-1]), view.normal_label, "title"))
     sign = "" if view.is_backlog else "+"  # the work counts from the fault, unlike the totals in other panes
     digits = max([2, *[len(f"{value:{sign},}") for value, _, _ in ends]])
-    columns = max(1, width - 2 - digits - len(OWN_LABEL))
+    columns = max(1, width - 2 - digits - max([len(label) for _, label, _ in ends]))
     plot = Sheet(columns, height)
     high = max(MIN_SCALE, *view.own, *view.normal)
     area = Area(plot, 0, 0, high)

@@ -52,7 +52,7 @@ def recovery_view(sim: Simulation, snapshot: RecoverySnapshot, control: Simulati
         titles=(*[f"{subject} {span}" for span in spans], subject),
         own=own,
         normal=() if snapshot.luck else normal,
-        normal_label=NO_FAULT if len(sim.fault_log.periods) == 1 else WITHOUT,
+        normal_label=NO_FAULT if len(sim.fault_log.periods) == 1 else f"{WITHOUT} it",
         is_backlog=is_backlog,
         fault_share=0.0 if is_brief else min(1.0, (period.repaired - start) / max(1, span)),
         fault_labels=_fault_labels(snapshot, is_brief=is_brief),
@@ -72,7 +72,7 @@ def _fault_labels(snapshot: RecoverySnapshot, *, is_brief: bool) -> tuple[str, .
 
 
 def _sample(readings: Sequence[PairedReading], value_of: Callable[[PairedReading], int]) -> tuple[float, ...]:
-    """Return the values at equal intervals from the first to the last of `readings`, with straight lines between."""
+    """Return whole values at equal intervals from the first to the last of `readings`, interpolated between them."""
     start, span = readings[0].time, readings[-1].time - readings[0].time
     samples: list[float] = []
     index = 1
@@ -81,7 +81,7 @@ def _sample(readings: Sequence[PairedReading], value_of: Callable[[PairedReading
             index += 1
         before, after = readings[index - 1], readings[index]
         share = (time - before.time) / max(1, after.time - before.time)
-        samples.append(value_of(before) + share * (value_of(after) - value_of(before)))
+        samples.append(int(value_of(before) + share * (value_of(after) - value_of(before))))
     return (*samples, value_of(readings[-1]))
 
 

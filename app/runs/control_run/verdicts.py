@@ -168,7 +168,7 @@ class _Comparison:
                 yield Effect(kind, subject, f"{plural(count + max(usual, 0), harm.noun)} {harm.verb}{suffix}", count)
             late = own[key] - own_at_repair[key]
             if harm.origins is not None and late - (normal[key] - normal_at_repair[key]) >= MIN_LATE_HARM:
-                yield Effect(kind, LATE + subject, f"{plural(late, harm.noun)} {harm.verb} afterwards", late)
+                yield Effect(kind, LATE + subject, f"{plural(late, harm.noun)} {harm.verb} afterwards in total", late)
 
     def _stall(self, run: Assessment, control: RunTotals) -> Iterator[Effect]:
         now = run.moment.time

@@ -82,7 +82,9 @@ def _costs(verdict: Verdict) -> Iterator[str]:
     else:
         after = verdict.resumed_after
         resumed = "" if after is None else f"resumed within {format_seconds(after)}"
-        span = "" if verdict.compared_for is None else f" in the first {format_seconds(verdict.compared_for)}"
+        span = " by the repair" if verdict.is_repaired else ""
+        if verdict.compared_for is not None:
+            span = f" in the first {format_seconds(verdict.compared_for)}"
         span += verdict.luck and f" (includes {verdict.luck} luck)"
         yield _list_effects(verdict.effects, span) + (resumed and f"; work {resumed} of the repair")
         yield from [_list_effects(verdict.effects[:count], span) for count in range(len(verdict.effects), 0, -1)]

@@ -166,13 +166,19 @@ def _selector(names: Sequence[str]) -> Selector:
     return Selector(tuple([SelectorTerm(name) for name in names]))
 
 
-def _link_selectors(pairs: Collection[Pair], everyone: Sequence[str]) -> Iterator[LinkSelector]:
-    """Yield a few selectors that together name exactly the links `pairs`."""
+def _link_selectors(pairs: Collection[Pair], everyone: Sequence[str]) -> list[LinkSelector]:
+    """Return a few selectors that together name exactly the links `pairs`."""
     targets_of: dict[str, set[str]] = defaultdict(set)
     for source, target in pairs:
         targets_of[source].add(target)
     with_self = {source: targets | {source} for source, targets in targets_of.items()}  # no agent has a link to itself
-    blocks = min(_blocks(targets_of), _blocks(with_self), key=len)
+    return min([list(_selectors_of(_blocks(one), everyone)) for one in (targets_of, with_self)], key=len)
+
+
+def _selectors_of(
+    blocks: list[tuple[frozenset[str], frozenset[str]]], everyone: Sequence[str]
+) -> Iterator[LinkSelector]:
+    """Yield a selector for each of the `blocks`, or for two that mirror each other."""
     while blocks:
         sources, targets = blocks.pop(0)
         if is_both_ways := (targets, sources) in blocks:

@@ -29,7 +29,7 @@ def done(name, seed, script, seconds):
 def test_an_outage_costs_its_stall_and_the_work_up_to_the_repair():
     outage = "at 2s crash r1,r2; at 6s restart *"
     missing = done("pbft", 1, "", 6) - done("pbft", 1, outage, 6)
-    cost = f"Cost of “crash r1,r2”: stalled for 4 s; {missing} requests fewer"
+    cost = f"Cost of “crash r1,r2”: stalled for 4 s; {missing} requests fewer by the repair"
     so_far, at_repair, resumed = verdicts_of("pbft", 1, outage, 16)
     assert (so_far["time"], so_far["text"].partition(":")[0]) == (5, "Cost of “crash r1,r2” so far")
     assert (at_repair["time"], at_repair["text"]) == (6, cost)
@@ -77,7 +77,7 @@ def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
     *_, at_repair, later = verdicts_of("pow", 3, script, 204)
     assert (at_repair["time"], kinds(at_repair), kinds(later)) == (179, ["less work"], ["failed work", "less work"])
     depth = history_of("pow", 3, script, 204).sim.metrics()["max_reorg_depth"]
-    assert later["effects"][0]["text"] == f"{depth} blocks reverted afterwards"
+    assert later["effects"][0]["text"] == f"{depth} blocks reverted afterwards in total"
     assert later["effects"][1] == at_repair["effects"][0]
 
 
@@ -148,7 +148,7 @@ def test_names_are_shortened_first_and_the_worst_effect_goes_last():
     verdict = Verdict(0, 0, ("crash r1", "loss 5%", "crash r1"), True, effects)
     assert describe(verdict).startswith("Cost of “crash r1” (2 times) and “loss 5%”: stalled for 4 s; 11 requests")
     assert describe_at_several_lengths(verdict) == (
-        "Cost of the 3 faults: stalled for 4 s; 11 requests fewer",
+        "Cost of the 3 faults: stalled for 4 s; 11 requests fewer by the repair",
         "Cost of the 3 faults: stalled for 4 s",
         "Cost: stalled for 4 s",
     )
