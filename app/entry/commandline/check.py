@@ -34,6 +34,8 @@ from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.authoring.validation import errors_attributed_to
 from engine.declarations.compliance.derivation import protocol_of
 from engine.declarations.decorators import Experiment, InvariantSpec
+from engine.declarations.down_limits import ANY_ROLE, max_down_by_role
+from engine.declarations.fault_model import is_exempt, unsafe_combinations
 from engine.declarations.params import specs
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TARGET
@@ -373,7 +375,8 @@ def _run_with_random_faults(
 ) -> Iterator[tuple[Simulation, list[str]]]:
     """Inject random `faults` into a few runs, and yield each run with its script.
 
-    A run stops at its first exception. Views are built along the way, so that their code is tested too.
+    The faults that the scenario declares `unsafe` are skipped. A run stops at its first exception. Views are built
+    along the way, so that their code is tested too.
     """
     modes = [mode_spec.name for mode_spec in subject.kind.misbehaviours] or ["honest"]
     examples = [spec.example for spec in subject.kind.commands] or ["heal"]
@@ -383,13 +386,14 @@ def _run_with_random_faults(
         script = []
         framer = Framer(sim)
         skipped = JOIN if joins_empty_role(sim) else None
+        has_fault_model = not _is_built_in(subject.kind)  # a built-in scenario must survive every key
         for _ in range(FAULTS_PER_RUN):
             sim.run(events=MAX_EVENTS // FAULTS_PER_RUN)
-            agent = sim.names[rng.choice(sim.present())]
+            agent = rng.choice(sim.present())
             mode = rng.choice(modes)
             example = rng.choice(examples)
-            text = rng.choice(faults).format(agent=agent, mode=mode, scenario_command=example)
-            if text == skipped:
+            text = rng.choice(faults).format(agent=sim.names[agent], mode=mode, scenario_command=example)
+            if text == skipped or (has_fault_model and _is_unsafe(sim, text.split()[0], agent)):
                 continue
             try:
                 sim.apply(text)
@@ -400,6 +404,18 @@ def _run_with_random_faults(
             if sim.failures:
                 break
         yield sim, script
+
+
+def _is_unsafe(sim: Simulation, kind: str, agent: int) -> bool:
+    """Return whether the scenario's `unsafe` excludes a fault of this `kind` for `agent`, in the current state."""
+    scenario, roles = type(sim.scenario), sim.lifecycle.roles
+    if any(kind in unsafe.kinds and unsafe.applies_to(sim.params) for unsafe in unsafe_combinations(scenario)):
+        return True
+    if is_exempt(scenario, roles[agent], kind):
+        return True
+    down = [roles[one] for one in sim.present() if one == agent or sim.lifecycle.is_down(one)]
+    limits = max_down_by_role(scenario, sim.params, None) if kind == "crash" else {}
+    return any((len(down) if role == ANY_ROLE else down.count(role)) > limit for role, limit in limits.items())
 
 
 def check_invariant_triggers(subject: Subject) -> Problem | None:

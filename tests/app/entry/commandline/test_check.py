@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 
 import pytest
@@ -11,6 +12,7 @@ from app.entry.commandline import check
 from app.entry.commandline.check import CHECKS, Check, Subject
 from app.entry.commandline.cli import main
 from scenarios.registry import find
+from swarmscope import Agent, Role, Scenario
 from tests.support.endless_loop import ENDLESS_LOOP
 from tests.support.spawning import Delegation
 
@@ -163,3 +165,35 @@ def test_no_agent_joins_a_role_that_starts_with_none(monkeypatch: pytest.MonkeyP
     assert check.check_faults(Subject("spawning", Delegation, {})) is None
     monkeypatch.setattr(check, "joins_empty_role", lambda sim: False)
     assert check.check_faults(Subject("spawning", Delegation, {})) is not None
+
+
+class Head(Agent):
+    pass
+
+
+class Member(Agent):
+    pass
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("unsafe", "excluded", "kept"),
+    [
+        (("leave",), "leave", "join"),
+        (("join", "skew"), "join|skew", "leave"),
+        (("crash role:head",), "crash head", "crash m"),
+        (("down>0 role:member",), "crash m", "crash head"),
+        (("freeze loss=0",), "freeze", "crash"),
+        (("freeze loss=0.5", "slow"), "slow", "freeze"),
+    ],
+)
+def test_the_faults_that_a_scenario_excludes_are_not_injected(monkeypatch, unsafe, excluded, kept):
+    class Group(Scenario):
+        name, title = "group", "Group"
+        roles = (Role("head", Head, 1), Role("m{}", Member, 2))
+
+    monkeypatch.setattr(Group, "unsafe", unsafe)
+    monkeypatch.setattr(check, "FAULT_RUNS", 6)
+    runs = check._run_with_random_faults(Subject("group", Group, {}))
+    faults = "\n".join(line for _, script in runs for line in script)
+    assert re.search(kept, faults) and not re.search(excluded, faults)
