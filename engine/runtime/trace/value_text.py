@@ -20,7 +20,7 @@ from engine.declarations.authoring.overrides import member_in
 from engine.declarations.describe import NAMES, kind_of_type
 from engine.declarations.display import AgentDisplay, Field, Format
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.messages import Wrapped
+from engine.declarations.messages import Message, Wrapped
 from engine.declarations.notes import agent_id_fields
 from engine.declarations.params import NetworkParams
 from engine.protocols.quorums import Votes
@@ -185,12 +185,17 @@ class ValueFormatter(Struct, frozen=True):
         return f"[{text}]" if is_embedded and (" " in text or text.replace(",", "").isdigit()) else text
 
     def _record_text(self, value: Any, fields: Iterable[tuple[str, Any]]) -> str:
-        """Return the name of a record if it has one, or else its first fields that are not empty."""
-        names = (getattr(value, name, None) for name in NAMES)
+        """Return the name of a record if it has one, or else its first fields that are not empty.
+
+        A message has no name: its `key` or `id` says only what it is about. It shows all its fields.
+        """
+        is_message = isinstance(value, Message)
+        names = (getattr(value, name, None) for name in NAMES if not is_message)
         if name := next((name for name in names if isinstance(name, str)), ""):
             return self.text(name)
         shown = [(name, one) for name, one in fields if is_shown(name, one) and not is_empty(one)]
-        texts = [f"{name} {self.text(one, self.format_in(value, name))}" for name, one in shown[: self._max_listed]]
+        shown = shown if is_message else shown[: self._max_listed]
+        texts = [f"{name} {self.text(one, self.format_in(value, name))}" for name, one in shown]
         return f"({', '.join(texts)})" if texts else kind_of_type(type(value))
 
     def format_in(self, record: Any, name: str) -> str:

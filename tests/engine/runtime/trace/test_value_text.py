@@ -1,10 +1,12 @@
 """Values as one line of text."""
 
 import math
+from dataclasses import dataclass
 
 import pytest
 
 from engine.base.duration import NEVER
+from engine.declarations.messages import Message
 from engine.protocols.ledger import address_of
 from engine.protocols.signing import public_key, secret_key
 from engine.runtime.trace.value_text import ValueFormatter
@@ -52,3 +54,20 @@ def test_a_value_that_contains_itself_is_cut_off():
     value = []
     value.append(value)
     assert FORMATTER.text(value) == "…"
+
+
+def test_a_key_names_a_record_but_not_a_message():
+    @dataclass
+    class Row:
+        key: str
+        value: int
+
+    class Call(Message):
+        number: int
+        action: str
+        key: str
+        value: int
+
+    compact = ValueFormatter(NAMES, is_compact=True)
+    assert compact.text(Row("A1", 5)) == "A1"
+    assert compact.text(Call(3, "put", "A1", 5)) == "(number 3, action put, key A1, value 5)"
