@@ -52,11 +52,11 @@ def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
     """Return the rows of the Metrics pane, with the scenario's labels and in its order.
 
     A metric shows its recent value if it declares one and the run is recorded. A scenario without metrics gets the
-    message counts.
+    message counts. One that records client operations, but has no metric for them, also gets their count.
     """
     scenario = sim.scenario
     if not scenario.metrics and not sim.declared.live_metrics:
-        return _message_counts(sim)
+        return (*_operation_count(sim), *_message_counts(sim))
     measured = declared_by(scenario).measure(sim)
     builder = _RowBuilder(sim, _theories(sim, measured))
     rows = {}
@@ -79,7 +79,17 @@ def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
         )
     labels = declared_by(scenario).metric_labels
     order = dict.fromkeys([*declared_by(scenario).foremost, *labels, *rows])
-    return tuple([replace(rows[name], label=labels.get(name, rows[name].label)) for name in order if name in rows])
+    declared = [replace(rows[name], label=labels.get(name, rows[name].label)) for name in order if name in rows]
+    return (*declared, *_operation_count(sim))
+
+
+def _operation_count(sim: Simulation) -> tuple[MetricView, ...]:
+    """Return a row for the completed operations of the history, unless the scenario counts them or lists its rows."""
+    is_counted = any(spec.counts_operations for spec in sim.scenario.metrics)
+    if not sim.operations.count or is_counted or declared_by(sim.scenario).metric_labels:
+        return ()
+    value, help = format_metric(sim.operations.completed or 0), "client operations that have completed"
+    return (MetricView("client_operations", "operations", value, help=help, cumulative=True),)
 
 
 def _message_counts(sim: Simulation) -> tuple[MetricView, ...]:

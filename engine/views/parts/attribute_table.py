@@ -23,6 +23,7 @@ DEFAULT_WIDTH = 120  # of a main view whose size is unknown
 MARGINS = 7  # columns of the main view that the table cannot use for names and values
 GAP = 2  # columns between two values
 MIN_COLUMN_WIDTH = 10
+EMPTY = "none"  # the text of a value without contents
 WRAP_WIDTH = 36  # an only agent's attribute moves to the next row before it gets fewer columns
 
 Row = tuple[TableCell, ...]
@@ -62,6 +63,7 @@ class AttributeTable:
         """Yield the headings of `role` and a row for each of its agents, unless it has nothing to show.
 
         Declared fields are always shown. A role with one agent has the names beside the values, and may wrap.
+        If the columns of a role do not fit, the empty ones give up their width.
         """
         names = dict.fromkeys(
             item.name
@@ -81,6 +83,9 @@ class AttributeTable:
                 cells = self._value_cell(states[0][0], values[0], _share(line, room), has_names=True)
                 yield TableCell() if number else self._name_cell(states[0][0]), cells
         elif names:
+            if sum(wanted.values()) + GAP * (len(wanted) - 1) > room:
+                empty = [name for name in names if all(one[name](room) == EMPTY for one in values if name in one)]
+                wanted |= {name: max(len(name), len(EMPTY)) for name in empty}
             widths = _share(wanted, room)
             headings = "".join([shorten(name, width).ljust(width + GAP) for name, width in widths.items()])
             yield TableCell(((role, "dim"),)), TableCell(((headings.rstrip(), "dim"),))

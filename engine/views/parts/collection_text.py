@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from enum import Enum
 from itertools import islice
 from typing import Any
 
@@ -36,6 +37,7 @@ class CollectionText:
         """Return the most informative text of at most `width` characters.
 
         That is all entries, or else a count of each value with the rarest first, or else the newest entries.
+        If not even one of those fits, a dict of words, such as statuses, shows only its values.
         """
         size = len(self._values)
         newest = _fitting(map(self._entry, reversed(range(size))), width)
@@ -47,6 +49,10 @@ class CollectionText:
         total = f"{size:,} {'entry' if size == 1 else 'entries'}"
         if newest := _fitting(newest, width - len(f"{total}: …, ")):
             return f"{total}: …, {', '.join(reversed(newest))}"
+        if self._keys and 1 < size <= MAX_DISTINCT and all(isinstance(one, str | Enum) for one in self._values):
+            words = ", ".join([self._formatter.text(one, self._value_format) for one in self._values])
+            if len(words) <= width:
+                return words
         start = "" if size == 1 else f"{total}: …, "
         has_room_for_entry = width > 2 * len(total) + len(start)
         return shorten(f"{start}{self._entry(size - 1)}" if has_room_for_entry else total, width)

@@ -10,6 +10,7 @@ from engine.declarations.recent import Ratio
 from engine.views.metrics import with_whole_run
 from scenarios.launch import launch
 from scenarios.pow.scenario import ProofOfWork
+from tests.bugs.textbook.abd import Abd
 from tests.support.examples import RELAY
 from tests.support.scenarios import SINGLE
 
@@ -152,3 +153,12 @@ def test_every_mean_latency_and_utilization_says_what_time_it_covers(name):
     averages = [row for row in shown if re.search(r"p\d\d|mean|/|rate|utilization|throughput", row.label)]
     assert [row.label for row in averages if not row.period] == []
     assert all(row.window for row in shown if re.match("latency|utilization|throughput", row.label))
+
+
+def test_client_operations_get_a_row_if_no_metric_counts_them():
+    sim = launch(Abd, {}, 1)
+    sim.run(until=3)
+    assert int(rows(sim)["client_operations"].value) == sim.operations.completed > 0
+    quorum = launch("quorum", {}, 1)
+    quorum.run(until=1)
+    assert quorum.operations.count and "client_operations" not in rows(quorum)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import accumulate
+from itertools import accumulate, pairwise
 
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import TableCell, TextTable
@@ -50,7 +50,7 @@ def draw(part: TextTable, width: int, height: int, viewport: Viewport) -> Pictur
             if cell.key and x + indent < width and len(lines) < height:
                 items.append(Hotspot(len(lines), x + indent, min(size, width - x - indent), cell.key))
         lines.append(line)
-    if hidden := len(part.rows) - len(shown) + part.others:
+    if hidden := _count_entries(part.rows) - _count_entries(shown) + part.others:
         lines.append([(f"{OMITTED} {format_count(hidden)} more", "dim")])
     return Picture([clip_line(line, width) for line in lines[:height]], items)
 
@@ -63,7 +63,20 @@ def _visible_rows(part: TextTable, room: int, selected: str) -> Sequence[tuple[T
     keys = ([cell.key for cell in row] for row in part.rows)
     focus = next((index for index, row in enumerate(keys) if selected and selected in row), 0)
     first = max(0, min(focus - count // 2, len(part.rows) - count))
-    return part.rows[first : first + count]
+    ends_with_heading = count > 1 and _starts_with_heading(part.rows[first + count - 1 : first + count + 1])
+    return part.rows[first : first + count - ends_with_heading]
+
+
+def _starts_with_heading(rows: Sequence[tuple[TableCell, ...]]) -> bool:
+    """Return whether the first of two `rows` is a heading: dim text in every cell, above the row of an agent."""
+    if len(rows) < 2 or not (rows[0] and rows[1]) or rows[1][0].agent < 0:
+        return False
+    return all(not cell.key and {tone for _, tone in cell.pieces} == {"dim"} for cell in rows[0])
+
+
+def _count_entries(rows: Sequence[tuple[TableCell, ...]]) -> int:
+    """Return the number of `rows` that are not headings."""
+    return len(rows) - sum(map(_starts_with_heading, pairwise(rows)))
 
 
 def _cell_line(cell: TableCell, *, has_mark: bool) -> Line:

@@ -74,3 +74,20 @@ def test_a_collection_shows_its_contents_in_the_free_width(width):
     assert "jobs 1 × failed (5), 7 × done" in rows[3]
     assert rows[1][2].startswith("50 entries") and rows[1][2].endswith(", 48, 49") == (width == 120)
     assert all(len("  ".join(row)) <= width for row in rows)
+
+
+def test_an_empty_column_gives_its_width_to_the_full_ones():
+    framer = Framer(launch(Lamps, {}, 1, record=True))
+    framer.main_view_size = 50, 20
+    lamp = framer.sim.agents[0]
+    lamp.copying, lamp.status = ["first", "second", "third", "fourth"], {"A": "owned", "B": "sealed", "C": "erasing"}
+    assert table_at(framer, 0.1)[1][2] != "A: owned, B: sealed, C: erasing"
+    lamp.copying, lamp.status = [], {"A": "owned", "B": "sealed", "C": "copy"}
+    assert table_at(framer, 0.2)[1] == ["a", "none", "A: owned, B: sealed, C: copy"]
+
+
+def test_a_narrow_column_of_statuses_shows_them_without_their_keys():
+    framer = Framer(launch(Lamps, {}, 1, record=True))
+    framer.main_view_size = 26, 20
+    framer.sim.agents[0].status = {"A": "owned", "B": "sealed"}
+    assert table_at(framer, 0.1)[1] == ["a", "owned, sealed"]

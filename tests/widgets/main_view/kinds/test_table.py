@@ -42,3 +42,12 @@ def test_any_size_is_respected():
         assert len(picture.lines) <= height
         assert all(line_cells(line) <= width for line in picture.lines)
         assert all(item.y < height and item.x + item.width <= width for item in picture.items)
+
+
+def test_a_heading_is_left_out_with_its_rows_and_is_not_counted():
+    heading = (TableCell((("client", "dim"),)), TableCell((("number", "dim"),)))
+    rows = agents(5).rows
+    table = TextTable("", (*rows[:2], heading, *rows[2:]))
+    assert text_lines(draw(table, 40, 4, Viewport()))[2:] == ["⋯ 3 more"]
+    assert text_lines(draw(table, 40, 3, Viewport()))[2:] == ["⋯ 3 more"]
+    assert text_lines(draw(table, 40, 5, Viewport()))[2::2] == ["  client number", "⋯ 2 more"]
