@@ -1,20 +1,17 @@
-"""Tests the textbook protocols, and the modelled ones and the field reports, which have the same format."""
+"""Tests the textbook protocols, and the others that have the same format."""
 
 from typing import get_args, get_type_hints
 
 import pytest
 
 from swarmscope import hunt, simulate
-from tests.bugs import field_reports, modelled, textbook
-from tests.bugs.field_reports.bugs import BUGS as FIELD_BUGS
-from tests.bugs.modelled.bugs import BUGS as MODELLED_BUGS
+from tests.bugs import field_reports, under_load
+from tests.bugs.catalog import BUGS, PROTOCOLS
 from tests.bugs.textbook import SCALES
-from tests.bugs.textbook.bugs import BUGS as TEXTBOOK_BUGS
 
 pytestmark = pytest.mark.integration
 
-PROTOCOLS = textbook.PROTOCOLS | modelled.PROTOCOLS | field_reports.PROTOCOLS
-BUGS = TEXTBOOK_BUGS + MODELLED_BUGS + FIELD_BUGS
+UNTUNED = field_reports.PROTOCOLS | under_load.PROTOCOLS
 
 
 def failed_invariants(sim, kinds=("safety", "liveness")):
@@ -59,6 +56,6 @@ def test_every_bug_has_a_proof(protocol):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("protocol", field_reports.PROTOCOLS.values(), ids=field_reports.PROTOCOLS)
+@pytest.mark.parametrize("protocol", UNTUNED.values(), ids=UNTUNED)
 def test_the_search_finds_no_violation_in_a_correct_protocol(protocol):
     assert [(find["invariant"], find["script"]) for find in hunt(protocol, budget=200, jobs=1)] == []
