@@ -44,20 +44,20 @@ def played(scenario, params, seed, script, seconds) -> History:
 
 
 def checked_summary(history: History, invariant: str) -> list[str]:
-    """Return the sentences of the selected events of `checked_report`."""
-    return selected_texts(checked_report(history, invariant))
+    """Return the sentences of the evidence of `checked_report`, without the list around it."""
+    return [text for _, text in checked_report(history, invariant, with_list=False).summary]
 
 
 def selected_texts(report: ViolationReport) -> list[str]:
     return [text for event, text in report.summary if event.index in report.selected]
 
 
-def checked_report(history: History, invariant: str) -> ViolationReport:
+def checked_report(history: History, invariant: str, *, with_list: bool = True) -> ViolationReport:
     """Return the explanation, after comparing each event's agents, type, fate and lack of effect with the run."""
     digest = history.sim.digest
-    explanation = Explainer(history, symptom_of(history.sim, invariant)).finish()
+    explanation = Explainer(history, symptom_of(history.sim, invariant)).finish(with_list=with_list)
     assert history.sim.digest == digest
-    assert 0 < len(explanation.selected) <= 12
+    assert explanation.summary and len(explanation.selected) <= 12
     for shown, text in explanation.details:
         event = history.event(shown.index)
         assert (event.time, event.kind, event.summary) == (shown.time, shown.kind, shown.summary)

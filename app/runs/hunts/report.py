@@ -123,10 +123,10 @@ def explanation_data(explanation: ViolationReport | None) -> dict[str, Any] | No
     """Return the summary of `explanation` in the form that `--json` prints. Times are in seconds.
 
     Keys:
-        steps: The events of the explanation. Each has an `event`, a `time`, a `text`, and `main`, which is true if the
-            heuristic selected it.
-        scope: A sentence that says which events the steps include, such as "Includes all events that changed s1…". It
-            is empty if they are only the [selected events](verdicts.md#explanations).
+        steps: The events of the explanation. Each has an `event`, a `time`, a `text`, and `main`, which is true for the
+            [events to start with](verdicts.md#explanations).
+        scope: A sentence that says which events the steps include. It starts with "Includes all events" for a complete
+            list, and with "This is a selection" otherwise.
         remark: The closing sentences.
     """
     if explanation is None:

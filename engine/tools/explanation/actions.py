@@ -10,7 +10,7 @@ from engine.declarations.envelope import Envelope
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.messaging import Retry
 from engine.tools.explanation.run_log import RunLog
-from engine.tools.explanation.sentences import abbreviate, describe_message, describe_timer
+from engine.tools.explanation.sentences import describe_message, describe_timer
 from engine.tools.explanation.subjects import TracedSubject, is_about
 
 MAX_MESSAGES = 2  # with different contents
@@ -18,16 +18,22 @@ MAX_TIMERS = 2
 
 
 def describe_actions(
-    log: RunLog, index: int, shown: Collection[int], subjects: Sequence[TracedSubject], *, is_brief: bool = False
+    log: RunLog,
+    index: int,
+    shown: Collection[int],
+    subjects: Sequence[TracedSubject],
+    *,
+    is_brief: bool = False,
+    is_whole: bool = False,
 ) -> list[str]:
     """Describe the actions of the event `index` in one sentence, or in none if they do not matter.
 
-    All of them matter if the event changed nothing or leads to a stall. Otherwise, those matter that are about
-    `subjects` or lead to one of the `shown` events. A message that the next shown event receives is left out.
-    With `is_brief`, so are the engine's acks, and the statement that nothing was sent.
+    All of them matter with `is_whole`, or if the event changed nothing or leads to a stall. Otherwise, those matter
+    that are about `subjects` or lead to one of the `shown` events. A message that the next shown event receives is
+    left out. With `is_brief`, so are the engine's acks, and the statement that nothing was sent.
     """
     agent = log[index][TARGET]
-    is_whole = log.is_idle(index) or log.symptom.is_overdue
+    is_whole = is_whole or log.is_idle(index) or log.symptom.is_overdue
     effects = [log[other] for other in shown if log[other][CAUSE] == index]
     following = [log[other] for other in sorted(shown) if other > index and index not in log.faults.interruptions][:1]
     sent = [message for message in log.sent_during(index) if not (is_brief and is_ack(message))]
@@ -88,7 +94,7 @@ def _sending(log: RunLog, messages: Sequence[Event], sent: Sequence[Event]) -> l
     receivers: dict[str, set[int]] = {}
     for message in messages:
         receivers.setdefault(describe_message(log, message), set()).add(message[TARGET])
-    phrases = [f"sends {abbreviate(text)} to {_names(log, agents)}" for text, agents in receivers.items()]
+    phrases = [f"sends {text} to {_names(log, agents)}" for text, agents in receivers.items()]
     if len(phrases) <= MAX_MESSAGES:
         return phrases
     total = len({(describe_message(log, message), message[TARGET]) for message in sent})  # without duplicates

@@ -10,13 +10,12 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from copy import copy
-from enum import Enum, IntEnum
 from itertools import islice
 from typing import Any, NamedTuple
 
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import MESSAGE, TARGET
-from engine.runtime.trace.value_text import SCALARS, ordered_items, record_fields
+from engine.runtime.trace.value_text import ordered_items
 from engine.tools.explanation.reads import Reads, recorded_reads
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.states import is_equal
@@ -39,16 +38,7 @@ MAX_SEARCHED_MESSAGES = 2_000
 
 _REMOVED = object()
 _NAMED_NUMBER = re.compile(r"([A-Za-z_]+)[ #:]+[\[(]?(\d+)")
-_FINISHED = re.compile(r"^(done|complete|finish|succe|commit|ack|ok$|resolved|closed)", re.IGNORECASE)
 _WORD = re.compile(r"[^\s,;()\[\]'\"]+")
-
-
-class AwaitedEvidence(IntEnum):
-    """The reasons to think that an invariant waits for an entry, the strongest first."""
-
-    LACKS_LESS = 0  # its description is shorter with another state of the entry
-    NAMED = 1  # its description has the key
-    LEFT_BEHIND = 2  # its status does not sound finished, or other entries have been removed
 
 
 class AwaitedEntry(NamedTuple):
@@ -57,7 +47,8 @@ class AwaitedEntry(NamedTuple):
     agent: int
     attribute: str
     subject: TracedSubject
-    evidence: AwaitedEvidence
+    is_proven: bool
+    """Whether the invariant lacks less with another state of the entry. Otherwise its description has the key."""
 
 
 def checked_attributes(log: RunLog) -> Reads:
@@ -68,16 +59,24 @@ def checked_attributes(log: RunLog) -> Reads:
     return dict(islice(reads.items(), MAX_AGENTS)) or {agent: log.states.variables(agent) for agent in agents}
 
 
+def last_progress(log: RunLog, agent: int, checked: list[str]) -> int:
+    """Return the last event that changed one of the `checked` attributes of `agent`, or 0."""
+    return max([log.states.last_change(agent, name, log.symptom.index + 1) for name in checked], default=0)
+
+
+def named_agents(log: RunLog) -> list[int]:
+    """Return the agents that the invariant's description names."""
+    words = [word.rstrip(".:") for word in _WORD.findall(log.symptom.detail)]
+    return [log.sim.ids[word] for word in dict.fromkeys(words) if word in log.sim.ids]
+
+
 def awaited_entry(log: RunLog, checked: Reads) -> AwaitedEntry | None:
     """Return the entry with the strongest evidence, or None."""
     variables = {agent: log.states.variables(agent) for agent in log.sim.present()[:MAX_AGENTS]}
     found = [entry for one in _collections(log, checked) for entry in one.awaited()]
     if not found:
-        found = [
-            entry for one in _collections(log, checked | variables) for entry in (*one.named(), *one.left_behind())
-        ]
-    best = min((entry.evidence for entry in found), default=None)
-    return _furthest(log, [entry for entry in found if entry.evidence == best])
+        found = [entry for one in _collections(log, checked | variables) for entry in one.named()]
+    return _furthest(log, [entry for entry in found if entry.is_proven] or found)
 
 
 def _furthest(log: RunLog, entries: Sequence[AwaitedEntry]) -> AwaitedEntry | None:
@@ -115,7 +114,6 @@ class _Collection:
         self._earlier = {key for change in changes for key in changed_keys(change)}
         length = max(map(len, [*self._keys, *self._earlier]), default=1)
         self._names = [key_names(log, agent, attribute, position) for position in range(length)]
-        self._has_removals = bool(self._earlier - self._keys.keys())
 
     def awaited(self) -> Iterator[AwaitedEntry]:
         """Yield the entries that the invariant seems to wait for."""
@@ -124,36 +122,24 @@ class _Collection:
         keys = list(dict.fromkeys([*named, *reversed(self._keys)]))
         for key in keys[:MAX_KEYS]:
             results = [self._check_entry(key, value) for value in self._other_values(key)]
-            if any(self._lacks_less(result) for result in results):
-                evidence = AwaitedEvidence.LACKS_LESS
-            elif key in named and not any(len(result) > len(detail) for result in results):
-                evidence = AwaitedEvidence.NAMED
-            else:
-                continue
-            yield self._entry(key, evidence, named.get(key, ""))
+            is_proven = any(map(self._lacks_less, results))
+            if is_proven or (key in named and not any(len(result) > len(detail) for result in results)):
+                yield self._entry(key, named.get(key, ""), is_proven=is_proven)
 
     def named(self) -> Iterator[AwaitedEntry]:
         """Yield the present and former entries whose keys the invariant's description has."""
         for key, word in self._named_keys(self._log.symptom.detail).items():
             if key in self._keys or key in self._earlier:
-                yield self._entry(key, AwaitedEvidence.NAMED, word)
-
-    def left_behind(self) -> Iterator[AwaitedEntry]:
-        """Yield the entries that seem unfinished. Numeric keys that no message has, such as agent ids, are left out."""
-        for key in list(self._keys)[-MAX_KEYS:]:
-            status = _status(self._value[self._keys[key]]) if self._is_dict else ""
-            is_unfinished = not _FINISHED.search(status) if status else self._has_removals
-            if is_unfinished and (self._names[0] or isinstance(key[0], str)):
-                yield self._entry(key, AwaitedEvidence.LEFT_BEHIND)
+                yield self._entry(key, word, is_proven=False)
 
     @property
     def _is_dict(self) -> bool:
         return isinstance(self._value, Mapping)
 
-    def _entry(self, key: Parts, evidence: AwaitedEvidence, word: str = "") -> AwaitedEntry:
+    def _entry(self, key: Parts, word: str, *, is_proven: bool) -> AwaitedEntry:
         names = [*self._names, *[frozenset[str]()] * len(key)][: len(key)]
         names[0] = (names[0] | {word} if word else names[0]) or frozenset([self._attribute])
-        return AwaitedEntry(self._agent, self._attribute, TracedSubject(key, tuple(names)), evidence)
+        return AwaitedEntry(self._agent, self._attribute, TracedSubject(key, tuple(names)), is_proven)
 
     def _named_keys(self, detail: str) -> dict[Parts, str]:
         """Return the keys in `detail`, such as 2 in `run 2`, each with the word before it if it is a number."""
@@ -215,13 +201,3 @@ class _Collection:
         """Return whether `result` is shorter than the description, other than by a digit or a plural ending."""
         detail = self._log.symptom.detail
         return len(_WORD.findall(result)) < len(_WORD.findall(detail))
-
-
-def _status(value: Any) -> str:
-    """Return the status in the value of an entry, such as `running`, or an empty string."""
-    if isinstance(value, str | Enum):
-        return value.name if isinstance(value, Enum) else value
-    if isinstance(value, SCALARS):
-        return ""
-    fields = list(value.items()) if isinstance(value, Mapping) else record_fields(value) or []
-    return next((_status(one) for name, one in fields if name in ("state", "status", "phase")), "")

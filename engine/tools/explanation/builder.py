@@ -12,11 +12,12 @@ from engine.runtime.trace.trace import TraceEvent
 from engine.tools.explanation import causes
 from engine.tools.explanation.draft import ReportDraft
 from engine.tools.explanation.fault_summary import FaultSummary
-from engine.tools.explanation.listing import list_events
+from engine.tools.explanation.listing import Listing, list_details, list_events
 from engine.tools.explanation.operations import checked_operations
+from engine.tools.explanation.rarity import EventKinds
 from engine.tools.explanation.requests import EvidenceRequest, RequestEvidence, messages_of, repeats_of
 from engine.tools.explanation.run_log import RunLog
-from engine.tools.explanation.sentences import abbreviate, describe_message, narrate_note, time_of
+from engine.tools.explanation.sentences import describe_message, time_of
 from engine.tools.explanation.stall import add_stall
 from engine.tools.explanation.subject_events import rank_events_about
 from engine.tools.explanation.subjects import COLLECTIONS, violated_subject
@@ -24,9 +25,7 @@ from engine.tools.explanation.subjects import COLLECTIONS, violated_subject
 # The limits of a summary, which should fit on a small screen
 MAX_REQUESTS = 6
 MAX_CAUSES = 8  # including the sides
-MAX_SUBJECT_EVENTS = 5  # that changed the subject of the violation
-MAX_NARRATED = 2  # of those, for their sentence in the Events pane
-MAX_CAUSES_WITH_SUBJECT = 10
+MAX_SUBJECT_EVENTS = 3
 MAX_EVENTS_WITH_CONTEXT = 10
 
 
@@ -38,7 +37,7 @@ class ExplainedEvent(NamedTuple):
 class ViolationReport(NamedTuple):
     """The `summary` of a violation, oldest event first. `details` adds the other events and faults.
 
-    The summary is the whole list of `listing` if that is short, and otherwise only the `selected` events.
+    The summary has the evidence, and a list of `listing` around it.
     """
 
     summary: tuple[ExplainedEvent, ...]
@@ -46,28 +45,39 @@ class ViolationReport(NamedTuple):
     remark: str
     """The final states, and what the summary leaves out."""
     selected: frozenset[int] = frozenset()
-    """The indices of the events that seem most relevant."""
+    """The indices of the marked events: the evidence in a complete list, and otherwise the faults and the symptom."""
     summary_scope: str = ""
-    """The events that the summary has without exception. It is empty if the summary is only a selection."""
+    """A sentence that says which events the summary has."""
     details_scope: str = ""
 
 
 def explain(log: RunLog, needed: Mapping[int, bool], *, with_list: bool = True) -> ViolationReport:
     """Explain the symptom with which `log` ends. `needed` says, by event index, whether the faults were needed."""
     draft = _Builder(log, needed).build()
-    selected = {index: draft.text_of(index) for index in draft.summary}
-    listing = list_events(draft) if with_list else None
-    lines, scope, is_listed = listing or ({}, "", False)
-    if draft.omitted_faults and not is_listed:
+    evidence = {index: draft.text_of(index) for index in draft.summary}
+    listing = longer = Listing({}, "")
+    if with_list:
+        kinds = EventKinds(log)
+        listing = list_events(draft, kinds)
+        longer = listing if listing.is_complete else list_details(draft, kinds)
+    if draft.omitted_faults and not listing.is_complete:
         draft.remarks.append(f"The summary omits {plural(len(draft.omitted_faults), 'other command')}.")
+    is_selection = bool(listing.lines) and not listing.is_complete
     return ViolationReport(
-        summary=_in_order(log, selected | lines if is_listed else selected),
-        details=_in_order(log, draft.details | selected | lines),
+        summary=_in_order(log, evidence | listing.lines),
+        details=_in_order(log, draft.details | longer.lines | evidence | listing.lines),
         remark=" ".join([*draft.remarks, *_describe_limits(log)]),
-        selected=frozenset(selected),
-        summary_scope=scope if is_listed else "",
-        details_scope=scope,
+        selected=frozenset(_faults_and_symptoms(draft) if is_selection else evidence),
+        summary_scope=listing.scope,
+        details_scope=longer.scope,
     )
+
+
+def _faults_and_symptoms(draft: ReportDraft) -> Iterator[int]:
+    """Yield the events of the evidence that are certain to matter. In a busy run, the others are often routine."""
+    faults = draft.log.faults
+    single = [index for index in draft.shown_disturbances if faults.is_message_fault(faults.disturbances[index].fault)]
+    return filter({*faults.commands, *faults.interruptions, *single, *draft.symptoms}.__contains__, draft.summary)
 
 
 def _in_order(log: RunLog, texts: Mapping[int, str]) -> tuple[ExplainedEvent, ...]:
@@ -144,6 +154,7 @@ class _Builder:
             if request.suspect:
                 self._draft.remarks.append("The evidence does not identify the update; this one is a likely example.")
         self._add_reply_trigger(last)
+        self._draft.symptoms.add(last.end or last.start)
 
     def _add_context(self, requests: Sequence[EvidenceRequest]) -> None:
         """Add the context of the `requests` to the details, and to the summary if it fits."""
@@ -213,48 +224,27 @@ class _Builder:
         """Add the violating event, the events that it conflicts with, and the most relevant of their causes."""
         log, draft, index = self._log, self._draft, self._symptom.index
         sides = list(dict.fromkeys([index, *filter(log.__contains__, log.conflict.events)]))
+        draft.symptoms.add(index)
         draft.subjects += filter(None, [violated_subject(log)])
-        values = causes.values_of(
-            (name, part)
-            for one in draft.subjects
-            for part, names in zip(one.parts, one.names, strict=True)
-            for name in names
-        )
-        checked = filter(None, [causes.differing_checked_note(log, values or causes.subject_of(log, index))])
         # Without a second side, the order of the messages since the start of the causal chain may show the mistake.
         chain = causes.chain_of(log, index) if len(sides) == 1 else []
         overtaken = dict(causes.reorderings(log, chain))
-        events = list(dict.fromkeys([*sides, *checked, *overtaken, *causes.ranked_causes(log, sides)]))
-        about_subject = self._subject_events(set(events[: MAX_CAUSES_WITH_SUBJECT - MAX_SUBJECT_EVENTS]))
-        draft.add_details([*events, *about_subject, *[cause for side in sides for cause in causes.chain_of(log, side)]])
-        for event in (*events[: min(MAX_CAUSES, MAX_CAUSES_WITH_SUBJECT - len(about_subject))], *about_subject):
+        draft.add_details([cause for side in sides for cause in causes.chain_of(log, side)])
+        events = list(dict.fromkeys([*sides, *overtaken, *causes.ranked_causes(log, sides)]))
+        about_subject = self._subject_events(events[:MAX_CAUSES])
+        for event in (*events[:MAX_CAUSES], *about_subject):
             draft.add_step(event)
             if event in overtaken:
-                content = abbreviate(describe_message(log, overtaken[event]))
+                content = describe_message(log, overtaken[event])
                 is_dropped = overtaken[event][KIND] not in (Kind.DELIVER, Kind.ENVELOPE, Kind.HELD)
                 draft.add(event, f"{content}, sent earlier, {'is dropped' if is_dropped else 'has not arrived'}")
 
-    def _subject_events(self, known: set[int]) -> list[int]:
-        """Return other events than the `known` ones that changed entries about the subject of the violation.
-
-        They are at the agents of the `known` events. A lost message and notable events come first.
-        """
-        if not self._draft.subjects:
-            return []
-        log, subject = self._log, self._draft.subjects[0]
-        about_subject = rank_events_about(log, subject)
-
-        def changes_entry(index: int) -> bool:
-            changes = log.states.changes(log[index][TARGET], index) or ()
-            return any(isinstance(one.after, COLLECTIONS) and subject.is_changed_by(one) for one in changes)
-
-        violator = log[self._symptom.index][TARGET]
-        agents = {log[index][TARGET] for index in known}
-        changes = [index for index in about_subject.changes if log[index][TARGET] in agents and changes_entry(index)]
-        changes.sort(key=lambda index: log[index][TARGET] != violator)
-        narrated = [
-            one for one in about_subject.changes if any(narrate_note(log.sim, note) for note in log.notes_of(one))
-        ]
-        narrated = [index for index in narrated if index not in known]
-        events = dict.fromkeys([*about_subject.lost[:1], *narrated[:MAX_NARRATED], *changes])
+    def _subject_events(self, known: Sequence[int]) -> list[int]:
+        """Return other events than the `known` ones that changed entries about the item that the violation names."""
+        log, events = self._log, []
+        for subject in self._draft.subjects:
+            for index in rank_events_about(log, subject):
+                changes = log.states.changes(log[index][TARGET], index) or ()
+                if any(isinstance(one.after, COLLECTIONS) and subject.is_changed_by(one) for one in changes):
+                    events.append(index)
         return [index for index in events if index not in known][:MAX_SUBJECT_EVENTS]

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from engine.base.commands.vocabulary import is_external
 from engine.declarations.labels import label_of
-from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
-from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import spawner_of
 from engine.tools.explanation.states import is_equal
+from engine.tools.explanation.subjects import changed_keys, keys_of
 from engine.views.causal_chains import causal_chain
 
 MAX_CHAIN_EVENTS = 20
@@ -22,10 +21,6 @@ MAX_CHANGES = 2  # of one agent
 MAX_SEARCHED_CHANGES = 50
 MAX_OUTSTANDING = 5  # earlier messages on a link, among which an overtaken one is searched
 MAX_REPLIES = 5
-MAX_SEARCHED_NOTES = 5_000
-
-Value = tuple[str, int | str]
-"""The name and the value of a numeric field. A text, such as an id, is the same under any name, so it has none."""
 
 
 def chain_of(log: RunLog, index: int) -> list[int]:
@@ -58,7 +53,8 @@ def replies_up_to(log: RunLog, index: int, start: int = 0) -> list[int]:
     if not (log.is_message(index) and log.answered_message(index)):
         return []
     replies = [index]
-    for earlier in islice(_changing_events(log, log[index][TARGET], start, index), MAX_REPLIES - 1):
+    changes = (event for event, _ in log.states.history(log[index][TARGET]) if start < event < index)
+    for earlier in islice(changes, MAX_REPLIES - 1):
         if not log.is_message(earlier) or log.label_of(earlier) != log.label_of(index):
             break
         replies.append(earlier)
@@ -73,9 +69,8 @@ def ranked_causes(log: RunLog, sides: Sequence[int]) -> Iterator[int]:
     if len(sides) > 1:
         yield from _events_of_shared_agents(log, sides[0], sides[1])
     else:
-        agents = agents_of(log, sides[0])
         if not any(map(log.is_message, chains[0])):  # a timer or an exit may follow from the last message
-            last = chain_of(log, log.last_delivery_to(agents))
+            last = chain_of(log, log.last_delivery_to(agents_of(log, sides[0])))
             last_disturbed = [index for index in last if index in log.faults.disturbances][-1:]
             if last_disturbed or not chains[0]:
                 yield from (*last[-1:], *last_disturbed)
@@ -83,8 +78,6 @@ def ranked_causes(log: RunLog, sides: Sequence[int]) -> Iterator[int]:
         yield from messages
         for index in dict.fromkeys([*messages[-2:], sides[0]]):
             yield from state_sources(log, index)[:MAX_CHANGES]
-        for agent in sorted(agents - {log[sides[0]][TARGET]} if state_sources(log, sides[0]) else agents):
-            yield from _most_relevant_changes(log, agent, 0, sides[0])
 
 
 def agents_of(log: RunLog, index: int) -> set[int]:
@@ -93,12 +86,12 @@ def agents_of(log: RunLog, index: int) -> set[int]:
 
 
 def _events_of_shared_agents(log: RunLog, first: int, second: int) -> Iterator[int]:
-    """For the agents that took part in both sides, yield those two events and what changed the agent in between."""
+    """For the agents that took part in both sides, yield those two events and the changes in between that it read."""
     ones, others = _near_causes(log, first), _near_causes(log, second)
     pairs = [sorted((ones[agent], others[agent])) for agent in ones if others.get(agent, ones[agent]) != ones[agent]]
     for earlier, later in sorted(pairs, key=sum, reverse=True)[:MAX_SHARED_AGENTS]:
         yield from (earlier, later)
-        yield from _most_relevant_changes(log, log[later][TARGET], earlier, later)
+        yield from [index for index in state_sources(log, later) if index > earlier][:MAX_CHANGES]
 
 
 def _near_causes(log: RunLog, side: int) -> dict[int, int]:
@@ -108,29 +101,22 @@ def _near_causes(log: RunLog, side: int) -> dict[int, int]:
     return {log[index][TARGET]: index for index in causes if log[index][TARGET] != NOBODY}
 
 
-def _most_relevant_changes(log: RunLog, agent: int, after: int, before: int) -> list[int]:
-    """Return the events between two others that changed `agent`, preferably in the attributes that `before` changed.
+def state_sources(log: RunLog, index: int, *, kept_only: bool = False) -> list[int]:
+    """Return the last events that changed the variables which the event `index` read, in the order of `variables`.
 
-    Most timers are periodic, so a timer counts only if it changed those attributes.
+    Of a collection, prefer the last change of an entry that the event's message or timer names. `kept_only`
+    leaves out the variables that the event changed.
     """
-    own = log.states.changed_attributes(agent, before)
-    changes = _changing_events(log, agent, after, before)
-    related = {index for index in changes if own & log.states.changed_attributes(agent, index)}
-    events = [
-        index for index in changes if log.is_message(index) or (log[index][KIND] == Kind.TIMER and index in related)
-    ]
-    return sorted(events, key=lambda index: index not in related)[:MAX_CHANGES]
-
-
-def _changing_events(log: RunLog, agent: int, after: int, before: int) -> list[int]:
-    return [index for index, _ in log.states.history(agent) if after < index < before][:MAX_SEARCHED_CHANGES]
-
-
-def state_sources(log: RunLog, index: int) -> list[int]:
-    """Return the last events that changed the variables which the event `index` read, in the order of `variables`."""
-    states, agent = log.states, log[index][TARGET]
+    states, agent, keys = log.states, log[index][TARGET], keys_of(log, index)
     names = [name for name in states.variables(agent) if name in states.reads.get(index, ())]
-    return list(dict.fromkeys(filter(None, [states.last_change(agent, name, index) for name in names])))
+    changed_by_event = states.changed_attributes(agent, index) if kept_only else ()
+    sources = []
+    for name in [name for name in names if name not in changed_by_event]:
+        history = ((event, one) for event, changes in states.history(agent) for one in changes if event < index)
+        own = [(event, changed_keys(one)) for event, one in history if one.attribute == name]
+        named = (event for event, changed in own if any(key.is_key(parts) for key in keys for parts in changed))
+        sources += [next(named, own[0][0])] if own else []
+    return list(dict.fromkeys(sources))
 
 
 def reorderings(log: RunLog, chain: Sequence[int]) -> Iterator[tuple[int, Event]]:
@@ -175,35 +161,3 @@ def _outstanding(log: RunLog, index: int, ignored_labels: set[str]) -> Iterator[
         label = label_of(event[MESSAGE])
         if not any(label_of(one) == label and is_equal(event[MESSAGE], one) for one in reversed(arrived)):
             yield event
-
-
-# The subject of a conflict
-
-
-def subject_of(log: RunLog, index: int) -> set[Value]:
-    """Return the values that the conflicting notes share, or else those in the notes of the violating event `index`."""
-    notes = log.conflict.notes
-    shared = set.intersection(*map(_note_values, notes)) if len(notes) > 1 else set()
-    return shared or {value for note in (*notes, *log.notes_of(index)) for value in _note_values(note)}
-
-
-def differing_checked_note(log: RunLog, subject: set[Value]) -> int:
-    """Return the event of the latest note that the invariant read about `subject`, but with other values, or 0."""
-    known = list(map(_note_values, log.conflict.notes))
-    recent = reversed(log.notes[-MAX_SEARCHED_NOTES:])
-    checked = [(note.index, _note_values(note)) for note in recent if note.kind in log.checked_kinds]
-    differing = [(index, values) for index, values in checked if values & subject and values not in known]
-    return max(differing, key=lambda one: len(one[1] & subject), default=(0,))[0]
-
-
-def _note_values(note: Noted) -> set[Value]:
-    return set() if note.kind in ENGINE_NOTE_KINDS else values_of(note.data.items())
-
-
-def values_of(fields: Iterable[tuple[str, object]]) -> set[Value]:
-    """Return the fields that can identify something. Zero and the empty text are too common for that."""
-    return {
-        ("" if isinstance(value, str) else name, value)
-        for name, value in fields
-        if isinstance(value, str | int) and not isinstance(value, bool) and value
-    }

@@ -28,14 +28,14 @@ class ReportDraft:
         self.remarks: list[str] = []
         self.agents: set[int] = set()
         """The agents that the evidence involves."""
-        self.final_agents: list[int] = []
-        """The agents whose final states the explanation of a stuck run gives, the stalled ones first."""
         self.subjects: list[TracedSubject] = []
         """The items that the symptom is about."""
         self.handled: set[int] = set()
         """The events for which the summary says what their agent did."""
         self.repeated: dict[int, list[int]] = {}
         """The events that stand for a series of equal ones, with that series."""
+        self.symptoms: set[int] = set()
+        """The events in which the failure shows."""
         self.omitted_faults: list[int] = []
         """The commands that only the details have."""
         self.described_restarts: set[tuple[int, int]] = set()

@@ -12,13 +12,13 @@ from engine.runtime.trace.value_text import SCALARS, mapping_formats, record_fie
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import abbreviate, describe_note, narrate_note
 from engine.tools.explanation.states import AttributeChange, change_of, is_equal
-from engine.tools.explanation.subjects import TracedSubject, key_names, parts_of
+from engine.tools.explanation.subjects import TracedSubject, key_names, keys_of, parts_of
 from engine.tools.explanation.values import formatter_for, relevant_items
 from engine.views.summaries import Summary
 
 MAX_VALUE_LENGTH = 44
 MAX_CHANGES_LENGTH = 140  # characters
-MAX_ATTRIBUTES = 3  # up to which unchanged ones are added
+MAX_ATTRIBUTES = 3  # unchanged ones
 MAX_DEPTH = 3  # of a change within nested values
 MAX_PARTS_LENGTH = 90  # of the changed entries or fields of one value
 
@@ -50,7 +50,7 @@ def describe_handling(
         names += [name for name in log.states.reads.get(index, ()) if isinstance(state.get(name), int)]
         text = describe_state(log, agent, index, list(dict.fromkeys(names))[:MAX_ATTRIBUTES], subjects)
         return [f"State: {text}"] if text else []
-    kept = describe_state(log, agent, index, _kept_attributes(log, index, MAX_ATTRIBUTES - len(changes)), subjects)
+    kept = describe_kept(log, index, subjects)
     if not changes and is_repeated:
         return ["None of them changes the state", *([f"At the last: {kept}"] if kept else [])]
     if not changes:
@@ -63,22 +63,20 @@ def describe_handling(
     return [f"{label}: {text}" for label, text in texts.items() if text]
 
 
-def _kept_attributes(log: RunLog, index: int, room: int) -> list[str]:
-    """Return the attributes that the event `index` did not change, but that may have decided its outcome.
+def describe_kept(log: RunLog, index: int, subjects: Sequence[TracedSubject]) -> str:
+    """Describe the attributes that the event `index` did not change, but that may have decided its outcome.
 
-    They are those that differ from the message's field of the same name, such as a term. If the event changed nothing,
-    has a note that the invariant checked or leads to a stall, variables that it read fill the `room`.
+    They are those that differ from the message's field of the same name, such as a term, and the variables it read.
     """
     states, agent = log.states, log[index][TARGET]
     state, changed = states.after(agent, index) or {}, states.changed_attributes(agent, index)
     fields = Summary.of(log.sim, log[index][MESSAGE], agent).field_values() if log.is_message(index) else []
     values = {one.field.path: one.value for one in fields if isinstance(one.value, int | str | tuple)}
     differing = [name for name, value in values.items() if name in state and not is_equal(value, state[name])]
-    is_key_event = not changed or log.symptom.is_overdue or any(note.index == index for note in log.conflict.notes)
     variables = states.variables(agent) if log.symptom.invariant else state  # a constant can cause an exception
-    read = [name for name in states.reads.get(index, ()) if is_key_event and name in variables]
+    read = [name for name in states.reads.get(index, ()) if name in variables]
     names = [name for name in dict.fromkeys([*differing, *read]) if name not in changed]
-    return names[: max(room, 1 if set(differing) - changed else 0)]
+    return describe_state(log, agent, index, names[:MAX_ATTRIBUTES], subjects, keys=keys_of(log, index))
 
 
 def describe_changes(
@@ -164,18 +162,30 @@ def _inner_changes(log: RunLog, agent: int, change: AttributeChange) -> list[tup
     return [(change_of(key, before[key], after[key]), f".{key}") for key in keys]
 
 
-def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], subjects: Sequence[TracedSubject]) -> str:
+def describe_state(
+    log: RunLog,
+    agent: int,
+    index: int,
+    names: Sequence[str],
+    subjects: Sequence[TracedSubject],
+    *,
+    keys: Sequence[TracedSubject] = (),
+    length: int = MAX_VALUE_LENGTH,
+) -> str:
     """Describe the attributes `names` of `agent` after the event `index`.
 
-    Of a collection that has entries about `subjects` and others, describe only the former.
+    Of a collection that has entries about `subjects` and others, describe only the former. Of another that is longer
+    than `length` characters, describe the entries for `keys`.
     """
     state = log.states.after(agent, index) or {}
     texts = []
     for name in filter(state.__contains__, names):
         value = state[name]
         relevant = relevant_items(value, subjects)
-        whole = _value_text(log, agent, name, value)
+        whole = _value_text(log, agent, name, value, length)
         is_whole_shown = not whole.endswith(("…", " more]"))
+        if not (relevant or is_whole_shown) and (entries := relevant_items(value, keys)):
+            relevant = entries
         if subjects and relevant == {} and not is_whole_shown and _could_have(log, agent, name, value, subjects[0]):
             texts.append(f"{name} has no entry for {subjects[0]}")
         elif not relevant or len(relevant) == len(value) or (is_whole_shown and not isinstance(value, Mapping)):
@@ -198,7 +208,7 @@ def _key_text(log: RunLog, agent: int, name: str, key: object) -> str:
 
 
 def _value_text(log: RunLog, agent: int, name: str, value: object, length: int = MAX_VALUE_LENGTH) -> str:
-    formatter = formatter_for(log, agent, is_state=True)
+    formatter = formatter_for(log, agent)
     format = formatter.format_of(name)
     if not isinstance(value, Mapping):  # the value of an entry has the second half of a format such as `agent: time`
         format = format.rpartition(":")[2].strip()

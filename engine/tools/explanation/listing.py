@@ -1,4 +1,4 @@
-"""Lists what happened to the agents in a violation: their changes, and the messages that they ignored."""
+"""Lists the events around the evidence: all that happened to its agents if that is short, or else the rare ones."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from engine.base.plural import abbreviate_list
+from engine.base.plural import abbreviate_list, plural
 from engine.declarations.envelope import Envelope
 from engine.runtime.events import MESSAGE, NOBODY, SOURCE, TARGET
 from engine.runtime.messaging import Retry
@@ -15,87 +15,125 @@ from engine.tools.explanation.actions import describe_actions, is_ack
 from engine.tools.explanation.awaited import checked_attributes
 from engine.tools.explanation.causes import agents_of
 from engine.tools.explanation.draft import ReportDraft
-from engine.tools.explanation.effects import describe_changes, describe_handling, describe_notes
+from engine.tools.explanation.effects import describe_changes, describe_handling, describe_kept, describe_notes
 from engine.tools.explanation.folding import MIN_REPEATS, regular_series
-from engine.tools.explanation.routine import routine_series
+from engine.tools.explanation.rarity import EventKinds
 from engine.tools.explanation.run_log import RunLog
-from engine.tools.explanation.sentences import abbreviate, describe_event, time_of
+from engine.tools.explanation.sentences import describe_event, time_of
+from engine.tools.explanation.subjects import subjects_at
 from engine.tools.explanation.symptom import anomaly_of
 from engine.tools.explanation.values import formatter_for
 from engine.views.summaries import Summary
 
-MAX_LINES = 40  # of a list that is the summary: about 30 changes, with the faults and the other selected events
-MAX_LAST_CHANGES = 5  # of an agent that the invariant does not read
-MAX_DESCRIBED = 300  # changes, and as many groups of ignored messages
+MAX_LINES = 40  # of a complete list: about 30 changes, with the faults and the other evidence
+MAX_DETAILED_LINES = 300  # also the most events of a short run, and the most changes that a list tries to fold
+EVENTS_PER_RARE_LINE = 25  # so that a longer run gets a longer selection; twice as many in a short run
+MIN_RARE_LINES = 7  # in a selection, and beside the complete list of a long run
 
 _TIME = re.compile(r"(?<==)\d[\d,.]*s\b")  # the value of a field
 
 
 class Listing(NamedTuple):
-    """The `lines` that a list adds to the selected events, by index. `scope` says what the list has."""
+    """The `lines` that a list adds to the evidence, by index. `scope` says what the list has."""
 
     lines: dict[int, str]
     scope: str
-    is_short: bool
+    is_complete: bool = False
 
 
-class _Coverage(NamedTuple):
-    """A list has all changes of `agents`, and only the last ones of `others`."""
-
-    agents: frozenset[int]
-    others: frozenset[int] = frozenset()
-
-
-def list_events(draft: ReportDraft) -> Listing | None:
-    """Return the list that completes the selection in `draft`, or None if the agents' states are unknown.
-
-    It is about as many agents as a short list allows, or else about the most important ones.
-    """
-    listing = None
-    for coverage in dict.fromkeys(_coverages(draft)):
-        listing = _list_for(draft, set(coverage.agents), coverage.others)
-        if listing and listing.is_short:
-            break
-    return listing
+def list_events(draft: ReportDraft, kinds: EventKinds) -> Listing:
+    """Return the list that completes the evidence in `draft`."""
+    log = draft.log
+    rare = [index for index in kinds.rare(draft.subjects) if index not in draft.summary]
+    is_short = len(kinds.counts) <= MAX_DETAILED_LINES
+    wanted = len(kinds.counts) // (2 * EVENTS_PER_RARE_LINE if is_short else EVENTS_PER_RARE_LINE)
+    for agents in _groups_of_agents(draft)[: None if is_short else 1]:
+        if (lines := _complete_list(draft, kinds, agents)) is not None:
+            room = max(MAX_LINES - len(lines.keys() | draft.summary.keys()), 0 if is_short else MIN_RARE_LINES)
+            others = [index for index in rare if log[index][TARGET] not in agents][: min(wanted, room)]
+            scope = _describe_scope(log, agents) + (" Also includes rare events of other agents." if others else "")
+            return Listing(_describe_all(draft, others) | lines, scope, is_complete=True)
+    room = max(MIN_RARE_LINES, min(wanted, MAX_LINES - len(draft.summary)))
+    return Listing(_describe_all(draft, rare[:room]), _describe_selection(log, has_rare_events=bool(rare)))
 
 
-def _coverages(draft: ReportDraft) -> list[_Coverage]:
-    """Return the agents that a list may be about, in order of preference.
+def list_details(draft: ReportDraft, kinds: EventKinds) -> Listing:
+    """Return a longer list of the events of all agents, the rarest first."""
+    events = kinds.ranked()[:MAX_DETAILED_LINES]
+    return Listing(_describe_all(draft, events), _describe_selection(draft.log, has_rare_events=bool(events)))
+
+
+def _describe_selection(log: RunLog, *, has_rare_events: bool) -> str:
+    rare = ", and those of the rarest kinds" if has_rare_events else ""
+    return f"This is a selection from {plural(log.symptom.index, 'event')}: those related to the failure{rare}."
+
+
+def _describe_all(draft: ReportDraft, events: Iterable[int]) -> dict[int, str]:
+    """Return a line for each of `events` that the evidence lacks. No other line may show its effects, so it has all."""
+    log = draft.log
+    return {
+        index: _describe_change(draft, index, {log[index][TARGET]}, is_rare=True, is_whole=True)
+        if log.is_handled(index)
+        else describe_event(log, index)
+        for index in events
+        if index not in draft.summary
+    }
+
+
+def _groups_of_agents(draft: ReportDraft) -> list[set[int]]:
+    """Return the agents that a complete list is about, and then the smaller groups that a short run may fall back on.
 
     An invariant often reads the agent that suffers, and not the one that errs. A consistency guarantee reads no agent,
     so its list has the violating client and the servers in the evidence.
     """
     log, index = draft.log, draft.log.symptom.index
     if log.symptom.is_overdue:
-        checked = frozenset(checked_attributes(log))
-        return [_Coverage(checked, frozenset(draft.final_agents) - checked), _Coverage(checked)]
+        return [set(checked_attributes(log))]
     if anomaly := anomaly_of(log.sim, log.symptom.invariant):
-        return [_Coverage(frozenset({anomaly.operation.client, *draft.agents}))]
+        return [{anomaly.operation.client, *draft.agents}]
     violators = agents_of(log, index)
     sender = {log[index][SOURCE]} - {NOBODY} if log.is_message(index) else set()
     sides = violators.union(*[agents_of(log, side) for side in log.conflict.events if side in log])
     read = sides | log.conflict.reads.keys()
-    with_sender = [agents | sender for agents in (read, sides, violators) if sender]
-    return [_Coverage(frozenset(agents)) for agents in (*with_sender, read, sides)]
+    groups = [*[agents | sender for agents in (read, sides, violators) if sender], read, sides]
+    return [agents for position, agents in enumerate(groups) if agents not in groups[:position]]
 
 
-def _list_for(draft: ReportDraft, agents: set[int], others: frozenset[int]) -> Listing | None:
+def _known_since(log: RunLog, agents: set[int]) -> int:
+    return max([log.states_start, *map(log.states.known_since, agents)])
+
+
+def _describe_scope(log: RunLog, agents: set[int]) -> str:
+    start = _known_since(log, agents)
+    since = f" after {time_of(log, max(start, log.skipped + 1))}" if start else ""
+    ignored = f"messages {'it' if len(agents) == 1 else 'they'} ignored"
+    rest = f"{ignored}, and faults" if log.faults.commands else f"and {ignored}"
+    names = [log.sim.names[agent] for agent in sorted(agents)]
+    listed = " and ".join(names) if len(names) == 2 else abbreviate_list(names, 5)
+    return f"Includes all events that changed {listed}{since}, {rest}."
+
+
+def _complete_list(draft: ReportDraft, kinds: EventKinds, agents: set[int]) -> dict[int, str] | None:
+    """Return the lines for all faults and all that happened to `agents`, or None if they are unknown or do not fit."""
     log = draft.log
-    start = max([log.states_start, *map(log.states.known_since, agents)])
+    start = _known_since(log, agents)
     if not agents or start >= log.symptom.index:
         return None
     all_changes = _changes(log, agents, start)
-    groups = _ignored_messages(draft, agents, start, all_changes)
-    routine = routine_series(log, [index for index in all_changes if index not in draft.summary])
+    routine = kinds.routine_series(set(all_changes) - draft.summary.keys())
     changes = sorted(set(all_changes).difference(*[series[:-1] for series in routine]))
-    start = max([start, *changes[:-MAX_DESCRIBED], *[group[-1] for group in groups[:-MAX_DESCRIBED]]])
+    if len(changes) > MAX_DETAILED_LINES:
+        return None
+    groups = _ignored_messages(draft, agents, start, all_changes)
+    if len(groups) > MAX_LINES:
+        return None
     faults = {fault: draft.details[fault] for fault in draft.omitted_faults}
-    lines = {group[-1]: _describe_ignored(draft, group) for group in groups if group[-1] > start}
+    lines = {group[-1]: _describe_ignored(draft, group) for group in groups}
     texts = {}
-    for index in changes[-MAX_DESCRIBED:]:
+    for index in changes:
         if index in draft.summary:
             lines |= _with_state(draft, index, agents)
-        elif index > start and (text := _describe_change(draft, index, agents)):
+        elif text := _describe_change(draft, index, agents, is_rare=kinds.is_rare(index)):
             texts[index] = text
     folded = {series[-1] for series in routine}
     for *earlier, last in [*routine, *regular_series(texts, {*draft.summary, *faults, *lines, *folded})]:
@@ -103,22 +141,8 @@ def _list_for(draft: ReportDraft, agents: set[int], others: frozenset[int]) -> L
             texts[last] += f". The last of {len(earlier) + 1:,} such events since {time_of(log, earlier[0])}"
         for index in earlier:
             texts.pop(index, None)
-    lines = _last_changes(draft, others) | faults | lines | texts
-    is_short = len(lines.keys() | draft.summary.keys()) <= MAX_LINES and len(changes) <= MAX_DESCRIBED
-    return Listing(lines, _describe_scope(log, agents, others, start), is_short)
-
-
-def _describe_scope(log: RunLog, agents: set[int], others: frozenset[int], start: int) -> str:
-    since = f" after {time_of(log, max(start, log.skipped + 1))}" if start else ""
-    ignored = f"messages {'it' if len(agents) == 1 else 'they'} ignored"
-    rest = f"{ignored}, and faults" if log.faults.commands else f"and {ignored}"
-    also = f" Also includes the last changes of {_list_names(log, others)}." if others else ""
-    return f"Includes all events that changed {_list_names(log, agents)}{since}, {rest}.{also}"
-
-
-def _list_names(log: RunLog, agents: Iterable[int]) -> str:
-    names = [log.sim.names[agent] for agent in sorted(agents)]
-    return " and ".join(names) if len(names) == 2 else abbreviate_list(names, 5)
+    lines = faults | lines | texts
+    return lines if len(lines.keys() | draft.summary.keys()) <= MAX_LINES else None
 
 
 # Changes
@@ -132,27 +156,21 @@ def _changes(log: RunLog, agents: set[int], start: int) -> list[int]:
     return sorted(index for index in events if start < index <= log.symptom.index)
 
 
-def _last_changes(draft: ReportDraft, agents: frozenset[int]) -> dict[int, str]:
-    """Return a line for each of the last events that changed the attributes of each agent, other than routine ones."""
-    log, lines = draft.log, {}
-    for agent in sorted(agents):
-        changes = [index for index, _ in reversed(log.states.history(agent)) if log.is_handled(index)]
-        routine = {index for series in routine_series(log, changes) for index in series}
-        for index in [index for index in changes if index not in routine][-MAX_LAST_CHANGES:]:
-            if index not in draft.summary:
-                lines[index] = _describe_change(draft, index, {agent})
-    return lines
+def _describe_change(draft: ReportDraft, index: int, agents: set[int], *, is_rare: bool, is_whole: bool = False) -> str:
+    """Describe the event `index`. Return an empty string for a command whose changes another line describes.
 
-
-def _describe_change(draft: ReportDraft, index: int, agents: set[int]) -> str:
-    """Describe the event `index`. Return an empty string for a command whose changes another line describes."""
+    A routine event that changed its agent leaves out the state that it only read. `is_whole` adds all its actions.
+    """
     log = draft.log
     effects = [*describe_notes(log, index), *_describe_states(draft, index, agents)]
     if log[index][TARGET] == NOBODY:
         return ". ".join([draft.details.get(index) or describe_event(log, index), *effects]) if effects else ""
+    subjects = subjects_at(log, index, draft.subjects)
     if log.is_idle(index):
-        effects += describe_handling(log, index, (), draft.subjects)
-    actions = describe_actions(log, index, (), draft.subjects, is_brief=not log.is_idle(index))
+        effects += describe_handling(log, index, (), subjects)
+    elif is_rare and log[index][TARGET] in agents and (kept := describe_kept(log, index, subjects)):
+        effects.append(f"Unchanged: {kept}")
+    actions = describe_actions(log, index, (), draft.subjects, is_brief=not log.is_idle(index), is_whole=is_whole)
     return ". ".join([describe_event(log, index), *effects, *actions])
 
 
@@ -232,7 +250,7 @@ def _describe_ignored(draft: ReportDraft, group: Sequence[int]) -> str:
     content = _content(log, last)
     if any(_content(log, index) != content for index in group):
         content = _TIME.sub("…", content)
-    received = f"{log.sim.names[log[last][TARGET]]} receives {abbreviate(content)} from {senders}"
+    received = f"{log.sim.names[log[last][TARGET]]} receives {content} from {senders}"
     if any(log[index][TARGET] == log[last][TARGET] for index in draft.repeated):
         handling = ["None of them changes the state"]  # the selected line has that state
     return ". ".join([f"{received}, {len(group):,} times since {time_of(log, group[0])}", *handling])

@@ -20,17 +20,20 @@ from engine.tools.explanation.symptom import anomaly_of
 
 MAX_OMITTED_UPDATES = 8  # that are tried one at a time; each needs a check of the whole history
 MAX_CHECKED_OPERATIONS = 500
+MAX_SOURCES = 2  # of the state that a read returned
 
 
 class MissedUpdate(NamedTuple):
     """An `update` that an operation does not reflect, although `witness` had revealed it before that one started.
 
     `witness` is the update itself or a read of its value. `others` show that the result is older than the update.
+    `later` are the writes that it misses too, oldest first.
     """
 
     update: Operation
     witness: Operation
     others: tuple[Operation, ...] = ()
+    later: tuple[Operation, ...] = ()
 
 
 def checked_operations(log: RunLog, invariant: str) -> list[EvidenceRequest]:
@@ -43,13 +46,13 @@ def checked_operations(log: RunLog, invariant: str) -> list[EvidenceRequest]:
     assert guarantee is not None
     history = [one for one in log.operations.values() if one.key == invalid.key and one.status != "failed"]
     if missed := find_missed_update(guarantee, history, invalid, is_whole=not log.skipped):
-        related = [*missed.others, missed.update, missed.witness]
+        related = [*missed.others, missed.update, missed.witness, *missed.later[-1:]]
     else:
         earlier = sorted([one for one in history if _precedes(one, invalid)], key=lambda one: one.returned_event)
         related = list({one.call: one for one in earlier if str(one) != str(invalid)}.values())
     operations = {one.number: one for one in (*related, invalid) if one.invoked_event in log}
     remarks = {invalid.number: _describe_miss(log, invalid, missed)} if missed else {}
-    traced = (invalid, missed.update) if missed else (invalid,)
+    traced = (invalid, missed.update, *missed.later[-1:]) if missed else (invalid,)
     return [
         _as_request(log, guarantee, one, remarks.get(one.number, ""), is_traced=one in traced)
         for one in operations.values()
@@ -98,7 +101,11 @@ def _missed_write(history: Sequence[Operation], read: Operation, client: int | N
         and client in (None, witness.client)
         and (source is None or (first_proof is not None and _precedes(first_proof, witness)))
     ]
-    return min(candidates, key=lambda one: (one.witness is not one.update, one.witness.returned_event), default=None)
+    if not candidates:
+        return None
+    first = min(candidates, key=lambda one: (one.witness is not one.update, one.witness.returned_event))
+    later = [one.update for one in candidates if one.witness is one.update and _precedes(first.update, one.update)]
+    return first._replace(later=tuple(later))
 
 
 def _is_write(operation: Operation) -> bool:
@@ -134,6 +141,9 @@ def _describe_miss(log: RunLog, invalid: Operation, missed: MissedUpdate) -> str
     names, witness = log.sim.names, missed.witness
     seen = "had completed" if witness is missed.update else f"{names[witness.client]} had already read"
     update = f"{names[missed.update.client]}'s {missed.update}"
+    if missed.later:
+        last = missed.later[-1]
+        update = f"{len(missed.later) + 1:,} writes, from {update} to {names[last.client]}'s {last}"
     return f". It started at {seconds(invalid.invoked):,.3f}s and misses {update}, which {seen}"
 
 
@@ -147,20 +157,24 @@ def _as_request(
     is_update = not guarantee.model.only_looks(operation.call, operation.result)
     shown = list(_last_round(log, operation))[:1] if is_update else []
     if is_traced and end:
-        shown += _deciding_events(log, end)
+        shown += _deciding_events(log, end, is_update=is_update)
     return EvidenceRequest(operation.client, start, end, "", text, shown=tuple(shown))
 
 
-def _deciding_events(log: RunLog, end: int) -> list[int]:
+def _deciding_events(log: RunLog, end: int, *, is_update: bool) -> list[int]:
     """Return the events that decided the result of the operation which completed during the event `end`.
 
-    For a reply, they are the event that sent it and, if that changed nothing, the source of the state that it read.
+    For a reply, they are the event that sent it and, unless that applied an update, the sources of the state
+    that it read and kept, such as the value and the right to serve it.
     For a local result, such as a cache hit, they are the message that stored it and the one before.
     """
     if log.is_message(end):
         sender = log[end][CAUSE]
         changes = log.states.changes(log[sender][TARGET], sender) if sender in log else None
-        return [] if changes is None else [sender] if changes else [sender, *state_sources(log, sender)[:1]]
+        if changes is None:
+            return []
+        sources = [] if changes and is_update else state_sources(log, sender, kept_only=True)
+        return [sender, *sources[: 1 if is_update else MAX_SOURCES]]
     events = [end]
     for _ in range(2):
         events += list(filter(log.is_message, state_sources(log, events[-1])))[:1]

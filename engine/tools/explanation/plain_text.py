@@ -12,8 +12,8 @@ def event_lines(steps: Sequence[tuple[float, str, bool]], scope: str) -> list[st
 
     If all steps are selected, none is marked.
     """
-    has_marks = not all(is_selected for _, _, is_selected in steps)
-    legend = f"A heuristic picked the events marked “{MARK}”; the others may matter too." if has_marks else ""
+    has_marks = len({is_selected for _, _, is_selected in steps}) > 1
+    legend = f"Start with the events marked “{MARK}”; the cause may be among the others." if has_marks else ""
     width = max((len(f"{time:,.3f}") for time, _, _ in steps), default=0)
     lines = list(filter(None, [scope, legend]))
     for time, text, is_selected in steps:

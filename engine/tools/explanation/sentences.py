@@ -20,7 +20,8 @@ from engine.views.events import scenario_event_line
 from engine.views.messages.log import format_event
 from engine.views.summaries import Summary
 
-MAX_CONTENT_LENGTH = 56  # characters of a message
+MAX_CONTENT_LENGTH = 56  # characters
+MAX_MESSAGE_LENGTH = 160
 MAX_NOTE_LENGTH = 100
 
 
@@ -42,8 +43,11 @@ def content_of(log: RunLog, index: int) -> str:
 
 
 def describe_message(log: RunLog, message: Event) -> str:
-    """Return the type and the fields of `message`, which may still be in flight."""
-    return Summary(message[MESSAGE], formatter_for(log, message[TARGET])).text
+    """Return the type and the fields of `message`, which may still be in flight.
+
+    Any field may have decided what the receiver did, so only a very long text loses its last ones.
+    """
+    return abbreviate(Summary(message[MESSAGE], formatter_for(log, message[TARGET])).text, MAX_MESSAGE_LENGTH)
 
 
 def describe_timer(log: RunLog, timer: Event) -> str:
@@ -97,7 +101,7 @@ def describe_event(log: RunLog, index: int) -> str:
         return f"{event.agent} starts, spawned by {log.sim.name_of(log[parent][TARGET])}"
     if not log.is_message(index):
         return describe_cause(event, log.find, message=abbreviate(format_event(log.sim, event)))
-    content = abbreviate(content_of(log, index))
+    content = content_of(log, index)
     received = f"{event.agent} receives {content} from {event.peer}"
     disturbance = log.faults.disturbances.get(index)
     if disturbance is None:

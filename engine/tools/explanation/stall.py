@@ -1,43 +1,42 @@
 """Selects the events that explain a pending liveness invariant.
 
-The explanation starts from the entry that the invariant waits for, and follows it back. If the invariant reads only
-counters and flags, it starts from the agents that have made no progress for longest. Both are likely causes, not proven
-ones. If the invariant holds and fails again and again, the explanation shows the last cycle.
+The explanation starts from the entry that the invariant waits for, and follows it back. Without one, it starts from the
+agents that the invariant names, or that have made no progress for longest, and from the messages that they repeat. If
+the invariant holds and fails again and again, the explanation shows the last cycle.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain, zip_longest
+from collections.abc import Container, Iterable, Sequence
 
 from engine.runtime.events import CAUSE, KIND, SOURCE, TARGET, Kind
+from engine.runtime.trace.value_text import is_empty
 from engine.tools.explanation.actions import describe_timers
 from engine.tools.explanation.awaited import (
     AwaitedEntry,
-    AwaitedEvidence,
     awaited_entry,
     checked_attributes,
+    last_progress,
+    named_agents,
 )
 from engine.tools.explanation.causes import state_sources
 from engine.tools.explanation.draft import ReportDraft
-from engine.tools.explanation.effects import describe_state
+from engine.tools.explanation.effects import MAX_VALUE_LENGTH, describe_state
 from engine.tools.explanation.reads import Reads
 from engine.tools.explanation.requests import repeats_of
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import describe_retries, time_of
-from engine.tools.explanation.subject_events import rank_events_about, repetitions_up_to
-from engine.tools.explanation.subjects import COLLECTIONS, is_about, subjects_at
+from engine.tools.explanation.subject_events import in_turn, rank_events_about, repetitions_up_to
+from engine.tools.explanation.subjects import is_about, subjects_at
 from engine.tools.explanation.values import relevant_items
 
 MAX_EVENTS = 10  # of a cycle, and after which only the first agent's idle timer is added
 MAX_SUBJECT_EVENTS = 8
 MAX_AGENTS = 3
-MAX_SEARCHED_AGENTS = 32
-MIN_EVENTS = 5  # of a summary without a subject
-MAX_STEPS = 4  # of one agent
-MAX_REPETITIONS = 2  # types of message, for one agent
 MAX_FINAL_STATES = 5
 MAX_FINAL_ATTRIBUTES = 5
+MAX_READ_ATTRIBUTES = 3  # of those
+MAX_FINAL_LENGTH = 130  # characters of one value, if it is not known which of its entries matters
 MAX_OTHER_ENTRIES = 3  # of a collection that is shown although none of them is pending
 
 
@@ -49,29 +48,29 @@ def add_stall(draft: ReportDraft) -> None:
         return
     checked = checked_attributes(log)
     entry = awaited_entry(log, checked)
-    agents = []
     if entry:
         _add_subject_events(draft, entry)
-        agents.append(entry.agent)
-    if not entry or entry.evidence == AwaitedEvidence.LEFT_BEHIND:
-        stalled = _stalled_agents(log, checked)
-        for agent in stalled:
-            _add_last_steps(draft, agent, checked[agent], max(1, MAX_STEPS + 1 - len(stalled) - 2 * bool(entry)))
-        agents = [*stalled, *agents]
-    agents = list(dict.fromkeys(agents))
-    repeated = [last for agent in agents for last in _repeated_messages(draft, agent)]
+    agents = [entry.agent] if entry else _stalled_agents(log, checked)
+    progress = {agent: last_progress(log, agent, checked.get(agent, [])) for agent in agents}
+    for index in filter(log.is_handled, () if entry else progress.values()):
+        draft.add_step(index)
+    series = [_repeated_messages(log, agent, progress[agent]) for agent in agents]
+    repeated = _one_of_each_type(log, in_turn(*series), () if entry else agents)[: len(agents) + 1]
     for last in repeated:
-        if last not in draft.summary:
-            _add_repetition(draft, last, is_known=log[last][TARGET] in agents)
+        _add_event(draft, last)
+        is_explained = not entry and log[last][TARGET] in agents  # by its last progress
+        for source in () if is_explained else filter(log.is_handled, state_sources(log, last)[:1]):
+            draft.add_step(source)
+    draft.symptoms.update(repeated)
     for agent in agents:
         if (timer := _idle_timer(log, agent)) and (len(draft.summary) <= MAX_EVENTS or agent == agents[0]):
             _add_event(draft, timer)
-    _add_last_changes(draft)
-    draft.final_agents = _agents_in_explanation(draft, agents)
-    for agent in draft.final_agents:
+    refusals = [*repeated, *[index for index in draft.repeated if log.is_message(index)]]
+    for agent in _agents_in_explanation(draft, [*[log[index][TARGET] for index in refusals], *agents]):
         draft.agents.add(agent)
         _add_final_change(draft, agent)
-        draft.remarks += filter(None, [_describe_end(draft, agent, checked.get(agent, []), entry)])
+        read = [name for index in refusals if log[index][TARGET] == agent for name in log.states.reads.get(index, ())]
+        draft.remarks += filter(None, [_describe_end(draft, agent, read, checked.get(agent, []), entry)])
 
 
 def _agents_in_explanation(draft: ReportDraft, stalled: Sequence[int]) -> list[int]:
@@ -90,9 +89,10 @@ def _add_cycle(draft: ReportDraft, failures: Sequence[int]) -> None:
     events = [index for index in range(start + 1, end + 1) if log.is_handled(index)]
     changes = [index for index in events if not log.is_idle(index)]
     draft.add_details(changes[-4 * MAX_EVENTS :])
-    ranked = [start, success, end, *_in_turn([one for one in changes if one < success][::-1], changes[::-1])]
+    ranked = [start, success, end, *in_turn([one for one in changes if one < success][::-1], changes[::-1])]
     for index in list(dict.fromkeys(ranked))[:MAX_EVENTS]:
         draft.add_step(index)
+    draft.symptoms |= {start, end}
     draft.endings |= {start: "The invariant fails", success: "The invariant holds", end: "The invariant fails again"}
     draft.remarks.append(
         f"The invariant has held and failed again {len(failures):,} times since {time_of(log, failures[0])}. "
@@ -101,28 +101,19 @@ def _add_cycle(draft: ReportDraft, failures: Sequence[int]) -> None:
 
 
 def _add_subject_events(draft: ReportDraft, entry: AwaitedEntry) -> None:
-    """Add the last change of `entry`, and then in turn what changed its subject, what was lost and what was ignored."""
+    """Add the last change of `entry`, and the other events about its subject."""
     log, subject = draft.log, entry.subject
     draft.subjects.append(subject)
-    about_subject = rank_events_about(log, subject)
     own = [
         index
         for index, changes in log.states.history(entry.agent)
         if log.is_handled(index)
         and any(one.attribute == entry.attribute and entry.subject.is_changed_by(one) for one in changes)
     ]
-    ranked = [
-        *own[:1],
-        *_in_turn(about_subject.lost, about_subject.changes[0::2], about_subject.ignored, about_subject.changes[1::2]),
-    ]
-    ranked = list(dict.fromkeys(ranked))
+    ranked = list(dict.fromkeys([*own[:1], *rank_events_about(log, subject)]))
     draft.add_details(ranked)
     for index in ranked[:MAX_SUBJECT_EVENTS]:
         _add_event(draft, index)
-
-
-def _in_turn(*lists: Sequence[int]) -> Iterable[int]:
-    return filter(None, chain.from_iterable(zip_longest(*lists)))
 
 
 def _add_event(draft: ReportDraft, index: int) -> None:
@@ -158,73 +149,30 @@ def _has_successor(draft: ReportDraft, index: int) -> bool:
 
 
 def _stalled_agents(log: RunLog, checked: Reads) -> list[int]:
-    """Return the agents whose `checked` attributes have been unchanged the longest."""
-    states, end = log.states, log.symptom.index
-    waiting: dict[int, int] = {}  # the event that last changed a checked attribute
-    for agent, names in checked.items():
-        if names and states.after(agent, end) is not None:
-            waiting[agent] = max(states.last_change(agent, name, end + 1) for name in names)
-    return sorted(waiting, key=waiting.__getitem__)[:MAX_AGENTS]
-
-
-def _is_empty(value: object) -> bool:
-    return value is None or (isinstance(value, int | list | tuple | set | dict) and not value)
-
-
-def _add_last_steps(draft: ReportDraft, agent: int, checked: list[str], limit: int) -> None:
-    """Add the last events that changed the attributes of `agent`."""
-    log = draft.log
-    first, *rest = _ranked_attributes(log, agent, checked)
-    changes = [log.states.last_change(agent, name, log.symptom.index + 1) for name in (first, *checked, *rest)]
-    steps = [index for index in dict.fromkeys(changes) if log.is_handled(index)][:MAX_STEPS]
-    draft.agents.add(agent)
-    draft.add_details(steps)
-    for step in steps[:limit]:
-        draft.add_step(step)
-
-
-def _last_change(log: RunLog, agent: int) -> int:
-    states, end = log.states, log.symptom.index + 1
-    return max((states.last_change(agent, name, end) for name in states.variables(agent)), default=0)
+    """Return the agents whose `checked` attributes have been unchanged the longest, among those named if any are."""
+    known = [agent for agent in checked if checked[agent] and log.states.after(agent, log.symptom.index) is not None]
+    agents = [agent for agent in named_agents(log) if agent in known] or known
+    return sorted(agents, key=lambda agent: last_progress(log, agent, checked[agent]))[:MAX_AGENTS]
 
 
 def _add_final_change(draft: ReportDraft, agent: int) -> None:
-    """Add the event that left `agent` in its final state, unless it is about another item than the subject."""
-    log, last = draft.log, _last_change(draft.log, agent)
-    if log.is_handled(last) and subjects_at(log, last, draft.subjects) == draft.subjects:
-        draft.add_step(last)
-
-
-def _add_last_changes(draft: ReportDraft) -> None:
-    """Fill a short summary with the last event that changed each agent, because one of them dropped the work."""
+    """In a run with few agents, add the event that left `agent` in its final state, unless it is about another item."""
     log = draft.log
-    changes = [_last_change(log, agent) for agent in log.sim.present()[:MAX_SEARCHED_AGENTS]]
-    for index in sorted(changes, reverse=True):
-        if len(draft.summary) < MIN_EVENTS and not draft.subjects and log.is_handled(index):
-            draft.add_step(index)
-
-
-def _ranked_attributes(log: RunLog, agent: int, checked: list[str]) -> list[str]:
-    """Return the other attributes that change: first those that took part in the last progress, and the rare ones."""
-    states, end = log.states, log.symptom.index
-    progress = max((states.last_change(agent, name, end + 1) for name in checked), default=0)
-    related = {*states.reads.get(progress, ()), *states.changed_attributes(agent, progress)}
-    final = states.after(agent, end) or {}
-    names = [name for name in states.variables(agent) if name not in checked]
-    return sorted(names, key=lambda name: (_is_empty(final.get(name)), name not in related)) or checked
+    last = last_progress(log, agent, log.states.variables(agent))
+    is_relevant = log.is_handled(last) and subjects_at(log, last, draft.subjects) == draft.subjects
+    if is_relevant and len(log.sim.present()) <= MAX_FINAL_STATES:
+        draft.add_step(last)
 
 
 # Messages that no longer change anything
 
 
-def _repeated_messages(draft: ReportDraft, agent: int) -> Iterator[int]:
-    """Yield the last of the most frequent deliveries from or to `agent` that changed nothing, since its last step.
+def _repeated_messages(log: RunLog, agent: int, since: int) -> list[int]:
+    """Return the last of each series of deliveries from or to `agent` that changed nothing, the longest first.
 
-    Replies to such messages are left out, and so are messages that stopped early if others continue.
+    Replies to such messages are left out, and so are messages that stopped early if others continue, and those that
+    were already repeated before the event `since` if others began later.
     """
-    log = draft.log
-    steps = [index for index in draft.handled if log[index][TARGET] == agent and not log.is_idle(index)]
-    since = max(steps, default=0)
     halfway = (since + log.symptom.index) // 2
     groups = []
     for link, messages in log.links.items():
@@ -234,11 +182,16 @@ def _repeated_messages(draft: ReportDraft, agent: int) -> Iterator[int]:
                 if log.is_idle(last) and not log.is_idle(log.answered_message(last)):
                     groups.append(repetitions_up_to(log, last))
     ongoing = [group for group in groups if group[-1] > halfway]
-    by_type: dict[str, int] = {}
-    for group in sorted(ongoing or groups, key=len, reverse=True):
-        is_routine = draft.subjects or log[group[-1]][TARGET] != agent  # one of several pollers is enough
-        by_type.setdefault(log.label_of(group[-1]) if is_routine else str(group[-1]), group[-1])
-    yield from list(by_type.values())[:MAX_REPETITIONS]
+    new = [group for group in ongoing if group[0] > since]
+    return [group[-1] for group in sorted(new or ongoing or groups, key=len, reverse=True)]
+
+
+def _one_of_each_type(log: RunLog, messages: Iterable[int], stalled: Container[int]) -> list[int]:
+    """Return the first of `messages` of each type. For a `stalled` receiver, each sender counts, as in a deadlock."""
+    by_type: dict[object, int] = {}
+    for index in messages:
+        by_type.setdefault(index if log[index][TARGET] in stalled else log.label_of(index), index)
+    return list(by_type.values())
 
 
 def _idle_timer(log: RunLog, agent: int) -> int:
@@ -254,41 +207,26 @@ def _idle_timer(log: RunLog, agent: int) -> int:
     return max((index for index in expiries if not log.sent_during(index)), default=0)
 
 
-def _add_repetition(draft: ReportDraft, last: int, *, is_known: bool) -> None:
-    """Add the `last` of equal messages without effect, and the cause of its receiver's state.
+def _describe_end(
+    draft: ReportDraft, agent: int, read: list[str], checked: list[str], entry: AwaitedEntry | None
+) -> str:
+    """Return a sentence with the final state and the timers of `agent`, or an empty string if nothing is known.
 
-    For a receiver whose steps are known, that is only the last change of a counter or flag which blocks the subject.
-    """
-    log = draft.log
-    _add_event(draft, last)
-    receiver = log[last][TARGET]
-    sources = state_sources(log, last)[:1]
-    if is_known:
-        state, variables = log.states.after(receiver, last) or {}, log.states.variables(receiver)
-        names = [name for name in log.states.reads.get(last, ()) if name in variables and draft.subjects]
-        names = [name for name in names if not isinstance(state.get(name), COLLECTIONS)]
-        changes = [log.states.last_change(receiver, name, last) for name in names[-1:]]
-        sources = [index for index in changes if log.is_handled(index)]
-    for index in sources:
-        draft.add_step(index)
-
-
-def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entry: AwaitedEntry | None) -> str:
-    """Return a sentence with the final state and the timers of `agent`, starting with `entry` if that is its own.
-
-    Return an empty string if nothing relevant is known.
+    It starts with the variables that the agent has `read` for a repeated message, and with `entry` if that is its own.
     """
     log, sim = draft.log, draft.log.sim
     state = log.states.after(agent, log.symptom.index) or {}
     own = [entry.attribute] if entry and entry.agent == agent else []
     subjects = draft.subjects
-    names = [*checked, *_ranked_attributes(log, agent, checked)]
+    names = [*checked, *sorted(log.states.variables(agent), key=lambda name: is_empty(state.get(name)))]
     if subjects:  # a long collection says nothing about them unless it has one of their entries
         items = {name: relevant_items(state.get(name), subjects) for name in names}
         names = [name for name in names if items[name] or items[name] is None or len(state[name]) <= MAX_OTHER_ENTRIES]
         names.sort(key=lambda name: name not in checked and not items[name])
-    names = list(dict.fromkeys([*own, *names]))[:MAX_FINAL_ATTRIBUTES]
-    text = describe_state(log, agent, log.symptom.index, names, subjects)
+    read = [name for name in read if name in log.states.variables(agent)][:MAX_READ_ATTRIBUTES]
+    names = list(dict.fromkeys([*read, *own, *names]))[:MAX_FINAL_ATTRIBUTES]
+    length = MAX_VALUE_LENGTH if subjects else MAX_FINAL_LENGTH
+    text = describe_state(log, agent, log.symptom.index, names, subjects, length=length)
     status = describe_timers(log, list(sim.agents[agent].ctx.timers.values()))
     if agent in sim.lifecycle.left:
         status = "retired"

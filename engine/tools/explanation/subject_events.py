@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Sequence
-from itertools import takewhile
-from typing import NamedTuple
+from collections.abc import Hashable, Iterable, Sequence
+from itertools import chain, takewhile, zip_longest
 
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.runtime.trace.timer_labels import split_timer_name
@@ -17,18 +16,8 @@ from engine.tools.explanation.subjects import TracedSubject, events_about
 MAX_ALIKE = 2  # events of one type that changed an agent
 
 
-class SubjectEvents(NamedTuple):
-    """The events about a subject. Each list starts with the latest event of each type."""
-
-    changes: list[int]
-    lost: list[int]
-    """Dropped messages whose content never arrived later. If possible, nor did any other message of their type."""
-    ignored: list[int]
-    """Messages and timers that left their agent unchanged."""
-
-
-def rank_events_about(log: RunLog, subject: TracedSubject) -> SubjectEvents:
-    """Return the events about `subject`."""
+def rank_events_about(log: RunLog, subject: TracedSubject) -> Iterable[int]:
+    """Return in turn the messages about `subject` that were lost for good, its changes, and what was ignored."""
     events = events_about(log, subject)
     senders = {log[index][CAUSE] for index in events if log.is_message(index)}
     dropped = [index for index in events if log[index][KIND] in (Kind.LOST, Kind.CUT, Kind.DROPPED)]
@@ -37,8 +26,12 @@ def rank_events_about(log: RunLog, subject: TracedSubject) -> SubjectEvents:
     lost = [one for one in _varied(log, dropped, MAX_ALIKE) if not any(map(log.is_delivered, repeats_of(log, one)))]
     arrivals = {(log.label_of(index), log[index][TARGET]): index for index in handled if log.is_message(index)}
     lost = [index for index in lost if arrivals.get((log.label_of(index), log[index][TARGET]), 0) < index] or lost[:1]
-    changes = [index for index in handled if not log.is_idle(index)]
-    return SubjectEvents(_varied(log, changes, MAX_ALIKE), lost, _varied(log, ignored, 1))
+    changes = _varied(log, [index for index in handled if not log.is_idle(index)], MAX_ALIKE)
+    return in_turn(lost, changes[0::2], _varied(log, ignored, 1), changes[1::2])
+
+
+def in_turn(*lists: Sequence[int]) -> Iterable[int]:
+    return filter(None, chain.from_iterable(zip_longest(*lists)))
 
 
 def _varied(log: RunLog, events: Sequence[int], limit: int) -> list[int]:

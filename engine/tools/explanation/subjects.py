@@ -125,6 +125,16 @@ def subjects_at(log: RunLog, index: int, subjects: Sequence[TracedSubject]) -> S
     return [TracedSubject((others[0],), names)] if others else subjects
 
 
+def keys_of(log: RunLog, index: int) -> list[TracedSubject]:
+    """Return the values with which the event `index` may look up an entry: its fields, or its timer's arguments."""
+    event = log[index]
+    if log.is_message(index):
+        values = [value for _, value in message_fields(log, event[MESSAGE], event[TARGET])]
+    else:
+        values = list(split_timer_name(event[MESSAGE])[1])
+    return [TracedSubject((value,), (frozenset(),)) for value in values if type(value) in (int, str)]
+
+
 def fields_of(log: RunLog, index: int) -> Iterator[tuple[str, Any]]:
     """Yield the fields of the message that the event `index` received, of its notes and of the messages it sent."""
     for event in (*([log[index]] if log.is_message(index) else []), *log.sent_during(index)):

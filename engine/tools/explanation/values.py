@@ -23,18 +23,16 @@ class _Formatter(ValueFormatter, frozen=True):
         is_time = not format and type(value) is int and value in self.times
         return super().text(value, "time" if is_time else format)
 
-
-class _StateFormatter(_Formatter, frozen=True):
     @property
     def _max_listed(self) -> int:
         return MAX_LISTED  # a record does not say that it leaves out fields
 
 
-def formatter_for(log: RunLog, agent: int, *, is_state: bool = False) -> ValueFormatter:
-    """Return the formatter for the messages to `agent`, or for its state."""
+def formatter_for(log: RunLog, agent: int) -> ValueFormatter:
+    """Return the formatter for the messages to `agent`, and for its state."""
     receiver = agent if log.sim.network.is_agent(agent) else NOBODY  # a message in flight may have an invalid id
     fields = asdict(ValueFormatter.for_agent(log.sim, receiver)) | {"is_compact": True, "times": log.times}
-    return (_StateFormatter if is_state else _Formatter)(**fields)
+    return _Formatter(**fields)
 
 
 def relevant_items(value: Any, subjects: Sequence[TracedSubject]) -> Any:

@@ -136,7 +136,7 @@ class CauseList(LineList, inherit_bindings=False):
         if not self._relevant:
             return [(" " + "─" * max(0, width - 2), "faint")]
         count = f"{format_count(len(self._relevant))} of {format_count(len(self._events))} events"
-        legend = f": a heuristic picked {count}; the others may matter too "
+        legend = f": start with these {count}; the cause may be elsewhere "
         return [(" ── ", "faint"), ("Bold", "title!"), (legend, "dim"), ("─" * (width - len(legend) - 9), "faint")]
 
     def header_key(self) -> tuple[int, int]:

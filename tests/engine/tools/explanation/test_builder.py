@@ -27,7 +27,6 @@ EXPECTED = {
     "gossip": (
         r"(\S+) received (\S+) as “(.*)”; others hold “(.*)”",
         "Fault: duplicate 100%",
-        r'.*: received key=\2 .* text="\4"',
         r'\1 receives PullReply .* text="\3"',
     ),
     "auction": (

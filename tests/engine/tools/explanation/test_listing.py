@@ -11,7 +11,7 @@ from engine.tools.explanation.symptom import symptom_at
 from swarmscope import SECOND, Agent, Message, Role, Scenario, liveness, safety
 from tests.engine.tools.explanation.meters import metered
 from tests.engine.tools.explanation.queues import Jobs
-from tests.support.explanations import assert_tells, checked_report, played, selected_texts
+from tests.support.explanations import assert_tells, checked_report, played
 
 pytestmark = pytest.mark.integration
 
@@ -51,11 +51,8 @@ def test_a_message_that_only_starts_a_timer_is_listed():
     assert_tells(listed, "queue receives Add job=1 .* queue sets timer “store 1”", "timer “store 1” of queue expires")
 
 
-def test_a_stuck_run_has_the_final_state_and_the_last_changes_of_an_agent_that_the_invariant_does_not_read():
+def test_a_stuck_run_has_the_final_state_of_an_agent_that_the_invariant_does_not_read():
     report = checked_report(metered(LOST_READING), "all-counted")
-    assert report.summary_scope.endswith(" Also includes the last changes of sensor.")
-    numbers = re.findall(r"timer “read” of sensor expires.*number \d+ → (\d+)", "\n".join(texts(report.summary)))
-    assert numbers[-5:] == ["8", "9", "10", "11", "12"] and "1" not in numbers
     assert re.findall(r"Final state of (\w+)", report.remark) == ["meter", "sensor"]
 
 
@@ -102,7 +99,7 @@ class Monitoring(Scenario):
 
 def test_the_heartbeats_after_a_stall_are_folded_before_they_count_against_the_limits():
     history = played(Monitoring, {}, 0, "", 60)
-    assert history.sim.agents[0].heartbeats > listing.MAX_DESCRIBED
+    assert history.sim.agents[0].heartbeats > listing.MAX_DETAILED_LINES
     report = checked_report(history, "done")
     assert report.summary_scope.startswith("Includes all events that changed monitor, and")
     assert_tells(texts(report.summary), ".*slots 2 → 1", ".*slots 1 → 0", r".*The last of \d{3} such events")
@@ -165,27 +162,25 @@ def test_if_those_agents_change_too_often_the_list_has_the_violating_agent():
     assert sum("timer “read” of sensor expires. State:" in text for text in texts(report.summary)) == 20
 
 
-def test_a_long_list_is_among_the_details():
+def test_a_long_list_is_replaced_by_a_selection_and_the_details_have_all_agents():
     report = checked_report(metered(LOST_READING, readings=50, is_noisy=True), "all-counted")
-    assert texts(report.summary) == selected_texts(report) and not report.summary_scope
-    assert report.details_scope.startswith("Includes all events that changed meter,")
+    assert report.summary_scope.startswith("This is a selection from ") and len(report.summary) < 12
     assert sum("meter receives Reading" in text for text in texts(report.details)) == 49
+    assert sum("timer “read” of sensor" in text for text in texts(report.details)) == 50
 
 
-@pytest.mark.parametrize(
-    ("module", "limit", "value"), [(listing, "MAX_DESCRIBED", 4), (run_log, "MAX_OVERDUE_STATE_EVENTS", 20)]
-)
-def test_a_list_that_lacks_the_start_of_the_run_says_so(monkeypatch, module, limit, value):
-    monkeypatch.setattr(module, limit, value)
+def test_a_list_that_lacks_the_start_of_the_run_says_so(monkeypatch):
+    monkeypatch.setattr(run_log, "MAX_OVERDUE_STATE_EVENTS", 20)
     report = checked_report(metered(LOST_READING), "all-counted")
     assert_tells([report.details_scope], r"Includes all events that changed meter after [89]\.")
     assert_tells(texts(report.details), "meter receives Reading number=9 ")
 
 
-def test_there_is_no_list_if_the_states_are_unknown(monkeypatch):
+def test_there_is_only_a_selection_if_the_states_are_unknown(monkeypatch):
     monkeypatch.setattr(states, "MAX_BYTES", -1)
     report = checked_report(metered(LOST_READING), "all-counted")
-    assert not report.details_scope and texts(report.summary) == selected_texts(report)
+    assert report.summary_scope.startswith("This is a selection from ")
+    assert not any("State" in text for text in texts(report.details))
 
 
 def test_the_list_has_every_fault_so_none_is_called_omitted():
@@ -198,7 +193,7 @@ def test_the_list_has_every_fault_so_none_is_called_omitted():
 def test_plain_text_marks_the_selected_events_with_a_word_and_explains_it():
     assert event_lines([(9.5, "one", False), (10, "two", True)], "Includes all.") == [
         "Includes all.",
-        "A heuristic picked the events marked “main”; the others may matter too.",
+        "Start with the events marked “main”; the cause may be among the others.",
         "       9.500s  one",
         "main  10.000s  two",
     ]

@@ -10,7 +10,7 @@ from tests.support.explanations import assert_tells, checked_report, played
 LOST_RESULT = "at 4s drop finish"
 
 
-@pytest.mark.parametrize("wording", ["names", "count", "constant", "counter"])
+@pytest.mark.parametrize("wording", ["names", "count", "constant"])
 def test_the_events_are_about_the_unfinished_entry_whatever_the_invariant_says(wording):
     sentences = explained(LOST_RESULT, wording=wording)
     assert_tells(
@@ -19,8 +19,13 @@ def test_the_events_are_about_the_unfinished_entry_whatever_the_invariant_says(w
         r"runner4's Finish job=2 to queue is dropped by the drop fault \(needed\). No retry was found",
         r"Final state of queue \(no timer\): .*jobs includes \[2: \(status running, deadline 8.01s\)\]",
     )
-    assert not any("job=1" in text or text.startswith("Fault") for text in sentences)
-    assert wording == "counter" or not any("job=3" in text for text in sentences)
+    assert not any("job=1" in text or "job=3" in text or text.startswith("Fault") for text in sentences)
+
+
+def test_no_entry_is_guessed_from_its_status_if_the_invariant_reads_only_a_counter():
+    sentences = explained(LOST_RESULT, wording="counter")
+    assert_tells(sentences, r"Final state of queue .*jobs \[1: \(status done.* 2: \(status running.* 3: \(status done")
+    assert not any("includes" in text for text in sentences)
 
 
 def test_a_crash_lists_the_timer_that_would_have_added_the_missing_entry():

@@ -23,7 +23,7 @@ def test_a_deadlock_shows_the_repeated_messages_and_the_state_that_ignores_them(
     assert_tells(
         explained("ricart-agrawala:no-tie-break", "all-done", 341, "at 2s freeze n1; at 36s thaw *", 50),
         r"n1 receives Request number=7 from n2, \d+ times since .* At the last: .*number 7.* n1 sends nothing$",
-        r"Final state of n2 \(timer “retry”\): left 5; .*number 7",
+        r"Final state of n1 .* Final state of n2 \(timer “retry”\): highest 8; number 7; .*; left 5",
     )
 
 
@@ -43,7 +43,7 @@ def test_a_stall_without_messages_shows_that_no_timer_is_set():
     script = "at 47s crash b2; at 61s crash b1; at 62s restart *"
     assert_tells(
         explained("snapshots:no-timeout", "all-complete", 19, script, 64),
-        "timer “snapshot” of initiator expires",
+        r"initiator receives Report snapshot=2 .* sets timer “snapshot”",
         r"Fault: crash b1.* recording \[2\] → none",
         r"Final state of initiator \(no timer\): needed 1; .*reports \[0: 85, 2: 77\]",
     )
@@ -69,7 +69,7 @@ def test_a_missed_write_shows_the_event_that_applied_it():
 def test_a_step_shows_the_attribute_that_differs_from_the_field_of_its_message():
     assert_tells(
         explained("snapshots:counts-old-marker", "conservation", 1, "at 19s freeze b2; at 59s thaw b2", 60),
-        r"b1 receives Marker snapshot=1 .* from b2. State: recording \[2\] → none. Unchanged: snapshot 3\.",
+        r"b1 receives Marker snapshot=1 .* from b2. State: recording \[2\] → none. Unchanged: snapshot 3\b",
     )
 
 

@@ -169,7 +169,7 @@ async def test_a_list_opens_at_its_first_bold_event_with_the_legend_and_is_copie
         await pilot.app.push_screen(ViolationScreen(Explainer(history, symptom_of(history.sim, "all-counted"))))
         text = await explained(pilot)
         assert "Includes all events that changed meter, messages it ignored, and faults." in text
-        assert re.search(r"Bold: a heuristic picked \d of \d\d events", text), text
+        assert re.search(r"Bold: start with these \d of \d\d events", text), text
         assert "Reading number=21 " in text and "Reading number=1 " not in text, text
         await press(pilot, "y")
         copied = pilot.app.clipboard.splitlines()
