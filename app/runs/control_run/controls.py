@@ -276,7 +276,8 @@ class ControlRuns:
         key, work = self._key(period), period.before.work
         if key not in self._trackers:
             step = self.sim.meters.step
-            self._trackers[key] = work and RecoveryTracker(period, work, step, has_luck=bool(self._luck))
+            has_luck = bool(self._luck)
+            self._trackers[key] = None if work is None else RecoveryTracker(period, work, step, has_luck=has_luck)
         return self._trackers[key]
 
     def _control_of(self, period: FaultPeriod) -> ControlRun:

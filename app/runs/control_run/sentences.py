@@ -17,7 +17,7 @@ from engine.views.headline import format_stall_duration
 MIN_REVERTED = 2  # healthy runs often revert one block
 
 Texts = tuple[str, ...]
-"""One sentence without a full stop at several lengths, the longest first."""
+"""A sentence without a full stop at several lengths, the longest first."""
 
 
 class RecoverySnapshot(NamedTuple):

@@ -104,7 +104,7 @@ class PlaybackController:
         self._host.draw(everything=True)
 
     def _must_wait(self) -> bool:
-        """Return whether a playing run has to wait, because the help or a dialog is open. Real programs go on."""
+        """Return whether a playing run has to wait, because the help or a dialog is open. Real programs continue."""
         session = self._run.session
         if session.real_time is not None or session.program is not None:
             return False
