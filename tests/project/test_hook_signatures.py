@@ -1,5 +1,6 @@
 """The manual's signatures of hooks, and its reserved names of notes, agree with the code."""
 
+import ast
 import inspect
 import re
 
@@ -15,15 +16,20 @@ MANUAL = (ROOT / "docs" / "reference" / "author-api.md").read_text(encoding="utf
 SCENARIO_HOOKS = ("abstract_state", "agent_row", "begin", "create", "finished", "next_name", "population")
 
 
-def signature(kind: type, name: str) -> str:
-    _, *parameters = inspect.signature(getattr(kind, name)).parameters
-    return f"### {kind.__name__}.{name}\n\n```text\n{name}({', '.join(parameters)})"
+def parameters_in_manual(kind: type, name: str) -> list[str] | None:
+    found = re.search(rf"### {kind.__name__}\.{name}\n\n```text\n{name}(\(.*?)\n```", MANUAL, re.DOTALL)
+    return found and [argument.arg for argument in ast.parse(f"def hook{found[1]}: ...").body[0].args.args]
+
+
+def parameters_in_code(kind: type, name: str) -> list[str]:
+    return list(inspect.signature(getattr(kind, name)).parameters)[1:]
 
 
 @pytest.mark.parametrize(("kind", "hooks"), [(Agent, HANDLERS), (Misbehaviour, HOOKS), (Scenario, SCENARIO_HOOKS)])
 def test_the_manual_has_the_signature_of_every_hook(kind, hooks):
     """The reference omits a method that has no docstring."""
-    assert [name for name in sorted(hooks) if signature(kind, name) not in MANUAL] == []
+    for name in sorted(hooks):
+        assert parameters_in_manual(kind, name) == parameters_in_code(kind, name), name
 
 
 def test_the_manual_lists_the_reserved_names_of_notes():

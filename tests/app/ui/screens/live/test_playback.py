@@ -39,7 +39,7 @@ async def test_key_landmark_before_and_next() -> None:
         while screen.sim.now > 2_000_000:
             await press(pilot, "left_square_bracket")
         assert screen.sim.commands[-1] == "at 2s heal"
-        assert "Cost of “partition" in screen_text(screen.app).splitlines()[1]
+        assert "Partition healed" in screen_text(screen.app).splitlines()[1]
         while screen.sim.now > 1_000_000:
             await press(pilot, "left_square_bracket")
         assert screen.sim.network.cuts
