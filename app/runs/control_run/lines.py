@@ -71,7 +71,8 @@ def with_costs(
 
 def _before_warning(effect: Headline, warning: Headline) -> Headline:
     """Return the `effect` of a fault, followed where it fits by the scenario's `warning`, which often is its cause."""
-    joined = [f"{first} · {second}" for first in effect.texts for second in warning.texts]
+    *whole, shortest = warning.texts  # which may be only a countdown
+    joined = [f"{first} · {second}" for seconds in (whole, [shortest]) for first in effect.texts for second in seconds]
     return replace(warning, texts=(*joined, *effect.texts), tone=effect.tone)
 
 

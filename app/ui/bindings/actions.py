@@ -113,7 +113,7 @@ LIVE: tuple[Action, ...] = (
         "left_square_bracket",
         "key_event(-1)",
         "Previous key event",
-        "Go back to the previous key event: a fault, fork, view change or violation",
+        "Go back to the previous key event: a fault, reorg, view change or violation",
         TIME,
         30,
         "[",

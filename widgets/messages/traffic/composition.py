@@ -22,7 +22,7 @@ from widgets.messages.traffic.trails import Pace
 PAGE_S = 2
 """While the run plays, the list changes once in this many real seconds."""
 PICTURE_TITLE: Line = [("map of the agents", "dim")]
-NO_MESSAGES: Line = [("No recent messages", "dim")]
+NO_MESSAGES: Line = [("No messages to show", "dim")]  # none is recent, or a filter hides them
 
 
 class Playback(NamedTuple):

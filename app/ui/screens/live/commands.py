@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import partial
 
 from app.runs.live.timed_repairs import TimedRepairs
@@ -29,6 +30,7 @@ UNDO = "undo"
 HINT = "For example:  crash {agent}  or  at {time} heal"
 READ_ONLY_HINT = "Read-only:  stop when …  is the only command"
 EXAMPLE_DELAY_S = 20  # real seconds, at the scenario's default speed
+_SIGNED_TIME = re.compile(r"\s*at\s+\+", re.IGNORECASE)
 
 
 class CommandController:
@@ -59,6 +61,9 @@ class CommandController:
         scheduled = parse(text, self.specs, typed=True)
         if scheduled is None:
             return
+        if scheduled.at is not None and _SIGNED_TIME.match(text):  # scripts ignore the sign
+            delay, time = format_duration(scheduled.at), format_duration(self._run.sim.now + scheduled.at)
+            raise CommandError(f"“at” counts from the start of the run. For {delay} from now, write “at {time}”.")
         with self.repairs.following(None if scheduled.has_trigger else scheduled.command, duration):
             self._run.driver.apply(scheduled)
         if isinstance(scheduled.command, Stop):

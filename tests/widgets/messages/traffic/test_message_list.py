@@ -94,7 +94,7 @@ def test_faults_are_named_below_the_lanes():
     view = network(message(1, 4, 6), down=(1,), sides=[range(4), range(4, 8)])
     assert "partition: 4 and 4 agents; miner-2 down" in still_lines(view, SIZE)
     assert "partition; miner-2 down" in still_lines(view, (28, 6))
-    assert still_lines(network(loss_rate=300_000), (28, 2)) == ["No recent messages", "links lose 30%"]
+    assert still_lines(network(loss_rate=300_000), (28, 2)) == ["No messages to show", "links lose 30%"]
     assert "links cut: miner-1 > miner-2" in still_lines(network(cuts=("miner-1 > miner-2",)), SIZE)
 
 

@@ -6,9 +6,11 @@ import pytest
 
 from app.ui.screens.live.due_repairs import with_due_repairs
 from engine.base.duration import SECOND
+from engine.base.errors import CommandError
 from engine.base.viewdata.panes import NarrationLine
 from engine.runtime.observers.active_faults import built_in_faults
 from tests.app.ui.screens.live.support import Screenless
+from tests.support.app import open_live_screen
 
 
 def gossip_after(*steps):
@@ -105,3 +107,12 @@ def test_overlapping_faults_with_durations_all_end_without_a_refusal(seed):
         demo.play_to(time)
     demo.play_to(20)
     assert (list(built_in_faults(demo.sim)), pending(demo), refusals(demo)) == ([], [], [])
+
+
+@pytest.mark.integration
+async def test_a_time_with_a_plus_sign_is_refused_with_the_time_that_it_means():
+    async with open_live_screen() as (screen, _):
+        screen.driver.history.go_to_time(1_000_000)
+        with pytest.raises(CommandError, match="For 5s from now, write “at 6s”"):
+            screen.commands.run("at +5s heal")
+        assert not screen.sim.pending
