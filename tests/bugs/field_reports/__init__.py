@@ -1,7 +1,7 @@
-"""A second set of protocols that are modelled on public bug reports, for an independent measurement of explanations.
+"""A second set of protocols that are modelled on public bug reports, for an independent measurement of the search.
 
-They have the format of `tests/bugs/textbook`, with their bugs in `bugs.py`. Do not read, search or explain these
-bugs while you tune the search or its explanations.
+They have the format of `tests/bugs/textbook`, with their bugs in `bugs.py`. Do not read or search these bugs while
+you tune the search.
 """
 
 from tests.bugs.field_reports.image_registry import ImageRegistry
