@@ -69,6 +69,7 @@ async def live(picture: Picture) -> None:
         driver = screen.driver
         for history in driver.runs.histories:
             history.advance(round(picture.time_s * SECOND), NEVER)
+        screen.control.finish()
         screen.draw(everything=True)
         await pilot.press(*picture.keys)
         screen.metric_detail.finish_other_seed_runs()

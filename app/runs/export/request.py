@@ -203,4 +203,5 @@ def view_with(focus: str | None, agent: str | None, metric: str | None) -> Scree
     if not (focus or agent or metric):
         return None
     number = PANES.index(focus) + 1 if focus else 0
-    return ScreenView((number, number, False) if number else None, agent=agent or "", metric=metric or "")
+    place = (number, number, False) if number else None
+    return ScreenView(place, wants_fault_chart=False if metric else None, agent=agent or "", metric=metric or "")

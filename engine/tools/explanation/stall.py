@@ -61,7 +61,6 @@ def add_stall(draft: ReportDraft) -> None:
         is_explained = not entry and log[last][TARGET] in agents  # by its last progress
         for source in () if is_explained else filter(log.is_handled, state_sources(log, last)[:1]):
             draft.add_step(source)
-    draft.symptoms.update(repeated)
     for agent in agents:
         if (timer := _idle_timer(log, agent)) and (len(draft.summary) <= MAX_EVENTS or agent == agents[0]):
             _add_event(draft, timer)

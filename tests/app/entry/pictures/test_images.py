@@ -26,8 +26,7 @@ from app.entry.pictures.cell_style import CellStyle, resolve_style
 from app.entry.pictures.gif import LAST_FRAME_S, TRANSPARENT_INDEX, Painter, Palette
 from app.entry.pictures.headless_app import Animation, Frame, split_into_cells, take_screenshot
 from app.entry.pictures.png import SCALE
-from app.runs.export.request import ExportError, ExportRequest
-from app.runs.export.screen_view import ScreenView
+from app.runs.export.request import ExportError, ExportRequest, view_with
 from app.runs.export.time_span import TimeSpan
 from app.runs.live.runs import Runs
 from app.runs.rewinding.branches import DigestMark
@@ -159,8 +158,8 @@ def test_a_single_pane_has_no_keys_and_no_empty_bottom(options: dict[str, Any], 
 
 @pytest.mark.integration
 def test_a_screenshot_has_the_selected_agent_and_metric() -> None:
-    assert any("▸a-05" in line for line in text_of(screenshot(screen=ScreenView(agent="a-05"))))
-    assert "residue" in text_of(screenshot(pane="metrics", screen=ScreenView(metric="residue")))[3]
+    assert any("▸a-05" in line for line in text_of(screenshot(screen=view_with(None, "a-05", None))))
+    assert "residue" in text_of(screenshot(pane="metrics", screen=view_with(None, None, "residue")))[3]
 
 
 @pytest.mark.integration

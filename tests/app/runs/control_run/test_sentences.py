@@ -11,6 +11,7 @@ from app.runs.control_run.lines import cost_lines
 from app.runs.control_run.recovery import Phase
 from app.runs.control_run.report import fault_costs
 from app.runs.control_run.sentences import describe_recovery
+from app.ui.guides.repairs import link_command
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.views.framing import Framer
@@ -22,7 +23,7 @@ from swarmscope import Agent, Role, Scenario
 from tests.app.runs.control_run.support import history_of
 
 SIDE_BY_SIDE = ("delegation", "finality")
-FAULTS = {"crash {first}": "restart *", "partition {half} | *": "heal", "loss 40%": "loss 0%"}
+FAULTS = {"crash {first}": "restart *", "partition {half} | *": "heal", "loss 40%": "{usual_loss}"}
 PARTS_OF_STEP = 4  # the plain runs are measured more often than the sentence's
 
 
@@ -98,7 +99,9 @@ def test_the_sentence_agrees_with_the_two_runs(name):
     )
     control = PlainRun(name, seed, "", tick)
     half = ",".join(setup.names[: len(setup.names) // 2])
+    usual_loss = link_command("loss", setup.network.configured.loss)  # the control run would get any other value too
     for fault, remedy in FAULTS.items():
+        remedy = remedy.format(usual_loss=usual_loss)
         script = f"at {start * tick}us {fault.format(first=setup.names[0], half=half)}\nat {repair * tick}us {remedy}"
         run, history = PlainRun(name, seed, script, tick), history_of(name, seed, script, 0)
         controls, told = ControlRuns(history), []

@@ -134,12 +134,10 @@ def test_the_rare_event_is_listed_with_the_attribute_that_decided_it(stuck):
     )
 
 
-def test_a_selection_marks_only_the_faults_and_the_symptom_and_keeps_every_field(stuck):
+def test_the_selection_of_a_stuck_run_marks_only_the_faults_and_keeps_every_field(stuck):
     marked = selected_texts(stuck)
-    assert_tells(
-        marked, "server receives Reload version=5 .* delayed", r"server receives Call .* value=None from .* times"
-    )
-    assert not any("version=6" in text or "closed" in text.partition(".")[0] for text in marked)
+    assert [text.partition(" from ")[0] for text in marked] == ["server receives Reload version=5"]
+    assert_tells([text for _, text in stuck.summary], r"server receives Call .* value=None from .* times")
 
 
 def test_the_final_state_starts_with_what_the_refused_message_reads_although_it_is_empty(stuck):
