@@ -51,7 +51,7 @@ async def test_key_tour_on_does_what_a_step_asks_for() -> None:
         ("p", "partition r0 | r1 | *", False),
         ("p", "partition r0,r1 > *", True),
         ("p", "at 5s partition r0 | *", False),
-        ("l", "loss 10% r0 > r1", False),
+        ("l", "loss 10% r0 > r1", True),
     ],
 )
 async def test_a_key_and_enter_give_the_command_of_the_step(monkeypatch, key, command, has_dialog) -> None:
