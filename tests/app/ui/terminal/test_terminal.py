@@ -128,9 +128,9 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
     assert "recorded digests in 2 branches" in verified.stdout
     assert " crash miner-1" in file.read_text(encoding="utf-8")
     again = terminal("replay", str(file), "--paused")
-    again.wait_for("PAUSED", "0.0s of 90.0s", "▸1 ")
+    again.wait_for("PAUSED", "0.0s of 90.0s", "▸2 ")  # the branch that the user left
     again.press("x")
-    again.wait_for("▸2 ")
+    again.wait_for("▸1 ")
     again.press("q")
     assert again.status() == 0
     again.assert_restored()
