@@ -71,10 +71,13 @@ class Drawn(NamedTuple):
 async def read(screen, pilot, *, with_chart=False):
     """Draw a frame and return its cells. Metrics leaves the chart of a fault, unless it is read `with_chart`."""
     screen.control.finish()
+    pane = screen.panes.metrics
+    views = {pane.shown_view}
     screen.draw(everything=True)
-    if not with_chart and (pane := screen.panes.metrics).shown_view == FAULT:
+    views.add(pane.shown_view)
+    if not with_chart and pane.shown_view == FAULT:
         pane.shown_view = pane.view_name
-    await settle(pilot, 1)
+    await settle(pilot, 4 if len(views | {pane.shown_view}) > 1 else 1)  # another view needs a new layout
     lines = [line.ljust(screen.size.width) for line in screen_text(pilot.app).split("\n")]
     panes = screen.panes
     cells = [within(pane, lines) for pane in (panes.status_line, panes.main_view, panes.agents, panes.metrics)]
