@@ -13,11 +13,13 @@ from app.ui.screens.live.prompt_bar import PromptBar
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.commands.completion import complete, last_word
 from engine.base.commands.grammar import parse
+from engine.base.commands.in_words import selectors_in_words
 from engine.base.commands.specs import CommandSpec
 from engine.base.commands.values import quote
-from engine.base.commands.vocabulary import Stop
+from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import SECOND, format_duration
-from engine.base.errors import CommandError
+from engine.base.errors import CommandError, abbreviate
+from engine.base.plural import plural
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.params import find_spec
 from engine.runtime.execution.conditions import condition_keywords
@@ -65,11 +67,24 @@ class CommandController:
             delay, time = format_duration(scheduled.at), format_duration(self._run.sim.now + scheduled.at)
             raise CommandError(f"“at” counts from the start of the run. For {delay} from now, write “at {time}”.")
         with self.repairs.following(None if scheduled.has_trigger else scheduled.command, duration):
-            self._run.driver.apply(scheduled)
+            self._apply(scheduled)
         if isinstance(scheduled.command, Stop):
             self._host.inform(self._stop_conditions() or "No stop conditions are set.")
         elif self._host.tutorial:
             self._host.tutorial.on_command()
+
+    def _apply(self, scheduled: ScheduledCommand) -> None:
+        """Apply a command. If it starts a branch, name the later commands that stay on the old one."""
+        driver = self._run.driver
+        old_branch, later = driver.history.branch.number, driver.future_commands()
+        driver.apply(scheduled)
+        number, kept = driver.history.branch.number, driver.future_commands()
+        dropped = [one for one in later if one not in kept]
+        if dropped and number != old_branch and self._host.tutorial is None:  # a tutorial explains its own rewinds
+            others = f" and {plural(len(dropped) - 1, 'other command')}" if len(dropped) > 1 else ""
+            first = abbreviate(selectors_in_words(str(dropped[0].command)))
+            notice = f"Branch {number} starts here, without the later “{first}”{others}."
+            self._host.inform(f"{notice} Branch {old_branch} is unchanged.", timeout=8)
 
     def run_and_draw(self, *texts: str) -> None:
         """Run these commands as one action, and redraw. An error becomes a notification."""

@@ -116,3 +116,27 @@ async def test_a_time_with_a_plus_sign_is_refused_with_the_time_that_it_means():
         with pytest.raises(CommandError, match="For 5s from now, write “at 6s”"):
             screen.commands.run("at +5s heal")
         assert not screen.sim.pending
+
+
+def notices_of(demo, command):
+    demo.calls.clear()
+    demo.commands.run(command)
+    return [call[1] for call in demo.calls if call[0] == "inform"]
+
+
+def test_a_command_after_a_rewind_names_the_later_commands_that_its_branch_lacks():
+    demo = gossip_after("at 9s loss 5%", 2, "crash a-01", 3, "crash a-02", 4)
+    demo.driver.history.go_to_time(SECOND + 1)
+    assert notices_of(demo, "crash a-03") == [
+        "Branch 2 starts here, without the later “crash a-01” and 1 other command. Branch 1 is unchanged."
+    ]
+    assert pending(demo) == ["at 9s loss 5%"]
+
+
+def test_a_command_that_leaves_no_later_command_behind_gets_no_notice():
+    demo = gossip_after("at 9s loss 5%", 2)
+    assert notices_of(demo, "cancel") == []
+    demo.play_to(4)
+    demo.driver.history.go_to_time(3 * SECOND)
+    assert notices_of(demo, "crash a-03") == []
+    assert demo.driver.history.branch.number == 2
