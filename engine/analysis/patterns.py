@@ -190,7 +190,8 @@ class TopologyChanges(TraceDetector):
         if cut and not self._blocked:
             smaller, larger = _sides(cut)
             names = [abbreviate_list(window.names(side)) for side in (smaller, larger)]
-            text = f"The effective topology changed: messages are blocked between ({names[0]}) and ({names[1]})."
+            ends = f"({names[0]}) and ({names[1]})"  # not the whole sides, since some agents may have sent nothing
+            text = f"The effective topology changed: the first blocked messages are between {ends}."
             moment = TracePoint(window.start.event + window.events.index(cut[0]), cut[0][TIME])
             evidence = {"blocked": len(cut), "groups": [list(window.names(side)) for side in (smaller, larger)]}
             yield ("topology", moment), window.finding("pattern", smaller, moment, text, type="partition", **evidence)

@@ -38,6 +38,7 @@ def test_a_new_leader_is_reported_when_it_campaigns():
 def test_a_partition_and_its_end_change_the_topology():
     _, split, healed = patterns(analyzed("gossip", 1, script=["at 5s partition a-01 | *", "at 15s heal"]))
     assert (split.evidence["type"], split.agents) == ("partition", ("a-01",))
+    assert "the first blocked messages are between (a-01) and (" in split.message
     assert 5 <= split.time < 6.5
     assert healed.evidence["type"] == "reconnected"
     assert 15 <= healed.time < 20
