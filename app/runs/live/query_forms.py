@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import NamedTuple
 
 from app.runs.live.command_forms import AGENT_ARGUMENT_KINDS, CommandForm, LinkForm, is_keyword
@@ -53,6 +54,9 @@ def fill_form(form: CommandForm, query: Query) -> Filled:
         else:
             continue
         used.append(amount)
+    for index in fields:
+        if _asks_for_one(form.args[index], query):
+            values[index] = "1"
     unused = query.unused(agents=agents is not None and bool(named), amounts=used, duration=uses_duration)
     if agents is None and places and query.agents:
         unused = unused or query.labels
@@ -62,6 +66,12 @@ def fill_form(form: CommandForm, query: Query) -> Filled:
 def _is_count(amount: str, query: Query) -> bool:
     """Return whether `amount` can stand for agents by itself, as in `crash 30%`."""
     return amount in query.values and is_amount("count", amount)
+
+
+def _asks_for_one(argument: ArgSpec, query: Query) -> bool:
+    """Return whether `argument` is "the number of" something of which `query` asks for one, as in `kill a worker`."""
+    counted = re.match(r"the number of (\w+)s\b", argument.help)
+    return bool(counted and re.search(rf"\b(?:an?|one) {counted[1]}\b", query.text))
 
 
 def _has_amounts(form: CommandForm) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import partial
@@ -33,6 +34,7 @@ from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.value_entries import choice_entries, choice_keywords
 from engine.base.commands.grammar import parse, parse_selector
+from engine.base.commands.in_words import selectors_in_words
 from engine.base.commands.specs import ArgSpec
 from engine.base.commands.values import MILLION, quote
 from engine.base.duration import SECOND, format_duration
@@ -51,6 +53,7 @@ MAX_LISTED_AGENTS = 3
 FACTOR = ArgSpec("factor", "factor", "how many times slower; 1x is normal")
 CLOCK_ERROR = ArgSpec("error", "duration", "an offset such as -2s, or a drift such as +5%")
 _ADDING_WORDS = frozenset(["add", "join", "more", "extra", "spawn"])
+_SHARE_OF_ROLE = re.compile(r" of (?=[\w-]+(?:,|$))")
 
 
 def agent_group(name: str) -> str:
@@ -216,8 +219,10 @@ class CommandEntries:
             return "all agents" if selector else "agents"
         if is_amount("count", selector):
             return f"{selector} of the agents"
+        if " of " in selector:
+            return selectors_in_words(_SHARE_OF_ROLE.sub(" of role:", selector))
         names = self._names_in((selector,))
-        return _describe(names) if names and " of " not in selector else selector
+        return _describe(names) if names else selector
 
     def _byzantine_faults(self, query: Query) -> Iterator[ActionEntry]:
         """Yield the entry of the Byzantine dialog, and one for each mode.

@@ -21,6 +21,7 @@ from engine.simulation import Simulation
 
 SIZE_KEYWORDS = "number size scale more fewer agents nodes"
 MAX_AMOUNT_CHARS = 16
+_ABSOLUTE_SPEED_WORDS = frozenset(["set", "the", "speed", "play", "playback", "run", "to", "at"])
 
 
 def choice_entries(
@@ -84,16 +85,7 @@ def speed_entries(query: Query, set_speed: Callable[[float], None]) -> Iterator[
     """Yield the entry that plays at the speed that `query` has, as in "speed 4x"."""
     value = next(iter(query.values), "")
     speed = read_float(normalize_number(value.strip("x"))) if len(value) < MAX_AMOUNT_CHARS else None
-    is_absolute = set(query.text.split()) <= {
-        "set",
-        "the",
-        "speed",
-        "play",
-        "playback",
-        "run",
-        "to",
-        "at",
-    }  # no "faster"
+    is_absolute = _ABSOLUTE_SPEED_WORDS.issuperset(query.text.split())  # unlike "2x faster"
     if speed is not None and MIN_SPEED <= speed <= MAX_SPEED and is_absolute:
         help_text = "Set the virtual seconds that pass in each real second"
         entry = ActionEntry(f"Speed {speed:g}×", help_text, "", partial(set_speed, speed), keywords="play playback run")

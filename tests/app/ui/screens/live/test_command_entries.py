@@ -80,3 +80,15 @@ def test_a_scheduled_fault_starts_in_the_future():
     demo.commands.run(text)
     [pending] = demo.sim.pending
     assert pending.at > demo.sim.now and str(pending.command) == "crash r1"
+
+
+def test_a_search_for_one_of_something_sets_the_count_to_one():
+    demo, dialog = demo_after(scenario="scaling", selected="w-1")
+    counts = {"kill a worker": "1", "kill one worker": "1", "kill": "2", "submit a task": "1", "submit a few": "5"}
+    assert {text: demo.effect_of(dialog.find(text)[0])[2] for text in counts} == counts
+
+
+def test_a_title_names_a_number_of_agents_in_words():
+    _, dialog = demo_after(scenario="scaling", selected="w-1")
+    assert dialog.find("freeze 2 workers")[0].title == "Freeze 2 worker agents"
+    assert dialog.find("freeze 50% of the workers")[0].title == "Freeze 50% of the worker agents"
