@@ -31,7 +31,7 @@ def measure_work(sim: Simulation) -> Work | None:
     gap = LONGEST_EXPONENTIAL * max(1 / params.rate, params.work, params.period)
     harms = (
         Harm("request", "failed", sim.meters.value("request-failed")),
-        Harm("running member", "declared dead", sim.meters.value("false positives")),
+        Harm("false positive", "reported", sim.meters.value("false positives")),
     )
     return Work("request", "served", served, None if sim.alive(Client) else 0, gap, harms)
 

@@ -6,6 +6,7 @@ from engine.base.errors import CommandError, ParameterError
 from engine.runtime.events import MESSAGE, SENT, TARGET
 from scenarios.launch import launch
 from scenarios.membership import views
+from scenarios.membership.invariants import measure_work
 from scenarios.membership.messages import Call
 from tests.scenarios.membership.support import DETECTION_ONLY, DETECTORS, notes_of, pending, run_group
 from widgets.main_view.layout import compose
@@ -19,6 +20,12 @@ def routed_to(sim, name, since=0):
 
 
 # Detection and recovery
+
+
+def test_the_cost_of_a_partition_names_false_positives_as_the_metric_does():
+    sim = run_group("at 1s partition m1,m2 | *", 20, agents=4)
+    counts = {harm.noun: harm.count for harm in measure_work(sim).harms}
+    assert counts["false positive"] == sim.metrics()["false_positives"] > 4  # several for each member
 
 
 @each_detector
