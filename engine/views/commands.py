@@ -56,11 +56,10 @@ def command_headline(sim: Simulation, speed: float) -> Headline | None:
 def _command_to_answer(sim: Simulation) -> UserCommand | None:
     """Return the latest command, or once time has passed the fault that came with it.
 
-    A suggested fault is often followed at once by a scenario's command that adds work. A repair by hand is followed by
-    `cancel` if it was scheduled too.
+    A suggested fault is often followed at once by a scenario's command that adds work.
     """
     commands = list(sim.series.latest_commands)
-    while len(commands) > 1 and isinstance(commands[-1].command, c.Cancel) and commands[-2].time == commands[-1].time:
+    while commands and _may_reschedule(sim, commands[-1]):
         commands.pop()
     if not commands:
         return None
@@ -68,6 +67,16 @@ def _command_to_answer(sim: Simulation) -> UserCommand | None:
     together = takewhile(lambda given: given.time == latest.time < sim.now, reversed(commands))
     built_in = next((given for given in together if not isinstance(given.command, c.ScenarioCommand)), None)
     return built_in if built_in and asks_for_fault(sim, built_in.command) else latest
+
+
+def _may_reschedule(sim: Simulation, given: UserCommand) -> bool:
+    """Return whether `given` is a `cancel` that directly follows another command.
+
+    When a command outdates one scheduled repair, the screen cancels all scheduled commands and gives the others again.
+    """
+    return isinstance(given.command, c.Cancel) and any(
+        other.time == given.time and other.index < given.index for other in sim.series.latest_commands
+    )
 
 
 def _is_answered_elsewhere(sim: Simulation, command: c.Command) -> bool:
@@ -91,6 +100,8 @@ def _described_notes(sim: Simulation, given: UserCommand) -> list[tuple[Noted, N
 def _echo(sim: Simulation, given: UserCommand) -> NarrationLine:
     """Return a line that repeats the command with its help, or says that it had no effect."""
     command = given.command
+    if _may_reschedule(sim, given):
+        return NarrationLine(given.time, "The scheduled commands have been updated.", "accent", given.index)
     if isinstance(command, _NOTED_IF_EFFECTIVE):
         return NarrationLine(given.time, f"Command “{command}” changed nothing.", "accent", given.index)
     if isinstance(command, c.ScenarioCommand):

@@ -100,6 +100,17 @@ def test_a_command_without_an_effect_says_so_also_after_a_rewind():
     assert demo.events().count("Command “heal” changed nothing.") == 1
 
 
+def test_a_cancel_that_may_only_replace_a_repair_does_not_claim_to_cancel_everything():
+    demo = Demo("gossip", 1)
+    demo.play(1)
+    for command in ("at 9s heal", "loss 30%", "cancel", "at 9s heal"):
+        demo.give(command)
+    assert demo.events()[-1] == "The scheduled commands have been updated."
+    demo.play(1)
+    demo.give("cancel")
+    assert demo.events()[-1].startswith("Command “cancel”: cancel all scheduled commands")
+
+
 def test_a_command_is_answered_after_an_old_violation_but_not_instead_of_a_new_one():
     demo = Demo("gossip", 11)
     demo.play(2)
