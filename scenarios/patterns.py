@@ -148,6 +148,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
             "A worker whose heartbeats stop is suspected, and then replaced.",
             "heartbeats",
         ),
+        Pattern("load shedding", _experiment("overload"), "A full pool rejects the tasks of low priority."),
     ),
     "raft": (
         Pattern("Raft", _demo(), "A leader replicates its log to a majority."),
@@ -183,6 +184,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
             "The history saves each task's result, so a restart repeats no finished task. There are no snapshots.",
             "durable history",
         ),
+        Pattern("saga", _experiment("saga"), "After a step fails, the earlier steps are compensated."),
         Pattern("recovery by replay", _tutorial("replay"), "A restarted orchestrator replays its history."),
         Pattern(
             "event sourcing", _tutorial("replay"), "The state of an execution follows from its events.", "event history"
@@ -228,6 +230,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
             _demo("policy=optimal", "workload=assignment"),
             "The scheduler solves the assignment problem for each batch.",
         ),
+        Pattern("work stealing", _experiment("stealing"), "An idle worker takes a task from the queue of another."),
         Pattern("rebalancing", _tutorial("straggler"), "The scheduler moves a task away from a slow worker."),
         Pattern(
             "cost optimization",
