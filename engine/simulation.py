@@ -312,7 +312,7 @@ class Simulation(compat.DeprecatedSimulation):
     # Results
 
     def metrics(self) -> dict[str, Any]:
-        """Return the scenario's metrics by name, as `--json` prints them."""
+        """Return the scenario's metrics by name, as `--json` prints them. `swarmscope describe NAME` lists them."""
         try:
             values = self.declared.measure(self)
         except SCENARIO_ERRORS as error:
@@ -628,6 +628,7 @@ class Simulation(compat.DeprecatedSimulation):
     def apply(self, command: Command | ScheduledCommand | str) -> None:
         """Execute `command` now, or schedule it if it starts with `at` or `then`. Raise CommandError if it is invalid.
 
+        Give it as [text](commands.md), such as `"crash leader"`.
         A step waits until its message, timer or condition exists.
         """
         self._command_runner.apply(command)

@@ -196,7 +196,7 @@ def _field_table(kind: type, section: str, internal: Collection[str]) -> str:
         for name in names.split(", "):
             if name not in fields and not hasattr(kind, name) and name not in _assigned_attributes(kind):
                 raise ValueError(f"{kind.__name__} has no attribute {name!r}; correct its `{section}:` section")
-            fields[name] = fields.get(name, Field())._replace(text=text)
+            fields[name] = fields.get(name, Field(_assigned_attributes(kind).get(name, "")))._replace(text=text)
             entry_of[name] = names
     groups = groupby(fields, key=lambda name: entry_of.get(name, name))
     rows = [_field_row({name: fields[name] for name in group}) for _, group in groups]
@@ -220,9 +220,22 @@ def _module_source(module: str) -> tuple[list[str], dict[str, ast.ClassDef]]:
     return source.splitlines(), {one.name: one for one in ast.parse(source).body if isinstance(one, ast.ClassDef)}
 
 
-def _assigned_attributes(kind: type) -> set[str]:
-    nodes = ast.walk(_module_source(kind.__module__)[1][kind.__name__])
-    return {node.attr for node in nodes if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)}
+@cache
+def _assigned_attributes(kind: type) -> dict[str, str]:
+    """Return the attributes that the methods of a class assign, each with its type or "".
+
+    That is the annotation of the assignment, or of the constructor's argument that is stored under its own name.
+    """
+    nodes = list(ast.walk(_module_source(kind.__module__)[1][kind.__name__]))
+    types = {node.attr: "" for node in nodes if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)}
+    arguments = getattr(vars(kind).get("__init__"), "__annotations__", {})
+    for node in nodes:
+        match node:
+            case ast.AnnAssign(target=ast.Attribute(attr=name)):
+                types[name] = ast.unparse(node.annotation)
+            case ast.Assign(targets=[ast.Attribute(attr=name)], value=ast.Name(id=value)) if name == value:
+                types[name] = types[name] or arguments.get(name, "")
+    return types
 
 
 def _declared_fields(kind: type) -> dict[str, Field]:

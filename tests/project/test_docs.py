@@ -223,6 +223,12 @@ def test_the_reference_prints_the_fields_and_methods_of_a_class(monkeypatch):
         class_reference("Lock", Lock)
 
 
+def test_the_reference_gives_the_types_of_attributes_that_a_constructor_sets(monkeypatch):
+    monkeypatch.syspath_prepend(TOOLS)
+    text = runpy.run_path(str(TOOLS / "docstrings.py"))["class_reference"]("Simulation", swarmscope.Simulation)
+    assert "| `ids` | `dict[str, int]` |" in text and "| `seed` | `int` |" in text
+
+
 def test_the_api_pages_get_an_index_and_links_between_their_names(monkeypatch):
     monkeypatch.syspath_prepend(TOOLS)
     with_index_and_links = runpy.run_path(str(TOOLS / "api_links.py"))["with_index_and_links"]
