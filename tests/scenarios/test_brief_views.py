@@ -13,7 +13,7 @@ from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
 from scenarios.streams import cluster
 from scenarios.voting.views import current_tally
-from tests.support.app import open_live_screen, play_to, press, screen_text, settle
+from tests.support.app import open_live_screen, play_to, press, resize, screen_text
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
 
@@ -222,8 +222,7 @@ async def test_a_large_pane_shows_what_a_smaller_one_leaves_to_the_zoom(name, ke
             and "then z" not in screen_text(screen.app)
         )
         assert [pane.region for pane in screen.panes.by_number.values()] == regions
-        await pilot.resize_terminal(120, 40)
-        await settle(pilot)
+        await resize(pilot, 120, 40)
         assert (
             kept in screen_text(screen.app)
             and added not in screen_text(screen.app)

@@ -186,6 +186,13 @@ async def until(pilot: Pilot[Any], condition: Callable[[], object]) -> None:
                 await settle(pilot)
 
 
+async def resize(pilot: Pilot[Any], width: int, height: int) -> None:
+    """Resize the terminal. Textual tells the screen after a short timer, for which `resize_terminal` may not wait."""
+    await pilot.resize_terminal(width, height)
+    await until(pilot, lambda: pilot.app.screen.outer_size == (width, height))
+    await settle(pilot)
+
+
 def live(app: App[Any]) -> LiveScreen:
     """Return the current screen, which must be a live screen."""
     assert isinstance(app.screen, LiveScreen)

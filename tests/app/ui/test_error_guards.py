@@ -20,7 +20,19 @@ from app.ui.screens.dialog import Dialog
 from app.ui.screens.live.screen import LiveScreen
 from engine.views.framing import Framer
 from scenarios.launch import launch
-from tests.support.app import Clock, forward, live, open_live_screen, press, screen_text, send, settle, toasts, write
+from tests.support.app import (
+    Clock,
+    forward,
+    live,
+    open_live_screen,
+    press,
+    resize,
+    screen_text,
+    send,
+    settle,
+    toasts,
+    write,
+)
 from tests.support.endless_loop import ENDLESS_LOOP
 from widgets.kit.drawing import Drawing
 
@@ -306,9 +318,9 @@ async def test_page_keys_in_a_list_without_height_do_not_raise(key: str) -> None
         forward(screen, 10)
         await press(pilot, key)
         for size in TINY:
-            await pilot.resize_terminal(*size)
+            await resize(pilot, *size)
             await press(pilot, "pagedown", "pageup", "end", "home", "down", "pagedown", "tab", "pagedown", "shift+tab")
-        await pilot.resize_terminal(120, 40)
+        await resize(pilot, 120, 40)
         await press(pilot, "pagedown", "escape")
         assert live(screen.app) is screen
 

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentRow, AgentsView, Column
 from tests.support import views as make
+from tests.support.app import resize
 from tests.support.widgets import bench, posted, screen
 from widgets.agents.grid import AgentGrid
 from widgets.agents.pane import AgentsPane
@@ -216,7 +217,7 @@ async def test_the_states_are_aligned_and_the_titles_apart_at_every_width() -> N
     async with bench(pane, size=(60, 8)) as (_, pilot):
         pane.show(AgentsView(columns, rows, {0: "A", 1: "B"}))
         for width in (24, 28, 32, 36, 40):
-            await pilot.resize_terminal(width, 8)
+            await resize(pilot, width, 8)
             header, first, second, *_ = screen(pane.query_one(AgentsTable))
             assert first.index("idle") == second.index("idle")
             assert "side" in header and not re.search(r"\w \w", header), header

@@ -17,6 +17,7 @@ from engine.runtime.events import Kind
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.messages.sequence import ITEMS, LANES, sequence
+from tests.support.app import resize
 from tests.support.engine import MS, S, busy_run, puppet_run
 from tests.support.views import summary
 from tests.support.widgets import bench, posted, screen
@@ -423,8 +424,7 @@ async def test_the_pane_says_how_many_agents_have_a_lane() -> None:
         lanes = len(pane.sequence.render_line(0).text.split()) - 1  # the first column is the time
         assert pane.corner == f"{lanes} of 12 agents"
         assert 1 < lanes < 12
-        await pilot.resize_terminal(140, 20)
-        await pilot.pause()
+        await resize(pilot, 140, 20)
         assert pane.corner == ""
 
 

@@ -14,6 +14,7 @@ from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
 from engine.runtime.observers.meters import Series
 from tests.support import views as make
+from tests.support.app import resize
 from tests.support.widgets import bench, screen
 from widgets.kit.text import Line, cells
 from widgets.metrics.chart import draw_chart
@@ -454,7 +455,7 @@ async def test_the_window_is_named_at_every_width_and_never_seems_to_cover_a_tot
     pane = MetricsPane()
     async with without_box(pane, size=(60, 6)) as (_, pilot):
         for width in (22, 25, 26, 27, 30, 34, 60):
-            await pilot.resize_terminal(width, 6)
+            await resize(pilot, width, 6)
             for total in ((), (replace(RISING, name="total", label="view changes", cumulative=True),)):
                 pane.show((recent, *total))
                 await pilot.pause()

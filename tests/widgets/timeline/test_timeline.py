@@ -18,6 +18,7 @@ from textual.widgets import Static
 
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import BranchView, KeyEvent, TimelineView
+from tests.support.app import resize
 from tests.support.paths import ROOT
 from widgets.kit.glyphs import POSITION
 from widgets.kit.text import line_cells
@@ -315,8 +316,7 @@ async def test_the_widget_takes_one_line_per_branch() -> None:
         app.timeline.max_rows = 2
         await pilot.pause()
         assert lines(app) == drawn(TREE, 120, 2)
-        await pilot.resize_terminal(60, 24)
-        await pilot.pause()
+        await resize(pilot, 60, 24)
         assert lines(app) == drawn(TREE, 60, 2)
 
 

@@ -10,7 +10,7 @@ from app.ui.bindings.actions import COMPARE_ONLY, LIVE, MENU
 from app.ui.bindings.pane_keys import pane_keys
 from app.ui.screens.live.screen import LiveScreen
 from scenarios.registry import find, names
-from tests.support.app import NARROW, WIDE, forward, mouse, open_live_screen, open_menu, press, send, settle
+from tests.support.app import NARROW, WIDE, forward, mouse, open_live_screen, open_menu, press, resize, send, settle
 
 STEPS = 40
 ALWAYS_TESTED = ("gossip", "auction", "pow", "pbft", "raft", "finality")
@@ -52,7 +52,7 @@ async def random_step(pilot, rng):
         return f"click:{x},{y}"
     if kind == "resize":
         size = rng.choice(SIZES)
-        await pilot.resize_terminal(*size)
+        await resize(pilot, *size)
         return f"resize:{size}"
     if kind == "run" and type(screen) is LiveScreen:
         count = rng.choice([1, 30, 300])

@@ -8,15 +8,14 @@ import pytest
 from textual.pilot import Pilot
 from textual.widgets import Input
 
-from tests.support.app import WIDE, open_live_screen, open_menu, press, settle, write
+from tests.support.app import WIDE, open_live_screen, open_menu, press, resize, write
 
 pytestmark = pytest.mark.integration
 
 
 async def shrink_and_grow(pilot: Pilot[Any]) -> None:
     for size in ((20, 5), (30, 8), WIDE):
-        await pilot.resize_terminal(*size)
-        await settle(pilot)
+        await resize(pilot, *size)
 
 
 @pytest.mark.parametrize("key", ["2", "1", "4", "t"])
@@ -39,8 +38,7 @@ async def test_a_partly_typed_command_can_be_continued() -> None:
 
 async def test_a_screen_that_opened_too_small_gets_its_default_focus() -> None:
     async with open_live_screen(size=(20, 5)) as (screen, pilot):
-        await pilot.resize_terminal(*WIDE)
-        await settle(pilot)
+        await resize(pilot, *WIDE)
         assert screen.panes.main_view.has_focus_within
 
 

@@ -4,7 +4,7 @@ import pytest
 
 from scenarios.launch import read_script
 from scenarios.registry import find
-from tests.support.app import NARROW, open_live_screen, play_to, press, screen_text, within
+from tests.support.app import NARROW, open_live_screen, play_to, press, resize, screen_text, within
 from tests.support.live_screen import regions
 
 pytestmark = pytest.mark.integration
@@ -78,10 +78,10 @@ async def test_without_colour_the_focused_box_has_heavy_lines(monkeypatch):
 
 async def test_a_small_terminal_has_rules_instead_of_boxes():
     async with open_live_screen() as (screen, pilot):
-        await pilot.resize_terminal(*NARROW)
+        await resize(pilot, *NARROW)
         await press(pilot, "2")
         assert lines_of(screen.panes.messages)[0].startswith("┌ 3 Messages")
         assert screen.panes.messages.size.height == screen.panes.messages.outer_size.height - 1
-        await pilot.resize_terminal(120, 40)
+        await resize(pilot, 120, 40)
         await press(pilot, "2")
         assert corners(screen.panes.messages) == "╭╮╰╯"

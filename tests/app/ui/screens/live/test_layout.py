@@ -16,7 +16,7 @@ from app.base.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from app.ui.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS, PRESETS
 from app.ui.screens.live.pane_container import PaneContainer
 from scenarios.registry import SCENARIOS
-from tests.support.app import choose_action, forward, open_live_screen, press, screen_text, settle
+from tests.support.app import choose_action, forward, open_live_screen, press, resize, screen_text, settle
 from tests.support.live_screen import branch_off, regions
 from widgets.messages.pane import MessagesPane
 
@@ -210,6 +210,6 @@ async def test_every_layout_of_every_scenario_is_drawn_without_overlap(scenario:
 
 async def test_the_table_gets_the_focus_when_a_resize_replaces_the_charts() -> None:
     async with open_live_screen({}, size=(120, 40)) as (screen, pilot):
-        await pilot.resize_terminal(80, 24)
+        await resize(pilot, 80, 24)
         await press(pilot, "4")
         assert screen.focused is screen.query_one("MetricTable")

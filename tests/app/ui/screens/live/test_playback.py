@@ -11,7 +11,18 @@ from app.ui.screens.live.dialogs.go_to import GoToDialog, parse_target
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from tests.support.app import NARROW, Clock, forward, live, open_live_screen, press, screen_text, settle, toasts, write
+from tests.support.app import (
+    NARROW,
+    Clock,
+    forward,
+    live,
+    open_live_screen,
+    press,
+    resize,
+    screen_text,
+    toasts,
+    write,
+)
 from widgets.timeline.timeline import Timeline
 
 CUT = "partition a-01,a-02 | a-03,a-04"
@@ -315,8 +326,7 @@ async def test_the_footer_explains_each_mark_while_the_timeline_has_the_focus() 
         assert len(drawn) > 3 and all(f"{glyph} {names[glyph]}" in footer for glyph in drawn)
         await press(pilot, "escape")
         assert screen_text(screen.app).splitlines()[-1] == keys
-        await pilot.resize_terminal(120, 40)
-        await settle(pilot)
+        await resize(pilot, 120, 40)
         keys = screen_text(screen.app).splitlines()[-1]
         await press(pilot, "t")
         footer = screen_text(screen.app).splitlines()[-1]

@@ -42,6 +42,7 @@ from tests.support.app import (
     open_application,
     open_live_screen,
     press,
+    resize,
     screen_text,
     selection_line,
     send,
@@ -1137,11 +1138,6 @@ async def test_an_event_of_the_log_can_be_traced() -> None:
 
 
 # --- sizes ------------------------------------------------------------------------------------------
-
-
-async def resize(pilot: Pilot[Any], width: int, height: int) -> None:
-    await pilot.resize_terminal(width, height)
-    await settle(pilot)
 
 
 @pytest.mark.integration

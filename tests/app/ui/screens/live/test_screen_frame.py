@@ -14,7 +14,19 @@ from app.ui.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAG
 from app.ui.settings.settings import Settings
 from engine.base.duration import NEVER, SECOND
 from scenarios.registry import SCENARIOS
-from tests.support.app import NARROW, WIDE, forward, open_live_screen, press, screen_text, send, settle, toasts, write
+from tests.support.app import (
+    NARROW,
+    WIDE,
+    forward,
+    open_live_screen,
+    press,
+    resize,
+    screen_text,
+    send,
+    settle,
+    toasts,
+    write,
+)
 from tests.support.live_screen import branch_off, dimmed, regions
 from tests.support.paths import RELEASES
 
@@ -309,8 +321,7 @@ async def test_a_wider_footer_has_more_keys():
             await pilot.click(screen.panes.footer, offset=(footer(screen).index(key), 0))
             await settle(pilot)
             assert screen.driver.speed == speed
-        await pilot.resize_terminal(140, 40)
-        await settle(pilot)
+        await resize(pilot, 140, 40)
         assert "  _ Slow motion  " in footer(screen)
 
 

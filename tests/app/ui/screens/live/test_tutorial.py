@@ -17,7 +17,7 @@ from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Step
 from scenarios.launch import launch
 from scenarios.pbft.scenario import Pbft
-from tests.support.app import NARROW, WIDE, forward, open_live_screen, press, screen_text
+from tests.support.app import NARROW, WIDE, forward, open_live_screen, press, resize, screen_text
 
 
 @asynccontextmanager
@@ -190,7 +190,7 @@ async def test_a_dialog_is_filled_in_and_beside_the_step(
 async def test_a_step_s_metric_is_visible_at_any_size() -> None:
     async with open_live_screen({}, scenario="pow", tutorial="retarget", size=(120, 40)) as (_, pilot):
         assert pilot.app.screen.panes.metrics.table.render_line(0).text.startswith("▸difficulty")
-        await pilot.resize_terminal(*NARROW)
+        await resize(pilot, *NARROW)
         await press(pilot, ".")
         assert pilot.app.screen.panes.metrics.table.render_line(0).text.startswith("▸difficulty")
 

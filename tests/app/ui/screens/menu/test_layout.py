@@ -11,7 +11,7 @@ from app.ui.screens.menu.entries import MenuEntry, Section
 from app.ui.screens.menu.launchers import DemoLauncher
 from app.ui.screens.menu.preview import Preview
 from scenarios import catalog, registry
-from tests.support.app import NARROW, WIDE, open_menu, press, screen_text, settle
+from tests.support.app import NARROW, WIDE, open_menu, press, resize, screen_text
 
 pytestmark = pytest.mark.integration
 
@@ -43,8 +43,7 @@ async def test_30_scenarios_fit_without_scrolling_also_after_a_resize(monkeypatc
     items = fill_catalog(monkeypatch, families)
     async with open_menu(size=first_size) as (menu, pilot):
         for size in (first_size, (60, 18), NARROW, WIDE, (100, 30), (200, 60), NARROW):
-            await pilot.resize_terminal(*size)
-            await settle(pilot)
+            await resize(pilot, *size)
             await press(pilot, "end")
             if size != (60, 18):
                 text = screen_text(menu.app)
@@ -91,12 +90,10 @@ async def test_a_terminal_that_is_too_small_shows_one_sentence():
     async with open_menu(size=(20, 5)) as (menu, pilot):
         sentence = "Swarmscope needs 60×18 characters; this terminal has 20×5."
         assert " ".join(screen_text(menu.app).split()) == sentence
-        await pilot.resize_terminal(*WIDE)
-        await settle(pilot)
+        await resize(pilot, *WIDE)
         assert "Gossip" in screen_text(menu.app)
         for width, height in ((1, 1), (5, 40), (120, 2), (20, 5)):
-            await pilot.resize_terminal(width, height)
-            await settle(pilot)
+            await resize(pilot, width, height)
         assert " ".join(screen_text(menu.app).split()) == sentence
 
 

@@ -16,6 +16,7 @@ from tests.support.app import (
     open_application,
     open_live_screen,
     press,
+    resize,
     screen_text,
     settle,
     write,
@@ -79,7 +80,7 @@ async def test_another_run_replaces_the_one_that_was_left():
         assert not first.is_attached
         await press(pilot, "m")
         assert isinstance(pilot.app.screen, MenuScreen)
-        await pilot.resize_terminal(*NARROW)
+        await resize(pilot, *NARROW)
         await press(pilot, "escape")
         assert pilot.app.screen is second
         assert second.has_class("-narrow") and second.size == NARROW
