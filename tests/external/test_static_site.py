@@ -168,9 +168,10 @@ def test_every_export_downloads_except_png_and_gif(window, site, tmp_path):
     for name in reversed(FORMAT_LABELS):
         tab.press("e", until="Export the run")
         tab.click("SVG: scalable picture", until="Perfetto: trace")
-        tab.press(
-            "Home", *["ArrowDown"] * list(FORMAT_LABELS).index(name), "Enter", until=rf"file +gossip-7\{FORMATS[name]}"
-        )
+        # A program's quick presses of an arrow key can look like a held key, whose repeats may be dropped.
+        tab.click(FORMAT_LABELS[name])
+        tab.wait_until(lambda: sum(label in tab.text for label in FORMAT_LABELS.values()) == 1)  # the list has closed
+        tab.wait_for(rf"file +gossip-7\{FORMATS[name]}")
         tab.click("gossip-7.")
         if name in ("png", "gif"):
             tab.press("Enter", until=f"{name.upper()} export is not available")
