@@ -8,7 +8,7 @@ import pytest
 from app.program import EXIT_FAILED
 from tests.support.paths import RELEASES
 
-VIOLATING = {"own-parcels", "own-rumours", "own-batons"}  # These exercises violate an invariant on purpose.
+VIOLATING = {"own-parcels", "own-rumours", "own-batons", "own-diary"}  # These violate an invariant on purpose.
 EXERCISES = sorted(RELEASES.glob("*/exercises/*.exercise"))
 
 pytestmark = [

@@ -14,6 +14,7 @@ from app.runs.recordings.check import check
 from app.runs.recordings.loader import open_recording
 from app.runs.recordings.replay import go_to, start_replay
 from app.runs.recordings.trust import Trust
+from engine.base.duration import NEVER, SECOND
 from tests.support.paths import RELEASES, ROOT
 from tests.support.recordings import assert_reproduces
 
@@ -49,7 +50,7 @@ def own_scenario(name):
     path = RELEASES / name
     if not path.stem.startswith("own-"):
         return None
-    stem = {"own-exhaustive": "tickets"}.get(path.stem, path.stem[4:])  # named after the search that made it
+    stem = {"own-exhaustive": "tickets", "own-diary-lottery": "diary"}.get(path.stem, path.stem[4:])
     return str(RELEASES / name.partition("/")[0] / "scenarios" / f"{stem}.py")
 
 
@@ -85,13 +86,20 @@ BRANCHES = {
 
 
 @pytest.mark.parametrize("name", BRANCHES)
-def test_a_name_with_a_branch_number_opens_that_branch(name):
+def test_a_name_opens_its_branch_with_the_repairs_that_were_due(name):
+    expected = BRANCHES[name]
     recording, number = open_recording(str(RELEASES / name), Trust(None))
     history = start_replay(recording, number)
     go_to(history, recording.last_digest(number), number)
-    sim = history.sim
-    assert {"events": sim.events, "digest": sim.digest, "commands": list(sim.commands)} == BRANCHES[name]
-    assert open_recording(str(RELEASES / name.partition("#")[0]), Trust(None))[1] == 1
+    assert (history.sim.events, history.sim.digest) == (expected["events"], expected["digest"])
+    assert history.sim.commands == expected["commands"]
+    if "branch" in expected:
+        assert number == expected["branch"]
+    else:  # The release did not store the branch that was left.
+        assert open_recording(str(RELEASES / name.partition("#")[0]), Trust(None))[1] == 1
+    if "later" in expected:
+        history.advance(7 * SECOND, NEVER)
+        assert history.sim.commands == expected["commands"] + expected["later"]
 
 
 @pytest.mark.parametrize("name", CORRECTED)

@@ -70,6 +70,10 @@ SETTINGS = {
         {"crash": "f8", "own": "f7", "layout": "ctrl+l", "export": "ctrl+e"},
         "swarmscope-light",
     ),
+    "ce7a2ccf/settings/keys.toml": (
+        {"crash": "f8", "links": "f7", "face": "ctrl+l", "next-fault": "ctrl+n"},
+        "swarmscope-light",
+    ),
 }
 
 
@@ -148,10 +152,14 @@ def test_the_theme_has_all_its_colours(path):
     assert theme.variables["agents"] == "#1f6fb2 #a45a00 #00705a"
 
 
-def test_the_dark_theme_has_all_its_colours():
-    [theme], warnings = user_themes(HERE / "6b2f9c75/themes")
-    assert (theme.name, theme.dark, warnings) == ("slate", True, [])
-    assert (theme.background, theme.foreground, theme.accent) == ("#202830", "#e8e8e0", "#7fd0c8")
+@pytest.mark.parametrize(
+    ("release", "name", "background", "accent"),
+    [("6b2f9c75", "slate", "#202830", "#7fd0c8"), ("ce7a2ccf", "moss", "#1c2420", "#a0d890")],
+)
+def test_a_dark_theme_has_all_its_colours(release, name, background, accent):
+    [theme], warnings = user_themes(HERE / release / "themes")
+    assert (theme.name, theme.dark, warnings) == (name, True, [])
+    assert (theme.background, theme.foreground, theme.accent) == (background, "#e8e8e0", accent)
     assert (theme.success, theme.warning, theme.error) == ("#8fd18a", "#f0c060", "#ff8070")
     inks = [theme.variables[f"ink-{name}"] for name in ("chosen", "blue", "violet", "rose")]
     assert inks == ["#ffe680", "#86b0ff", "#c0a0ff", "#ff9cc8"]
@@ -223,17 +231,26 @@ def test_versioned_state_files_keep_their_values_through_an_update(release, monk
     assert {Path(run["file"]).name for run in runs} == {path.name for path in autosave_folder().iterdir()}
     assert {"crdt add-wins", "pow fork"} == set(completed_tutorials())
     place = load_bookmark("quorum", "overlap")
-    assert (place.step, place.seed, place.seen) == (1, 7, {0: "n1 and n2 are still a quorum."})
+    stored = files["bookmarks.json"]["data"]["quorum overlap"]
+    assert (place.step, place.seed) == (stored["step"], 7)
+    assert place.seen == {int(step): text for step, text in stored["seen"].items()}
     assert place.file == str(autosave_folder().resolve() / "quorum-7.swarm#1")
     layout = msgspec.json.decode(msgspec.json.encode(SavedLayouts().get("market", "medium")))
     assert files["layouts.json"]["data"]["market medium"].items() <= layout.items()
 
 
-@pytest.mark.parametrize("release", ["5c32c1de", "6b2f9c75"])
-def test_a_saved_run_opens_on_its_stored_branch(release, monkeypatch):
+@pytest.mark.parametrize(
+    ("release", "expected"),
+    [
+        ("5c32c1de", {"quorum": 1, "crdt": 1, "market": 2}),
+        ("6b2f9c75", {"quorum": 1, "crdt": 1, "market": 2}),
+        ("ce7a2ccf", {"quorum": 1, "pbft": 1, "raft": 2, "market": 2}),
+    ],
+)
+def test_a_saved_run_opens_on_its_stored_branch(release, expected, monkeypatch):
     install_state(HERE / release, monkeypatch)
     branches = {run.scenario: open_replay_session(run.file_with_branch).replay.branch for run in recent_runs()}
-    assert branches == {"quorum": 1, "crdt": 1, "market": 2}
+    assert branches == expected
 
 
 @pytest.mark.parametrize("path", sorted(HERE.glob("*/browser.json")), ids=lambda path: path.parent.name)
