@@ -54,7 +54,7 @@ from engine.runtime.network import Network
 from engine.runtime.observers.evidence import evidence_of_run
 from engine.runtime.observers.fault_log import FaultPeriodLog
 from engine.runtime.observers.invariants import Invariants
-from engine.runtime.observers.meters import Meters, Series
+from engine.runtime.observers.meters import Meters, Series, first_sample_interval
 from engine.runtime.observers.sampling import MetricSampler
 from engine.runtime.topology.connectivity import Reachability, reachability
 from engine.runtime.topology.from_file import FileTopology, NetworkGraph
@@ -147,8 +147,8 @@ class Simulation(compat.DeprecatedSimulation):
         self.trace = Trace(self.names)
         self.calls = CallLog()  # for a scenario whose main view lists calls
         self.attachments = Attachments()  # outside the run, which must not depend on them
-        self.series = Series()
         self.meters = Meters(declared_by(scenario).rate_window, self.calendar if record else None)
+        self.series = Series(first_sample_interval(len(population), self.meters.window))
         self.sampler = MetricSampler(self)
         self.fault_log = FaultPeriodLog(self)
         self.topology: Topology = build_topology(scenario, len(population), seed, twins, network_graph)

@@ -21,6 +21,8 @@ LATEST_COMMANDS = 200  # as many as Events has lines
 TAIL_POINTS = 200  # a little more than a minute
 TAIL_INTERVAL_US = 320_000  # less than a column of a one-minute timeline in a wide terminal
 FIRST_INTERVAL_US = 10_000  # µs between samples at the start of a run
+MANY_AGENTS = 200
+MIN_SAMPLES_PER_WINDOW = 1000  # at the start of a run with many agents
 _SUB_BUCKETS = 64  # histogram buckets per power of two, for an error below 0.8%
 _SUB_BUCKET_BITS = _SUB_BUCKETS.bit_length()
 
@@ -280,6 +282,17 @@ class UserCommand(NamedTuple):
     command: Command
 
 
+def first_sample_interval(agents: int, window: int) -> int:
+    """Return the time between the first samples of a run whose recent window is `window`, both in µs.
+
+    A sample reads every agent, so a slow protocol with many agents skips the shortest intervals.
+    """
+    interval = FIRST_INTERVAL_US
+    while agents >= MANY_AGENTS and window // (2 * interval) >= MIN_SAMPLES_PER_WINDOW:
+        interval *= 2
+    return interval
+
+
 class Series:
     """Metric values sampled at regular virtual times.
 
@@ -292,8 +305,8 @@ class Series:
     interval. A timeline then stays exact in a long run.
     """
 
-    def __init__(self) -> None:
-        self.interval = FIRST_INTERVAL_US
+    def __init__(self, interval: int = FIRST_INTERVAL_US) -> None:
+        self.interval = interval
         self.times: list[int] = []
         self.values: dict[str, list[float]] = {}
         self.expected: dict[str, list[float]] = {}

@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 
 from engine.base.duration import SECOND
 from engine.runtime.observers.meters import FIRST_INTERVAL_US, RATE_BUCKETS, SERIES_POINTS, Distribution, Meters, Series
+from scenarios.launch import launch
 
 
 def test_counters_and_gauges() -> None:
@@ -115,6 +116,16 @@ def test_samples_are_downsampled_and_stay_bounded() -> None:
     assert series.times[0] == 0
     assert {later - earlier for earlier, later in pairwise(series.times)} == {series.interval}
     assert list(series["x"]) == [float(time) for time in series.times]
+
+
+@pytest.mark.parametrize(
+    ("scenario", "params", "interval"),
+    [("pow", {"miners": 200}, 160_000), ("pow", {"miners": 8}, 10_000), ("gossip", {"agents": 200}, 10_000)],
+)
+def test_only_a_slow_protocol_with_many_agents_starts_with_fewer_samples(scenario, params, interval):
+    sim = launch(scenario, params, 1, "", record=True)
+    sim.run(until=0.35)
+    assert sim.series.times[:3] == [0, interval, 2 * interval]
 
 
 def test_a_series_may_start_late_or_stop() -> None:
