@@ -19,7 +19,6 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Sequence
 from fractions import Fraction
-from functools import partial
 from typing import NamedTuple
 
 from engine.base.duration import SECOND, ceil_div, format_duration
@@ -167,15 +166,15 @@ class PoolSizer:
         utilization = Fraction(sum(busy), 1000 * len(busy))
         starting = sum(worker.state == "starting" for worker in pool.workers)
         missing = len(pool.workers) - len(busy) - starting
-        size = policies.desired_size(
-            len(busy), starting, utilization, self._target, missing=missing, current=self.desired
-        )
-        if utilization > self._target and size < self.desired:
-            # Workers were lost. Kubernetes would already be starting their replacements, which count as idle.
-            starting += self.desired - len(pool.workers)
-        size_for = partial(
-            policies.desired_size, len(busy), starting, target=self._target, missing=missing, current=self.desired
-        )
+        lost = self.desired - len(pool.workers)
+
+        def size_for(utilization: Fraction) -> int:
+            return policies.desired_size(
+                len(busy), starting, utilization, self._target, missing=missing, current=self.desired
+            )
+
+        if lost and utilization > self._target and size_for(utilization) < self.desired:
+            starting += lost  # Kubernetes would already be starting their replacements, which count as idle.
         reason = reasons.utilization_reason(utilization, len(busy), starting + missing, self._target, size_for)
         return size_for(utilization), reason
 
