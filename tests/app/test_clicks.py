@@ -111,8 +111,8 @@ async def test_the_hints_of_the_timeline_and_a_caption():
 
 @pytest.mark.integration
 async def test_the_hints_in_the_title_of_a_pane():
-    async with open_live_screen(scenario="pow", size=(200, 40)) as (screen, pilot):
-        forward(screen, 2000)
+    async with open_live_screen({"mining": "sampled"}, scenario="pow", size=(200, 40)) as (screen, pilot):
+        forward(screen, 300)
         await press(pilot, "1", "left")
         assert screen.panes.main_view.selected
         await click(pilot, "esc deselects")

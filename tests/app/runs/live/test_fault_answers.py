@@ -33,6 +33,8 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
     behaviours = demo.behaviour_commands()
     commands = [*demo.listed_commands(), *behaviours]
     assert len(commands) > 4
+    for history in demo.runs.histories:
+        history.take_checkpoint()  # so that an undo does not replay the whole run
 
     for command in dict.fromkeys((*with_badge, *commands)):
         before, periods = demo.events(), list(demo.sim.fault_log.periods)

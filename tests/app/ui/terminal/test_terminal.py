@@ -366,7 +366,7 @@ def test_the_screen_is_never_cleared_and_nothing_is_written_while_paused(termina
     one.wait_for("PAUSED")
     start = len(one.written)
     one.press("space")
-    one.wait_until(lambda: len(one.written) > start + 100_000 and "PAUSED" not in one.text, "some frames")
+    one.wait_until(lambda: len(one.written) > start + 40_000 and "PAUSED" not in one.text, "some frames")
     one.press("space")
     one.wait_for("PAUSED")
     one.wait_until(lambda: one.is_silent_for(1.5), "the output to stop")

@@ -57,6 +57,7 @@ async def test_the_scenarios_leave_room_for_the_preview_at_80x24():
         assert menu.query_one(Preview).outer_size.height >= 6
 
 
+@pytest.mark.usefixtures("without_previews")
 async def test_at_60x18_the_list_scrolls_to_the_selection(monkeypatch):
     fill_catalog(monkeypatch, FIVE_SECTIONS)
     async with open_menu(size=(60, 18)) as (menu, pilot):

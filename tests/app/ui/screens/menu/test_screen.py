@@ -418,6 +418,7 @@ async def test_tab_cycles_through_the_tabs_and_each_keeps_its_selection() -> Non
 
 
 @pytest.mark.integration
+@pytest.mark.usefixtures("without_previews")
 async def test_the_tutorials_tab_reaches_every_tutorial_and_experiment() -> None:
     async with open_menu() as (menu, pilot):
         await press(pilot, "tab")
