@@ -17,6 +17,7 @@ from engine.base.viewdata.main_view import Chain, ChainBlock, Tip, Words
 from engine.protocols.ledger import account_of
 from engine.protocols.quorums import highest_reached_by_quorum
 from engine.protocols.replicated import GENESIS, Batch, Executed, Request, short_digest
+from engine.runtime.topology.connectivity import reachability
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -99,16 +100,25 @@ def _tips(sim: Simulation, replicas: Sequence[ChainReplica]) -> list[Tip]:
     by_head: dict[str, list[ChainReplica]] = {}
     for replica in replicas:
         by_head.setdefault(short_digest(replica.head), []).append(replica)
-    reachability = sim.reachability() if sim.network.cuts else None
+    sides = _sides_of_tips(sim, by_head)
     return [
         Tip(
             head,
             tuple([replica.id for replica in followers]),
             tuple([_short_name(replica.name) for replica in followers]),
-            group=max([reachability.group_of(replica.id) for replica in followers]) if reachability else 0,
+            group=sides.get(head, 0),
         )
         for head, followers in by_head.items()
     ]
+
+
+def _sides_of_tips(sim: Simulation, by_head: dict[str, list[ChainReplica]]) -> dict[str, int]:
+    """Return each tip's side of the partition, or {} if two sides share a tip, because no line then divides them."""
+    if not sim.network.cuts:
+        return {}
+    reach = reachability(sim.present(), sim.topology, sim.network.cuts)  # a crashed replica keeps its side
+    sides = {(head, reach.group_of(replica.id)) for head, followers in by_head.items() for replica in followers}
+    return dict(sides) if len(sides) == len(by_head) else {}
 
 
 def _short_name(name: str) -> str:
