@@ -111,7 +111,7 @@ def _worker_row(sim: Simulation, worker: Worker) -> AgentRow:
     load = float(worker.task is not None and sim.lifecycle.is_alive(worker.id))  # unless its manager has a report
     busy = suspicion = pace = ""
     entry = cluster.find_record(sim, worker.id)
-    if entry and sim.lifecycle.is_alive(entry[0].id):
+    if entry and sim.lifecycle.is_up(entry[0].id):
         manager, record = entry
         if record.state != "suspected" and record.busy is not None:
             load = record.busy / 1000

@@ -64,6 +64,14 @@ def test_metric_names_are_stable() -> None:
         json.dumps(metrics, allow_nan=False)
 
 
+def test_the_old_reports_of_a_frozen_coordinator_are_not_shown():
+    sim = run(5, "at 6s freeze coordinator")
+    column = [column.key for column in sim.scenario.columns].index("busy")
+    assert sim.scenario.agent_row(sim, sim.agent(sim.ids["w-1"])).cells[column].endswith("%")
+    sim.run(until=7)
+    assert sim.scenario.agent_row(sim, sim.agent(sim.ids["w-1"])).cells[column] == ""
+
+
 def test_before_anything_is_done_there_are_no_means() -> None:
     metrics = run(0).metrics()
     assert metrics["wait_mean"] is metrics["latency_p50"] is metrics["utilisation"] is None
