@@ -50,6 +50,7 @@ _LEADERS = ("leader", "primary", "master")  # Each stands for whichever of them 
 _EXCEPT = ("except", "but")
 _ONE_WAY = ("to", ">", "->", "towards")
 _BOTH_WAYS = ("|", "-", "vs", "versus", "from")
+_RELATIONS = (*_ONE_WAY, *_BOTH_WAYS, *_EXCEPT, "between", "among", "and")
 
 
 class _Token(NamedTuple):
@@ -132,6 +133,7 @@ class _Parser:
             for word in [match["quoted"] or match[0]]
         ]
         self._position = 0
+        self._after_name = 0  # the position after the latest name, if there is one
         self._query = Query()
         self._words: list[str] = []
         self._who: list[str] = []
@@ -217,7 +219,7 @@ class _Parser:
     def _read_agents(self) -> bool:
         """Read a mention of agents, with the word before it that says on which side they are."""
         start = self._position
-        relation = self._word() if self._word() in (*_ONE_WAY, *_BOTH_WAYS, *_EXCEPT, "between", "among", "and") else ""
+        relation = self._word() if self._word() in _RELATIONS else ""
         self._position += bool(relation)
         while self._word() in ("the", "a", "an", "one") and self._position > start and not self._amount(1).isdecimal():
             self._position += 1
@@ -286,6 +288,7 @@ class _Parser:
             start, end = self._tokens[self._position].start, self._tokens[self._position + length - 1].end
             self._respellings.append((start, end, ",".join(terms)))
         self._position += length
+        self._after_name = self._position
         return terms
 
     def _read_group(self) -> list[str] | None:
@@ -312,12 +315,19 @@ class _Parser:
         is_all = first in _ALL and bool(nouns or self._word(1) in ("", "for", "at", *_EXCEPT) or first in _ALL[2:])
         if not (specific or is_all or (amount and nouns)):
             return None
+        is_group = bool(amount) or is_all or nouns[-1].is_plural
+        if not is_group and self._is_about_latest_name():
+            return None
         self._position += length if nouns else 1
         self._words += [*additional, *[noun.word for noun in nouns if noun not in specific]]
         self._add_labels([*([first] if is_all else []), *[noun.word for noun in specific]])
-        is_group = bool(amount) or is_all or nouns[-1].is_plural
         self._query = self._query._replace(is_group=self._query.is_group or is_group)
         return self._terms_of(specific, amount) if is_group else self._one_of(specific)
+
+    def _is_about_latest_name(self) -> bool:
+        """Return whether the current word follows a name without `and`, `to` or the like: `stop miner-2 mining`."""
+        between = {token.word for token in self._tokens[self._after_name : self._position]}
+        return self._after_name > 0 and between.isdisjoint((*_CONJUNCTIONS, *_RELATIONS))
 
     def _terms_of(self, nouns: Sequence[_Noun], amount: str) -> list[str]:
         """Return the terms for all agents that `nouns` describe, or for an `amount` of them."""

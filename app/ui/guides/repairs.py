@@ -62,12 +62,13 @@ def active_repairs(runs: Sequence[Simulation], only: Collection[str] = ()) -> li
     return repairs
 
 
-def link_resets(runs: Sequence[Simulation]) -> list[str]:
-    """Return the commands that give every link the settings of the scenario's parameters again."""
+def link_resets(runs: Sequence[Simulation], kinds: Collection[FaultKind] = LINK_COMMANDS) -> list[str]:
+    """Return the commands that give every link the settings of the scenario's parameters again, for these `kinds`."""
     commands = [
         link_command(span.kind, None if span.kind is FaultKind.LATENCY else getattr(sim.network.configured, span.kind))
         for sim in runs
         for span in sim.fault_log.spans.link_changes()
+        if span.kind in kinds
     ]
     return list(dict.fromkeys(commands))
 

@@ -170,6 +170,7 @@ REPAIR_KEYWORDS = {
     **dict.fromkeys(DOWN_KINDS, "reboot revive bring back online dead"),
     FaultKind.FREEZE: "unfreeze resume wake frozen",
     FaultKind.BYZANTINE: "honest",
+    **dict.fromkeys(LINK_COMMANDS, "remove"),
 }
 """The search words that a repair has beside those of all repairs."""
 
@@ -181,3 +182,9 @@ def repair_wording(repair: Repair) -> Wording:
         return Wording(repair.title, HOLD_REPAIR_HELP, keywords)
     kind = min(repair.kinds)
     return Wording(repair.title, REPAIR_HELP[kind], f"{keywords} {REPAIR_KEYWORDS.get(kind, '')}")
+
+
+def link_reset_wording(kind: FaultKind) -> Wording:
+    """Return the wording of the repair of only one `kind` of link fault."""
+    title = f"Reset the {LINK_FAULTS[kind].title.lower()}"
+    return Wording(title, "Keep the other link faults", "repair fix remove restore")

@@ -17,7 +17,7 @@ from app.runs.live.query_forms import fill_form, fill_link_form
 from app.runs.live.typed_command import typed_command
 from app.ui.bindings.actions import BY_ID, Action
 from app.ui.bindings.entries import ActionEntry
-from app.ui.guides.repairs import Repair, active_repairs
+from app.ui.guides.repairs import Repair, active_repairs, link_resets
 from app.ui.screens.live.action_wording import (
     AGENT_FAULTS,
     LINK_FAULTS,
@@ -27,6 +27,7 @@ from app.ui.screens.live.action_wording import (
     SWITCH_KEYWORDS,
     Wording,
     keyed_entry,
+    link_reset_wording,
     repair_wording,
 )
 from app.ui.screens.live.commands import EXAMPLE_DELAY_S, CommandController
@@ -46,7 +47,7 @@ from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.misbehaviour import Misbehaviour
 from engine.declarations.params import specs
 from engine.runtime.execution.paired_runs import selectors_in_command
-from engine.runtime.observers.fault_kinds import DOWN_KINDS, HONEST, FaultKind
+from engine.runtime.observers.fault_kinds import DOWN_KINDS, HONEST, LINK_COMMANDS, FaultKind
 
 REPAIRS = "Repairs"
 NETWORK = "Network"
@@ -147,11 +148,19 @@ class CommandEntries:
                 query, repair.commands, REPAIRS, repair_wording(repair), uses_agents=uses_agents
             ):
                 yield entry._replace(action=self._key_of_repair(repair))
+        yield from self._link_resets(query)
         if names and query.agents and all(repair.kinds.isdisjoint(DOWN_KINDS) for repair in own):
             is_one = len(names) == 1
             reason = f"Not possible: {'it is not' if is_one else 'none of them is'} down"
             restart = Wording(f"Restart {_describe(names)}", reason, REPAIR_KEYWORDS[FaultKind.CRASH])
             yield from self._command(query, [f"restart {self._who(query)}"], "", restart)  # or "restart r2" finds Reset
+
+    def _link_resets(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield an entry for each kind of link fault if there are several, so that a search can repair only one."""
+        resets = {kind: commands for kind in LINK_COMMANDS if (commands := link_resets(self._run.sims, [kind]))}
+        if len(resets) > 1:
+            for kind, commands in resets.items():
+                yield from self._command(query, commands, "", link_reset_wording(kind), uses_agents=False)
 
     def _repair_of_all(self, query: Query, repairs: Sequence[Repair]) -> Iterator[ActionEntry]:
         """Yield the entry that gives all `repairs`, or that refuses if a fault would remain."""

@@ -39,6 +39,23 @@ def test_a_repair_shows_a_key_only_if_that_key_gives_the_same_command():
     assert demo_after("crash r1,r2")[1].find("revive r2")[0].action is None
 
 
+def test_a_search_repairs_only_the_link_fault_that_it_names():
+    demo, dialog = demo_after("loss 30%", "latency 2s")
+    assert demo.effect_of(dialog.find("remove loss")[0]) == ("run_and_draw", "loss 0%")
+    assert demo.effect_of(dialog.find("fix the latency")[0]) == ("run_and_draw", "latency default")
+    assert (
+        dialog.find("fix the links")[0].title == dialog.find("remove loss and latency")[0].title == "Restore the links"
+    )
+    assert dialog.find("loss")[0].title == "Loss on all links"
+
+
+def test_a_state_after_a_name_adds_no_other_agent():
+    demo, dialog = demo_after(scenario="pow", selected="miner-1")
+    assert dialog.find("stop miner-2 mining")[0].ignores
+    assert dialog.find("crash miner-2 when it is mining")[0].title == "Crash miner-2"
+    assert demo.effect_of(dialog.find("crash miner-2 and a miner")[0]) == ("run_and_draw", "crash miner-2,miner-1")
+
+
 def test_a_repair_is_limited_to_the_agents_that_the_search_names():
     demo, dialog = demo_after("crash r0,r2,r3", "partition r1 | *")
     assert demo.effect_of(dialog.find("revive r2 and r3")[0]) == ("run_and_draw", "restart r2,r3")
