@@ -47,3 +47,9 @@ def test_a_delayed_reply_does_not_lower_a_replicas_view() -> None:
     for replica, view in ((0, 2), (0, 1), (1, 2)):
         receive(client, replica, m.Reply(view, 1, CLIENT, replica, "paid"))
     assert client.view == 2
+
+
+def test_a_client_ignores_messages_other_than_replies() -> None:
+    client = waiting_client()
+    assert [receive(client, replica, m.Commit(5, 1, bytes(32), replica)) for replica in (0, 1)] == [[], []]
+    assert (client.view, client.completed) == (0, 0)

@@ -13,10 +13,13 @@ from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.pbft import cluster
+from scenarios.pbft.faults import conflicting_batch, corrupt_message
 from scenarios.pbft.messages import Checkpoint, PrePrepare, PrePrepared, State, StoredCheckpoint, ViewChange
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.scenario import Pbft
 from swarmscope import simulate
+from tests.scenarios.pbft.support import CLIENT, commit_batch, idle_agent, pre_prepare, request
+from tests.support.handlers import receive
 
 REPLICA_MODES = [one.name for one in Pbft.misbehaviours if one.name != "two-faced"]
 
@@ -331,3 +334,27 @@ def test_a_replica_made_byzantine_while_frozen_counts_as_faulty() -> None:
     sim = play(requests=24, script="at 2s freeze r0\nat 2s byzantine r0 liar\nat 6s thaw r0")
     assert succeeded(sim)
     assert sim.lifecycle.misbehaved == {0}
+
+
+def test_an_equivocating_primary_with_only_one_request_sends_it_to_all_backups() -> None:
+    sim = play(requests=1, clients=1, script="at 0s byzantine r0 equivocator")
+    assert succeeded(sim) and not notes(sim, "equivocates")
+    assert [(one.view, one.last_executed) for one in replicas(sim)[1:]] == [(0, 1)] * 3
+
+
+def test_a_conflicting_batch_is_the_reversed_batch_if_there_are_no_other_requests() -> None:
+    primary = idle_agent(0, batch=2)
+    primary.execute((), view=0)
+    first, second = request(), request(client=CLIENT + 1)
+    assert conflicting_batch(primary, (first, second)) == (second, first)
+
+
+def test_a_state_that_a_liar_has_corrupted_is_not_installed() -> None:
+    liar, behind = (idle_agent(number, checkpoint_interval=1) for number in (1, 3))
+    commit_batch(liar, pre_prepare())
+    state = State(liar.snapshots[1], liar.id)
+    for other in (0, 2):
+        receive(behind, other, Checkpoint(1, state.snapshot.digest(), other))
+    for message, executed in ((corrupt_message(liar, state), 0), (state, 1)):
+        receive(behind, liar.id, message)
+        assert behind.last_executed == executed

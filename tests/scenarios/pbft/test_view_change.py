@@ -7,6 +7,7 @@ import pytest
 from engine.protocols.replicated import digest_of
 from scenarios.pbft import messages as m
 from scenarios.pbft.new_view import is_consistent
+from scenarios.pbft.replica import MAX_EARLY_PRE_PREPARES
 from tests.scenarios.pbft.support import CLIENT, commit_batch, idle_agent, new_view, pre_prepare, request, view_change
 from tests.support.handlers import expire, receive, types_of
 
@@ -141,3 +142,23 @@ def test_a_view_change_with_a_request_of_no_client_is_invalid() -> None:
         batch = (request(client=client),)
         p, q = m.PrePrepare(0, 1, digest_of(batch), batch, 0), m.PrePrepared(1, 0, digest_of(batch))
         assert backup.is_valid_view_change(view_change(0).but(prepared=(p,), pre_prepared=(q,))) == (client == CLIENT)
+
+
+def test_a_limited_number_of_pre_prepares_wait_for_their_new_view() -> None:
+    backup = idle_agent(3)
+    early = [pre_prepare(seq, view=1) for seq in range(1, MAX_EARLY_PRE_PREPARES + 2)]
+    for message in early:
+        receive(backup, 1, message)
+    assert backup.early_pre_prepares == early[:-1]
+
+
+def test_a_new_view_does_not_reopen_a_sequence_number_below_the_stable_checkpoint() -> None:
+    backup = idle_agent(3, checkpoint_interval=1)
+    proposal = pre_prepare()
+    commit_batch(backup, proposal)
+    for other in (0, 1):
+        receive(backup, other, m.Checkpoint(1, backup.snapshots[1].digest(), other))
+    log = {"prepared": (proposal,), "pre_prepared": (m.PrePrepared(1, 0, proposal.digest),)}
+    changes = tuple([view_change(other).but(**log) for other in (0, 1, 2)])
+    assert receive(backup, 1, m.NewView(1, changes, (pre_prepare(view=1),), 1)) == []
+    assert (backup.view, backup.last_stable, backup.log) == (1, 1, {})

@@ -11,13 +11,15 @@ import pytest
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Chain, PhaseGrid, PhaseRow
 from engine.runtime.events import MESSAGE
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.parts.replicated import SHOWN_HEIGHTS, chain_view
 from scenarios.launch import launch
 from scenarios.pbft import cluster
 from scenarios.pbft import views as pbft_views
-from scenarios.pbft.messages import Reply
+from scenarios.pbft.log import Slot
+from scenarios.pbft.messages import Reply, StoredCheckpoint
 from widgets.main_view.layout import compose
 
 pytestmark = pytest.mark.usefixtures("few_samples")
@@ -568,3 +570,9 @@ def test_the_vote_matrix_says_why_a_replica_receives_no_votes(fault: str, note: 
     sim = play(0.5, script=f"at 0.1s {fault}")
     grid = next(part for part in sim.scenario.stage(sim).parts if isinstance(part, PhaseGrid))
     assert [row.note for row in grid.rows] == ["", "", note, ""]
+
+
+def test_an_empty_log_entry_and_a_stored_checkpoint_are_summarized_in_one_line() -> None:
+    text, digest = ValueFormatter(()).text, bytes(range(32))
+    assert text(Slot()) == "no pre-prepare"
+    assert text(StoredCheckpoint(1_000, digest)) == f"seq 1,000, state digest {text(digest)}"
