@@ -1,4 +1,4 @@
-"""Helpers for the direct tests of one miner."""
+"""Helpers that test one miner directly, or choose which miner finds each block."""
 
 from __future__ import annotations
 
@@ -8,9 +8,11 @@ from msgspec.structs import replace
 
 from engine.declarations.misbehaviour import world_of
 from engine.protocols.ledger import Transfer
+from engine.simulation import Simulation
+from scenarios.launch import launch
 from scenarios.pow.chain import Block, BlockRecord, Header, merkle_root_of, sampled_nonce, validate_block
 from scenarios.pow.miner import Miner
-from tests.support.handlers import receive, started_run
+from tests.support.handlers import agent_named, expire, receive, started_run
 
 PEER = 0
 
@@ -45,3 +47,21 @@ def receive_blocks(node: Miner, *records: BlockRecord) -> list[Any]:
 def payment_to(node: Miner, amount: int = 5, nonce: int = 0) -> Transfer:
     """Return a transfer from `PEER` to `node`."""
     return world_of(node).agents[PEER].sign_transfer(node.address, amount, 1, nonce)
+
+
+def quiet_run(*commands: str, **params: Any) -> Simulation:
+    """Return a recorded run of four equal miners after `commands`. Blocks are rare, and messages take 1 ms."""
+    network = {"topology": "mesh", "relay": "direct", "latency": 0.001, "latency_model": "constant"}
+    mining = {"miners": 4, "mining": "sampled", "interval": 600, "transactions": 0}
+    sim = launch("pow", {**network, **mining, **params}, 1, record=True)
+    sim.run(until=0)
+    for command in commands:
+        sim.apply(command)
+    return sim
+
+
+def mine_blocks(sim: Simulation, *numbers: int) -> None:
+    """Make the miners with `numbers` in their names find a block in turn, and deliver the messages after each."""
+    for number in numbers:
+        expire(agent_named(sim, f"miner-{number}"), "find")
+        sim.run(until=sim.seconds + 0.01)

@@ -309,3 +309,13 @@ def test_unfunded_transfers_are_not_selected() -> None:
         assert not pool.problem(payment, ledger)
         pool.add(payment)
     assert pool.choose(ledger, 10) == (pays(20, 0),)
+
+
+@pytest.mark.parametrize(
+    ("height", "reward_to", "reason"),
+    [(2, ANNA, "it claims height 2 instead of 1"), (1, "anna", "its reward address is invalid")],
+)
+def test_a_block_that_was_mined_with_invalid_contents_is_rejected(height: int, reward_to: str, reason: str) -> None:
+    contents = height, 0, reward_to, ()
+    header = mined(REAL, first(REAL), root=merkle_root_of(*contents)).header
+    assert validate_block(REAL, first(REAL), Block(header, *contents)) == reason

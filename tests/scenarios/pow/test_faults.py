@@ -15,7 +15,7 @@ from scenarios.pow.cluster import attackers, block_counts, canonical_chain, doub
 from scenarios.pow.faults import DoubleSpender, give_up_deficit
 from scenarios.pow.miner import Miner
 from swarmscope import simulate
-from tests.scenarios.pow.support import child_of, idle_miner, receive_blocks
+from tests.scenarios.pow.support import child_of, idle_miner, mine_blocks, quiet_run, receive_blocks
 from tests.support.handlers import expire
 
 QUICK = {"bits": 6.0, "transactions": 0.0, "retarget": 0}
@@ -309,3 +309,22 @@ def test_gamma_breaks_only_a_tie_with_a_selfish_miners_block(gamma: float) -> No
     assert node.tree.tip.body.miner == 0
     receive_blocks(node, child_of(node, node.tree.root, miner=3))
     assert node.tree.tip.body.miner == (3 if gamma else 0)
+
+
+def test_a_double_spender_between_attempts_targets_a_new_victim_at_once() -> None:
+    sim = quiet_run("byzantine miner-4 double-spender", "double-spend miner-4 miner-3 1")
+    mine_blocks(sim, 4, 1, 4)
+    assert [node.merchant.losses for node in miners(sim)] == [0, 0, 1, 0]
+
+
+def test_private_blocks_are_not_canonical_even_if_only_their_miner_is_up() -> None:
+    sim = quiet_run("byzantine miner-4 selfish")
+    mine_blocks(sim, 1, 4, 4)
+    sim.apply("crash miner-1,miner-2,miner-3")
+    assert canonical_chain(sim).tip.height == 1
+
+
+@pytest.mark.parametrize("transactions", [0, 1])
+def test_a_miner_that_stops_sending_invalid_transactions_returns_to_the_usual_payment_rate(transactions: int) -> None:
+    sim = quiet_run("byzantine miner-4 invalid-transactions", "byzantine miner-4 honest", transactions=transactions)
+    assert agent(sim, "miner-4").wallet.payment_interval == agent(sim, "miner-1").wallet.payment_interval

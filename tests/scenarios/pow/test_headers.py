@@ -71,3 +71,18 @@ def test_a_header_without_a_parent_and_a_block_that_waits_as_an_orphan_are_not_r
     assert receive(node, PEER, headers_of([second])) == []
     receive_blocks(node, second)
     assert receive(node, PEER, headers_of([first, second])) == [GetData((first.id,))]
+
+
+def test_headers_beyond_the_limit_are_dropped(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.MAX_PENDING_HEADERS", 2)
+    node = idle_miner()
+    records = branch_on(node, node.tree.tip, 3)
+    assert receive(node, PEER, headers_of(records)) == [GetData((record.id,)) for record in records[:2]]
+
+
+def test_a_peer_with_too_many_announcements_does_not_block_other_peers(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("scenarios.pow.requests.MAX_ITEMS_PER_PEER", 1)
+    node = idle_miner()
+    first, second = bytes(32), bytes([1]) * 32
+    assert receive(node, PEER, Inv((first, second))) == [GetData((first,))]
+    assert receive(node, 2, Inv((second,))) == [GetData((second,))]

@@ -9,6 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from engine.base.errors import CommandError
+from engine.declarations.misbehaviour import world_of
 from engine.protocols.ledger import Ledger, Transfer, transfer
 from engine.protocols.signing import secret_key
 from engine.simulation import Simulation
@@ -28,6 +29,7 @@ from scenarios.pow.cluster import miners
 from scenarios.pow.miner import Miner
 from scenarios.pow.scenario import ProofOfWork
 from swarmscope import simulate
+from tests.scenarios.pow.support import child_of, idle_miner, payment_to, receive_blocks
 
 QUICK: dict[str, Any] = {"bits": 6.0, "mining": "sampled", "miners": 4, "retarget": 0}
 
@@ -356,3 +358,11 @@ def test_no_command_makes_an_agent_fail_or_an_honest_one_break_a_rule(seed: int)
             node.set_power(0.0)
     sim.run(until=sim.seconds + 3000)
     assert len({node.tree.tip.work for node in miners(sim) if sim.lifecycle.is_alive(node.id)}) == 1
+
+
+def test_no_overdraft_names_the_payer_whose_balance_is_negative(monkeypatch: pytest.MonkeyPatch) -> None:
+    node = idle_miner()
+    payment = payment_to(node)
+    monkeypatch.setattr(node, "tip_changed", lambda change: node.tree.ledger.balances.update({payment.sender: -3}))
+    receive_blocks(node, child_of(node, node.tree.tip, payment))
+    assert f"account {payment.sender[:6]} has the balance -3 on miner-2" in broken(world_of(node))["no-overdraft"]

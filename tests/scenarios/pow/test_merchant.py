@@ -46,3 +46,10 @@ def test_pruning_forgets_only_a_shipped_order_whose_payment_cannot_be_reverted()
         receive_blocks(node, child_of(node, node.tree.tip), *branch_on(node, node.tree.root, 3 * is_reverted))
         node.prune(node.tree.tip)
         assert len(node.merchant.shipped) == is_reverted
+
+
+def test_a_payment_that_is_replaced_before_shipping_cancels_the_sale_without_a_loss() -> None:
+    node = paid_merchant()
+    rival = child_of(node, node.tree.root, payment_to(node, amount=6), miner=2)
+    receive_blocks(node, rival, *branch_on(node, rival, 2))
+    assert not node.merchant.sales and not node.merchant.shipped and node.merchant.losses == 0

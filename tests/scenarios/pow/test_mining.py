@@ -8,8 +8,8 @@ from engine.declarations.misbehaviour import world_of
 from scenarios.launch import launch
 from scenarios.pow import chain
 from scenarios.pow.miner import Miner
-from tests.scenarios.pow.support import child_of, idle_miner, receive_blocks
-from tests.support.handlers import expire, set_time, timer_delay
+from tests.scenarios.pow.support import child_of, idle_miner, payment_to, receive_blocks
+from tests.support.handlers import expire, sent_during, set_time, timer_delay
 
 
 def test_each_miner_starts_with_its_own_genesis_state() -> None:
@@ -76,3 +76,10 @@ def test_a_mode_that_was_set_during_a_crash_applies_at_the_next_timer() -> None:
         world_of(node).apply(command)
     expire(node, "sync")
     assert node.active_mode == "selfish" and type(node.strategy) is not honest
+
+
+def test_a_miner_does_not_publish_its_own_block_with_an_overdraft() -> None:
+    node = idle_miner()
+    record = child_of(node, node.tree.tip, payment_to(node, amount=10**6), miner=node.id)
+    assert sent_during(node, node.strategy.block_found, node, record.body) == []
+    assert node.tree.tip.height == 0 and record.id in node.invalid_blocks

@@ -16,8 +16,8 @@ from scenarios.pow.cluster import miners
 from scenarios.pow.headers import MAX_ORPHANS, PendingHeaders
 from scenarios.pow.messages import GetData, GetHeaders, Headers, Inv, NotFound
 from scenarios.pow.miner import Miner
-from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, payment_to, receive_blocks
-from tests.support.handlers import notes_of, receive, sent_during, set_time
+from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, payment_to, quiet_run, receive_blocks
+from tests.support.handlers import expire, notes_of, receive, sent_during, set_time
 
 # --- pending headers --------------------------------------------------------------------------------
 
@@ -231,3 +231,22 @@ def test_an_unsolicited_mutated_body_makes_the_node_request_the_original() -> No
     assert receive(node, PEER, replace(record.body, miner=2)) == [GetData((record.id,))]
     receive_blocks(node, record)
     assert node.tree.tip == record and not node.downloader.block_requests
+
+
+def test_following_the_best_chain_skips_a_branch_with_an_overdraft() -> None:
+    node = idle_miner()
+    valid = child_of(node, node.tree.tip)
+    overdraft = child_of(node, valid, payment_to(node, amount=10**6))
+    node.store_block(valid)
+    node.store_block(overdraft)
+    node.follow_best_chain()
+    assert node.tree.tip == valid and overdraft.id in node.invalid_blocks
+    assert sent_during(node, node.follow_best_chain) == []
+
+
+def test_a_node_without_peers_sends_no_tip_and_requests_no_replacement_block() -> None:
+    [node, _] = miners(quiet_run("leave miner-2", miners=2))
+    assert expire(node, "sync") == [] and "sync" in node.ctx.timers
+    record = child_of(node, node.tree.tip)
+    assert receive(node, 1, replace(record.body, miner=1)) == []
+    assert record.id in node.mutated_blocks

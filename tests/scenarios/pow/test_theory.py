@@ -271,3 +271,8 @@ def test_every_hash_is_counted_however_few_a_block_takes(bits: float) -> None:
     blocks = sim.metrics()["blocks_mined"]
     expected = blocks * 2**bits
     assert sim.metrics()["hashes"] == pytest.approx(expected, rel=4 * math.sqrt((1 - 2**-bits) / blocks) + 0.002)
+
+
+@pytest.mark.parametrize("share", [0.499999, 0.5, 0.9])
+def test_selfish_revenue_reaches_one_at_half_of_the_hash_power(share: float) -> None:
+    assert formulas.selfish_revenue(share, gamma=0.0) == pytest.approx(1.0, abs=1e-4)

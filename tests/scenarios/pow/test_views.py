@@ -5,16 +5,23 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Chain, Plot, StageView
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.pow import formulas, views
+from scenarios.pow.chain import Block, short_id
 from scenarios.pow.cluster import miners
+from scenarios.pow.faults import PrivateMining
+from scenarios.pow.messages import Headers, Inv
 from scenarios.pow.miner import Miner
 from scenarios.pow.views import MAX_SHOWN_BLOCKS
+from tests.scenarios.pow.support import branch_on, child_of, idle_miner, mine_blocks, quiet_run
+from tests.support.handlers import receive
 
 pytestmark = pytest.mark.usefixtures("few_samples")
 
@@ -389,3 +396,45 @@ def test_no_miner_leads_the_main_chain_before_the_first_block() -> None:
     row = next(row for row in sim.scenario.metric_views(sim) if row.name == "revenue_share")
     assert sim.metrics()["height"] == 0
     assert (row.label, row.value) == ("of main chain", "–")
+
+
+def test_a_miners_row_says_that_it_hides_or_downloads_blocks() -> None:
+    sim = quiet_run("byzantine miner-4 selfish")
+    mine_blocks(sim, 4, 4)
+    honest, *_, selfish = miners(sim)
+    receive(honest, 1, Headers((child_of(honest, honest.tree.tip).body.header,)))
+    assert views.agent_row(sim, selfish).state == "hiding 2"
+    assert views.agent_row(sim, honest).state == "syncing"
+
+
+def test_a_rejected_block_is_drawn_only_if_its_parent_is_stored() -> None:
+    sim = quiet_run()
+    node = miners(sim)[1]
+    child, grandchild = branch_on(node, node.tree.tip, 2)
+    for record in (child, grandchild):
+        receive(node, 0, replace(record.body, miner=2))
+    assert len(node.mutated_blocks) == 2
+    assert [block.id for block in main_view(sim)[0].blocks if block.height] == [child.id.hex()]
+
+
+def test_the_private_blocks_of_a_custom_strategy_are_counted() -> None:
+    class NeverPublishes(PrivateMining):
+        def block_found(self, miner: Miner, block: Block) -> None:
+            self.extend_private_branch(miner, miner.store_mined(block))
+
+    sim = quiet_run()
+    agent(sim, "miner-4").set_strategy(NeverPublishes())
+    mine_blocks(sim, 4, 4)
+    assert main_view(sim)[0].hidden_note == "miner-4 has 2 private blocks"
+
+
+def test_blocks_the_tree_and_downloads_are_summarized_in_one_line() -> None:
+    node = idle_miner()
+    record = child_of(node, node.tree.tip)
+    receive(node, 0, record.body)
+    receive(node, 0, Inv((bytes(32),)))
+    text, name = ValueFormatter(()).text, short_id(record.id)
+    assert text(record.body.header) == f"block {name}"
+    assert text(record) == text(record.body) == f"block {name} at height 1"
+    assert text(node.tree) == f"tip {name} at height 1, 1 block stored"
+    assert text(node.downloader.block_requests) == "1 requested"
