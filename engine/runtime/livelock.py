@@ -30,8 +30,6 @@ class LivelockDetector:
 
     def check(self, index: int, now: int) -> bool:
         """Check for progress after `index` events, at time `now` (µs). Return True if a livelock is newly detected."""
-        if self.error:
-            return False
         if now != self._time:
             self._time, self._events_before = now, index - self._count_events_at_time(index, now)
         elif index - self._events_before >= LIMIT:
