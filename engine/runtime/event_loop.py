@@ -15,6 +15,7 @@ from engine.declarations.authoring.validation import (
 )
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
+from engine.runtime.execution.breakpoints import BreakpointCheckError
 from engine.runtime.livelock import LivelockDetector
 from engine.runtime.messaging import Retry
 from engine.runtime.observers.invariants import HOLDS
@@ -204,7 +205,7 @@ class EventLoop:
                                     invariants.record_result(spec, result)
                     if should_stop is not None and (is_stopped := should_stop(event)):
                         break
-            except FinishedCheckError:
+            except (FinishedCheckError, BreakpointCheckError):
                 raise
             except SCENARIO_ERRORS as error:
                 self._fail_agent(event, error)

@@ -25,6 +25,10 @@ class BreakpointHit(Struct, frozen=True):
     event: int
 
 
+class BreakpointCheckError(ScenarioError):
+    """Scenario code raised while a breakpoint was checked. The agent that handled the last event is not to blame."""
+
+
 class Breakpoint:
     """A condition that is checked after each event.
 
@@ -144,7 +148,10 @@ class Breakpoints:
 
     def _create_breakpoint(self, text: str, on_hit: Callable[[BreakpointHit], bool]) -> Breakpoint:
         stop = Breakpoint(text, read_condition(text, self._sim), on_hit)
-        stop.was_true = stop.condition.holds(self._sim)
+        try:
+            stop.was_true = stop.condition.holds(self._sim)
+        except ScenarioError as error:
+            raise CommandError(f"the condition {text!r} cannot be evaluated: {error}") from error
         return stop
 
     def _all_breakpoints(self) -> list[Breakpoint]:
@@ -165,7 +172,7 @@ class Breakpoints:
             try:
                 is_true = stop.became_true(sim)
             except ScenarioError as error:
-                raise CommandError(f"the condition {stop.text!r} cannot be evaluated: {error}") from error
+                raise BreakpointCheckError(f"the condition {stop.text!r} cannot be evaluated: {error}") from error
             if is_true and stop.on_hit(BreakpointHit(stop.text, sim.now, sim.events)):
                 self._stopped.append(stop)
                 return True

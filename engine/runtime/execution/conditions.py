@@ -13,12 +13,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from engine.base.commands.selection import AgentDirectory, suggest
 from engine.base.duration import NEVER, SECOND, is_duration, parse_duration, seconds
-from engine.base.errors import CommandError, ParameterError
+from engine.base.errors import CommandError, ParameterError, ScenarioError
 from engine.base.numbers import read_float
 from engine.base.tone import Health
 from engine.declarations import compat
+from engine.declarations.authoring.validation import describe_scenario_error
 from engine.declarations.decorators import is_declared, method_named
 from engine.declarations.describe import kind_of_type
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.labels import note_display_of
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note, Quiet, Repeated, agent_id_fields
 from engine.runtime.execution.role_selectors import is_selectable_attribute, matching_agents, selectable_attributes
@@ -481,7 +483,16 @@ def selector_problem(sim: Simulation, who: str) -> str:
 
 def _metric_getter(sim: Simulation, name: str) -> Callable[[Simulation], Any]:
     method = method_named(sim.scenario, name)
-    return method if is_declared(method) else lambda sim: sim.metrics()[name]
+    if not is_declared(method):
+        return lambda sim: sim.metrics()[name]
+
+    def read(sim: Simulation) -> Any:
+        try:
+            return method(sim)
+        except SCENARIO_ERRORS as error:
+            raise ScenarioError(describe_scenario_error(sim.scenario, f"the metric {name}", error)) from error
+
+    return read
 
 
 def _comparison_holds(actual: Any, test: str, wanted: Any) -> bool:
