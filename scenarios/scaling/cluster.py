@@ -56,6 +56,11 @@ def ready_workers(sim: Simulation) -> list[WorkerRecord]:
     return [record for record in records_in_state(sim, "ready") if sim.lifecycle.is_alive(record.id)]
 
 
+def starting_workers(sim: Simulation) -> list[WorkerRecord]:
+    """Return the records of the workers that are starting, except those whose crash has not been noticed yet."""
+    return [record for record in records_in_state(sim, "starting") if sim.lifecycle.is_alive(record.id)]
+
+
 def pool_size(sim: Simulation) -> int:
     """Return the number of ready, starting and suspected workers."""
     return sum(manager.pool_size() for manager in managers(sim))

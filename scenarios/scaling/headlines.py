@@ -62,7 +62,7 @@ def _backlog_texts(sim: Simulation, queued: str) -> tuple[str, ...]:
     if not sim.lifecycle.is_up(manager.id):
         return (f"{queued}; {manager.name} is not running",)
     reasons = _obstacle(sim, manager)
-    if starting := len(cluster.records_in_state(sim, "starting")):
+    if starting := len(cluster.starting_workers(sim)):
         brief = f"{queued}; {pool}, {starting:,} starting"
         return *[f"{brief}; {reason}" for reason in reasons], brief, f"{queued}; {pool}"
     if reasons:

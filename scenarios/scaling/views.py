@@ -316,7 +316,9 @@ def _rule_bars(adaptive: AdaptiveRouting) -> Bars:
 
 def _worker_tile(sim: Simulation, worker: Worker, manager: Manager, record: WorkerRecord) -> PoolWorker:
     health, text, _ = worker_status(sim, worker)
-    if record.state == "starting":
+    if record.state == "starting" and not sim.lifecycle.is_alive(worker.id):
+        fill = 0.0
+    elif record.state == "starting":
         fill = _task_progress(worker.ready_at - round(sim.params.startup * SECOND), worker.ready_at, sim.now)
     elif cluster.routing(sim) != "central":
         fill = min(1.0, len(worker.held) / TASKS_PER_FULL_TILE)

@@ -30,6 +30,8 @@ def worker_status(sim: Simulation, worker: Worker) -> WorkerStatus:
     _, record = entry
     is_running = health in (Health.UP, Health.SLOW)
     if record.state == "starting":
+        if not sim.lifecycle.is_alive(worker.id):
+            return WorkerStatus(health, "did not start", "dim")
         text = f"starts in {format_tenths(worker.ready_at - sim.now)}" if worker.ready_at > sim.now else "starting"
         if worker.status == "ready" and sim.now > worker.ready_at + cluster.MAX_TRANSIT_US:
             text = "unregistered"
