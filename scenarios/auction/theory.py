@@ -130,8 +130,9 @@ def revenue_with_reserve(n: int, r: float, rule: str, *, honest: bool) -> tuple[
     if rule == "first-price":
         share = (n - 1) / n
         c = r**n / n
-        tail = (-math.log(r) if n == 2 else (1 - r ** (2 - n)) / (2 - n)) if r else 0.0
-        square = n * (share * share * (1 - r ** (n + 2)) / (n + 2) + share * c * (1 - r * r) + c * c * tail)
+        # This is r^n times the integral of v^(1−n) from r to 1. The integral alone overflows for many bidders.
+        tail = (-r * r * math.log(r) if n == 2 else (r**n - r * r) / (2 - n)) if r else 0.0
+        square = n * (share * share * (1 - r ** (n + 2)) / (n + 2) + share * c * (1 - r * r) + c * tail / n)
     else:
         square = n * r ** (n + 1) * (1 - r) + n * (n - 1) * (last - (1 - r ** (n + 2)) / (n + 2))
     return mean, math.sqrt(max(0.0, square - mean * mean))
