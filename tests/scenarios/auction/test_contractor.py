@@ -206,3 +206,10 @@ def test_a_holding_has_only_the_payments_of_its_market_and_task() -> None:
     contractor.paid = {"a": (0, 1, 0.5, ""), "b": (1, 1, 0.5, ""), "c": (0, 1, 0.5, "")}
     for only, names in (("", ["a", "c"]), ("a", ["a"]), ("d", [])):
         assert [name for name, *_ in contractor.holding_message(0, 1, only).paid] == names
+
+
+def test_an_award_of_a_later_round_replaces_the_running_job() -> None:
+    contractor = winner()
+    receive(contractor, MANAGER, call_for(contractor, round=2))
+    assert types_of(receive(contractor, MANAGER, award(round=2)))[-1] is messages.Progress
+    assert [job.round for job in contractor.jobs.values()] == [2]

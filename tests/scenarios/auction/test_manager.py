@@ -6,7 +6,8 @@ import pytest
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
-from scenarios.auction import awards, messages, notes, replication
+from engine.declarations.misbehaviour import world_of
+from scenarios.auction import awards, messages, notes, replication, waiting
 from scenarios.auction.manager import ASK_TIMER
 from scenarios.auction.payment import payment_mac
 from scenarios.auction.records import TaskRecord
@@ -180,3 +181,16 @@ def test_four_late_confirmations_lengthen_the_time_between_resends() -> None:
 def test_an_entry_of_another_market_or_without_a_contractor_is_invalid(change: dict) -> None:
     standby, (entry,) = idle_agent("s-1"), update_of("waiting", -1).entries
     assert replication.is_valid_entry(standby, entry) and not replication.is_valid_entry(standby, entry.but(**change))
+
+
+def test_the_old_leases_have_a_countdown_only_while_they_hold_back_a_task() -> None:
+    leader, record, _ = new_leader()
+    assert waiting.old_leases_wait(leader) is not None
+    record.state = "done"
+    assert waiting.old_leases_wait(leader) is None
+
+
+def test_there_is_no_failover_countdown_while_the_leader_can_renew_its_lease() -> None:
+    leader = idle_agent("m-1")
+    set_time(leader, leader.lease_expiry)
+    assert not leader.is_leader and not waiting.waits(world_of(leader))

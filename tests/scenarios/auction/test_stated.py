@@ -4,6 +4,7 @@ import pytest
 
 from engine.base.errors import ParameterError
 from scenarios.auction.contractor import Contractor
+from scenarios.auction.stated import MAX_AMOUNTS
 from scenarios.launch import launch
 
 SALE = {"mode": "single-item", "tasks": 1}
@@ -62,3 +63,14 @@ def test_stated_amounts_have_no_theory_of_the_price_and_a_newcomer_draws_a_small
 def test_invalid_amounts_are_refused(params, error):
     with pytest.raises(ParameterError, match=error):
         launch("auction", params, 0)
+
+
+def test_more_amounts_than_the_largest_number_of_contractors_are_refused():
+    with pytest.raises(ParameterError, match=f"at most {MAX_AMOUNTS:,} contractors"):
+        launch("auction", {"stated_costs": "1 " * (MAX_AMOUNTS + 1)}, 0)
+
+
+@pytest.mark.parametrize("rule", ["first-price", "english"])
+def test_a_shill_changes_the_price_only_in_a_second_price_auction(rule):
+    params = {**SALE, "stated_values": "10,15", "rule": rule}
+    assert outcome(params, script="at 0s byzantine m-1 shill") == outcome(params)

@@ -5,8 +5,10 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
+from engine.base.errors import ParameterError
 from engine.declarations.misbehaviour import world_of
 from scenarios.auction import messages, notes
+from scenarios.launch import launch
 from tests.scenarios.auction.support import TASK, idle_agent
 from tests.support.handlers import expire, notes_of, receive, restarted, set_time, timer_delay, types_of
 
@@ -159,3 +161,33 @@ def test_a_result_is_resent_until_its_receipt_which_is_booked_once() -> None:
     for _ in range(2):
         receive(trader, 1, messages.Receipt("x", 0.5))
     assert (trader.earned, trader.ctx.timers) == (0.5, {})
+
+
+def test_a_task_whose_transfer_is_declined_after_the_deadline_expires() -> None:
+    trader, held = giving_trader()
+    set_time(trader, TASK.deadline + 1)
+    receive(trader, 1, messages.Taken("x", held.round, False))
+    assert (trader.tasks["x"].state, trader.held) == ("expired", {})
+
+
+def test_a_greedy_trader_acts_when_it_quotes_while_full() -> None:
+    sim = launch("auction", {"mode": "neighbours", "contractors": 3, "tasks": 0, "capacity": 1}, 1, record=True)
+    sim.run(until=0)
+    trader = sim.agents[0]
+    sim.apply("byzantine c-01 greedy")
+    for name in "ab":
+        receive(trader, 1, transfer_of(name, 2))
+    assert trader.id in sim.lifecycle.yet_to_act
+    sim.agents[1].accept_task(replace(TASK, market=1))
+    sim.run(until=0.1)
+    assert trader.id not in sim.lifecycle.yet_to_act
+
+
+def test_trading_needs_two_traders() -> None:
+    with pytest.raises(ParameterError, match="needs two traders; set contractors to 2 or more"):
+        idle_agent("c-01", mode="neighbours", contractors=1)
+
+
+def test_the_default_partition_splits_the_traders_in_half() -> None:
+    sim = world_of(idle_agent("c-01", mode="neighbours", contractors=4))
+    assert len(sim.scenario.default_partition(sim).side) == 2

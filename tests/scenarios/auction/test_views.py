@@ -7,13 +7,20 @@ from typing import Any
 
 import pytest
 
+from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Board, Lifelines
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.simulation import Simulation
 from engine.views.framing import Framer
+from scenarios.auction import messages
 from scenarios.auction.board import SHOWN_BIDS, SHOWN_ENDED, SHOWN_TASKS
+from scenarios.auction.contractor import Job, OpenBid
+from scenarios.auction.lifelines import SpanBuilder
 from scenarios.auction.scenario import Auction
+from scenarios.auction.trader import HeldTask
 from scenarios.launch import launch
 from swarmscope import simulate
+from tests.scenarios.auction.support import TASK
 from widgets.main_view.layout import compose
 
 pytestmark = pytest.mark.usefixtures("few_samples")
@@ -360,3 +367,24 @@ def test_a_completed_task_loses_its_tick_if_the_lease_expires_before_the_result_
     expired = {(note.data.holder, note.data.task) for note in sim.trace.notes if note.kind == "lease-lost"}
     outcomes = {(line.id, span.name): span.outcome for line in task_timeline(sim).lines for span in line.stretches}
     assert {work for work, outcome in outcomes.items() if outcome == "!"} == expired != set()
+
+
+def test_an_agent_that_has_left_stays_down_in_the_timeline() -> None:
+    sim = play(2, "at 1s leave c-01", contractors=2)
+    assert [(span.start, span.end) for span in SpanBuilder(sim).down[0]] == [(SECOND, 2 * SECOND)]
+
+
+def test_the_timeline_of_a_deposed_leader_ends_at_the_takeover() -> None:
+    sim = play(10, "at 1s partition m-1 | *\nat 8s heal", contractors=2, continuous=True, gap=10)
+    assert any(noted.kind == "stepped-down" for noted in sim.trace.notes)
+    [old], [new] = (SpanBuilder(sim).leads[sim.ids[name]] for name in ("m-1", "s-1"))
+    assert (old.start, old.end, new.end) == (0, new.start, sim.now)
+
+
+def test_records_and_rounds_have_short_texts_in_the_inspector() -> None:
+    text = ValueFormatter(names=(), is_strict=True).text
+    assert text(OpenBid(TASK, 1, SECOND, 0.25, 0)) == "0.25"
+    assert text(Job(TASK, 1, 0.5, 3 * SECOND, SECOND, 0)) == f"price 0.50, lease until {text(3 * SECOND, 'time')}"
+    assert text(HeldTask(TASK, 0.5, 0.5)) == "asking"
+    assert text(messages.Entry(TASK, "done", 1, 0, 0.5, 1.0)) == "x done"
+    assert text(2 * messages.ROUNDS_PER_TERM + 3, messages.format_round) == "attempt 3 in term 2"

@@ -11,6 +11,7 @@ from engine.views.framing import Framer
 from scenarios.gossip import cluster
 from scenarios.gossip.messages import DeathCertificate, Entry
 from scenarios.gossip.tally import tally_of
+from scenarios.launch import launch
 from swarmscope import CommandError, Simulation, simulate
 from tests.support.compliance import breaches
 from tests.support.engine import try_command
@@ -111,3 +112,14 @@ def test_counters_and_views_stay_right_under_random_commands(seed: int) -> None:
             assert tally_of(sim).updates[key].spreaders == sum(key in one.hot or key in one.deferred for one in live)
         assert sim.metrics() and sim.scenario.stage(sim) and Framer(sim).agents()
     assert not sim.failures and not sim.invariant_checker.broken
+
+
+def test_the_events_pane_reports_only_the_first_resurrection() -> None:
+    params = {"agents": 3, "update_interval": 1000}
+    sim = launch("gossip", params, 1, "at 4s delete a-01 f1\nat 8s delete a-02 f1", record=True)
+    sim.run(until=12)
+    text = "\n".join([line.text for line in Framer(sim).event_lines()])
+    assert "a-01 deletes its copy of update f1, without a death certificate." in text
+    assert text.count("Update f1 is resurrected") == 1
+    marks = [noted.data.mark("a-01", sim.name_of) for noted in sim.trace.notes if noted.kind == "resurrected"]
+    assert marks == [("!", "f1 resurrected"), ("", "")]

@@ -16,6 +16,7 @@ from scenarios.gossip import theory, views
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 from tests.support.demos import demo
+from tests.support.handlers import started_run
 from widgets.kit.viewport import Viewport
 from widgets.main_view.layout import compose
 from widgets.main_view.registry import draw
@@ -721,3 +722,9 @@ def test_the_main_view_draws_the_links_of_a_sparse_topology(topology):
         x, y = [(a + b) // 2 for a, b in zip(places[one], places[other], strict=True)]
         middle = "".join([line[max(0, x - 2) : x + 4] for line in lines[y : y + 2]])
         assert any("⠁" <= glyph <= "⣿" for glyph in middle) == (topology != "mesh")
+
+
+def test_there_are_no_details_of_an_unknown_agent_or_without_an_update() -> None:
+    for key, rumours in (("a-99", 1), ("a-01", 0)):
+        sim = started_run("gossip", agents=3, rumours=rumours)
+        assert sim.scenario.detail(sim, key) is None

@@ -64,3 +64,11 @@ def test_warnings_make_all_agents_avoid_a_silent_peer_sooner(seed: int) -> None:
     (status,) = [one.texts[0] for one in headlines.headlines(shared) if one.rank == headlines.WARNINGS_RANK]
     assert status.startswith(f"a-05 is avoided by 15 agents, {len(believed)} after warnings from")
     assert shared.names[believed[0].first] in status
+
+
+def test_a_warning_is_reported_only_if_there_is_a_neighbour_to_warn() -> None:
+    for agents, expected in ((2, []), (3, ["a-01 warns 1 neighbour that a-02 does not reply."])):
+        sim = started_run("gossip", agents=agents, share_reputation=True)
+        agent = sim.agents[0]
+        agent.warn_neighbours(1)
+        assert [note.sentence(agent.name, sim.name_of) for note in notes_of(agent, notes.Warned)] == expected

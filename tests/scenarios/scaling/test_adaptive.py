@@ -38,3 +38,19 @@ def test_the_rules_take_turns_at_first_and_a_false_result_earns_a_bounded_reward
         assert tuple(map(routing.rule_for, tasks)) == RULES
         routing.record_result(tasks[0], time)
     assert cheated.bandit.rewards == honest.bandit.rewards
+
+
+def test_the_most_used_rule_is_named_once_every_rule_has_a_result() -> None:
+    router = AdaptiveRouting()
+    for index in range(len(RULES)):
+        assert router.describe() == "measuring"
+        router.bandit.record_reward(index, 1.0)
+    for _ in range(10 - len(RULES)):
+        router.bandit.record_reward(1, 1.0)
+    assert router.describe() == f"{RULES[1]} {10 * (11 - len(RULES))}%"
+
+
+def test_selecting_adaptive_routing_again_keeps_its_measurements() -> None:
+    coordinator = simulate("scaling", {"routing": "adaptive"}, 1, 3).agents[0]
+    coordinator.set_routing("adaptive")
+    assert any(coordinator.adaptive.bandit.tries)

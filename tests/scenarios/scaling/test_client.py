@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import MILLISECOND, SECOND
+from scenarios.launch import launch
 from scenarios.scaling import messages, notes
 from scenarios.scaling.client import MAX_RESENDS_PER_TIMEOUT
 from scenarios.scaling.messages import COORDINATOR
@@ -63,3 +64,10 @@ def test_a_drifting_client_waits_at_least_a_millisecond_for_an_arrival() -> None
     client.ctx.drift = 1
     client.schedule_arrival()
     assert timer_delay(client, "arrival") >= MILLISECOND - 1
+
+
+def test_clients_that_crash_before_their_start_submit_tasks_after_a_restart() -> None:
+    sim = launch("scaling", {}, 1, "at 1s restart clients")
+    sim.apply("crash clients")
+    sim.run(until=3)
+    assert sim.metrics()["arrived"] > 0 and not sim.failures

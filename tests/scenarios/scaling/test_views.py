@@ -566,3 +566,13 @@ def test_many_dead_workers_do_not_hide_their_replacements() -> None:
     lines = views.timelines(sim).lines
     dead = [line.weight for line in lines if line.note == "declared dead"]
     assert max(dead) < min(line.weight for line in lines if sim.lifecycle.is_up(line.id))
+
+
+def test_the_title_of_a_closed_loop_gives_the_number_of_users() -> None:
+    assert views.timelines(run(0, loop="closed", users=5)).title == "5 users, capacity 3/s"
+
+
+def test_a_saturated_team_is_named() -> None:
+    sim = run(0, teams=2)
+    cluster.managers(sim)[1].degraded = True
+    assert views.pool_view(sim).notes == (("saturated: lead-2", "warn"),)
