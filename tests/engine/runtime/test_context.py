@@ -122,3 +122,9 @@ def test_spawning_an_unknown_role_names_the_roles():
 
     [failure] = simulate(Team).failures
     assert "team has no role 'wroker'; its roles are boss, " in failure.error
+
+
+@pytest.mark.parametrize("name", ["", 3])
+def test_a_crash_point_needs_a_name(name) -> None:
+    with pytest.raises(TypeError, match="a crash point needs a name"):
+        puppet_run().agents[0].ctx.crash_point(name)

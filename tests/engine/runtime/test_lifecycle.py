@@ -589,3 +589,20 @@ def test_an_agent_that_was_byzantine_stays_marked_after_it_turns_honest() -> Non
     for mode in ("liar", "honest"):
         sim.apply(f"byzantine p-1 {mode}")
     assert sim.lifecycle.misbehaved == {0}
+
+
+def test_a_crash_counts_the_queued_messages_of_a_frozen_agent_as_dropped_but_not_its_start() -> None:
+    sim = puppet_run()
+    for command in ("join", "freeze p-4", "send p-1 p-4 a", "at 1s crash p-4"):
+        sim.apply(command)
+    sim.run()
+    assert (sim.messages["delivered"], sim.messages["dropped"]) == (0, 1)
+
+
+def test_scenario_code_cannot_restart_a_running_agent_or_stop_a_crashed_one() -> None:
+    sim = puppet_run()
+    sim.apply("crash p-2")
+    sim.lifecycle.restart(0)
+    sim.lifecycle.freeze(1)
+    sim.lifecycle.crash(1)
+    assert (log_of(sim, 0), log_of(sim, 1), sim.health(1)) == ([], [(0, "crash")], Health.CRASHED)

@@ -14,6 +14,7 @@ from engine.declarations.scenario import Scenario
 from engine.runtime.tampering import parse_mutations
 from engine.simulation import Simulation
 from scenarios.launch import launch
+from tests.support.engine import puppet_run, received_messages
 
 
 class Part(Message):
@@ -132,3 +133,27 @@ def test_a_mutation_persists_after_a_restart_and_a_rewind() -> None:
     again.restore(checkpoint)
     again.finish()
     assert again.digest == sim.digest and again.agent(0).mode == "delay:commit/repeat:prepare@3:r3"
+
+
+class Vote(Message):
+    granted: bool = True
+    parts: tuple[Part, ...] = ()
+    reason: str | None = None
+
+
+@pytest.mark.parametrize(
+    ("mode", "received"),
+    [
+        ("swap:vote.granted", Vote(granted=False)),
+        ("swap:vote.reason", Vote()),
+        ("more:vote.parts.size", Vote()),
+        ("more:vote.granted.size", Vote()),
+        ("reuse:vote.granted", Vote()),
+    ],
+)
+def test_a_mutation_changes_a_first_message_only_if_it_applies(mode: str, received: Vote) -> None:
+    sim = puppet_run()
+    sim.apply(f"byzantine p-1 {mode}")
+    sim.agents[0].ctx.send(1, Vote())
+    sim.run()
+    assert received_messages(sim, 1) == [received]

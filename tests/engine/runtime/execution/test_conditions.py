@@ -19,8 +19,10 @@ from engine.base.errors import CommandError
 from engine.runtime.execution.conditions import read_condition
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from swarmscope import simulate
+from swarmscope import metric, simulate
+from tests.support.engine import puppet_run
 from tests.support.recordings import assert_reproduces, header_of
+from tests.support.slow_and_stuck import Copy
 
 
 def stopped(scenario: str, condition: str, script: str = "", seed: int = 7) -> Simulation:
@@ -198,3 +200,86 @@ def test_an_invalid_condition_in_a_script_names_its_line(tmp_path: Path, capsys:
     script.write_text("at 1s crash a-03\n\nstop when a-99 crashed\n")
     assert main(["run", "gossip", "--script", str(script)]) == 2
     assert f"{script}, line 3, column 11: no agent, role or title is called 'a-99'" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("text", "holds"),
+    [
+        ("p-1 up or p-1 crashed and time > 1s", True),
+        ("(p-1 up or p-1 crashed) and time > 1s", False),
+        ("p-3 left", True),
+        ("p-2 left", False),
+        ("any puppet left", True),
+        ("2 of puppet left", False),
+        ("p-2 fame = unknown", True),
+        ("p-2 fame != unknown", False),
+        ("p-1 fame = unknown", False),
+        ("p-2 fame > 0", False),
+    ],
+)
+def test_parentheses_departures_and_text_attributes(text: str, holds: bool) -> None:
+    sim = puppet_run()
+    sim.apply("leave p-3")
+    sim.agents[1].fame = "unknown"
+    assert read_condition(text, sim).holds(sim) is holds
+
+
+@pytest.mark.parametrize(
+    ("text", "error", "column"),
+    [
+        ("p-1 up)", "expected 'and', 'or' or the end of the condition", 7),
+        ("p-1 fane > 1", "agents have no attribute 'fane'.*fame", 5),
+        ("p-1 fame > high", "expected a number", 12),
+        ("p-1 crashed then", "remove `then`", 13),
+        ("p-1 p-2 crashed", "expected one name, role or glob before 'crashed'", 1),
+        ("holds", "unknown condition 'holds'", 1),
+    ],
+)
+def test_an_error_points_at_the_wrong_word(text: str, error: str, column: int) -> None:
+    with pytest.raises(CommandError, match=error) as caught:
+        read_condition(text, puppet_run())
+    assert caught.value.column == column
+
+
+@pytest.mark.parametrize(
+    ("text", "holds"),
+    [
+        ("time > 5s and p-1 up", True),
+        ("time > 5s and p-1 crashed", False),
+        ("time < 5s", False),
+        ("not time < 5s", True),
+    ],
+)
+def test_only_time_changes_after_the_last_event(text: str, holds: bool) -> None:
+    sim = puppet_run()
+    assert read_condition(text, sim).holds_eventually(sim) is holds
+
+
+@pytest.mark.parametrize(
+    ("text", "progress"),
+    [("fame = 3", (0, 1)), ("fame < 3", (1, 1)), ("p-1 up and crash 4 times and fame > 9", (0, 4))],
+)
+def test_progress_is_that_of_the_first_false_operand(text: str, progress: tuple[int, int]) -> None:
+    sim = puppet_run()
+    assert read_condition(text, sim).progress(sim) == progress
+
+
+def test_an_invariant_is_broken_from_its_violation_on() -> None:
+    sim, results = puppet_run(), []
+    condition = read_condition("no scandal is broken", sim)
+    for _ in range(2):  # the invariant allows one note
+        sim.agents[0].ctx.note("scandal", by="p-1")
+        results.append(condition.holds(sim))
+    assert results == [False, True]
+
+
+@pytest.mark.parametrize("value", ["250", "250ms", "0.25s"])
+def test_a_duration_is_converted_to_the_unit_of_the_metric(value: str) -> None:
+    class Timed(Copy):
+        @metric(unit="ms")
+        def delay(self, sim):
+            """A constant delay."""
+            return 250
+
+    sim = simulate(Timed, until=0)
+    assert read_condition(f"delay = {value}", sim).holds(sim)

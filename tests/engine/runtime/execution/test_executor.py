@@ -7,8 +7,9 @@ from typing import Any, NamedTuple
 
 import pytest
 
+from engine.base.commands.grammar import parse
 from engine.base.commands.values import Selector, SelectorTerm
-from engine.base.commands.vocabulary import Crash, EditMessage, ScheduledCommand
+from engine.base.commands.vocabulary import Crash, EditMessage, ScenarioCommand, ScheduledCommand
 from engine.base.errors import CommandError
 from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number, is_well_formed
@@ -22,6 +23,7 @@ from tests.support.engine import (
     MS,
     Do,
     Parcel,
+    PuppetScenario,
     busy_run,
     causes_of_event,
     in_flight,
@@ -549,3 +551,35 @@ def test_a_new_agent_joins_the_wildcard_side(sides: str, blocked: set[tuple[int,
         assert sim.network.outages[-1].cuts == tuple(sim.network.cuts)
         sim.restore(before)
         assert sim.network.cuts == cuts
+
+
+@pytest.mark.parametrize(
+    ("command", "error"),
+    [
+        ("heal p-1 | p-2", "the network is not partitioned"),
+        (ScenarioCommand("tell", ("p-1", "\ud83d")), "half of a surrogate pair"),
+    ],
+)
+def test_a_refusal_gives_its_reason_and_counts_no_event(command: Any, error: str) -> None:
+    sim = puppet_run()
+    before = sim.events, sim.digest
+    with pytest.raises(CommandError, match=error):
+        sim.apply(command)
+    assert (sim.events, sim.digest) == before
+
+
+def test_a_command_of_another_scenario_is_refused() -> None:
+    command = parse("tell p-1 fame", {spec.name: spec for spec in PuppetScenario.commands})
+    with pytest.raises(CommandError, match="gossip has no command 'tell'"):
+        launch("gossip", {"agents": 3}, 1).apply(command)
+
+
+def test_a_join_that_fails_partway_keeps_the_new_agents_and_fails_the_run() -> None:
+    class OneSpareName(PuppetScenario):
+        def next_name(self, role: str, number: int) -> str:
+            return "spare"
+
+    sim = Simulation(OneSpareName())
+    sim.apply("join 3")
+    (failure,) = sim.failures
+    assert sim.names[3:] == ["spare"] and failure.error.startswith("only 1 of 3 could join")

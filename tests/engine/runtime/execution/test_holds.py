@@ -233,3 +233,12 @@ def test_a_fired_timer_that_is_cancelled_is_reported():
     sim.apply("crash s1")
     warnings = [note.data["text"] for note in sim.trace.notes if note.kind == "command-warning"]
     assert warnings == ["s1's timer “election” was cancelled before it could expire"]
+
+
+def test_a_held_message_cannot_be_held_again():
+    sim = puppet_run()
+    number = sim.agents[0].ctx.send(1, "a")
+    sim.apply(f"hold m{number}")
+    sim.run(until=1)
+    with pytest.raises(CommandError, match=f"m{number} is already held"):
+        sim.apply(f"hold m{number}")

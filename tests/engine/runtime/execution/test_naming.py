@@ -11,6 +11,7 @@ from engine.views.messages.pending import pending_view
 from scenarios.presets import DEMO, presets_of
 from scenarios.registry import find
 from swarmscope import simulate
+from tests.support.engine import S, in_flight, log_of, puppet_run, received_messages
 
 
 @pytest.mark.integration
@@ -42,3 +43,46 @@ def test_a_filter_matches_agents_labels_and_timer_names() -> None:
     sim = simulate("pow", params={"miners": 3, "transactions": 0}, until=0.001)
     assert [item.agent for item in pending_view(sim, "FIND").items] == ["miner-1", "miner-2", "miner-3"]
     assert {item.agent for item in pending_view(sim, "miner-2").items} == {"miner-2"}
+
+
+@pytest.mark.parametrize(
+    ("position", "action", "arguments", "received"),
+    [
+        (0, "drop", (), "b"),
+        (1, "drop", (), "a"),
+        (0, "duplicate", (), "aab"),
+        (1, "duplicate", (), "abb"),
+        (0, "edit", ({"value": "c"},), "bc"),
+        (1, "edit", ({"value": "c"},), "ac"),
+    ],
+)
+def test_a_command_affects_only_the_selected_message_of_a_link(position, action, arguments, received) -> None:
+    sim = puppet_run()
+    sim.apply("send p-1 p-2 a")
+    sim.apply("send p-1 p-2 b")
+    text = str(getattr(EventCommands(sim, in_flight(sim)[position]), action)(*arguments))
+    assert ("p-1 > p-2" in text) == (position == 0)
+    sim.apply(text)
+    sim.run()
+    assert sorted(received_messages(sim, 1)) == list(received)
+
+
+@pytest.mark.parametrize("command", ["send p-1 p-2 a", "drill p-2 1ms"])
+def test_toggling_holds_an_event_and_then_releases_it(command: str) -> None:
+    sim, handled = puppet_run(), []
+    sim.apply(command)
+    (event,) = sim.calendar
+    for second in (1, 2):
+        sim.apply(str(EventCommands(sim, event).toggle_hold()))
+        sim.run(until=second)
+        handled.append(len(log_of(sim, 1)))
+    assert handled == [0, 1]
+
+
+def test_a_timer_cannot_be_fired_before_an_earlier_one_with_the_same_label() -> None:
+    sim = puppet_run()
+    ctx = sim.agents[0].ctx
+    ctx.set_timer(1, S)
+    ctx.set_timer("1", 2 * S)
+    with pytest.raises(CommandError, match="p-1 has an earlier timer '1'; fire that one first"):
+        EventCommands(sim, ctx.timers["1"]).deliver_or_fire()

@@ -5,6 +5,7 @@ import pytest
 from engine.base.commands.values import Selector, SelectorTerm
 from engine.base.errors import CommandError
 from engine.runtime.execution.paired_runs import NameSampler, PairedRuns
+from engine.simulation import Simulation
 from tests.support.engine import PuppetParams, PuppetScenario
 
 PLAIN, WITH_EXTRA = PuppetScenario(PuppetParams(agents=3)), PuppetScenario(PuppetParams(agents=4, extras=1))
@@ -33,3 +34,12 @@ def test_samplers_pick_the_same_names_whatever_their_ids_and_new_ones_each_time(
 
     first, second = draws("abcdefgh")
     assert draws("hgfedcba") == [first, second] and first != second
+
+
+def test_an_agent_that_joins_both_runs_gets_the_same_name():
+    other = PuppetScenario(PuppetParams(agents=4))
+    first, second = Simulation(WITH_EXTRA, twins=(other,)), Simulation(other, twins=(WITH_EXTRA,))
+    first.apply("join extra")
+    for sim in (first, second):
+        sim.apply("join puppet")
+    assert first.names[-1] == second.names[-1] == "p-5"

@@ -206,3 +206,23 @@ def test_completion_offers_what_is_pending():
     assert completed("drop pre-prepare r0 > ") == ["r2", "r3", "*"]
     assert completed("fire c-1 ") == ["retransmit"]
     assert "crash" in completed("when r3 view > 0 cr") and completed("when r3 up fire c-1 ") == ["retransmit"]
+
+
+@pytest.mark.parametrize("links", ["p-1,p-2 > p-3", "p-3 - p-1,p-2"])
+def test_a_step_waits_for_every_named_sender(links):
+    sim = scripted(f"at 1s send p-1 p-3 a\nat 2s send p-1 p-3 b\nat 3s send p-2 p-3 c\ndrop text {links}")
+    sim.finish()
+    assert received_messages(sim, 2) == ["b"] and not sim.pending
+
+
+def test_a_step_matches_an_old_message_once_its_sender_has_the_selected_attribute():
+    sim = scripted("hold parcel\nparcel p-1 p-2 1 1\nat 1s send p-3 p-1 fame\ndrop parcel fame:1 > p-2\nunhold")
+    sim.finish()
+    assert executed(sim)[-2:] == ["drop parcel p-1 > p-2", "unhold"] and received_messages(sim, 1) == []
+
+
+def test_a_step_that_waits_for_a_timer_of_a_crashed_agent_reports_the_crash():
+    sim = scripted("crash p-1\nfire p-1")
+    sim.finish()
+    (warning,) = sim.warnings
+    assert "p-1 is crashed" in warning

@@ -12,6 +12,7 @@ from scenarios.launch import launch_sides
 from scenarios.registry import find, names
 from swarmscope import CommandError, Simulation, simulate
 from tests.support.compliance import breaches, deliveries
+from tests.support.slow_and_stuck import Copy
 
 SMALL: dict[str, dict[str, Any]] = {
     "gossip": {"agents": 12, "rumours": 3},
@@ -136,3 +137,16 @@ def test_a_scenario_can_declare_degree_as_switchable() -> None:
     kind = type("Rewired", (find("gossip"),), {"switchable": ("degree",)})
     sim = simulate(kind, params={"agents": 8}, script="switch degree 6", until=0.1)
     assert (sim.params.degree, sim.current_params.degree) == (4, 6)
+
+
+def test_an_exception_in_apply_switch_fails_the_run() -> None:
+    class Failing(Copy):
+        switchable = ("bug",)
+
+        def apply_switch(self, sim, name, value):
+            raise ValueError("no data")
+
+    sim = simulate(Failing, until=0)
+    sim.apply("switch bug restart")
+    (failure,) = sim.failures
+    assert not failure.agent and "apply_switch() raised ValueError: no data" in failure.error

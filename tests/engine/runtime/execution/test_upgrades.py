@@ -117,3 +117,23 @@ def test_the_version_at_the_time_of_a_change_is_the_higher_one() -> None:
     sim.agents[0].ctx.protocol_version = 2
     assert [sim.upgrades.version_of(0, time) for time in (9, 10, 20, 21)] == [1, 2, 2, 1]
     assert [sim.upgrades.lowest_version_since(0, time) for time in (15, 30, 31)] == [1, 1, 2]
+
+
+def test_a_rollout_skips_an_agent_that_has_left_and_only_its_end_is_a_key_event() -> None:
+    sim = simulate(Store, script="upgrade * 2\nat 0.5s leave c2", until=5)
+    assert versions(sim) == [2, 1, 2]
+    notes = [noted.data for noted in sim.trace.notes if noted.kind == "version-changed"]
+    assert [bool(note.get_key_event()) for note in notes] == [False, True]
+
+
+def test_an_upgrade_to_the_current_version_cancels_the_pending_step() -> None:
+    assert versions(simulate(Store, script="upgrade * 2\nat 0.5s upgrade c2 1", until=5)) == [2, 1, 2]
+
+
+def test_a_rewind_discards_an_upgraded_agent_that_joined_later() -> None:
+    sim = simulate(Store, script="at 1s join client\nat 2s upgrade * 2", until=0)
+    checkpoint = sim.checkpoint()
+    sim.run(10)
+    sim.restore(checkpoint)
+    sim.run(1.5)
+    assert versions(sim) == [1] * 4

@@ -48,3 +48,13 @@ def test_only_what_the_invariant_names_is_progress():
     assert set(state_marks(sim)) != everything and set(state_marks(sim, names)) == checked
     task.status = "running"
     assert set(state_marks(sim, names)) != checked
+
+
+def test_a_random_stream_and_a_value_that_cannot_be_saved_are_not_progress():
+    sim = launch(Copy, {}, 0, "")
+    agent, numbers = sim.agents[0], (number for number in range(3))
+    agent.helpers = [agent.rng, numbers]
+    before = set(state_marks(sim))
+    agent.rng.below(10)
+    next(numbers)
+    assert set(state_marks(sim)) == before

@@ -87,3 +87,21 @@ def test_a_new_exception_leaves_the_verdict_unknown():
     assert judged(sim, invariant).status == "unknown"
     sim.run(until=1)
     assert judged(sim, invariant).status == "stuck"
+
+
+def test_a_run_that_cannot_be_copied_has_no_verdict():
+    sim = run_of(Copy)
+    sim.agents[0].callback = lambda: None
+    assert judged(sim).status == "unknown"
+
+
+def test_a_command_beyond_the_event_limit_leaves_the_verdict_unknown():
+    assert judged(run_of(Copy, bug="last-page"), later="at 100000s crash origin").status == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("until", "bug", "status"), [(1, "none", "unknown"), (30, "none", "holds"), (30, "last-page", "stuck")]
+)
+def test_a_run_of_real_programs_is_judged_by_its_current_state(monkeypatch, until, bug, status):
+    monkeypatch.setattr(verdict, "can_look_ahead", lambda sim: False)
+    assert judged(run_of(Collect, until=until, bug=bug)).status == status

@@ -9,12 +9,13 @@ import pytest
 from engine.declarations.envelope import Envelope
 from engine.runtime.observers import compliance as monitor_module
 from engine.runtime.observers.compliance import ComplianceMonitor
-from swarmscope import SECOND, Simulation, simulate
+from swarmscope import SECOND, Role, Simulation, simulate
 from tests.engine.declarations.compliance.support import (
     C1,
     C2,
     S1,
     Changed,
+    Client,
     Get,
     PackedGet,
     Store,
@@ -23,7 +24,7 @@ from tests.engine.declarations.compliance.support import (
     Value,
     Watch,
 )
-from tests.support.compliance import breaches
+from tests.support.compliance import breaches, deliveries
 from tests.support.paths import ROOT
 
 
@@ -134,3 +135,43 @@ def test_a_derived_protocol_checks_handlers_and_fields() -> None:
 @pytest.mark.parametrize("example", ["election.py", "two_phase_commit.py"])
 def test_the_manuals_examples_comply(example: str) -> None:
     assert breaches(simulate(ROOT / "docs" / "examples" / example, until=0), 20, 1000) == []
+
+
+def test_a_request_that_was_not_processed_at_once_can_be_answered(monitor: ComplianceMonitor) -> None:
+    monitor.note_unprocessed(C1, S1, Envelope("request", Get(1), 7))
+    assert monitor.check(S1, C1, Envelope("reply", Value(1), 7)) is None
+    assert monitor.check(S1, C1, Envelope("reply", Value(1), 8))
+
+
+def test_an_acknowledgement_needs_no_declared_route() -> None:
+    sim = Simulation(Store())
+    monitor = ComplianceMonitor(sim)
+    sim.agents[C1].ctx.send_acknowledged(S1, Get(1), timeout=SECOND)
+    assert breaches(sim, 1) == [] and sim.messages["delivered"] == 3
+    assert monitor.allows_routes(list(sim.trace.ring))
+
+
+@pytest.mark.parametrize(("script", "is_allowed"), [("", False), ("upgrade s1 2", True), ("at 1s upgrade s1 2", False)])
+def test_a_batch_is_allowed_only_if_its_receivers_could_read_it_from_its_start(script: str, is_allowed: bool) -> None:
+    sim = simulate(Store, script=script, until=0)
+    sim.agents[C1].ctx.send(S1, PackedGet(1))
+    assert ComplianceMonitor(sim).allows_routes(list(deliveries(sim, 2))) is is_allowed
+
+
+@pytest.mark.parametrize(("message", "is_allowed"), [(Value(1), True), (Get(1), False)])
+def test_a_batch_is_checked_in_a_scenario_with_one_role(message: object, is_allowed: bool) -> None:
+    class OnlyClients(Undeclared):
+        roles = (Role("c{}", Client, 2),)
+
+    sim = Simulation(OnlyClients())
+    sim.agents[C1].ctx.send(C2, message)
+    assert ComplianceMonitor(sim).allows_routes(list(deliveries(sim, 1))) is is_allowed
+
+
+def test_too_many_pairs_of_agents_turn_off_the_check_of_replies(
+    monitor: ComplianceMonitor, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(monitor_module, "MAX_REQUESTS", 1)
+    for client in (C1, C2, C1):
+        monitor.check(client, S1, Get(1))
+    assert monitor.check(S1, C1, Changed()) is None

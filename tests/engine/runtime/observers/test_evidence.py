@@ -1,10 +1,12 @@
 """The evidence of a run counts only what has really happened."""
 
 import pytest
+from msgspec.structs import replace
 
 from engine.runtime.network import Network
-from engine.runtime.observers.evidence import Evidence, InvariantUse, RepeatableRun, Use
+from engine.runtime.observers.evidence import Evidence, InvariantUse, RepeatableRun, SearchEvidence, Use, require_pass
 from swarmscope import (
+    SECOND,
     Agent,
     Message,
     Misbehaviour,
@@ -18,6 +20,7 @@ from swarmscope import (
     safety,
     simulate,
 )
+from tests.support.engine import puppet_run
 
 
 class Write(Message):
@@ -233,3 +236,42 @@ def test_a_run_that_is_stopped_early_or_endless_needs_no_goal():
     assert not simulate(Livelocked, until=5, script="partition source | r2").evidence()["inconclusive"]
     endless = type("Endless", (Livelocked,), {"is_endless": True})
     assert not simulate(endless, script="partition source | r2").evidence()["inconclusive"]
+
+
+COMPLETE_SEARCH = SearchEvidence(
+    abandoned_runs=0,
+    undecided_runs=0,
+    undecided_run=None,
+    median_fault_end=SECOND,
+    last_fault_end=2 * SECOND,
+    whole_run_time=5 * SECOND,
+    is_whole_run_complete=True,
+)
+
+
+@pytest.mark.parametrize(
+    ("changes", "passes", "text"),
+    [
+        ({"undecided_reason": "the load is endless"}, False, "Inconclusive: the load is endless"),
+        (
+            {"undecided_runs": 2, "undecided_run": RepeatableRun("complete", 0, {}, ())},
+            False,
+            "2 runs stayed undecided with complete pending",
+        ),
+        ({"is_whole_run_complete": False}, False, "the budget ended after 5s of the run without faults"),
+        ({"abandoned_runs": 3}, True, "at the event limit: 3; all recovered when continued"),
+        ({"is_whole_run_cut": True, "horizon": 4 * SECOND}, True, "the horizon cuts the run without faults at 4s"),
+    ],
+)
+def test_a_search_reports_what_it_did_not_cover(changes, passes, text):
+    invariants = {"integrity": InvariantUse("safety", Use.EXERCISED)}
+    report = Evidence(runs=5, invariants=invariants, search=replace(COMPLETE_SEARCH, **changes)).report("Passed")
+    assert report.startswith("Passed") is passes and text in report
+
+
+def test_an_exception_in_a_handler_prevents_a_strict_pass():
+    sim = puppet_run()
+    sim.apply("send p-1 p-2 stumble")
+    sim.run()
+    with pytest.raises(StrictError, match="p-2 raised ValueError: stumbled"):
+        require_pass(sim)

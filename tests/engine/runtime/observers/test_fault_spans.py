@@ -91,3 +91,9 @@ def test_a_traitor_that_a_parameter_asks_for_is_part_of_the_setup() -> None:
 def test_only_ended_spans_are_discarded() -> None:
     sim = run_with("crash p-1", *["freeze p-2", "thaw p-2"] * (MAX_ENDED + 20))
     assert history(sim)[0] == ("crash", 1, None) and len(history(sim)) == 1 + MAX_ENDED + len(sim.agents)
+
+
+def test_resetting_a_clock_ends_only_the_skew_of_that_agent() -> None:
+    spans = run_with("skew p-1 +1s", "skew p-2 +1s").fault_log.spans
+    first, _ = spans.active()
+    assert spans.ended_by(parse("skew p-1 +0s", {}).command) == [first]

@@ -14,6 +14,7 @@ from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from tests.support.engine import (
     MS,
+    BusyScenario,
     Puppet,
     PuppetParams,
     PuppetScenario,
@@ -274,3 +275,14 @@ def test_a_durability_invariant_must_yield_strings(result) -> None:
             return result
 
     assert "it must yield each fact as a string" in crashed_and_restarted(Mistaken)["detail"]
+
+
+def test_an_invariant_that_raises_after_a_command_is_reported() -> None:
+    class Failing(BusyScenario):
+        def count_events(self, sim: Simulation, event: Event, memory: dict[Any, Any]) -> str:
+            raise ValueError("no data")
+
+    sim = Simulation(Failing())
+    sim.apply("crash b-1")
+    _, report = sim.invariants()
+    assert report["holds"] is False and "ValueError: no data" in report["detail"]

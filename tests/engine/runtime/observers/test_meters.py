@@ -187,3 +187,10 @@ def test_reading_a_percentile_does_not_change_a_checkpoint() -> None:
     assert pickle.dumps(meters.state()) == before
     meters.load(pickle.loads(before))
     assert meters.percentile("wait", 0.5) == 1.5
+
+
+def test_a_histogram_of_equal_values_has_them_all_in_the_first_bin() -> None:
+    found = Distribution()
+    found.add(2.0)
+    found.add(2.0)
+    assert found.histogram(3) == [2, 0, 0]

@@ -17,6 +17,7 @@ from engine.runtime.topology.placement import overridden_params
 from engine.simulation import Simulation
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
+from tests.support.engine import PuppetParams, PuppetScenario
 from tests.support.paths import ROOT
 
 MS = 1000
@@ -190,3 +191,8 @@ def test_a_scenario_keeps_its_own_degree() -> None:
 def test_only_the_parameters_that_the_file_replaces_are_overridden(name, nodes, expected):
     assert overridden_params(find(name), {"topology": line_of(nodes)}) == expected
     assert overridden_params(find(name), {}) == []
+
+
+def test_a_simulation_needs_one_agent_for_each_node() -> None:
+    with pytest.raises(ParameterError, match="has 4 nodes, but these parameters give theatre 3 agents"):
+        Simulation(PuppetScenario(PuppetParams(agents=3, topology="square.txt")))

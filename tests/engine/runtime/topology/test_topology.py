@@ -446,3 +446,20 @@ def test_links_do_not_depend_on_the_hash_seed_and_rarely_need_networkx() -> None
     assert runs[0].stdout == runs[1].stdout
     loaded = dict(line.split() for line in runs[0].stderr.splitlines())
     assert loaded == {kind: str(kind in RANDOM) for kind in KINDS}
+
+
+@pytest.mark.parametrize("kind", RANDOM)
+def test_an_agent_that_joins_fewer_agents_than_the_degree_is_linked_to_all(kind: str) -> None:
+    topology = make(kind)
+    for agent in list(topology.members)[3:]:
+        topology.leave(agent)
+    assert topology.join(100, Stream(1, "join")) == (0, 1, 2)
+    assert_sound(topology)
+
+
+def test_a_restored_hybrid_topology_keeps_the_cluster_of_an_agent_that_joined() -> None:
+    original, restored = make_topology("hybrid", 9, 1), make_topology("hybrid", 9, 1)
+    original.leave(4)
+    original.join(9, Stream(1, "join"))
+    restored.load_state(original.state())
+    assert restored.clusters == [[0, 1, 2], [3, 5, 9], [6, 7, 8]]

@@ -4,6 +4,7 @@ import pytest
 
 from engine.base.viewdata.attachments import Attachment, Attachments
 from engine.base.viewdata.main_view import CallMessage, CallRow
+from engine.runtime.trace import call_log
 from engine.runtime.trace.call_log import CallLog
 
 
@@ -83,3 +84,11 @@ def test_typing_and_deleting_a_filter_gives_the_same_matches_as_a_new_search():
                 attachments.add("1", Attachment("Oslo payout"))
             typed = text[:length]
             assert matches(log, typed, attachments) == matches(log_of(*rows), typed, attachments), typed
+
+
+def test_a_full_log_drops_its_oldest_rows_and_still_links_a_late_parent(monkeypatch):
+    monkeypatch.setattr(call_log, "MAX_ROWS", 20)
+    log = log_of(*[call(str(start), start) for start in range(20)], call("child", 31, parent="parent"))
+    log.add(call("parent", 30))
+    assert log.get("1") is None and log.rows[0].key == "2"
+    assert [(row.key, row.depth) for row in log.rows[-2:]] == [("parent", 0), ("child", 1)]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.runtime.trace.step_filters import AgentFilter, NoteFilter
+from engine.runtime.trace.step_filters import AgentFilter, NoteFilter, PhaseFilter
 from tests.support.engine import S, puppet_run
 
 
@@ -26,3 +26,23 @@ def test_a_note_step_stops_only_at_the_event_of_the_note() -> None:
     assert step.stops_at(sim) and step.previous_stop(sim) == 0
     sim.apply('send p-1 p-2 "a"')
     assert not step.stops_at(sim) and step.previous_stop(sim) == noted
+
+
+def test_an_agents_step_back_skips_an_idle_timer_and_stops_at_a_command_on_the_agent() -> None:
+    sim = puppet_run()
+    assert AgentFilter(2).previous_stop(sim) == 0
+    sim.apply("slow p-3 2x")
+    slowed = sim.events
+    sim.apply("drill p-3 1s 2")
+    sim.run()
+    assert AgentFilter(2).previous_stop(sim) == slowed
+
+
+def test_a_phase_step_stops_at_the_first_message_of_another_phase() -> None:
+    sim, stops = puppet_run(), []
+    sim.apply("send p-1 p-2 a")
+    step, start = PhaseFilter(("text", "parcel"), sim), sim.events
+    for command in ("send p-1 p-3 a", "parcel p-2 p-1 1 1", "heal", "parcel p-3 p-1 1 1", "send p-1 p-2 b"):
+        sim.apply(command)
+        stops.append(step.stops_at(sim))
+    assert stops == [False, True, False, False, True] and step.previous_stop(sim) == start + 2

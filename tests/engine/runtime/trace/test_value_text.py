@@ -2,6 +2,7 @@
 
 import math
 from dataclasses import dataclass
+from fractions import Fraction
 
 import pytest
 
@@ -71,3 +72,19 @@ def test_a_key_names_a_record_but_not_a_message():
     compact = ValueFormatter(NAMES, is_compact=True)
     assert compact.text(Row("A1", 5)) == "A1"
     assert compact.text(Call(3, "put", "A1", 5)) == "(number 3, action put, key A1, value 5)"
+
+
+@pytest.mark.parametrize(
+    ("value", "text"), [(bytes.fromhex("beef"), "beef"), (Fraction(2, 3), "2/3"), (Message, "message")]
+)
+def test_short_bytes_objects_and_classes_are_shown_in_full(value, text):
+    assert FORMATTER.text(value) == text
+
+
+def test_a_format_that_raises_is_ignored_unless_the_formatter_is_strict():
+    def inverse(value, formatter):
+        return 1 / value
+
+    assert FORMATTER.text(0, inverse) == "0"
+    with pytest.raises(ZeroDivisionError):
+        ValueFormatter(NAMES, is_strict=True).text(0, inverse)

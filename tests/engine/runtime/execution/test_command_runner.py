@@ -1,0 +1,17 @@
+"""Scheduled commands that never run."""
+
+from tests.support.engine import S, puppet_run
+
+
+def test_scheduling_a_comment_does_nothing():
+    sim = puppet_run()
+    sim.schedule("# crash p-1", at=S)
+    assert sim.pending == []
+
+
+def test_a_command_after_the_horizon_causes_one_warning():
+    sim = puppet_run()
+    sim.schedule("at 20s crash p-1")
+    sim.finish()
+    sim.finish()
+    assert list(sim.warnings) == ["the run ended before “at 20s crash p-1”; set a later end time with --until"]
