@@ -135,7 +135,7 @@ class Mutator(Misbehaviour):
             return None
         before = self.sent[mutation.kind][1]
         if mutation.act == "reuse":
-            if type(before) is not type(message) or mutation.path[0] not in before.__struct_fields__:
+            if type(before) is not type(message) or mutation.path[0] not in getattr(before, "__struct_fields__", ()):
                 return message
             again = replace(before, **{mutation.path[0]: getattr(message, mutation.path[0])})
             return _reauthenticate(agent, to, message, again, mutation.path)

@@ -9,6 +9,7 @@ import pytest
 from engine.base.errors import CommandError
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role
+from engine.declarations.describe import kind_of
 from engine.declarations.messages import Message
 from engine.declarations.scenario import Scenario
 from engine.runtime.tampering import parse_mutations
@@ -157,3 +158,12 @@ def test_a_mutation_changes_a_first_message_only_if_it_applies(mode: str, receiv
     sim.agents[0].ctx.send(1, Vote())
     sim.run()
     assert received_messages(sim, 1) == [received]
+
+
+def test_a_message_without_fields_is_not_reused() -> None:
+    sim = puppet_run()
+    sim.apply(f"byzantine p-1 reuse:{kind_of('a')}.x")
+    sim.apply("send p-1 p-2 a")
+    sim.apply("send p-1 p-2 b")
+    sim.run()
+    assert sorted(received_messages(sim, 1)) == ["a", "b"] and not sim.failures
