@@ -9,7 +9,6 @@ import pytest
 from engine.base.errors import CommandError
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role
-from engine.declarations.describe import kind_of
 from engine.declarations.messages import Message
 from engine.declarations.scenario import Scenario
 from engine.runtime.tampering import parse_mutations
@@ -162,7 +161,7 @@ def test_a_mutation_changes_a_first_message_only_if_it_applies(mode: str, receiv
 
 def test_a_message_without_fields_is_not_reused() -> None:
     sim = puppet_run()
-    sim.apply(f"byzantine p-1 reuse:{kind_of('a')}.x")
+    sim.apply("byzantine p-1 reuse:str.x")
     sim.apply("send p-1 p-2 a")
     sim.apply("send p-1 p-2 b")
     sim.run()
