@@ -19,7 +19,7 @@ from widgets.metrics.pane import FAULT
 
 STOPS = 5
 _SPARKLINE = r"[ ▁-▆▐│┃]*$"
-_ROW = re.compile(r"(?P<label>.+?)(?P<whole_run> so far)? +(?P<value>no data|n/a|[-<\d][^\s│]*)")
+_ROW = re.compile(r"(?P<label>[^│]+?)(?P<whole_run> so far)? +(?P<value>no data|n/a|[-<\d][^\s│]*)")
 _ROW_WITH_CONTROL = re.compile(_ROW.pattern + r"(?: tx)? ?(?:│ *|$)(?P<control>no data|n/a|same|[-…?<\d]\S*|)")
 
 
