@@ -63,8 +63,7 @@ def with_costs(
         return headline
     is_attacked = any(sim.agents[agent].mode != "honest" for agent in sim.lifecycle.misbehaved)
     is_news = snapshot.has_had_effect and not is_attacked
-    rank, fault_event = RECOVERY if is_news else NO_COST, snapshot.faults.first.events + 1
-    own = Headline(describe_beside_badges(snapshot), snapshot.tone, rank, index=fault_event)
+    own = Headline(describe_beside_badges(snapshot), snapshot.tone, RECOVERY if is_news else NO_COST)
     if headline.rank < own.rank or (is_news and headline.tone not in ("warn", "bad")):
         return own
     return _before_warning(own, headline) if is_news and recovery.is_harmed and not snapshot.luck else headline
@@ -88,10 +87,10 @@ def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float) -> I
         texts = describe_at_several_lengths(verdict, _name_of(controls.compared[-1], verdict), period.start.time)
         command = command_headline(sim, speed)
         if command and period.repair and command.index == period.repair.events:
-            yield Headline(_as_answer_to_repair(texts), tone_of(verdict), COMMANDED + 1, index=period.events + 1)
+            yield Headline(_as_answer_to_repair(texts), tone_of(verdict), COMMANDED + 1)
         else:
             rank = NO_COST if not verdict.effects else COST if verdict.is_repaired else COST_SO_FAR
-            yield Headline(texts, tone_of(verdict), rank, index=period.events + 1)
+            yield Headline(texts, tone_of(verdict), rank)
 
 
 def _as_answer_to_repair(texts: tuple[str, ...]) -> tuple[str, ...]:
