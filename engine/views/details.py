@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
-from engine.base.tone import Health, Tone
+from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
 from engine.declarations.labels import label_of
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, NUMBER, SENT, SOURCE, TARGET, Event, Kind
 from engine.runtime.trace.ring import CAPACITY
 from engine.views.messages.details import describe_outcome, is_message
 from engine.views.parts.counterexample import find_operation, operation_details
-from engine.views.rows import plain_row
+from engine.views.rows import shown_row
 from engine.views.summaries import Summary
 
 if TYPE_CHECKING:
@@ -37,9 +37,8 @@ def detail_of(sim: Simulation, key: str) -> Words | None:
 
 def agent_details(sim: Simulation, agent: int) -> Words:
     """Return the role and state of `agent`, and its cells in the Agents pane with their explanations."""
-    row = sim.declared.agent_row(sim, sim.agents[agent]) or plain_row(sim, sim.agents[agent])
-    state = row.state if row.health not in (Health.CRASHED, Health.FAILED, Health.FROZEN) else str(row.health)
-    lines: Lines = [(f"{row.role}, {state}", row.tone)]
+    row = shown_row(sim, agent)
+    lines: Lines = [(f"{row.role}, {row.state}", row.tone)]
     for column, cell in zip(sim.scenario.columns, row.cells, strict=False):
         if cell:
             lines.append(

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
-from engine.base.tone import Health, Tone
+from engine.base.tone import Tone
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import (
     AgentRow,
@@ -75,8 +75,9 @@ from engine.views.parts.without_theory import main_view_without_theory, metrics_
 from engine.views.placement.layout import make_layout
 from engine.views.placement.partition_layout import MAX_SIDES, merge_lone_agents, partitioned_layout
 from engine.views.placement.seats import newcomer_seats
-from engine.views.rows import plain_row
+from engine.views.rows import shown_row
 from engine.views.state import state_of
+from engine.views.stopped import with_stop_time
 from engine.views.story import Story
 from engine.views.summaries import Summary
 from engine.views.versions import with_version_column
@@ -221,12 +222,7 @@ class Framer:
 
     def row(self, agent: int) -> AgentRow:
         """Return the row of `agent`. For an agent that is down or frozen, the state is its health."""
-        instance = self.sim.agent(agent)
-        row = self.sim.declared.agent_row(self.sim, instance) or plain_row(self.sim, instance)
-        health = self.sim.health(agent)
-        if health == Health.FROZEN:
-            return replace(row, state=str(health), tone="warn")
-        return row if health not in (Health.CRASHED, Health.FAILED) else replace(row, state=str(health), load=None)
+        return shown_row(self.sim, agent)
 
     def summarize_agent(self, agent: int, limit: int | None = 3) -> str:
         """Summarize the state and first cells of `agent` in up to `limit` items.
@@ -363,7 +359,9 @@ class Framer:
     def _details(self, view: StageView, key: str) -> Words | None:
         """Return the details of the item `key` from the scenario, from its part of `view`, or from the engine."""
         from_parts = filter(None, (part.describe_item(key) for part in view.parts))
-        return self.sim.declared.detail(self.sim, key) or next(from_parts, None) or detail_of(self.sim, key)
+        sim = self.sim
+        details = sim.declared.detail(sim, key) or next(from_parts, None) or detail_of(sim, key)
+        return with_stop_time(sim, sim.ids[key], details) if details and key in sim.ids else details
 
     def metrics(self) -> tuple[MetricView, ...]:
         """Return the rows of the Metrics pane."""

@@ -9,6 +9,7 @@ from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
 from engine.declarations.authoring.overrides import declared_by
+from engine.views.stopped import without_activity
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -28,3 +29,9 @@ def plain_row(sim: Simulation, agent: Agent) -> AgentRow:
     title = next((one.name for one in declared_by(scenario).titles if one.holds(sim, agent)), str(health))
     cells = tuple([format_metric(getattr(agent, column.key, None)) for column in scenario.columns])
     return AgentRow(agent.id, agent.name, agent.role, health, title, cells)
+
+
+def shown_row(sim: Simulation, agent: int) -> AgentRow:
+    """Return the row of `agent` as every pane shows it."""
+    instance = sim.agent(agent)
+    return without_activity(sim, sim.declared.agent_row(sim, instance) or plain_row(sim, instance))

@@ -33,6 +33,8 @@ class Column(Struct, frozen=True):
             the value that shows which agents are behind. Align it to the right if it has bare numbers, so that it keeps
             its heading.
         is_secondary: Whether it appears only when the pane is zoomed or wide, and during a tutorial.
+        is_activity: Whether it shows what the agent is doing, holding or waiting for. It is then empty while the agent
+            is crashed or frozen.
     """
 
     key: str
@@ -42,6 +44,7 @@ class Column(Struct, frozen=True):
     help: str = ""
     is_pinned: bool = False
     is_secondary: bool = False
+    is_activity: bool = False
 
 
 class AgentRow(Struct, frozen=True):

@@ -14,6 +14,7 @@ from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, Period, StateSpan
 from engine.runtime.observers.meters import TAIL_INTERVAL_US
 from engine.views.faults import side_labels
+from engine.views.partitions import partition_periods
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -56,9 +57,8 @@ def lifelines(
 def with_faults(sim: Simulation, part: Lifelines) -> Lifelines:
     """Return `part` with a period for each partition, and with each agent's side and Byzantine fault by its name."""
     partitions = [
-        Period(outage.start, sim.now if outage.end < 0 else outage.end, "partition", "bad")
-        for outage in sim.network.outages
-        if outage.end < 0 or outage.end > sim.now - part.window
+        Period(period.start, sim.now if period.end < 0 else period.end, "partition", "bad")
+        for period in partition_periods(sim, sim.now - part.window)
     ]
     sides = side_labels(sim)
     lines = [
