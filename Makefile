@@ -20,7 +20,7 @@ PYTHON ?= $(shell for python in python3 $(addprefix python3.,11 12 13 14 15 16 1
 	$$python -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo $$python && break; done)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup run test test-integration test-external test-scenario test-all test-slow fidelity test-screens coverage lint format types contracts check release-check bench docs pictures wheel clean
+.PHONY: help setup run test test-integration test-external test-scenario test-all test-slow fidelity test-screens coverage mutants lint format types contracts check release-check bench docs pictures wheel clean
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' Makefile | awk -F ':.*## ' '{ printf "make %-17s %s\n", $$1, $$2 }'
@@ -56,6 +56,9 @@ test-screens: $(VENV)/.dev ## compare the snapshots, and test the program in a p
 
 coverage: $(VENV)/.coverage ## measure the branch coverage of the quick and integration tests, and write htmlcov/
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable --cov --cov-report=term --cov-report=html $(ARGS)
+
+mutants: $(VENV)/.mutants ## break each rule of a protocol, and list what its quick tests miss: NAME=pbft
+	@$(PY) -m tests.mutants "$(NAME)" $(ARGS)
 
 lint: $(VENV)/.dev ## check code rules and formatting with ruff
 	$(PY) -m ruff check .
@@ -116,6 +119,11 @@ $(VENV)/.external: $(VENV)/.dev
 $(VENV)/.coverage: $(VENV)/.dev
 	@echo "Installing the coverage tools into $(VENV)"
 	@$(PY) -m pip install -qq -c constraints.txt -e '.[coverage]' || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
+	@touch $@
+
+$(VENV)/.mutants: $(VENV)/.dev
+	@echo "Installing the mutation tools into $(VENV)"
+	@$(PY) -m pip install -qq -c constraints.txt -e '.[mutants]' || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
 	@touch $@
 
 INSTALL_FAILED = Swarmscope: the packages above could not be installed. Fix the cause and run make again.

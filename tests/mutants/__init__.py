@@ -1,0 +1,1 @@
+"""Mutation tests of the protocols' rules, which `make mutants` runs."""
