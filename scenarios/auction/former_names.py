@@ -10,13 +10,17 @@ MANAGER = {
     "answered": "last_partner_ack",
     "asked": "claimed_at",
     "claimed": "claimed_term",
-    "copies": "update_number",
+    "copies": "replicator.update_number",
+    "copy_timeout": "replicator.copy_timeout",
+    "late_copies": "replicator.late_copies",
     "other": "partner",
     "patience": "election_timeout",
     "settled": "old_leases_expiry",
-    "uncopied": "unreplicated",
+    "uncopied": "replicator.unreplicated",
     "unheard": "awaiting_holdings",
+    "unreplicated": "replicator.unreplicated",
     "until": "lease_expiry",
+    "update_number": "replicator.update_number",
 }
 PARTICIPANT = {"given": "params"}
 STATES = {
