@@ -5,16 +5,18 @@ Most read the records of `tally.py`, which `observers.py` maintains.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from typing import cast
 
 from engine.base.duration import SECOND
 from engine.runtime.events import KIND, MESSAGE, Kind
 from engine.simulation import Simulation
+from engine.views.memoize import memoize
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Entry
 from scenarios.gossip.params import GossipParams
-from scenarios.gossip.tally import Update, tally_of
+from scenarios.gossip.tally import Receipts, Update, tally_of
 
 
 def live_agents(sim: Simulation) -> Iterator[Gossiper]:
@@ -40,8 +42,31 @@ def received_keys(sim: Simulation) -> list[str]:
 
 
 def count_agents_distrusting(sim: Simulation, agent: int) -> int:
-    """Return how many other agents, including crashed ones, distrust `agent`."""
+    """Return how many other agents, including crashed ones, distrust `agent` or have yet to lift the distrust."""
     return tally_of(sim).distrusted_by.get(agent, 0)
+
+
+def is_avoiding(agent: Gossiper, peer: int) -> bool:
+    """Return whether `agent` avoids `peer` now. It keeps an expired distrust on record until it next draws the peer."""
+    return agent.ticks < agent.distrusted_until.get(peer, 0)
+
+
+def active_warnings(agent: Gossiper) -> dict[int, tuple[int, int]]:
+    """Return the peers that `agent` avoids now because of warnings, each with the two agents that sent them."""
+    return {peer: witnesses for peer, witnesses in agent.warned_by.items() if is_avoiding(agent, peer)}
+
+
+@memoize()
+def avoidance_counts(sim: Simulation) -> Counter[int]:
+    """Return how many live agents avoid each peer now."""
+    agents = live_agents(sim) if tally_of(sim).distrusted_by else ()
+    return Counter([peer for agent in agents for peer in agent.distrusted_until if is_avoiding(agent, peer)])
+
+
+def count_holders_by_version(sim: Simulation, key: str) -> Counter[int]:
+    """Return how many live agents have each version of `key`, or will have it in the next round."""
+    entries = [agent.deferred.get(key) or agent.facts.get(key) for agent in live_agents(sim)]
+    return Counter([entry.version for entry in entries if entry is not None])
 
 
 def all_informed(sim: Simulation) -> bool:
@@ -70,14 +95,23 @@ def receipt_cycle(sim: Simulation, agent: int, key: str, time: int) -> int:
 
     The publisher has cycle 0. With synchronous rounds, cycle 1 is the first round that starts after publication.
     """
-    params: GossipParams = sim.params
     update = tally_of(sim).updates[key]
-    interval = round(params.interval * SECOND)
-    if update.publisher == agent:
+    return 0 if update.publisher == agent else _cycle_at(sim.params, update.published_at, time)
+
+
+def last_receipt_cycle(sim: Simulation, receipts: Receipts) -> int:
+    """Return the cycle of the last of one version's `receipts`, counted from the publication of that version."""
+    if len(receipts) < 2:
         return 0
+    first, last = next(iter(receipts.values())), next(reversed(receipts.values()))
+    return _cycle_at(sim.params, first.received_at, last.received_at)
+
+
+def _cycle_at(params: GossipParams, published_at: int, time: int) -> int:
+    interval = round(params.interval * SECOND)
     if params.timing == "rounds":
-        return 1 + time // interval + -update.published_at // interval
-    return 1 + (time - update.published_at) // interval
+        return 1 + time // interval + -published_at // interval
+    return 1 + (time - published_at) // interval
 
 
 def is_spreading(sim: Simulation) -> bool:

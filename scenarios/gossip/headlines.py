@@ -12,7 +12,7 @@ from engine.simulation import Simulation
 from engine.views.behaviours import active_attackers
 from engine.views.headline import ATTACK, NEWS, QUIET
 from scenarios.gossip import cluster, propagation
-from scenarios.gossip.tally import NO_SENDER, Receipts, Version
+from scenarios.gossip.tally import NO_SENDER, Tracked
 
 PARTITIONED_RANK = 45
 WARNINGS_RANK = NEWS + 1
@@ -20,9 +20,9 @@ HEALED_RANK = 25
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    if update := propagation.followed_update(sim):
+    if update := propagation.followed(sim):
         describe = _partition_headlines if sim.network.cuts else _progress_headlines
-        yield from describe(sim, update, propagation.receipts(sim))
+        yield from describe(sim, update)
         yield from _silence_headlines(sim, update)
     if sim.params.share_reputation:
         yield from _warning_headlines(sim)
@@ -30,17 +30,17 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 def _warning_headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield the peer that most agents avoid because of warnings, and the agents that sent them."""
-    records = [agent.warned_by for agent in cluster.live_agents(sim)]
+    records = [cluster.active_warnings(agent) for agent in cluster.live_agents(sim)]
     for peer, warned in Counter([peer for record in records for peer in record]).most_common(1):
         witnesses = sorted({witness for record in records for witness in record.get(peer, ())})
         names = abbreviate_list([sim.names[witness] for witness in witnesses])
-        total = cluster.count_agents_distrusting(sim, peer)
+        total = cluster.avoidance_counts(sim)[peer]
         avoided = f"{sim.names[peer]} is avoided by {plural(total, 'agent')}"
         cause = " after warnings" if warned == total else f", {warned:,} after warnings"
         yield Headline((f"{avoided}{cause} from {names}", f"{avoided}{cause}", avoided), "accent", WARNINGS_RANK)
 
 
-def _silence_headlines(sim: Simulation, update: Version) -> Iterator[Headline]:
+def _silence_headlines(sim: Simulation, update: Tracked) -> Iterator[Headline]:
     """Yield how far the update has spread without the help of silent agents. The other attacks violate invariants."""
     if silent := [agent.name for agent in active_attackers(sim) if agent.mode == "silent"]:
         counts = f"{propagation.count_informed(sim):,}/{cluster.live_count(sim):,}"
@@ -48,7 +48,7 @@ def _silence_headlines(sim: Simulation, update: Version) -> Iterator[Headline]:
         yield Headline((f"{start}, {counts} have {update.label}", f"{start}, {counts} informed"), "warn", ATTACK)
 
 
-def _progress_headlines(sim: Simulation, update: Version, receipts: Receipts) -> Iterator[Headline]:
+def _progress_headlines(sim: Simulation, update: Tracked) -> Iterator[Headline]:
     """Yield the update's progress and its latest receiver or, after a partition, the progress since the heal."""
     informed = propagation.count_informed(sim)
     total = cluster.live_count(sim)
@@ -56,11 +56,11 @@ def _progress_headlines(sim: Simulation, update: Version, receipts: Receipts) ->
         return
     brief = f"{informed:,}/{total:,} informed"
     progress = f"{informed:,}/{total:,} have {update.label}"
-    last, receipt = next(reversed(receipts.items()))
+    last, receipt = next(reversed(update.receipts.items()))
     time, sender = receipt.received_at, receipt.sender
     healed = max([cut.end for cut in propagation.partitions_since_publication(sim)], default=time)
     if healed < time:
-        since = sum([one.received_at > healed for one in receipts.values()])
+        since = sum([one.received_at > healed for one in update.receipts.values()])
         detailed = f"✓ Healed: {progress}, {since:,} more in {brief_duration(time - healed)}"
         yield Headline((detailed, f"✓ Healed: {brief}"), "good", HEALED_RANK)
     elif healed > time:  # no agent has received the update since the heal
@@ -70,12 +70,12 @@ def _progress_headlines(sim: Simulation, update: Version, receipts: Receipts) ->
         yield Headline((detailed, progress, brief), "dim", QUIET)
 
 
-def _partition_headlines(sim: Simulation, update: Version, receipts: Receipts) -> Iterator[Headline]:
+def _partition_headlines(sim: Simulation, update: Tracked) -> Iterator[Headline]:
     """Yield how many agents on each side of a partition have the update."""
     groups = sim.reachability().groups
     if len(groups) < 2:
         return
-    sides = [(sum([agent in receipts for agent in group]), len(group)) for group in groups]
+    sides = [(sum([agent in update.receipts for agent in group]), len(group)) for group in groups]
     informed, total = (sum(counts) for counts in zip(*sides, strict=True))
     if informed == total:
         return

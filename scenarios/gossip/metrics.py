@@ -52,7 +52,7 @@ class GossipMetrics(GossipObservers):
 
     @metric(unit="rounds", theory="about log₂ n + ln n for push among n agents on a mesh (Pittel 1987)")
     def rounds_to_all(self, sim: Simulation) -> int | None:
-        """rounds until the slowest update reached all live agents; timing=rounds only"""
+        """rounds until the slowest update reached all live agents, in any version; timing=rounds only"""
         if self.params.timing != "rounds" or not cluster.all_informed(sim):
             return None
         keys = cluster.published_updates(sim)
@@ -61,6 +61,12 @@ class GossipMetrics(GossipObservers):
             [cluster.receipt_cycle(sim, agent.id, key, agent.learned[key]) for key in keys for agent in live],
             default=None,
         )
+
+    @live_metric(unit="rounds", replaces="rounds_to_all")
+    def latest_rounds_to_all(self, sim: Simulation) -> float | None:
+        """rounds that the latest update to reach all live agents took; timing=rounds only"""
+        is_measured = self.params.timing == "rounds" and _recent_time_to_all(sim) is not None
+        return sim.meters.gauges["rounds to all"] if is_measured else None
 
     @metric(
         unit="s",
@@ -101,8 +107,14 @@ class GossipMetrics(GossipObservers):
 
     @metric(unit="cycles")
     def last_informed_cycle(self, sim: Simulation) -> int | None:
-        """cycles (intervals) from publication until the last receipt so far (t_last of Demers et al.)"""
+        """cycles (intervals) from publication until the last agent so far got any version (t_last of Demers et al.)"""
         return max([update.last_cycle for update in cluster.published_updates(sim).values()], default=None)
+
+    @live_metric(unit="cycles", replaces="last_informed_cycle")
+    def followed_last_cycle(self, sim: Simulation) -> int | None:
+        """cycles (intervals) from the publication of the update in the main view until its last receipt so far"""
+        receipts = propagation.receipts(sim)
+        return cluster.last_receipt_cycle(sim, receipts) if receipts else None
 
     metric_labels: ClassVar[Mapping[str, str]] = {
         "coverage": "coverage",
@@ -125,7 +137,7 @@ class GossipMetrics(GossipObservers):
             for name in ("coverage", "residue"):
                 rows[name] = replace(rows[name], label=f"mean {rows[name].label}")
         elif (latest := propagation.latest_update(sim)) and latest != propagation.followed_update(sim):
-            rows["residue"] = replace(rows["residue"], label=f"{latest.key} residue")
+            rows["residue"] = replace(rows["residue"], label=f"{latest.key} v{latest.version} residue")
         secondary = [] if self.params.timing == "rounds" else ["rounds_to_all"]
         if self.params.protocol == "rumour":
             secondary += ["time_to_all", "messages_per_agent"]

@@ -157,50 +157,86 @@ class Trusts(Note):
 
 
 class Known(Note):
-    """An update reached a milestone `share` of the agents."""
+    """An update reached a milestone `share` of the agents, in any version. It is shown only if all have the same."""
 
     key: str
     share: str
     count: int
     of: int
-    event_text = "{share} of the agents ({count}/{of}) have update {key}."
+    versions_differ: bool = False
 
     display = NoteDisplay(
         Field("informed", "the agents that have the update", "count"),
         Field("agents", "the live agents", "of"),
         label="coverage",
-        hidden=("share",),
+        hidden=("share", "versions_differ"),
     )
+
+    def get_event_text(self) -> str:
+        return "" if self.versions_differ else "{share} of the agents ({count}/{of}) have update {key}."
 
 
 class HalfKnow(Known):
     """An update reached half of the agents. This is a key event."""
 
-    key_event = "◑ half have {key}"
-
     display = NoteDisplay(label="half-informed")
+
+    def get_key_event(self) -> str:
+        return "" if self.versions_differ else "◑ half have {key}"
 
 
 class AllKnow(Note):
-    """An update reached the last live agent."""
+    """An update reached the last live agent, in any version. It is shown only if all have the same."""
 
     key: str
     after: str
-    event_text = "{who} is the last to receive update {key}: all agents have it after {after}."
-    key_event = "◉ all have {key}"
+    versions_differ: bool = False
     tone = "good"
 
-    display = NoteDisplay(label="all-informed")
+    display = NoteDisplay(label="all-informed", hidden=("versions_differ",))
+
+    def get_event_text(self) -> str:
+        if self.versions_differ:
+            return ""
+        return "{who} is the last to receive update {key}: all agents have it after {after}."
+
+    def get_key_event(self) -> str:
+        return "" if self.versions_differ else "◉ all have {key}"
 
 
 class AllKnowAgain(Note):
     """An update reached the last of the agents that joined or restarted after it had spread."""
 
     key: str
-    event_text = "{who} catches up on update {key}: all agents have it again."
+    versions_differ: bool = False
     tone = "good"
 
-    display = NoteDisplay(label="all-informed-again")
+    display = NoteDisplay(label="all-informed-again", hidden=("versions_differ",))
+
+    def get_event_text(self) -> str:
+        return "" if self.versions_differ else "{who} catches up on update {key}: all agents have it again."
+
+
+class AllHaveVersion(Note):
+    """Every live agent has a version that was superseded while it spread, or a later one."""
+
+    key: str
+    version: int
+    after: str
+    event_text = "All live agents have version {version} or later of update {key} after {after}."
+    tone = "good"
+
+
+class Interrupted(Note):
+    """A periodic version is about to replace a hot rumour that `informed` of the live `agents` have."""
+
+    key: str
+    version: int
+    informed: int
+    agents: int
+    event_text = (
+        "Version {version} of rumour {key} has reached {informed} of {agents} agents when update_interval ends."
+    )
 
 
 class Agreed(Note):
@@ -226,11 +262,12 @@ class ConcurrentVersion(Note):
 
 
 class Cold(Note):
-    """A rumour died out; `left` of `of` live agents never received it."""
+    """A rumour died out; `left` of `of` live agents never received its newest `version`."""
 
     key: str
     left: int
     of: int
+    version: int = 1
 
     display = NoteDisplay(
         Field("residue", "the live agents that never received it", "left"),
@@ -239,9 +276,9 @@ class Cold(Note):
     )
 
     def get_event_text(self) -> str:
-        if self.left:
-            return "Rumour {key} has died out; {left} of {of} agents never received it."
-        return "Rumour {key} has died out; all agents received it."
+        rumour = "Rumour {key}" if self.version == 1 else "Version {version} of rumour {key}"
+        outcome = "{left} of {of} agents never received it" if self.left else "all agents received it"
+        return f"{rumour} has died out; {outcome}."
 
     def get_key_event(self) -> str:
         return "∅ {key} died out" + (", {left} missed it" if self.left else "")

@@ -15,7 +15,7 @@ from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.membership import BAD_REPUTATION
 from scenarios.gossip.messages import Answer, AnswerV2, DeathCertificate, Push
 from scenarios.gossip.params import GossipParams
-from scenarios.gossip.tally import Update, Version, tally_of
+from scenarios.gossip.tally import Tracked, Update, Version, tally_of
 
 MILESTONES = ((0.25, "A quarter", notes.Known), (0.5, "Half", notes.HalfKnow), (0.9, "90%", notes.Known))
 
@@ -59,15 +59,17 @@ class GossipObservers(Scenario):
             sim.note(agent.id, notes.Resurrected(key, noted.data.version))
         update.last_cycle = cluster.receipt_cycle(sim, agent.id, key, sim.now)
         update.holders += 1
-        _note_milestone(sim, agent.id, key, update)
+        _note_milestone(sim, agent.id, key, noted.data.version)
 
     @hears(notes.Heard)
     def time_update(self, sim: Simulation, noted: Noted[notes.Heard]) -> None:
-        """Record how long the latest update took, when the last live agent receives it."""
-        if self.is_endless and propagation.has_just_reached_all(sim, cluster.live_count(sim)):
-            published_at = propagation.publication_time(propagation.latest_receipts(sim))
-            sim.meters.gauge("time to all", seconds(sim.now - published_at))
-            sim.meters.gauge("reached all at", sim.now)
+        """Record how long an update took, when the last live agent receives it or a later version."""
+        if not self.is_endless:
+            return
+        live = cluster.live_count(sim)
+        for tracked in tally_of(sim).tracked:
+            if propagation.has_just_reached_all(sim, tracked.receipts, live):
+                _record_time_to_all(sim, noted.agent, tracked)
 
     @hears(notes.Replaced)
     def detect_convergence(self, sim: Simulation, noted: Noted[notes.Replaced]) -> None:
@@ -116,12 +118,11 @@ class GossipObservers(Scenario):
             tally.distrusted_by[other] -= 1
             return
         tally.distrusted_by[other] += 1
-        count, peak = tally.distrusted_by[other], tally.most_distrusted_by[other]
         if sim.meters.count("distrusts") == 1:
             sim.note(noted.agent, notes.FirstDistrust(other, noted.data.silent))
-        elif count > peak and count == math.ceil(cluster.live_count(sim) / 2):
+        elif other not in tally.shunned and _is_avoided_by_half(sim, other):
+            tally.shunned.add(other)
             sim.note(noted.agent, notes.Shunned(other))
-        tally.most_distrusted_by[other] = max(peak, count)
 
     @hears("crash", "failed", "leave", "restart")
     def count_live_agents(self, sim: Simulation, noted: Noted) -> None:
@@ -145,23 +146,53 @@ class GossipObservers(Scenario):
                     _note_if_died_out(sim, agent.id, key)
 
 
-def _note_milestone(sim: Simulation, agent: int, key: str, update: Update) -> None:
-    """Record a note if the receipt by `agent` has brought the update to all live agents, or to a milestone."""
-    live = cluster.live_count(sim)
+def _is_avoided_by_half(sim: Simulation, peer: int) -> bool:
+    """Return whether half of the live agents avoid `peer`. The tally gives an upper bound without a scan."""
+    half = cluster.live_count(sim) / 2
+    if cluster.count_agents_distrusting(sim, peer) < half:
+        return False
+    return sum([cluster.is_avoiding(agent, peer) for agent in cluster.live_agents(sim)]) >= half
+
+
+def _record_time_to_all(sim: Simulation, agent: int, tracked: Tracked) -> None:
+    """Record that `agent` is the last to receive an update. An agent that restarts or joins can be the last again."""
+    duration = sim.now - propagation.publication_time(tracked.receipts)
+    sim.meters.gauge("time to all", seconds(duration))
+    sim.meters.gauge("rounds to all", cluster.last_receipt_cycle(sim, tracked.receipts))
+    sim.meters.gauge("reached all at", sim.now)
+    if not tracked.has_reached_all:
+        tracked.has_reached_all = True
+        sim.meters.observe("time to all", seconds(duration))
+        if tracked.is_superseded:
+            sim.note(
+                agent, notes.AllHaveVersion(tracked.version.key, tracked.version.version, brief_duration(duration))
+            )
+
+
+def _note_milestone(sim: Simulation, agent: int, key: str, version: int) -> None:
+    """Record a note if `agent`, by receiving `version`, has brought the update to all live agents or to a milestone."""
+
+    def versions_differ() -> bool:
+        return bool(cluster.count_holders_by_version(sim, key).keys() - {version})
+
+    update, live = tally_of(sim).updates[key], cluster.live_count(sim)
     if update.holders == live > 1:
         update.times_reached_all += 1
-        after = brief_duration(sim.now - update.published_at)
-        sim.note(agent, notes.AllKnow(key, after) if update.times_reached_all == 1 else notes.AllKnowAgain(key))
+        if update.times_reached_all == 1:
+            sim.note(agent, notes.AllKnow(key, brief_duration(sim.now - update.published_at), versions_differ()))
+        else:
+            sim.note(agent, notes.AllKnowAgain(key, versions_differ()))
     elif not update.times_reached_all:
         for share, label, note_type in MILESTONES:
             if update.holders == math.ceil(share * live):
-                sim.note(agent, note_type(key, label, update.holders, live))
+                sim.note(agent, note_type(key, label, update.holders, live, versions_differ()))
                 break
 
 
 def _note_if_died_out(sim: Simulation, agent: int, key: str) -> None:
-    """Record a note if no agent spreads `key` and no message carries it."""
-    update = tally_of(sim).update(key)
-    if not update.spreaders and not cluster.is_in_flight(sim, key):
-        live = cluster.live_count(sim)
-        sim.note(agent, notes.Cold(key, live - update.holders, live))
+    """Record how many agents lack the newest version of `key`, if no agent spreads it and no message carries it."""
+    if not tally_of(sim).update(key).spreaders and not cluster.is_in_flight(sim, key):
+        live, holders = cluster.live_count(sim), cluster.count_holders_by_version(sim, key)
+        latest = propagation.latest_update(sim)  # all its holders may have crashed
+        newest = max([*holders, latest.version if latest and latest.key == key else 1])
+        sim.note(agent, notes.Cold(key, live - holders[newest], live, newest))

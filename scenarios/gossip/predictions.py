@@ -171,7 +171,10 @@ def coverage_trend(sim: Simulation) -> dict[str, Theory]:
         return {}
     at = bisect_right(curve.xs, sim.seconds)
     theory = Theory(trend=curve.ys[at - 1] if at else None)
-    return dict.fromkeys(["coverage", *[live.name for live in sim.scenario.live_metrics]], theory)
+    if not sim.params.update_interval:
+        return {"coverage": theory}
+    is_latest = propagation.followed_update(sim) == propagation.latest_update(sim)
+    return {"followed_coverage": theory} | ({"coverage": theory} if is_latest else {})
 
 
 def _can_restart_curve(sim: Simulation) -> bool:

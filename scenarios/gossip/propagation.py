@@ -1,12 +1,16 @@
 """Tracks the update that the views follow: which agent received it from which, and the partitions during its spread.
 
-`Tally.tracked` starts with the followed update, and ends with the latest one, which `coverage` measures. They differ
-only while the views stay on an update that a periodic version of f1 has overtaken.
+`Tally.tracked` ends with the latest update, which `coverage` measures. Before it come those that were still spreading
+when a periodic version of f1 was published: an update of the user's, and earlier versions of f1. The views stay on one
+of them until it has stopped spreading, and move on at the next publication.
 """
 
 from __future__ import annotations
 
+from engine.base.commands.values import MILLION
+from engine.base.duration import SECOND
 from engine.base.tone import Health
+from engine.declarations.work import LONGEST_EXPONENTIAL
 from engine.runtime.events import NOBODY, SENT, SOURCE
 from engine.runtime.network import Outage
 from engine.runtime.trace.trace import Noted
@@ -15,12 +19,19 @@ from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.tally import NO_SENDER, Receipt, Receipts, Tracked, Version, tally_of
 
 PERIODIC_KEY = "f1"  # the update that `update_interval` publishes again
+MAX_TRACKED = 8  # each receipt is compared with all of them
+
+
+def followed(sim: Simulation) -> Tracked | None:
+    """Return the record of the update that the views follow, or None before the first is published."""
+    tally = tally_of(sim)
+    return tally.tracked[tally.followed] if tally.tracked else None
 
 
 def followed_update(sim: Simulation) -> Version | None:
     """Return the update that the views follow, or None before the first is published."""
-    tracked = tally_of(sim).tracked
-    return tracked[0].version if tracked else None
+    tracked = followed(sim)
+    return tracked.version if tracked else None
 
 
 def latest_update(sim: Simulation) -> Version | None:
@@ -31,8 +42,8 @@ def latest_update(sim: Simulation) -> Version | None:
 
 def receipts(sim: Simulation) -> Receipts:
     """Return the receipts of the followed update, in order of arrival."""
-    tracked = tally_of(sim).tracked
-    return tracked[0].receipts if tracked else {}
+    tracked = followed(sim)
+    return tracked.receipts if tracked else {}
 
 
 def latest_receipts(sim: Simulation) -> Receipts:
@@ -56,15 +67,20 @@ def count_up_to_date(sim: Simulation) -> int:
     return _count_live(sim, latest_receipts(sim))
 
 
+def count_current(sim: Simulation) -> int:
+    """Return how many live agents have the newest version of the followed update."""
+    tracked = followed(sim)
+    return count_up_to_date(sim) if tracked and tracked.is_superseded else count_informed(sim)
+
+
 def _count_live(sim: Simulation, table: Receipts) -> int:
     return len(table) - sum([agent in table for agent in tally_of(sim).absent])
 
 
-def has_just_reached_all(sim: Simulation, live: int) -> bool:
-    """Return whether the last of `live` agents received the latest update at the current time."""
-    table = latest_receipts(sim)
+def has_just_reached_all(sim: Simulation, table: Receipts, live: int) -> bool:
+    """Return whether `table` got the receipt of the last of `live` agents at the current time."""
     is_recent = len(table) >= live > 1 and next(reversed(table.values())).received_at == sim.now
-    return is_recent and count_up_to_date(sim) == live
+    return is_recent and _count_live(sim, table) == live
 
 
 def partitions_since_publication(sim: Simulation) -> list[Outage]:
@@ -98,22 +114,49 @@ def path_to(sim: Simulation, agent: int) -> list[int]:
 def follow_update(sim: Simulation, update: Version) -> None:
     """Track `update` from now on, unless the latest version of the same key supersedes it.
 
-    A periodic version does not replace another followed update that can still reach more agents.
+    A periodic version does not end the tracking of updates that are still spreading.
     """
-    latest, followed = latest_update(sim), followed_update(sim)
+    tally, latest, shown = tally_of(sim), latest_update(sim), followed(sim)
     if latest is not None and latest.key == update.key and latest >= update:
         return
     is_periodic = sim.params.update_interval and update.key == PERIODIC_KEY
-    stays = is_periodic and followed is not None and followed.key != PERIODIC_KEY and _can_spread(sim, followed.key)
-    tally = tally_of(sim)
-    tally.tracked = [tally.tracked[0], Tracked(update)] if stays else [Tracked(update)]
+    kept = [one for one in tally.tracked if is_periodic and _stays_tracked(sim, one)][: MAX_TRACKED - 1]
+    for one in kept:
+        one.is_superseded = one.version.key == update.key
+    tally.tracked = [*kept, Tracked(update)]
+    tally.followed = kept.index(shown) if shown in kept else len(kept)
 
 
-def _can_spread(sim: Simulation, key: str) -> bool:
-    """Return whether an agent that spreads the followed update, whose key is `key`, can reach one that lacks it."""
-    if sim.params.protocol == "rumour" and not tally_of(sim).update(key).spreaders:
+def follow_newest_version(sim: Simulation) -> None:
+    """Move the views from a superseded version to the newest one."""
+    tally, tracked = tally_of(sim), followed(sim)
+    if tracked and tracked.is_superseded:
+        tally.followed = len(tally.tracked) - 1
+
+
+def _stays_tracked(sim: Simulation, tracked: Tracked) -> bool:
+    """Return whether to keep tracking an update after a new version of f1 is published.
+
+    An earlier version of f1 stays only while it is on its way to all agents. Otherwise the receipts of later versions
+    would hide a partition, or the residue of a rumour.
+    """
+    if tracked.version.key != PERIODIC_KEY:
+        return _can_spread(sim, tracked)
+    if tracked.has_reached_all or sim.params.protocol == "rumour":
         return False
-    table = receipts(sim)
+    if sim.network.cuts or sim.network.default_link.loss == MILLION:
+        return False
+    arrivals = [one.received_at for one in tracked.receipts.values() if one.sender != NO_SENDER]
+    idle_time = sim.now - max(arrivals, default=publication_time(tracked.receipts))
+    is_advancing = idle_time < LONGEST_EXPONENTIAL * sim.params.interval * SECOND
+    return is_advancing and _can_spread(sim, tracked) and len(sim.reachability().groups) == 1
+
+
+def _can_spread(sim: Simulation, tracked: Tracked) -> bool:
+    """Return whether an agent that spreads the update can reach one that lacks it."""
+    if sim.params.protocol == "rumour" and not tally_of(sim).update(tracked.version.key).spreaders:
+        return False
+    table = tracked.receipts
     running = {one for one in sim.present() if sim.lifecycle.is_alive(one) and sim.health(one) != Health.FROZEN}
     groups = [running.intersection(group) for group in sim.reachability().groups] if sim.network.cuts else [running]
     return any(0 < len(group & table.keys()) < len(group) for group in groups)
@@ -122,12 +165,13 @@ def _can_spread(sim: Simulation, key: str) -> bool:
 def record_receipt(sim: Simulation, noted: Noted, update: Version) -> None:
     """Record a receipt if `update` is tracked. The sender comes from the delivery event."""
     for tracked in tally_of(sim).tracked:
-        if tracked.version == update and noted.agent not in tracked.receipts:
+        if noted.agent not in tracked.receipts and tracked.includes(update):
+            later = update.version if update.version > tracked.version.version else 0
             event = sim.trace.ring.at(noted.index)
             if event is not None and event[SOURCE] not in (NOBODY, noted.agent):
-                tracked.receipts[noted.agent] = Receipt(noted.time, event[SOURCE], event[SENT])
+                tracked.receipts[noted.agent] = Receipt(noted.time, event[SOURCE], event[SENT], later)
             else:
-                tracked.receipts[noted.agent] = Receipt(noted.time, NO_SENDER, noted.time)
+                tracked.receipts[noted.agent] = Receipt(noted.time, NO_SENDER, noted.time, later)
 
 
 def forget_if_lost(sim: Simulation, agent: Gossiper) -> None:

@@ -47,6 +47,7 @@ class Receipt(Struct, frozen=True, gc=False):
     received_at: int
     sender: int
     sent_at: int
+    later_version: int = 0  # the version that arrived instead, if the agent skipped the tracked one
 
 
 Receipts = dict[int, Receipt]
@@ -58,6 +59,20 @@ class Tracked(Struct):
 
     version: Version
     receipts: Receipts = field(default_factory=dict)
+    is_superseded: bool = False  # a later version has been published, and its receipt counts too
+    has_reached_all: bool = False
+
+    @property
+    def label(self) -> str:
+        """The label of the version, or `version 3 or later of update f1` once it is superseded."""
+        key, version, _ = self.version
+        return f"version {version} or later of update {key}" if self.is_superseded else self.version.label
+
+    def includes(self, version: Version) -> bool:
+        """Return whether an agent that receives `version` counts as informed."""
+        if self.is_superseded:
+            return version.key == self.version.key and version >= self.version
+        return version == self.version
 
 
 class Tally(Struct):
@@ -66,10 +81,11 @@ class Tally(Struct):
     published: list[str] = field(default_factory=list)  # the keys that the scenario has given out: f1, f2, …
     updates: dict[str, Update] = field(default_factory=dict)  # by key, oldest first, including fabricated ones
     tracked: list[Tracked] = field(default_factory=list)  # see `propagation.py`
+    followed: int = 0  # the index in `tracked` of the version that the views follow
     absent: set[int] = field(default_factory=set)  # agents that are down or have left
     discovered_by: Counter[int] = field(default_factory=Counter)  # new agent → how many have discovered it
     distrusted_by: Counter[int] = field(default_factory=Counter)  # agent → how many distrust it
-    most_distrusted_by: Counter[int] = field(default_factory=Counter)  # agent → the peak of `distrusted_by`
+    shunned: set[int] = field(default_factory=set)  # agents that half of the others have avoided at some time
 
     def update(self, key: str) -> Update:
         """Return the record of `key`, or an empty one if no agent has received it."""

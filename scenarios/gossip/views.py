@@ -75,7 +75,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         len(agent.hot) if is_rumour else "",
         "" if receipt is None else f"{receipt.received_at / SECOND:.2f}s",
         len(agent.view),
-        (sim.params.trust and cluster.count_agents_distrusting(sim, agent.id)) or "",
+        (sim.params.trust and cluster.avoidance_counts(sim)[agent.id]) or "",
         agent.capability,
         _held_version(sim, agent),
         tone=node_style(sim, agent)[0],
@@ -135,15 +135,20 @@ def informed_agents(sim: Simulation) -> News | None:
 
 def main_view(sim: Simulation) -> StageView:
     """Return the propagation view. Zooming adds a matrix while agents may differ in other updates or versions."""
-    update = propagation.followed_update(sim)
+    tracked = propagation.followed(sim)
     live = cluster.live_count(sim)
-    if update is None:
+    if tracked is None:
         return StageView("Propagation", (spread_view(sim),), height=MAIN_VIEW_HEIGHT)
+    update = tracked.version
     others = [key for key, other in tally_of(sim).updates.items() if key != update.key and other.holders < live]
     is_rewritten = update.version > 1 and not sim.params.update_interval
     if sim.meters.value("deletions"):  # only the matrix shows who holds a certificate
         return StageView("Deletion", (update_matrix(sim), spread_view(sim)), height=MAIN_VIEW_HEIGHT)
-    title = f"Propagation of update {update.key}" + (f", version {update.version}" if update.version > 1 else "")
+    title = f"Propagation of update {update.key}"
+    if tracked.is_superseded:
+        title += f", version {update.version} or later"
+    elif update.version > 1:
+        title += f", version {update.version}"
     if not others and not is_rewritten:
         return StageView(title, (spread_view(sim),), height=MAIN_VIEW_HEIGHT)
     spread, matrix = spread_view(sim), update_matrix(sim)
@@ -182,14 +187,17 @@ def _sparse_layout(sim: Simulation) -> Layout | None:
 
 def _infecting(sim: Simulation, moving: Sequence[Passage]) -> frozenset[int]:
     """Return the number of the first message in flight that brings the followed update to each agent that lacks it."""
-    update, informed = propagation.followed_update(sim), propagation.receipts(sim)
+    tracked = propagation.followed(sim)
+    if tracked is None:
+        return frozenset()
+    informed = tracked.receipts
     first: dict[int, int] = {}
     for passage in moving:
         message = message_of(sim, passage)
         if passage.fate != "moving" or passage.target in informed or not isinstance(message, Push | Answer):
             continue
         is_received = sim.lifecycle.is_alive(passage.target) and not sim.lifecycle.is_frozen(passage.target)
-        if is_received and any((entry.key, entry.version, entry.origin) == update for entry in message.entries):
+        if is_received and any(tracked.includes(Version(one.key, one.version, one.origin)) for one in message.entries):
             first.setdefault(passage.target, passage.number)
     return frozenset(first.values())
 
@@ -299,13 +307,15 @@ def detail(sim: Simulation, key: str) -> Words | None:
         return Words(key, ((_explain_missing(sim, agent, update.label), "dim"), *_warning_lines(sim, agent)))
     path = propagation.path_to(sim, agent)[::-1]
     receipt = table[agent]
-    time, first = receipt.received_at, table[path[0]].received_at
-    lines: list[tuple[str, Tone]] = [(f"published {update.label} at {brief_duration(time)}", "accent")]
+    time, first = receipt.received_at, propagation.publication_time(table)
+    label = update._replace(version=receipt.later_version or update.version).label
+    publication = f"the publication of version {update.version}" if receipt.later_version else "publication"
+    lines: list[tuple[str, Tone]] = [(f"published {label} at {brief_duration(time)}", "accent")]
     if receipt.sender != NO_SENDER:
         when = f"at {brief_duration(time)}, sent at {brief_duration(receipt.sent_at)}"
         lines = [
-            (f"received {update.label} from {sim.names[receipt.sender]} {when}", "accent"),
-            (f"{plural(len(path) - 1, 'hop')}, {brief_duration(time - first)} after publication", "plain"),
+            (f"received {label} from {sim.names[receipt.sender]} {when}", "accent"),
+            (f"{plural(len(path) - 1, 'hop')}, {brief_duration(time - first)} after {publication}", "plain"),
             (" → ".join(map(sim.names.__getitem__, path)), "plain"),
         ]
     receivers = [sim.names[other] for other, one in table.items() if one.sender == agent]
@@ -317,9 +327,10 @@ def detail(sim: Simulation, key: str) -> Words | None:
 def _warning_lines(sim: Simulation, agent: int) -> list[tuple[str, Tone]]:
     """List the peers that `agent` avoids because of warnings, with the agents that sent them."""
     names = sim.names
+    warnings = cluster.active_warnings(one_of(Gossiper, sim, agent)) if sim.lifecycle.is_alive(agent) else {}
     return [
         (f"avoids {names[peer]} after warnings from {names[first]} and {names[second]}", "warn")
-        for peer, (first, second) in one_of(Gossiper, sim, agent).warned_by.items()
+        for peer, (first, second) in warnings.items()
     ]
 
 
