@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import math
 
-MIN_DELAY_S, MAX_DELAY_S = 0.15, 1.2  # before the first repeat
+MIN_DELAY_S = 0.15  # before the first repeat
 MIN_INTERVAL_S, MAX_INTERVAL_S = 0.005, 0.1  # between two repeats
 MIN_REPEATS = 3  # at such intervals
-MAX_STALL_S = 10.0
+MAX_STALL_S = 10.0  # of a connection
 
 
 class HeldKey:
@@ -23,6 +23,8 @@ class HeldKey:
         self._time = -math.inf
         self._repeats: int | None = None  # since the delay; None if there was no delay
         self._was_held = False  # before the latest delay, which may therefore be a stall
+        self.repeating_since = math.inf
+        """The time (s) at which the latest delay ended."""
 
     @property
     def is_held(self) -> bool:
@@ -34,8 +36,9 @@ class HeldKey:
         gap = time - self._time if key == self._key else math.inf
         self._key, self._time = key, time
         if gap >= MIN_DELAY_S:
+            self.repeating_since = time
             self._was_held = self.is_held and gap <= MAX_STALL_S
-            self._repeats = 0 if gap <= MAX_DELAY_S or self._was_held else None
+            self._repeats = 0 if gap <= MAX_STALL_S else None
         elif self._was_held and gap < MIN_INTERVAL_S:
             self._repeats = MIN_REPEATS
         elif self._repeats is not None and MIN_INTERVAL_S <= gap <= MAX_INTERVAL_S:

@@ -30,7 +30,7 @@ from textual.widgets import OptionList, SelectionList
 
 from app.base.system.loop_activity import has_ready_callbacks
 from app.ui.terminal.clicks import ClickFilter
-from app.ui.terminal.held_key import HeldKey
+from app.ui.terminal.held_key import MIN_REPEATS, HeldKey
 from app.ui.textual_internals import PatchedApp, update_without_delay
 
 KEY_TIMEOUT_S = 2.0  # the next key is handled after this long, even if the previous one is not finished
@@ -88,9 +88,17 @@ class Keystrokes:
         if isinstance(event, Key):
             self._held_key.record(event.key, event.time)
             if self._held_key.is_held and self._is_waiting(event, position=-1):
+                self._drop_delayed_repeats()
                 return
         self._waiting.append((event, self._app.screen))
         self._start()
+
+    def _drop_delayed_repeats(self) -> None:
+        """Drop the repeats that a stalled connection delivered together, before the key was recognized as held."""
+        since = self._held_key.repeating_since
+        repeats = [entry for entry in self._waiting if isinstance(entry[0], Key) and entry[0].time >= since]
+        for entry in repeats[MIN_REPEATS:]:
+            self._waiting.remove(entry)
 
     def put_first(self, key: Key) -> None:
         """Queue the `key` that the current click stands for, ahead of any later clicks."""

@@ -18,6 +18,8 @@ from textual._xterm_parser import BRACKETED_PASTE_END, BRACKETED_PASTE_START, XT
 from textual.message import Message
 from textual.messages import InBandWindowResize
 
+from app.ui.terminal.held_key import MAX_STALL_S
+
 ESC = "\x1b"
 CSI = f"{ESC}["
 MOUSE_REPORT = f"{CSI}<"
@@ -25,7 +27,7 @@ MOUSE_REPORT_CHARACTERS = frozenset("0123456789-;Mm")
 STRINGS = frozenset("]P_^X")
 """The characters after ESC that start a control string: OSC, DCS, APC, PM and SOS. It ends with BEL or ST."""
 MAX_SEQUENCE_LENGTH = 64  # characters of a control sequence
-PASTE_TIMEOUT_S = 1.0  # an unterminated paste ends after this long without input
+PASTE_TIMEOUT_S = MAX_STALL_S  # an unterminated paste ends after this long without input
 SEQUENCE_TIMEOUT_S = 2.0  # an incomplete control sequence is dropped after this long without input
 UNKNOWN = "\ufffd"  # replaces bytes that are not UTF-8
 
@@ -67,7 +69,6 @@ class TolerantParser:
         if self._pasted is not None:
             self._pasted.append(character)
             if character == BRACKETED_PASTE_END[-1] and "".join(self._pasted[-6:]) == BRACKETED_PASTE_END:
-                del self._pasted[-6:]
                 yield from self._end_paste()
         elif self._in_string:
             self._partial = character if character == ESC else self._partial + character
@@ -152,7 +153,11 @@ class TolerantParser:
         yield from filter(_is_acceptable, messages)
 
     def _end_paste(self) -> Iterator[Message]:
+        """Yield the pasted text without its end marker, which may be incomplete after a timeout."""
         text = "".join(self._pasted or ()).replace("\x00", "")
+        before, escape, after = text.rpartition(ESC)
+        if escape and BRACKETED_PASTE_END.startswith(escape + after):
+            text = before
         self._pasted = None
         if text:
             yield events.Paste(text)

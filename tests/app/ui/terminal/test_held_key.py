@@ -41,3 +41,10 @@ def test_a_key_stays_held_when_its_delayed_repeats_arrive_together(stall):
     assert after([*held, stall, *[0] * 26, 0.033, stall, 0]).is_held
     assert not after([*held, stall, 0.08]).is_held
     assert not after([*held, stall, 0.3, 0, 0]).is_held
+
+
+@pytest.mark.parametrize("stall", [1.5, 9])
+def test_steady_repeats_are_a_held_key_after_a_stall_before_the_first_repeat(stall):
+    delayed = [stall, *[0] * 32]
+    assert not after(delayed).is_held
+    assert after([*delayed, *[0.033] * 3]).is_held

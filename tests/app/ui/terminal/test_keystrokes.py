@@ -69,5 +69,9 @@ async def test_the_backlog_of_a_held_key_does_not_grow() -> None:
     assert short == long == [True] * 4  # the keys that came before it was recognized
 
 
+async def test_a_stall_before_the_first_repeat_leaves_no_longer_backlog() -> None:
+    assert await handle_after_release([0, *[1.5] * 33, *[1.5 + 0.033 * n for n in range(1, 31)]]) == [True] * 4
+
+
 async def test_separate_presses_of_a_cursor_key_are_all_handled_and_drawn_once() -> None:
     assert await handle_after_release([0.001 * n for n in range(20)]) == [False] * 19 + [True]

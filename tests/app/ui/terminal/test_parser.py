@@ -124,9 +124,26 @@ def test_an_unterminated_paste_ends_after_a_timeout(time: Time) -> None:
     parser = TolerantParser()
     got = [*parser.feed("\x1b[200~crash \x1b[A a-01"), *time.pass_by(parser, 0.5)]
     assert not got
-    [paste] = time.pass_by(parser, 1)
+    [paste] = time.pass_by(parser, 10)
     assert isinstance(paste, events.Paste) and paste.text == "crash \x1b[A a-01"
     assert typed(parser, time, "q") == [("q", "q")]
+
+
+@pytest.mark.parametrize("stall", [1.6, 9])
+def test_a_paste_is_one_event_wherever_the_connection_stalls(stall: float, time: Time) -> None:
+    text = "at 5s loss 5%\rat 9s crash r1"
+    data = f"\x1b[200~{text}\x1b[201~"
+    for split in range(data.index(text), len(data)):
+        parser = TolerantParser()
+        [paste] = [*parser.feed(data[:split]), *time.pass_by(parser, stall), *parser.feed(data[split:])]
+        assert isinstance(paste, events.Paste) and paste.text == text
+
+
+@pytest.mark.parametrize("marker", ["\x1b", "\x1b[", "\x1b[201"])
+def test_an_incomplete_end_marker_is_not_pasted(marker: str, time: Time) -> None:
+    parser = TolerantParser()
+    [paste] = [*parser.feed(f"\x1b[200~heal{marker}"), *time.pass_by(parser, 10)]
+    assert isinstance(paste, events.Paste) and paste.text == "heal"
 
 
 def test_key_name_agrees_with_the_parser() -> None:
@@ -173,7 +190,7 @@ def test_no_input_raises_or_leaves_the_keys_without_effect(data: str) -> None:
         patch.setattr("textual._parser.get_time", lambda: moment[0])
         list(parser.feed(data))
         for _ in range(3):
-            moment[0] += 2
+            moment[0] += terminal.PASTE_TIMEOUT_S
             list(parser.tick())
         assert keys([*parser.feed("q")]) == [("q", "q")]
 
