@@ -378,7 +378,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
             "split-brain protection",
             _experiment("minority"),
             "The three members without a majority detect that, and stop serving. Agents shows their state.",
-            "keep-majority",
+            "static quorum",
         ),
         Pattern(
             "predictive failure detection",
