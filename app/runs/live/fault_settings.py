@@ -12,7 +12,7 @@ from engine.base.commands.value_parser import MAX_SELECTOR_TERMS
 from engine.base.commands.values import MILLION, LinkSelector, Selector, SelectorTerm
 from engine.runtime.execution.conditions import agents_selected_by
 from engine.runtime.observers.active_faults import link_setting
-from engine.runtime.observers.fault_kinds import HONEST, LINK_COMMANDS, NORMAL_SLOWNESS, FaultKind
+from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
 from engine.simulation import Simulation
 
 Pair = tuple[str, str]
@@ -37,8 +37,6 @@ _AGENT_COMMANDS: dict[str, Callable[[Selector, Any], c.Command]] = {
     "offset": lambda who, offset: c.Skew(who, offset=offset),
 }
 """Each attribute of an agent, and the function that builds the command that sets it."""
-NORMAL_SETTINGS = {"mode": HONEST, "down": False, "frozen": False, "slowness": NORMAL_SLOWNESS, "drift": 0, "offset": 0}
-"""The attributes of an agent without a fault."""
 
 
 def current_settings(sim: Simulation) -> Settings:
