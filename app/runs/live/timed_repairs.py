@@ -18,9 +18,8 @@ from app.runs.live.fault_settings import (
     value_of,
 )
 from engine.base.commands import vocabulary as c
-from engine.base.commands.value_parser import MAX_SELECTOR_TERMS
 from engine.base.duration import NEVER, brief_duration
-from engine.runtime.execution.cuts import command_of, find_partition
+from engine.runtime.execution.cuts import find_partition, heal_of
 from engine.runtime.observers.active_faults import asks_for_fault
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
@@ -132,10 +131,7 @@ class TimedRepairs:
 
     def _heal_of(self, command: c.Partition | c.OneWay) -> c.Heal:
         """Return the heal of the partition that `command` has just added. It names the agents if it can."""
-        cuts = [(sim, sim.network.cuts[-1]) for sim in self._sims if sim.network.cuts]
-        named, *others = {command_of(sim, cut) for sim, cut in cuts}
-        is_too_long = any(len(side.items) > MAX_SELECTOR_TERMS for side in named.sides)
-        return c.Heal(command if others or is_too_long else named)
+        return heal_of(command, [(sim, sim.network.cuts[-1]) for sim in self._sims if sim.network.cuts])
 
     def _partitions_healed_by(self, repairs: Iterable[c.ScheduledCommand]) -> dict[c.ScheduledCommand, tuple[int, int]]:
         """Return a side of the run and the number of a partition's span there, for each heal among `repairs`."""

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterator, Sequence, Set
 from typing import Any, NamedTuple
 
 from app.runs.live.fault_settings import set_link
 from engine.base.commands.values import Selector, SelectorTerm
+from engine.runtime.execution.cuts import heal_of
 from engine.runtime.observers.fault_kinds import AGENT_KINDS, DOWN_KINDS, LINK_COMMANDS, AgentRepair, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
@@ -62,6 +64,31 @@ def active_repairs(runs: Sequence[Simulation], only: Collection[str] = ()) -> li
     return repairs
 
 
+def count_partitions(runs: Sequence[Simulation]) -> int:
+    """Return the number of active partitions. One that several `runs` share counts once."""
+    return len(_partitions(runs))
+
+
+def partition_repairs(runs: Sequence[Simulation]) -> Iterator[Repair]:
+    """Yield a repair for each active partition. Each leaves the other partitions in place."""
+    for faults in _partitions(runs):
+        sim, span = faults[0]
+        heal = heal_of(span.start.command, [(run, own.target) for run, own in faults])
+        yield Repair(f"Heal {span.target.describe(sim.names.__getitem__)}", (str(heal),), frozenset([span.kind]))
+
+
+def _partitions(runs: Sequence[Simulation]) -> list[list[_Fault]]:
+    """Return the spans of each active partition, one from each run that has it. Its command identifies it."""
+    partitions: dict[tuple[str, int], list[_Fault]] = {}
+    for sim in runs:
+        repeats: Counter[str] = Counter()
+        for span in sim.fault_log.spans.active(FaultKind.PARTITION):
+            command = str(span.start.command)
+            repeats[command] += 1
+            partitions.setdefault((command, repeats[command]), []).append((sim, span))
+    return list(partitions.values())
+
+
 def link_resets(runs: Sequence[Simulation], kinds: Collection[FaultKind] = LINK_COMMANDS) -> list[str]:
     """Return the commands that give every link the settings of the scenario's parameters again, for these `kinds`."""
     commands = [
@@ -93,8 +120,10 @@ def _agent_names(faults: Sequence[_Fault]) -> list[str]:
 
 
 def _network_repairs(kinds: Set[FaultKind], runs: Sequence[Simulation]) -> Iterator[Repair]:
-    if FaultKind.PARTITION in kinds and _active(runs, FaultKind.PARTITION):
-        yield Repair("Heal", ("heal",), frozenset([FaultKind.PARTITION]))
+    if FaultKind.PARTITION in kinds and (count := count_partitions(runs)):
+        yield Repair(
+            "Heal" if count == 1 else f"Heal {count:,} partitions", ("heal",), frozenset([FaultKind.PARTITION])
+        )
     if not kinds.isdisjoint(LINK_COMMANDS) and (resets := link_resets(runs)):
         changed = frozenset([span.kind for sim in runs for span in sim.fault_log.spans.link_changes()])
         yield Repair("Restore the links", tuple(resets), changed)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.commands import vocabulary as c
 from engine.base.commands.selection import REST
+from engine.base.commands.value_parser import MAX_SELECTOR_TERMS
 from engine.base.commands.values import Selector, SelectorTerm
 from engine.runtime.execution.matching import selected_agents
 from engine.runtime.observers.fault_kinds import FaultKind
@@ -25,6 +26,13 @@ def command_of(sim: Simulation, cut: Cut) -> c.Partition | c.OneWay:
         for index, part in enumerate(cut.parts)
     ]
     return c.OneWay(*sides) if cut.one_way else c.Partition(tuple(sides))
+
+
+def heal_of(command: c.Command | None, cuts: Sequence[tuple[Simulation, Cut]]) -> c.Heal:
+    """Return the heal of the `cuts` that `command` has added, one in each run. It names the agents if it can."""
+    named, *others = dict.fromkeys([command_of(sim, cut) for sim, cut in cuts])
+    is_too_long = any(len(side.items) > MAX_SELECTOR_TERMS for side in named.sides)
+    return c.Heal(command if (others or is_too_long) and isinstance(command, c.Partition | c.OneWay) else named)
 
 
 def find_partition(sim: Simulation, wanted: c.Partition | c.OneWay, skipped: Collection[int] = ()) -> FaultSpan | None:

@@ -17,7 +17,7 @@ from app.runs.live.query_forms import fill_form, fill_link_form
 from app.runs.live.typed_command import typed_command
 from app.ui.bindings.actions import BY_ID, Action
 from app.ui.bindings.entries import ActionEntry
-from app.ui.guides.repairs import Repair, active_repairs, link_resets
+from app.ui.guides.repairs import Repair, active_repairs, link_resets, partition_repairs
 from app.ui.screens.live.action_wording import (
     AGENT_FAULTS,
     LINK_FAULTS,
@@ -51,6 +51,7 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, HONEST, LINK_COMMAN
 
 REPAIRS = "Repairs"
 NETWORK = "Network"
+HEAL_ONE_HELP = "Reconnect only the links of this partition"
 MAX_LISTED_AGENTS = 3
 FACTOR = ArgSpec("factor", "factor", "how many times slower; 1x is normal")
 CLOCK_ERROR = ArgSpec("error", "duration", "an offset such as -2s, or a drift such as +5%")
@@ -148,6 +149,8 @@ class CommandEntries:
                 query, repair.commands, REPAIRS, repair_wording(repair), uses_agents=uses_agents
             ):
                 yield entry._replace(action=self._key_of_repair(repair))
+            if FaultKind.PARTITION in repair.kinds and not is_for_all:
+                yield from self._heal_of_each(query)
         yield from self._link_resets(query)
         if names and query.agents and all(repair.kinds.isdisjoint(DOWN_KINDS) for repair in own):
             is_one = len(names) == 1
@@ -178,11 +181,19 @@ class CommandEntries:
         spans = [span for sim in self._run.sims for span in sim.fault_log.spans.active()]
         return next((span.noun for span in spans if span.kind in (FaultKind.SCENARIO, FaultKind.WAITING_CRASH)), "")
 
+    def _heal_of_each(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield an entry for each partition if there are several."""
+        repairs = list(partition_repairs(self._run.sims))
+        if len(repairs) > 1:
+            for repair in dict.fromkeys(repairs):
+                wording = repair_wording(repair)._replace(help=HEAL_ONE_HELP)
+                yield from self._command(query, repair.commands, REPAIRS, wording, uses_agents=False)
+
     def _heal_of_agents(self, query: Query, wording: Wording) -> Iterator[ActionEntry]:
         """Yield the entry that heals only the partition of the agents of `query`."""
         sides = (query.who, query.whom) if query.has_two_sides else (query.agents, (EVERYONE,))
         text = (" > " if query.has_two_sides and query.is_one_way else " | ").join(map(",".join, sides))
-        help_text = "Reconnect only the links of this partition"
+        help_text = HEAL_ONE_HELP
         if self._trial.refusal(f"heal {text}"):
             help_text = "Not possible: no partition has these sides"
         yield from self._command(query, [f"heal {text}"], "", Wording(f"Heal {text}", help_text, wording.keywords))

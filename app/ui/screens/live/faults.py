@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from app.runs.live.command_forms import CommandForm, LinkForm, form_with, is_keyword
 from app.runs.live.fault_settings import names_in
-from app.ui.guides.repairs import down_agents, link_resets
+from app.ui.guides.repairs import count_partitions, down_agents, link_resets
 from app.ui.screens.dialog import CommandDialog
 from app.ui.screens.live.commands import CommandController
 from app.ui.screens.live.dialogs.byzantine import ByzantineDialog, is_listed
@@ -88,8 +88,10 @@ class FaultController:
         """Heal the partitions. If there are none, repair the link faults."""
         if self._host.refuse_if_read_only():
             return
-        if any(sim.network.cuts for sim in self._run.sims):
+        if count := count_partitions(self._run.sims):
             self._commands.run_and_draw("heal")
+            if count > 1 and not count_partitions(self._run.sims):  # Events reports a single heal
+                self._host.inform(f"Healed {count:,} partitions.")
         elif resets := link_resets(self._run.sims):
             self._commands.run_and_draw(*resets)
         else:

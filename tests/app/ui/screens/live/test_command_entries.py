@@ -39,6 +39,26 @@ def test_a_repair_shows_a_key_only_if_that_key_gives_the_same_command():
     assert demo_after("crash r1,r2")[1].find("revive r2")[0].action is None
 
 
+@pytest.mark.parametrize("healed", [0, 1])
+@pytest.mark.parametrize(
+    ("scenario", "selected", "sides"),
+    [
+        ("pbft", "r1", ["primary | *", "r2 > r3"]),
+        ("gossip", "a-01", ["30% | *", "a-01 | a-02 | a-03"]),
+        ("finality", "node-1", ["node-1 | *", "node-1,node-2 | node-3,node-4"]),
+        ("delegation", "w-1", ["w-1,lead-1 | *", "2 | *"]),
+    ],
+)
+def test_each_partition_has_its_own_repair(scenario, selected, sides, healed):
+    demo, dialog = demo_after(*[f"partition {one}" for one in sides], scenario=scenario, selected=selected)
+    of_all, *of_each = [entry for entry in dialog.entries if entry.group == "Repairs"]
+    assert (of_all.title, of_all.action.key) == ("Heal 2 partitions", "h")
+    assert dialog.find("heal")[0].command == "heal" and [entry.action for entry in of_each] == [None, None]
+    remaining = [[sim.network.cuts[1 - healed]] for sim in demo.run.sims]
+    demo.commands.run(of_each[healed].command)
+    assert [list(sim.network.cuts) for sim in demo.run.sims] == remaining
+
+
 def test_a_search_repairs_only_the_link_fault_that_it_names():
     demo, dialog = demo_after("loss 30%", "latency 2s")
     assert demo.effect_of(dialog.find("remove loss")[0]) == ("run_and_draw", "loss 0%")

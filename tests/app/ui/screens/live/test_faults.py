@@ -21,6 +21,14 @@ async def test_heal_removes_a_partition_and_then_gives_the_links_their_configure
         assert not active_faults(screen.sim) and screen.sim.network.default_link.loss == 100_000
 
 
+async def test_heal_says_how_many_partitions_it_healed():
+    async with open_live_screen({"agents": 6}) as (screen, pilot):
+        for command in ("partition a-01 | *", "partition a-02 > a-03", "partition a-04 | *", "heal a-04 | *"):
+            screen.run_command(command)
+        await press(pilot, "h")
+        assert toasts(screen.app) == ["Healed 2 partitions."] and not screen.sim.network.cuts
+
+
 async def test_the_link_dialog_shows_the_current_values_and_resets_them():
     async with open_live_screen(size=NARROW) as (screen, pilot):
         screen.run_command("loss 80%")
