@@ -52,13 +52,13 @@ def records_in_state(sim: Simulation, state: str) -> list[WorkerRecord]:
 
 
 def ready_workers(sim: Simulation) -> list[WorkerRecord]:
-    """Return the records of the workers that are ready, except those whose crash has not been noticed yet."""
-    return [record for record in records_in_state(sim, "ready") if sim.lifecycle.is_alive(record.id)]
+    """Return the records of the workers that are ready, except those that have crashed or frozen unnoticed."""
+    return [record for record in records_in_state(sim, "ready") if sim.lifecycle.is_up(record.id)]
 
 
 def starting_workers(sim: Simulation) -> list[WorkerRecord]:
-    """Return the records of the workers that are starting, except those whose crash has not been noticed yet."""
-    return [record for record in records_in_state(sim, "starting") if sim.lifecycle.is_alive(record.id)]
+    """Return the records of the workers that are starting, except those that have crashed or frozen unnoticed."""
+    return [record for record in records_in_state(sim, "starting") if sim.lifecycle.is_up(record.id)]
 
 
 def pool_size(sim: Simulation) -> int:

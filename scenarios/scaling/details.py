@@ -8,6 +8,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import Words
 from engine.simulation import Simulation
+from engine.views.stopped import stopped_state
 from scenarios.common.traces import PRIORITIES
 from scenarios.scaling import cluster
 from scenarios.scaling.manager import Manager
@@ -40,7 +41,10 @@ def detail(sim: Simulation, key: str) -> Words | None:
 def _task_location(sim: Simulation, task: Task) -> str:
     if task.queued:
         return "queued"
-    return f"assigned to {sim.names[task.worker]}" if task.worker >= 0 else "in backoff"
+    if task.worker < 0:
+        return "in backoff"
+    stopped = stopped_state(sim, task.worker)
+    return f"assigned to {sim.names[task.worker]}" + (f" ({stopped[0]})" if stopped else "")
 
 
 def _task_lines(sim: Simulation, manager: Manager, task: Task) -> Lines:
@@ -54,9 +58,11 @@ def _task_lines(sim: Simulation, manager: Manager, task: Task) -> Lines:
 
 def _worker_lines(sim: Simulation, worker: Worker) -> Lines:
     status = worker_status(sim, worker)
+    is_up = sim.lifecycle.is_up(worker.id)
+    assigned = f", {len(worker.held)} assigned" if is_up else ""
     lines: Lines = [
         (f"{status.health}: {status.text}", "accent"),
-        (f"{plural(worker.done, 'task')} done, {len(worker.held)} assigned", "plain"),
+        (f"{plural(worker.done, 'task')} done{assigned}", "plain"),
     ]
     if sim.params.kinds > 1:
         lines.append((f"specialist for task kind {worker.kind + 1}", "plain"))
@@ -77,7 +83,8 @@ def _worker_lines(sim: Simulation, worker: Worker) -> Lines:
     if record.pace != 1000:
         lines.append((f"tasks take {format_decimal(record.pace / 1000)} times as long as expected", "warn"))
     for task in list(record.tasks.values())[:MAX_LISTED_TASKS]:
-        lines.append((f"task {task.id}: {_planned_progress(task, sim.now)}, attempt {task.attempts}", "plain"))
+        progress = _planned_progress(task, sim.now) if is_up else "stalled"
+        lines.append((f"task {task.id}: {progress}, attempt {task.attempts}", "plain"))
     if len(record.tasks) > MAX_LISTED_TASKS:
         lines.append((f"and {len(record.tasks) - MAX_LISTED_TASKS} more", "dim"))
     return lines

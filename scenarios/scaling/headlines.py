@@ -15,6 +15,8 @@ from scenarios.common.silence import can_exchange
 from scenarios.scaling import cluster, waiting
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.policies import TOLERANCE
+from scenarios.scaling.views import SPIKE_FACTOR
 
 BACKLOG_RANK = 45
 BACKLOG_PER_WORKER = 3  # a longer queue gets the status line
@@ -31,7 +33,16 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     else:
         queued, ready = cluster.count_waiting(sim), cluster.records_in_state(sim, "ready")
         if queued > BACKLOG_PER_WORKER * max(1, len(ready)):
-            yield Headline(_backlog_texts(sim, f"{queued:,} tasks queued"), "warn", BACKLOG_RANK)
+            yield Headline(_with_load(sim, _backlog_texts(sim, f"{queued:,} tasks queued")), "warn", BACKLOG_RANK)
+
+
+def _with_load(sim: Simulation, texts: tuple[str, ...]) -> tuple[str, ...]:
+    """Return `texts`. During a load spike, add a longer one that names it, so that no fault is blamed for the queue."""
+    clients, usual = cluster.clients(sim), sim.params.arrival_rate
+    if not usual or sim.params.loop == "closed" or clients.closed or not sim.lifecycle.is_up(clients.id):
+        return texts
+    factor = clients.load.rate(sim.now) / usual
+    return (f"{round(factor, 1):g}× load: {texts[0]}", *texts) if factor >= SPIKE_FACTOR else texts
 
 
 def _attack_headlines(sim: Simulation) -> Iterator[Headline]:
@@ -81,8 +92,13 @@ def _obstacle(sim: Simulation, manager: Manager) -> tuple[str, ...]:
     if sizer.policy == "fixed":
         return (f"the policy is fixed at {plural(size, 'worker')}", "fixed policy")
     if size >= sizer.max_size:
-        return (f"the pool is at its limit of {plural(sizer.max_size, 'worker')}", f"limit of {sizer.max_size:,}")
+        return (
+            f"the pool is at its limit of {plural(sizer.max_size, 'worker')}",
+            f"limit of {plural(sizer.max_size, 'worker')}",
+        )
     if sizer.policy == "budget" and size >= sizer.max_affordable_size(manager.observe_pool()):
+        if sim.seconds >= sim.params.horizon:
+            return (f"the budget expired at {sim.params.horizon:g}s (the horizon)", "budget expired")
         return (f"the budget allows only {plural(size, 'worker')}", "budget")
     if sizer.scaler.limiter.limit_size(manager.ctx.steady, size, size + 1) == size:
         return (f"the rate limit allows no more within {sim.params.scale_period:g}s", "rate limit")
@@ -93,22 +109,26 @@ def _obstacle(sim: Simulation, manager: Manager) -> tuple[str, ...]:
         return ()
     if sizer.policy == "queue-length":
         tasks = f"{plural(len(manager.open), 'task')} in the system"
-        return (f"{tasks} need only {plural(recommendation, 'worker')}", f"recommended {recommendation:,}")
+        return (
+            f"{tasks} need only {plural(recommendation, 'worker')}",
+            f"{plural(recommendation, 'worker')} recommended",
+        )
     return _utilization_obstacle(sim, manager)
 
 
 def _utilization_obstacle(sim: Simulation, manager: Manager) -> tuple[str, ...]:
-    """Give the utilization that the autoscaler sees. For scaling up, a worker without a report counts as idle."""
+    """Say that the reported utilization is too low, or else which workers lower it by counting as idle."""
     pool = manager.active_workers()
     reports = {one.name: one.busy for one in pool if one.state == "ready" and one.busy is not None}
     if not reports:
         return ("no worker reports its utilization", "no reports")
-    share = f"{sum(reports.values()) / (1000 * len(pool)):.0%}"
-    utilization = f"utilization {share}, target {sim.params.target:.0%}"
+    mean = sum(reports.values()) / (1000 * len(reports))
+    threshold = sim.params.target * (1 + TOLERANCE)
     unknown = [worker for worker in pool if worker.name not in reports]
-    if not unknown:
-        return (f"smoothed {utilization}", f"utilization {share}")
+    if mean <= threshold or not unknown:
+        brief = f"utilization {mean:.0%} is not above {threshold:.0%}"
+        return f"reported {brief} (target {sim.params.target:.0%} plus tolerance)", brief
     states = {"silent " if worker.state == "suspected" else "new " for worker in unknown}
     state = states.pop() if len(states) == 1 else ""
     idle = f"{abbreviate_list([worker.name for worker in unknown], 2)} {'counts' if len(unknown) == 1 else 'count'}"
-    return f"{state}{idle} as idle ({utilization})", f"{state}{idle} as idle", f"{idle} as idle"
+    return f"{state}{idle} as idle", f"{idle} as idle"

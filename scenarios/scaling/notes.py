@@ -165,7 +165,7 @@ class Spike(Note):
     tone = "warn"
 
     display = NoteDisplay(
-        Field("factor", "the load relative to the normal one", format=_format_factor),
+        Field("factor", "the load relative to that without this spike", format=_format_factor),
         Field("duration", "how long the spike lasts", "length", "duration"),
     )
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from typing import Annotated, Literal, Self, get_args
 
 from msgspec.structs import replace
@@ -191,7 +191,23 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
                 f"teams={self.teams} exceeds the initial pool size of {self.first_workers}, so some teams have no "
                 f"worker until their lead starts one; try workers={self.teams}"
             )
-        return (*warnings, *self._overridden_sizes())
+        return (*warnings, *self._budget_warnings(), *self._overridden_sizes())
+
+    def _budget_warnings(self) -> Iterator[str]:
+        """Yield a warning if the budget expires while tasks still arrive, and if it can pay for any pool."""
+        if self.policy != "budget":
+            return
+        if self.continuous:
+            yield (
+                f"the budget expires at horizon={self.horizon:g}, and the pool then stays at its minimum; "
+                "raise horizon, or set continuous=no"
+            )
+        largest = max(self.max_workers, self.first_workers, self.teams)
+        if self.budget > largest * self.horizon:
+            yield (
+                f"budget={self.budget:g} pays for the largest pool until the horizon, so it limits nothing; "
+                f"try budget={largest * self.horizon / 2:g}"
+            )
 
     def _overridden_sizes(self) -> tuple[str, ...]:
         """Return a warning for each size of the pool that the other sizes rule out."""

@@ -33,16 +33,17 @@ def desired_size(
     if ready == 0:
         return max(current, 1)
     ratio = metric / target
-    total = metric * ready
-    count = ready + missing
-    if ratio < 1:
-        total += missing * max(Fraction(1), target)
-    else:
-        count += starting
+    total = metric * ready + missing * assumed_metric(metric, target)
+    count = ready + missing + (0 if ratio < 1 else starting)
     damped_ratio = total / count / target
     size = ceil(total / target)
     reverses = (ratio <= 1 or size < current) if damped_ratio > 1 else (ratio >= 1 or size > current)
     return current if abs(damped_ratio - 1) <= TOLERANCE or (count > ready and reverses) else size
+
+
+def assumed_metric(metric: Fraction, target: Fraction) -> Fraction:
+    """Return the value that counts for a worker without a report, if the mean of the others is `metric`."""
+    return max(Fraction(1), target) if metric < target else Fraction(0)
 
 
 class RatePolicy(Struct, frozen=True):
@@ -131,10 +132,14 @@ class RateLimiter:
 
     def allowed_size(self, now: int, current: int, policy: RatePolicy, sign: int) -> int:
         """Return the size that `policy` allows in direction `sign`, relative to the size one period ago."""
-        start = current - sum(change for time, change in self.changes if time > now - policy.period)
+        start = self.size_at(now - policy.period, current)
         if policy.kind == "pods":
             return start + sign * policy.value
         return sign * ceil_div(sign * start * (100 + sign * policy.value), 100)
+
+    def size_at(self, past: int, current: int) -> int:
+        """Return the desired size at the time `past`, which is at most one period ago."""
+        return current - sum(change for time, change in self.changes if time > past)
 
     def record_size_change(self, now: int, change: int) -> None:
         """Record a change of the desired size, and drop those older than every period."""
@@ -183,5 +188,9 @@ def affordable_size(budget: Fraction, time_left: Fraction, period: Fraction, low
     """
     if time_left <= 0:
         return low
-    spare = budget - low * time_left
-    return low + max(0, int(spare / min(period, time_left)))
+    return low + int(spare_budget(budget, time_left, low) / min(period, time_left))
+
+
+def spare_budget(budget: Fraction, time_left: Fraction, low: int) -> Fraction:
+    """Return the worker-seconds of `budget` that `low` workers do not need for `time_left` seconds."""
+    return max(Fraction(0), budget - low * time_left)

@@ -1,20 +1,20 @@
-"""The reason for a recommended pool size, with numbers from which a reader can compute that size."""
+"""The reason for a recommended pool size, as a calculation that a reader can repeat."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from fractions import Fraction
 from functools import partial
-from math import floor
+from math import ceil, floor
 
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
-from scenarios.scaling.policies import size_for_rate
+from scenarios.scaling.policies import affordable_size, assumed_metric, size_for_queue, size_for_rate, spare_budget
 
 MAX_PLACES = 9
 
 
-def _rounded(value: Fraction, places: int, size_for: Callable[[Fraction], int]) -> Fraction:
+def _rounded(value: Fraction, places: int, size_for: Callable[[Fraction], object]) -> Fraction:
     """Round `value` to `places` decimals, or to as many more as `size_for` needs to return the same size.
 
     Sizes are rounded up, so a repeating decimal that gives a whole size must be rounded down.
@@ -32,24 +32,67 @@ def _decimal(value: Fraction) -> str:
     return text.rstrip("0") if "." in text else text
 
 
+def _percent(share: Fraction) -> str:
+    return f"{_decimal(100 * share)}%"
+
+
 def utilization_reason(
-    utilization: Fraction, reports: int, unknown: int, target: Fraction, size_for: Callable[[Fraction], int]
+    utilization: Fraction, target: Fraction, size: int, *, reports: int, missing: int, starting: int
 ) -> str:
-    """Describe the mean `utilization` of `reports` workers. Another `unknown` workers have not reported theirs."""
-    percent = _decimal(100 * _rounded(utilization, 2, size_for))
-    others = f" ({unknown:,} more without a report)" if unknown else ""
-    return f"reported utilization {percent}% on {plural(reports, 'worker')}{others}, target {_decimal(100 * target)}%"
+    """Derive the recommended `size` from the mean `utilization` of `reports` workers.
+
+    Another `missing` workers have not reported theirs, and `starting` workers are not ready yet.
+    """
+    assumed = assumed_metric(utilization, target)
+
+    def size_for(mean: Fraction) -> int:
+        return ceil((mean * reports + assumed * missing) / target)
+
+    if size_for(utilization) != size:  # the tolerance, or the workers without a report, cancelled the change
+        return "the reported utilization requires no change"
+    load = f"reported utilization {_percent(_rounded(utilization, 2, size_for))} × {plural(reports, 'worker')}"
+    if assumed and missing:
+        load = f"({load} + {_percent(assumed)} × {missing:,})"
+    text = f"{load} ÷ target {_percent(target)} rounds up to {size}"
+    if unknown := missing if assumed else missing + starting:
+        verb = "counts" if unknown == 1 else "count"
+        text += f"; {plural(unknown, 'worker')} without a report {verb} as {'busy' if assumed else 'idle'}"
+    return text
 
 
 def queue_reason(tasks: int, target: Fraction) -> str:
-    """Describe the number of queued or running tasks, and the `target` for each worker."""
-    return f"{plural(tasks, 'task')} in the system, target {_decimal(target)} per worker"
+    """Derive the size from the number of queued or running tasks, and the `target` for each worker."""
+    size = size_for_queue(tasks, target)
+    return f"{plural(tasks, 'task')} in the system ÷ target {_decimal(target)} per worker rounds up to {size}"
 
 
-def forecast_reason(rate: Fraction, service: Fraction, target: Fraction, lookahead: float, extra: int) -> str:
-    """Describe `rate` tasks/s of `service` seconds each within `lookahead` seconds, and `extra` workers."""
-    service = _rounded(service, 2, partial(size_for_rate, rate, target=target))
+def forecast_reason(rate: Fraction, service: Fraction, target: Fraction, backlog: int, period: Fraction) -> str:
+    """Derive the size for `rate` tasks/s of `service` seconds each, and for `backlog` tasks in `period` seconds."""
+
+    def sizes_for(seconds: Fraction) -> tuple[int, int]:
+        return size_for_rate(rate, seconds, target), size_for_rate(backlog / period, seconds, Fraction(1))
+
+    size, extra = sizes_for(service)
+    service = _rounded(service, 2, sizes_for)
     rate = _rounded(rate, 1, partial(size_for_rate, service=service, target=target))
-    load = f"{_decimal(rate)} tasks/s of {_decimal(service)}s each within {lookahead:g}s"
-    backlog = f", plus {plural(extra, 'worker')} for the backlog" if extra else ""
-    return f"forecast {load}, target {_decimal(100 * target)}%{backlog}"
+    load = f"forecast {_decimal(rate)} tasks/s × {_decimal(service)}s each"
+    text = f"{load} ÷ target {_percent(target)} rounds up to {size}"
+    if extra:  # without a comma, at which the status line could cut the sum short
+        text += f" plus {extra} to clear a backlog of {plural(backlog, 'task')} in {_decimal(period)}s"
+    return text
+
+
+def rate_limit_reason(size: int, earlier: int, period: float) -> str:
+    """Derive the largest allowed `size` from the `earlier` one of `period` seconds ago."""
+    step = "doubled" if size == 2 * earlier else f"plus {size - earlier}"
+    return f"the rate limit is {size} ({plural(earlier, 'worker')} {period:g}s ago, {step})"
+
+
+def budget_reason(budget: Fraction, time_left: Fraction, period: Fraction, low: int) -> str:
+    """Derive the result of `affordable_size` from its arguments."""
+    if time_left <= 0:
+        return f"the budget expired at the horizon, so the minimum of {low} applies"
+    period = min(period, time_left)
+    spare = _rounded(spare_budget(budget, time_left, low), 0, lambda seconds: seconds // period)
+    calculation = f"minimum {low} + {_decimal(spare)} spare worker-seconds ÷ {_decimal(period)}s, rounded down"
+    return f"the budget allows {affordable_size(budget, time_left, period, low)} ({calculation})"

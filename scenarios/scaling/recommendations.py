@@ -44,9 +44,11 @@ def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendatio
 
 
 def _binding_limit(sim: Simulation, workers: int) -> tuple[str, float] | None:
-    """Return the parameter that keeps the pool at `workers`, and a higher value for it; None if the pool can grow."""
+    """Return the parameter that keeps the pool at `workers`, and a higher value for it; None if there is none."""
     params, coordinator = sim.params, cluster.coordinator(sim)
     if coordinator.sizer.policy == "budget":
+        if sim.seconds > params.horizon:  # the budget has expired, so no limit that could be raised applies
+            return None
         cost_at_horizon = cluster.total_worker_time(sim) / SECOND + workers * (params.horizon - sim.seconds)
         if (
             cost_at_horizon > params.budget

@@ -17,7 +17,7 @@ budget policy keeps `min_workers`, and one worker while tasks are open, even if 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from fractions import Fraction
 from typing import NamedTuple
 
@@ -101,14 +101,16 @@ class PoolSizer:
         if pool.open_tasks and not self.min_size and not recommendation:
             # Without workers there is no utilization to scale on, so an open task activates the pool, as in KEDA.
             recommendation = 1
-            reason = f"{plural(pool.open_tasks, 'task')} in the system"
+            reason = f"the pool needs 1 worker for the {plural(pool.open_tasks, 'task')} in the system"
         limit = self.max_affordable_size(pool) if self.policy == "budget" else self.max_size
         before = self.desired
         self.desired = self.scaler.decide_size(clock, before, recommendation, self.min_size, limit)
         self.is_capped = recommendation > limit
         if self.desired == before:
             return self._record_hold(recommendation, reason)
-        return self._record_change(before, reason + self._describe_limits(recommendation, limit))
+        return self._record_change(
+            before, "; ".join([reason, *self._describe_limits(pool, clock, recommendation, limit)])
+        )
 
     def _record_change(self, before: int, reason: str) -> notes.Scaled:
         is_up = self.desired > before
@@ -126,22 +128,31 @@ class PoolSizer:
         self.held_size = self.desired if is_held else -1
         if was_held or not is_held:
             return None
-        reason += f", recommended {recommendation}; {self._describe_window(stabilised)}"
+        reason += f"; {self._describe_window(stabilised)}"
         return notes.Held(self.desired, recommendation, stabilised.made_at, reason)
 
-    def _describe_limits(self, recommendation: int, limit: int) -> str:
-        """Explain why the desired size differs from the recommendation. Return "" if they are equal."""
+    def _describe_limits(self, pool: PoolObservation, clock: int, recommendation: int, limit: int) -> Iterator[str]:
+        """Yield a clause for each rule that has moved the desired size away from the recommendation."""
         desired, stabilised = self.desired, self.scaler.stabilised
         if desired == recommendation:
-            return ""
-        text = f", recommended {recommendation}"
+            return
         if stabilised.is_held and stabilised.size != recommendation:
-            text += f"; {self._describe_window(stabilised)}"
-        if desired != max(self.min_size, min(limit, stabilised.size)):
-            text += "; rate limited"
-        elif desired != stabilised.size:
-            text += f"; the {'minimum' if desired > stabilised.size else 'limit'} is {desired}"
-        return text
+            yield self._describe_window(stabilised)
+        if desired == stabilised.size:
+            return
+        if desired > stabilised.size:
+            yield f"the minimum is {desired}"
+        elif desired < limit:
+            limiter = self.scaler.limiter
+            earlier = limiter.size_at(clock - limiter.behaviour.up[0].period, desired)
+            yield reasons.rate_limit_reason(desired, earlier, self._params.scale_period)
+        elif desired == self.max_size:
+            yield f"the limit is {desired}"
+        else:
+            terms = self._budget_terms(pool)
+            yield reasons.budget_reason(*terms)
+            if desired > policies.affordable_size(*terms):
+                yield "open tasks keep 1 worker"
 
     def _describe_window(self, stabilised: StabilisedRecommendation) -> str:
         """Describe the earlier recommendation that the stabilization window applies."""
@@ -168,15 +179,18 @@ class PoolSizer:
         missing = len(pool.workers) - len(busy) - starting
         lost = self.desired - len(pool.workers)
 
-        def size_for(utilization: Fraction) -> int:
+        def size_with(unready: int) -> int:
             return policies.desired_size(
-                len(busy), starting, utilization, self._target, missing=missing, current=self.desired
+                len(busy), unready, utilization, self._target, missing=missing, current=self.desired
             )
 
-        if lost and utilization > self._target and size_for(utilization) < self.desired:
-            starting += lost  # Kubernetes would already be starting their replacements, which count as idle.
-        reason = reasons.utilization_reason(utilization, len(busy), starting + missing, self._target, size_for)
-        return size_for(utilization), reason
+        size = size_with(starting)
+        if lost and utilization > self._target and size < self.desired:
+            # Kubernetes would already be starting their replacements, which count as idle.
+            size = size_with(starting + lost)
+        return size, reasons.utilization_reason(
+            utilization, self._target, size, reports=len(busy), missing=missing, starting=starting
+        )
 
     def _recommend_from_forecast(self, pool: PoolObservation) -> tuple[int, str]:
         """Size the pool for the peak rate expected until a new worker would be ready, plus the backlog."""
@@ -190,20 +204,21 @@ class PoolSizer:
             rate = Fraction(0)
         size = policies.size_for_rate(rate, service, self._target)
         backlog = max(0, pool.open_tasks - size)
-        extra = policies.size_for_rate(
-            Fraction(backlog * SECOND, BACKLOG_INTERVALS * self.interval), service, Fraction(1)
-        )
-        lookahead = steps * self.interval
-        self.forecasts.append((pool.now + lookahead, float(size)))
-        return size + extra, reasons.forecast_reason(rate, service, self._target, lookahead / SECOND, extra)
+        period = Fraction(BACKLOG_INTERVALS * self.interval, SECOND)
+        extra = policies.size_for_rate(backlog / period, service, Fraction(1))
+        self.forecasts.append((pool.now + steps * self.interval, float(size)))
+        return size + extra, reasons.forecast_reason(rate, service, self._target, backlog, period)
 
     def max_affordable_size(self, pool: PoolObservation) -> int:
         """Return the largest pool size that the remaining budget allows, but at least 1 while tasks are open."""
+        size = policies.affordable_size(*self._budget_terms(pool))
+        return max(self.min_size, min(self.max_size, size), 1 if pool.open_tasks else 0)
+
+    def _budget_terms(self, pool: PoolObservation) -> tuple[Fraction, Fraction, Fraction, int]:
+        """Return the arguments of `policies.affordable_size`."""
         budget_left = self._budget - Fraction(pool.worker_time, SECOND)
         time_left = Fraction(max(0, round(self._params.horizon * SECOND) - pool.now), SECOND)
-        period = Fraction(BUDGET_INTERVALS * self.interval, SECOND)
-        size = policies.affordable_size(budget_left, time_left, period, self.min_size)
-        return max(self.min_size, min(self.max_size, size), 1 if pool.open_tasks else 0)
+        return budget_left, time_left, Fraction(BUDGET_INTERVALS * self.interval, SECOND), self.min_size
 
 
 def _scaling_behaviour(params: ScalingParams) -> ScalingBehaviour:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from itertools import groupby
+from math import ceil, fsum
 
 from msgspec.structs import replace
 
@@ -108,7 +109,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 def _worker_row(sim: Simulation, worker: Worker) -> AgentRow:
     status = worker_status(sim, worker)
-    load = float(worker.task is not None and sim.lifecycle.is_alive(worker.id))  # unless its manager has a report
+    load = float(worker.task is not None and sim.lifecycle.is_up(worker.id))  # unless its manager has a report
     busy = suspicion = pace = ""
     entry = cluster.find_record(sim, worker.id)
     if entry and sim.lifecycle.is_up(entry[0].id):
@@ -138,7 +139,8 @@ def _detection(sim: Simulation, worker: Worker) -> str:
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     """Return the agent's tone and badge in the Network pane."""
     if isinstance(agent, Worker):
-        return worker_status(sim, agent).tone, str(len(agent.held) or "")
+        tasks = len(agent.held) if sim.lifecycle.is_up(agent.id) else 0
+        return worker_status(sim, agent).tone, str(tasks or "")
     return "accent", ""
 
 
@@ -184,8 +186,9 @@ def timelines(sim: Simulation) -> Lifelines:
 def _row_weights(sim: Simulation, current: bytes) -> dict[int, int]:
     """Return each recent worker's claim to a row. `current` is `states`.
 
-    Faulty workers come first, then draining, suspected and overdue ones, then new ones. If many workers have been
-    declared dead, they come last, so that they do not hide their replacements.
+    Faulty workers come first, then draining, suspected and overdue ones, then new ones, then the rest of the
+    pool, then terminated ones. If many workers have been declared dead, they come last, so that they do not hide
+    their replacements.
     """
     lifecycle = sim.lifecycle
     since = max(0, sim.now - TIMELINE_WINDOW_US)
@@ -195,7 +198,7 @@ def _row_weights(sim: Simulation, current: bytes) -> dict[int, int]:
     }
     for agent, time in lifecycle.departures.items():
         if time > since and isinstance(sim.agents[agent], Worker):
-            weights[agent] = FAULTY_WEIGHT if _has_ended_faulty(sim, agent) else 0
+            weights[agent] = FAULTY_WEIGHT if _has_ended_faulty(sim, agent) else -1
     for worker in cluster.workers(sim):
         if sim.health(worker.id) == Health.UP:
             weights.setdefault(worker.id, 0)
@@ -203,7 +206,7 @@ def _row_weights(sim: Simulation, current: bytes) -> dict[int, int]:
             weights[worker.id] = FAULTY_WEIGHT + lifecycle.is_alive(worker.id)
     dead = [worker.id for worker in cluster.workers(sim) if lifecycle.is_down(worker.id) and not current[worker.id]]
     if len(dead) > MAX_PREFERRED_DEAD:
-        weights |= dict.fromkeys(dead, -1)
+        weights |= dict.fromkeys(dead, -2)
     return weights
 
 
@@ -221,7 +224,7 @@ def _load_title(sim: Simulation) -> str:
     capacity = f"capacity {_format_rate(sum(speeds) / 1000 * params.service_rate)}/s"
     if clients.closed:
         return f"No more arrivals, {capacity}"
-    if not sim.lifecycle.is_alive(clients.id):
+    if not sim.lifecycle.is_up(clients.id):
         return f"No arrivals, {capacity}"
     if params.loop == "closed":
         return f"{plural(params.users, 'user')}, {capacity}"
@@ -316,7 +319,7 @@ def _rule_bars(adaptive: AdaptiveRouting) -> Bars:
 
 def _worker_tile(sim: Simulation, worker: Worker, manager: Manager, record: WorkerRecord) -> PoolWorker:
     health, text, _ = worker_status(sim, worker)
-    if record.state == "starting" and not sim.lifecycle.is_alive(worker.id):
+    if not sim.lifecycle.is_up(worker.id):
         fill = 0.0
     elif record.state == "starting":
         fill = _task_progress(worker.ready_at - round(sim.params.startup * SECOND), worker.ready_at, sim.now)
@@ -356,9 +359,9 @@ def _suspicion_warning(sim: Simulation) -> list[tuple[str, Tone]]:
 
 def _pool_warnings(sim: Simulation) -> list[tuple[str, Tone]]:
     coordinator = cluster.coordinator(sim)
-    managers = [manager for manager in cluster.managers(sim) if sim.lifecycle.is_alive(manager.id)]
+    managers = [manager for manager in cluster.managers(sim) if sim.lifecycle.is_up(manager.id)]
     warnings: list[tuple[str, Tone]] = []
-    if coordinator.degraded and sim.lifecycle.is_alive(COORDINATOR):
+    if coordinator.degraded and sim.lifecycle.is_up(COORDINATOR):
         shed = [
             f"{sim.meters.value(f'shed with priority {number}'):,} {name}" for number, name in enumerate(PRIORITY_NAMES)
         ]
@@ -369,27 +372,43 @@ def _pool_warnings(sim: Simulation) -> list[tuple[str, Tone]]:
         warnings.append(("more workers recommended than the limit allows", "warn"))
     if cluster.count_stranded(sim):
         warnings.append((f"{plural(cluster.count_unaccepted(sim), 'task')} waiting at the clients", "warn"))
+    if cluster.managers(sim)[0].sizer.policy == "budget":
+        warnings.append(_budget_note(sim))
     if cluster.clients(sim).closed:
         warnings.append((f"no more arrivals; {plural(len(coordinator.open), 'task')} left", "dim"))
     return warnings
 
 
+def _budget_note(sim: Simulation) -> tuple[str, Tone]:
+    """Return what is left of the budget, or that it has expired."""
+    params = sim.params
+    if sim.seconds >= params.horizon:
+        return f"the budget expired at {params.horizon:g}s; raise horizon to extend it", "warn"
+    left = max(0, params.budget - cluster.total_worker_time(sim) / SECOND)
+    return f"{left:,.0f} of {params.budget:,.0f} worker-seconds left, until {params.horizon:g}s", "plain"
+
+
 def forecast_plot(sim: Simulation) -> Plot:
-    """Return the ready, desired, required and forecast numbers of workers over time."""
+    """Return the forecast number of workers over time, and the number that the real load required."""
     params = sim.params
     times = tuple([time / SECOND for time in sim.series.times])
-    labels = {"ready": "ready", "workers_wanted": "desired"}
-    # The offered load equals the required number of workers only if all of them work at the nominal rate.
+    # The offered load gives the required number of workers only if all of them work at the nominal rate.
     is_uniform = params.kinds == 1 and params.spread == 1.0 and params.loop == "open"
-    if is_uniform and not sim.disturbed.keys() & {"slow", "byzantine"}:
-        labels["offered"] = "required"
-    curves = [
-        Curve(label, times, sim.series[name], theory=name == "offered")
-        for name, label in labels.items()
-        if sim.series[name]
-    ]
-    forecasts = cluster.managers(sim)[0].sizer.forecasts
-    if forecasts and not params.lead_count:
-        xs, ys = zip(*[(time / SECOND, workers) for time, workers in forecasts], strict=True)
-        curves.append(Curve("forecast", xs, ys, theory=True))
-    return Plot(title="Workers and forecast", x_label="s", y_label="workers", curves=tuple(curves))
+    curves = []
+    if times and is_uniform and not sim.disturbed.keys() & {"slow", "byzantine"}:
+        required = [float(ceil(round(load / params.target, 6))) for load in sim.series["offered"]]
+        curves.append(Curve("required", times, tuple(required)))
+    if forecasts := _total_forecasts(sim):
+        curves.append(Curve("forecast", tuple(forecasts), tuple(forecasts.values()), theory=True))
+    return Plot(f"Workers for {params.target:.0%} utilization", "s", "workers", tuple(curves))
+
+
+def _total_forecasts(sim: Simulation) -> dict[float, float]:
+    """Return the sum of the managers' latest forecasts, by the time in seconds for which they were made."""
+    points = [(time, one.id, size) for one in cluster.managers(sim) for time, size in one.sizer.forecasts]
+    latest = {}
+    totals = {}
+    for time, manager, size in sorted(points):
+        latest[manager] = size
+        totals[time / SECOND] = fsum(latest.values())
+    return totals

@@ -51,7 +51,31 @@ def test_a_backlog_is_shown_with_the_reason_for_not_scaling_up(params: dict, rea
 
 def test_a_utilization_at_the_target_is_a_reason_for_not_scaling_up() -> None:
     sim = backlog(15, target=1, interval=60)
-    assert status(sim).endswith("not scaling up: smoothed utilization 100%, target 100%")
+    assert status(sim).endswith(
+        "not scaling up: reported utilization 100% is not above 110% (target 100% plus tolerance)"
+    )
+
+
+def test_an_expired_budget_is_not_blamed_for_being_too_small() -> None:
+    with pytest.warns(UserWarning, match="the budget expires at horizon=3"):
+        sim = backlog(1, policy="budget", horizon=3, budget=50, continuous=True)
+    assert views.timelines(sim).notes == (("47 of 50 worker-seconds left, until 3s", "plain"),)
+    sim.run(until=5)
+    assert status(sim).endswith("not scaling up: the budget expired at 3s (the horizon)")
+
+
+@pytest.mark.parametrize(("command", "health"), [("crash", "crashed"), ("freeze", "frozen")])
+def test_a_stopped_worker_has_no_work_and_adds_no_capacity(command: str, health: str) -> None:
+    sim = backlog(script=f"at 0.4s {command} w-1", policy="queue-length")
+    lines = [text for text, _ in details.detail(sim, "w-1").lines]
+    assert lines[:2] == [f"{health}: undetected", "0 tasks done"] and lines[-1].endswith("stalled, attempt 1")
+    assert "2/3 workers ready" in status(sim)
+    assert views.pool_view(sim).workers[0].fill == 0
+    assert views.node_style(sim, sim.agents[1]) == ("warn", "")
+
+
+def test_a_backlog_during_a_spike_names_the_load() -> None:
+    assert status(backlog(script="at 0.1s spike x3 for 5s", arrival_rate=0.01)).startswith("3× load: 17 tasks queued")
 
 
 def test_the_rate_limit_is_named_after_the_pool_has_grown_by_four() -> None:

@@ -576,3 +576,21 @@ def test_a_saturated_team_is_named() -> None:
     sim = run(0, teams=2)
     cluster.managers(sim)[1].degraded = True
     assert views.pool_view(sim).notes == (("saturated: lead-2", "warn"),)
+
+
+@pytest.mark.integration
+def test_live_workers_get_rows_before_terminated_ones() -> None:
+    sim = launch("scaling", {"workers": 12, "arrival_rate": 0.5, "stabilisation": 0}, 1, record=True)
+    sim.run(until=6)
+    lines = views.timelines(sim).lines
+    terminated = [line.weight for line in lines if line.note == "terminated"]
+    assert max(terminated) < min(line.weight for line in lines if line.note != "terminated")
+
+
+@pytest.mark.integration
+def test_the_forecast_of_a_steady_load_equals_the_required_size() -> None:
+    params = {"policy": "predictive", "arrivals": "steady", "service": "deterministic", "arrival_rate": 3}
+    sim = launch("scaling", params, 1, record=True)
+    sim.run(until=40)
+    curves = [(curve.label, curve.theory, curve.ys[-1]) for curve in views.forecast_plot(sim).curves]
+    assert curves == [("required", False, 5), ("forecast", True, 5)]

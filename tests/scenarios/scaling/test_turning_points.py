@@ -1,0 +1,116 @@
+"""Events reports each turning point in the coordinator's state, with its time and with numbers that give the result."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from fractions import Fraction
+from math import ceil
+from typing import NamedTuple
+
+import pytest
+
+from engine.simulation import Simulation
+from engine.views.framing import Framer
+from scenarios.launch import launch
+
+pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
+
+DEMO = {"continuous": True, "arrival_rate": 2, "spike_factor": 3, "max_workers": 8}
+TURNING_POINT = re.compile(r"scales \w+ from \d+ to \d+|declares \S+ dead|suspects \S+,|is saturated|stops shedding")
+END_S = 45
+
+
+class State(NamedTuple):
+    desired: int
+    is_shedding: bool
+    workers: dict[str, str]  # name → state
+    reports: list[int]  # thousandths
+    open_tasks: int
+
+
+def state_of(sim: Simulation) -> State:
+    manager = sim.agents[0]
+    records = manager.records.values()
+    workers = {one.name: "suspected" if one.is_removed_suspect else one.state for one in records}
+    reports = [one.busy for one in records if one.state == "ready" and one.busy is not None]
+    return State(manager.sizer.desired, manager.degraded, workers, reports, len(manager.open))
+
+
+def changes(before: State, after: State) -> Iterator[str]:
+    if before.desired != after.desired:
+        yield f"scales {'up' if after.desired > before.desired else 'down'} from {before.desired} to {after.desired}"
+    if before.is_shedding != after.is_shedding:
+        yield "is saturated" if after.is_shedding else "stops shedding"
+    for name, state in before.workers.items():
+        if state != "suspected" and after.workers.get(name) == "suspected":
+            yield f"suspects {name},"
+        elif state == "suspected" and name not in after.workers:
+            yield f"declares {name} dead"
+
+
+def numbers(pattern: str, text: str) -> list[Fraction]:
+    """Return the numbers at the places of `#` in `pattern`, or an empty list if it does not match."""
+    match = re.search(pattern.replace("#", r"(\d+(?:\.\d+)?)"), text)
+    return [Fraction(group or 0) for group in match.groups()] if match else []
+
+
+def recommended_size(text: str, state: State) -> int:
+    """Repeat the calculation in `text`, and compare its inputs with `state`."""
+    if found := numbers(r"utilization #% × # workers?(?: \+ #% × #\))? ÷ target #%", text):
+        mean, count, assumed, silent, target = found
+        assert count == len(state.reports) and abs(10 * mean - sum(state.reports) / count) <= 5
+        return ceil((mean * count + assumed * silent) / target)
+    if found := numbers("# tasks? in the system ÷ target #", text):
+        assert found[0] == state.open_tasks
+        return ceil(found[0] / found[1])
+    if found := numbers("# tasks/s × #s each ÷ target #%", text):
+        rate, service, target = found
+        backlog, period = numbers("backlog of # tasks? in #s", text) or (0, 1)
+        return ceil(100 * rate * service / target) + ceil(backlog * service / period)
+    if "needs 1 worker" in text:
+        return 1
+    assert "requires no change" in text or "no utilization" in text
+    return state.desired
+
+
+def limited_size(text: str, size: int) -> Fraction | int:
+    """Apply the limits that `text` names to the recommended `size`."""
+    size = max([size, *numbers("# was recommended", text), *numbers("the minimum is #", text)])
+    limits = [*numbers("the limit is #", text), *numbers("the minimum of # applies", text)]
+    limits += [max(2 * earlier, earlier + 4) for earlier in numbers(r"\(# workers? 5s ago", text)]
+    if found := numbers(r"minimum # \+ # spare worker-seconds ÷ #s", text):
+        limits.append(found[0] + found[1] // found[2])
+    return min([size, *limits])
+
+
+@pytest.mark.parametrize(
+    ("params", "script", "rule"),
+    [
+        ({}, "at 25s partition w-1,w-2,w-3 | *", "count as busy"),
+        ({"target": 0.5}, "at 4s crash w-1\nat 5s spike x3 for 15s", "as idle"),
+        ({"policy": "queue-length", "max_workers": 20}, "at 8s freeze w-2", "the rate limit is"),
+        ({"policy": "predictive", "target": 0.65}, "at 8s crash w-1", "to clear a backlog"),
+        ({"policy": "budget", "budget": 140, "horizon": 40}, "", "spare worker-seconds"),
+        ({"policy": "budget", "horizon": 15}, "", "the budget expired"),
+        ({"min_workers": 0, "arrival_rate": 0}, "at 20s submit 3", "needs 1 worker"),
+    ],
+)
+def test_events_agree_with_the_state_of_the_coordinator(params: dict, script: str, rule: str) -> None:
+    sim = launch("scaling", DEMO | params, 2, script, record=True)
+    expected = {}
+    before = state_of(sim)
+    while sim.seconds < END_S:
+        sim.step()
+        after = state_of(sim)
+        expected |= {(sim.now, change): (before, after) for change in changes(before, after)}
+        before = after
+
+    lines = Framer(sim).event_lines()
+    told = {(line.time, match[0]): line.text for line in lines if (match := TURNING_POINT.search(line.text))}
+    assert told.keys() == expected.keys()
+    assert any(rule in text for text in told.values())
+    for key, text in told.items():
+        before, after = expected[key]
+        if " scales " in text:
+            assert limited_size(text, recommended_size(text, before)) == after.desired, text
