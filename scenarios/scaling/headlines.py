@@ -99,7 +99,7 @@ def _obstacle(sim: Simulation, manager: Manager) -> tuple[str, ...]:
     if sizer.policy == "budget" and size >= sizer.max_affordable_size(manager.observe_pool()):
         if sim.seconds >= sim.params.horizon:
             return (f"the budget expired at {sim.params.horizon:g}s (the horizon)", "budget expired")
-        return (f"the budget allows only {plural(size, 'worker')}", "budget")
+        return (f"the budget allows only {plural(size, 'worker')}", "budget limit")
     if sizer.scaler.limiter.limit_size(manager.ctx.steady, size, size + 1) == size:
         return (f"the rate limit allows no more within {sim.params.scale_period:g}s", "rate limit")
     if sizer.policy == "predictive":  # computing its recommendation would change its state

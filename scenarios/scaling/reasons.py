@@ -84,8 +84,8 @@ def forecast_reason(rate: Fraction, service: Fraction, target: Fraction, backlog
 
 def rate_limit_reason(size: int, earlier: int, period: float) -> str:
     """Derive the largest allowed `size` from the `earlier` one of `period` seconds ago."""
-    step = "doubled" if size == 2 * earlier else f"plus {size - earlier}"
-    return f"the rate limit is {size} ({plural(earlier, 'worker')} {period:g}s ago, {step})"
+    step = "twice" if size == 2 * earlier else f"{size - earlier} more than"
+    return f"the rate limit is {size} ({step} the {plural(earlier, 'worker')} of {period:g}s ago)"
 
 
 def budget_reason(budget: Fraction, time_left: Fraction, period: Fraction, low: int) -> str:
@@ -94,5 +94,5 @@ def budget_reason(budget: Fraction, time_left: Fraction, period: Fraction, low: 
         return f"the budget expired at the horizon, so the minimum of {low} applies"
     period = min(period, time_left)
     spare = _rounded(spare_budget(budget, time_left, low), 0, lambda seconds: seconds // period)
-    calculation = f"minimum {low} + {_decimal(spare)} spare worker-seconds ÷ {_decimal(period)}s, rounded down"
+    calculation = f"minimum {low} + {_decimal(spare)} spare worker-seconds ÷ {_decimal(period)}s"
     return f"the budget allows {affordable_size(budget, time_left, period, low)} ({calculation})"

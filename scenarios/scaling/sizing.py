@@ -108,9 +108,9 @@ class PoolSizer:
         self.is_capped = recommendation > limit
         if self.desired == before:
             return self._record_hold(recommendation, reason)
-        return self._record_change(
-            before, "; ".join([reason, *self._describe_limits(pool, clock, recommendation, limit)])
-        )
+        # The rule that was applied last comes first, because a narrow pane drops the later clauses.
+        clauses = [reason, *self._describe_limits(pool, clock, recommendation, limit)]
+        return self._record_change(before, "; ".join(reversed(clauses)))
 
     def _record_change(self, before: int, reason: str) -> notes.Scaled:
         is_up = self.desired > before
@@ -128,7 +128,7 @@ class PoolSizer:
         self.held_size = self.desired if is_held else -1
         if was_held or not is_held:
             return None
-        reason += f"; {self._describe_window(stabilised)}"
+        reason = f"{self._describe_window(stabilised)}; {reason}"
         return notes.Held(self.desired, recommendation, stabilised.made_at, reason)
 
     def _describe_limits(self, pool: PoolObservation, clock: int, recommendation: int, limit: int) -> Iterator[str]:

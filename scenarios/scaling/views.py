@@ -385,7 +385,7 @@ def _budget_note(sim: Simulation) -> tuple[str, Tone]:
     if sim.seconds >= params.horizon:
         return f"the budget expired at {params.horizon:g}s; raise horizon to extend it", "warn"
     left = max(0, params.budget - cluster.total_worker_time(sim) / SECOND)
-    return f"{left:,.0f} of {params.budget:,.0f} worker-seconds left, until {params.horizon:g}s", "plain"
+    return f"budget: {left:,.0f} of {params.budget:,.0f} worker-seconds left, until {params.horizon:g}s", "plain"
 
 
 def forecast_plot(sim: Simulation) -> Plot:

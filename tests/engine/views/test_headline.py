@@ -54,7 +54,7 @@ def test_a_fork_shows_the_length_of_each_branch() -> None:
 
 
 def test_queued_tasks_are_shown_with_the_starting_workers() -> None:
-    assert said("scaling", 9.0)[0].startswith("46 tasks queued; 3/5 workers ready, 2 starting; ")
+    assert said("scaling", 9.0)[0].startswith("4× load: 46 tasks queued; 3/5 workers ready, 2 starting; ")
 
 
 def test_a_partition_shows_the_informed_agents_on_each_side() -> None:
@@ -169,9 +169,9 @@ def test_an_old_violation_keeps_its_time_and_gives_way_to_a_later_fault_or_a_sta
 @pytest.mark.parametrize(
     ("until", "reason"),
     [
-        (9.1, "not scaling up: silent w-1 counts as idle (utilization 65%, target 70%)"),
+        (9.1, "not scaling up: silent w-1 counts as idle"),
         (11.1, "2/2 workers ready · next scaling decision in "),
-        (14.1, "2/3 workers ready, 1 starting; new w-4 counts as idle (utilization 67%, target 70%)"),
+        (14.1, "2/3 workers ready, 1 starting; new w-4 counts as idle"),
         (26.1, "7/8 workers ready, 1 starting; the pool is at its limit of 8 workers"),
     ],
 )

@@ -59,7 +59,7 @@ def test_a_utilization_at_the_target_is_a_reason_for_not_scaling_up() -> None:
 def test_an_expired_budget_is_not_blamed_for_being_too_small() -> None:
     with pytest.warns(UserWarning, match="the budget expires at horizon=3"):
         sim = backlog(1, policy="budget", horizon=3, budget=50, continuous=True)
-    assert views.timelines(sim).notes == (("47 of 50 worker-seconds left, until 3s", "plain"),)
+    assert views.timelines(sim).notes == (("budget: 47 of 50 worker-seconds left, until 3s", "plain"),)
     sim.run(until=5)
     assert status(sim).endswith("not scaling up: the budget expired at 3s (the horizon)")
 

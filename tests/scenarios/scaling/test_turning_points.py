@@ -78,7 +78,7 @@ def limited_size(text: str, size: int) -> Fraction | int:
     """Apply the limits that `text` names to the recommended `size`."""
     size = max([size, *numbers("# was recommended", text), *numbers("the minimum is #", text)])
     limits = [*numbers("the limit is #", text), *numbers("the minimum of # applies", text)]
-    limits += [max(2 * earlier, earlier + 4) for earlier in numbers(r"\(# workers? 5s ago", text)]
+    limits += [max(2 * earlier, earlier + 4) for earlier in numbers("the # workers? of 5s ago", text)]
     if found := numbers(r"minimum # \+ # spare worker-seconds ÷ #s", text):
         limits.append(found[0] + found[1] // found[2])
     return min([size, *limits])

@@ -188,7 +188,7 @@ def test_a_held_pool_names_the_recommendation_that_applies() -> None:
     assert "6 was recommended within the last 300s (stabilization window)" in held["why"]
     [scaled] = [note for note in sim.trace.notes if note.kind in ("grows", "shrinks")]
     assert scaled.data["before"] == 6
-    assert f"; {scaled.data['wanted']} was recommended within" in scaled.data["why"]
+    assert scaled.data["why"].startswith(f"{scaled.data['wanted']} was recommended within")
     assert scaled.data["why"] in event_text(sim)
     event = sim.trace.describe_note(scaled)
     assert any(scaled.data["why"] in sentence for sentence in narrate_event(sim, event)), "and so does why"
