@@ -53,6 +53,7 @@ class WorkerRecord(Struct):
     overdue_streak: int = 0  # consecutive tasks that were reclaimed as overdue
     stalled: bool = False  # whether it is behind the plan, and so gets nothing from the central queue
     is_removed_suspect: bool = False  # whether it was scaled down while suspected, and has been silent since
+    is_heard: bool = True  # false from a restart of the manager until the worker's next heartbeat or registration
 
     def load(self, now: int, slack: int) -> int:
         """Return the planned number of waiting and running tasks, or all unfinished ones if the worker is behind."""

@@ -35,6 +35,7 @@ CORRECTED = {
     "fd11aa0/recordings/scaling-branches.swarm": "scaling",
     "fd11aa0/recordings/scaling-faults.swarm": "scaling",
     "fd11aa0/recordings/scaling-plain.swarm": "scaling",
+    "71bdb66/recordings/scaling-faults.swarm": "scaling",
     "2338209/recordings/streams-faults.swarm": "streams",
     "b20f924f/recordings/membership-faults.swarm": "membership",
     "b20f924f/recordings/streams-faults.swarm": "streams",

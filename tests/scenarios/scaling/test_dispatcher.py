@@ -99,7 +99,7 @@ def test_a_restart_grants_new_leases_and_requeues_tasks_that_were_backing_off() 
     coordinator.reclaim_all_tasks(coordinator.records[1], "")
     coordinator.records[2].state = "suspected"
     coordinator = restarted(coordinator)
-    assert (coordinator.open[1].attempts, coordinator.records[2].state) == (2, "ready")
+    assert (coordinator.open[1].attempts, coordinator.records[2].state) == (2, "suspected")
     assert list(coordinator.leases.held) == [1, 2, 3]
 
 

@@ -34,3 +34,9 @@ def test_latency_on_unequal_workers_is_lower_than_with_least_loaded(seed: int) -
         for routing in ("predictive", "least-loaded")
     ]
     assert predictive < 0.9 * least_loaded
+
+
+@pytest.mark.parametrize(("mismatch", "workers"), [(1.0, [1, 2, 1]), (2.5, [1, 1, 2])])
+def test_a_worker_of_another_kind_gets_a_task_that_it_would_finish_first(mismatch: float, workers: list[int]) -> None:
+    coordinator = busy_coordinator(3, routing="predictive", workers=2, kinds=2, mismatch=mismatch)
+    assert [task.worker for task in coordinator.open.values()] == workers
