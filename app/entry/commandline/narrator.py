@@ -32,6 +32,7 @@ class Narrator:
         self._label = f"{label}: " if label else ""
         self._last_serial = 0  # The serial number of the last note printed.
         self._kind = ""
+        self._printed_time = 0
         self._repeats: dict[str, tuple[int, int]] = {}  # The count and last time of each text in this streak.
         self._failed_kinds: set[str] = set()  # Note kinds whose formatting raised an exception.
 
@@ -82,9 +83,10 @@ class Narrator:
             self._print(line.time, line.text)
 
     def _print_repeats(self) -> None:
-        for text, (times, last) in self._repeats.items():
+        """Print the counts in time order. If other lines have followed the last repeat, its count takes their time."""
+        for text, (times, last) in sorted(self._repeats.items(), key=lambda item: item[1][1]):
             if times > 1:
-                self._print(last, f"{text.removesuffix('.')} ({times:,} times).")
+                self._print(max(last, self._printed_time), f"{text.removesuffix('.')} ({times:,} times).")
         self._repeats.clear()
 
     def print_ending(self, reason: str) -> None:
@@ -105,4 +107,5 @@ class Narrator:
             self._print(self.sim.now, f"{line.lstrip('✓?! ').removesuffix('.')}.")
 
     def _print(self, moment: int, text: str) -> None:
+        self._printed_time = moment
         print_text(f"{brief_duration(moment)}  {self._label}{text}")

@@ -442,7 +442,7 @@ def _why_not_exercised(sim: Simulation, spec: InvariantSpec) -> str:
         return ""
     if spec.lists_facts:
         return "no restart with durable state"
-    if spec.name in checker.called:
-        return "the run gave it nothing to check"
     is_filtered = spec.only_if is not None or (spec.of_correct and sim.lifecycle.misbehaved)
-    return f"no {spec.on.replace('|', ' or ')} note {'met its condition' if is_filtered else 'occurred'}"
+    if is_filtered or spec.name in checker.called:
+        return "the run gave it nothing to check"
+    return f"no {spec.on.replace('|', ' or ')} note occurred"

@@ -10,6 +10,9 @@ from pathlib import Path
 import pytest
 
 from app.entry.commandline.cli import main
+from app.entry.commandline.narrator import Narrator
+from engine.base.duration import SECOND, parse_duration
+from tests.support.demos import recorded_demo
 from tests.support.paths import ROOT
 
 GOSSIP = ("gossip", "-p", "agents=8", "--seed", "7", "--narrate")
@@ -95,3 +98,14 @@ def test_a_metric_with_several_entries_lists_them(
 ) -> None:
     assert main(["run", "streams", "-p", f"partitions={partitions}", "--until", "2", "--narrate"]) == 0
     assert f"{ending}2s  No violation found.\n" in capsys.readouterr().out
+
+
+def test_the_counts_of_repeated_lines_keep_the_order_of_time(capsys):
+    [sim] = recorded_demo("pbft", 255404, "at 0.93s crash r1,r2\nat 4.54s restart r2")
+    narrator = Narrator(sim)
+    while sim.now < 5 * SECOND:
+        narrator.advance(10)
+    lines = capsys.readouterr().out.splitlines()
+    times = [parse_duration(line.split()[0]) for line in lines]
+    assert sum(line.endswith(" times).") for line in lines) > 1
+    assert times == sorted(times)

@@ -112,7 +112,7 @@ def test_a_checkpoint_restores_the_evidence():
     ("scenario", "reason"),
     [
         (Unchecked, "no safety or liveness invariant"),
-        (Filtered, "never: no stored note met its condition"),
+        (Filtered, "never: the run gave it nothing to check"),
         (WithoutHistory, "no operation"),
     ],
 )
