@@ -28,6 +28,11 @@ _MILLISECONDS_MIN_WIDTH = 50  # a narrower pane rounds times to 0.1 s
 _RESERVED_TIME_US = 99 * SECOND  # the time column fits this, so that sentences are not rewrapped at 10 s
 
 
+def mark_of(tone: Tone) -> str:
+    """Return the mark before a sentence with this tone, or a space."""
+    return _MARKS.get(tone, " ")
+
+
 class _Row(NamedTuple):
     time: str
     mark: str
@@ -215,7 +220,7 @@ class EventList(LineList):
         for sentence, wrapped in texts.items():
             line, is_newest = self._lines[sentence], sentence == last
             time = f"{format_seconds(line.time, self._decimals)}s"
-            mark = _MARKS.get(line.tone, " ")
+            mark = mark_of(line.tone)
             for offset, text in enumerate(wrapped):
                 rows.append(
                     _Row(
@@ -308,11 +313,11 @@ class EventsPane(Pane):
         """Posted when the user selects another sentence."""
 
     class Opened(Message):
-        """Posted on Enter or a double click on the sentence about event `index`."""
+        """Posted on Enter or a double click on the sentence `line`."""
 
-        def __init__(self, index: int) -> None:
+        def __init__(self, line: NarrationLine) -> None:
             super().__init__()
-            self.index = index
+            self.line = line
 
     PANE_TITLE: ClassVar[str] = "Events"
 
@@ -384,6 +389,11 @@ class EventsPane(Pane):
         self.view_name = event.view
 
     @property
+    def selected_line(self) -> NarrationLine | None:
+        """The selected sentence, or None."""
+        return self._list.selected_line
+
+    @property
     def selected_event(self) -> int:
         """The event index of the selected sentence, or 0."""
         return 0 if self._list.selected_line is None else abs(self._list.selected_line.index)
@@ -414,4 +424,7 @@ class EventsPane(Pane):
     def on_line_list_activated(self, event: LineList.Activated) -> None:
         """Report the event or the finding to open."""
         event.stop()
-        self.post_message(self.Opened(self.current_event) if self.view_name == EVENTS_VIEW else self.FindingSelected())
+        if self.view_name == FINDINGS_VIEW:
+            self.post_message(self.FindingSelected())
+        elif self.selected_line is not None:
+            self.post_message(self.Opened(self.selected_line))

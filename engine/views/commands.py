@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
 from itertools import takewhile
 from typing import TYPE_CHECKING
-
-from msgspec.structs import replace
 
 from engine.base.commands import vocabulary as c
 from engine.base.commands.reference import BUILTIN
@@ -16,7 +13,7 @@ from engine.declarations.theory import verb_of
 from engine.runtime.observers.active_faults import asks_for_fault, link_setting
 from engine.runtime.observers.meters import UserCommand
 from engine.runtime.trace.trace import Noted
-from engine.views.events import event_line
+from engine.views.events import lines_of_event
 from engine.views.headline import COMMANDED, DISPLAY_TIME_S, note_texts
 
 if TYPE_CHECKING:
@@ -88,13 +85,7 @@ def _is_answered_elsewhere(sim: Simulation, command: c.Command) -> bool:
 
 def _described_notes(sim: Simulation, given: UserCommand) -> list[tuple[Noted, NarrationLine]]:
     """Return the notes of the event of `given` with their lines, except for routine lines."""
-    notes, described = sim.trace.notes, []
-    for position in range(bisect_left(notes, given.index, key=lambda note: note.index), len(notes)):
-        if (note := notes[position]).index > given.index:
-            break
-        if (line := event_line(sim, sim.trace.describe_note(note))) and line.tone != "dim":
-            described.append((note, replace(line, index=note.index)))
-    return described
+    return [(note, line) for note, line in lines_of_event(sim, given.index) if line.tone != "dim"]
 
 
 def _echo(sim: Simulation, given: UserCommand) -> NarrationLine:

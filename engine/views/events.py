@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections import OrderedDict
 from collections.abc import Hashable, Iterable, Mapping
 from heapq import merge
@@ -18,7 +19,8 @@ from engine.base.viewdata.panes import KeyEvent, NarrationLine
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
-from engine.runtime.trace.trace import Trace, TraceEvent
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.trace.trace import Noted, Trace, TraceEvent
 from engine.views.behaviours import describe_first_action, describe_start
 
 if TYPE_CHECKING:
@@ -117,6 +119,17 @@ def event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | None:
     return scenario_event_line(sim, event) or _engine_event_line(sim, event)
 
 
+def lines_of_event(sim: Simulation, index: int) -> list[tuple[Noted, NarrationLine]]:
+    """Return the notes of the event `index` that have a line, each with that line."""
+    notes, described = sim.trace.notes, []
+    for position in range(bisect_left(notes, index, key=attrgetter("index")), len(notes)):
+        if (note := notes[position]).index > index:
+            break
+        if line := event_line(sim, sim.trace.describe_note(note)):
+            described.append((note, replace(line, index=index)))
+    return described
+
+
 def scenario_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | None:
     """Return the scenario's line for `event`, or None.
 
@@ -169,7 +182,9 @@ def _engine_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | No
         case "partition":
             text = f"Network partitioned: {detail}."
         case "heal":
-            text, tone = "Partition healed.", "good"
+            spans = sim.fault_log.spans.between(event.time, event.time, FaultKind.PARTITION)
+            healed = sum([span.end is not None and span.end.event == event.index for span in spans])
+            text, tone = f"{healed:,} partitions healed." if healed > 1 else "Partition healed.", "good"
             if remaining := data.get("remaining"):
                 text = f"Healed only {detail}; {plural(remaining, 'partition')} left."
         case "link":

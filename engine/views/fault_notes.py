@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
+from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 
-from engine.base.duration import NEVER
+from engine.base.duration import NEVER, brief_duration
 from engine.base.plural import abbreviate_list
 from engine.base.viewdata.panes import NarrationLine
 from engine.runtime.events import NOBODY
-from engine.runtime.observers.fault_kinds import AGENT_KINDS
+from engine.runtime.observers.fault_kinds import AGENT_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.views.memoize import memoize
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
+
+MAX_EARLIER_FAULTS = 2
 
 
 class FaultIndex(NamedTuple):
@@ -71,11 +74,53 @@ def fault_index(sim: Simulation) -> FaultIndex:
 def start_line(sim: Simulation, spans: Sequence[FaultSpan]) -> NarrationLine:
     """Return a line of Events for the active `spans` of one event, whose own lines are too old or too many."""
     first = spans[0]
-    text = str(first.start.command or first.noun)
-    if first.kind in AGENT_KINDS:
-        names = [sim.names[span.target] for span in spans if span.kind is first.kind]
-        text = f"{abbreviate_list(names)} {first.traits.adjective}"
-    return NarrationLine(first.start.time, f"Fault: {text}.", first.traits.tone, first.start.event, role="fault")
+    text = f"Fault: {_describe_fault(sim, spans)}."
+    return NarrationLine(first.start.time, text, first.traits.tone, first.start.event, role="fault")
+
+
+def _describe_fault(sim: Simulation, spans: Sequence[FaultSpan]) -> str:
+    """Name the fault of the `spans`, which one event has started."""
+    first = spans[0]
+    if first.kind is FaultKind.PARTITION:
+        return f"partition {first.target.describe(sim.name_of)}"
+    if first.kind not in AGENT_KINDS:
+        return str(first.start.command or first.noun)
+    names = [sim.names[span.target] for span in spans if span.kind is first.kind]
+    modes = dict.fromkeys([span.value for span in spans if span.kind is FaultKind.BYZANTINE])
+    return f"{abbreviate_list(names)} {first.traits.adjective}" + (f" ({', '.join(modes)})" if modes else "")
+
+
+def describe_active_faults(sim: Simulation, event: int, time: int) -> list[str]:
+    """Return a sentence for each fault that was active just after `event`, at `time` (µs).
+
+    No sentence says that a fault was a cause. Only a replay without it can show that.
+    """
+    faults: dict[Hashable, list[FaultSpan]] = {}
+    for span in sim.fault_log.spans.between(time, time):
+        if span.start.event <= event and not _has_ended_by(span, event, time):
+            faults.setdefault((span.start.event, span.kind), []).append(span)
+    return [
+        f"Active fault: {_describe_fault(sim, spans)}, since t={brief_duration(spans[0].start.time)}."
+        for spans in faults.values()
+    ]
+
+
+def describe_faults_at(sim: Simulation, event: int, time: int) -> list[str]:
+    """Return the sentences of `describe_active_faults`, and then one for each of the last faults that had ended."""
+    ended: dict[Hashable, list[FaultSpan]] = {}
+    for span in sorted(sim.fault_log.spans.between(0, time), key=attrgetter("end_time")):
+        if _has_ended_by(span, event, time):
+            ended.setdefault((span.start.event, span.kind, span.end_time), []).append(span)
+    sentences = describe_active_faults(sim, event, time) or ["No injected fault was active."]
+    for spans in list(ended.values())[-MAX_EARLIER_FAULTS:]:
+        start, end = brief_duration(spans[0].start.time), brief_duration(spans[0].end_time)
+        period = f"at t={start}" if start == end else f"from t={start} to t={end}"
+        sentences.append(f"Earlier fault: {_describe_fault(sim, spans)}, {period}.")
+    return sentences
+
+
+def _has_ended_by(span: FaultSpan, event: int, time: int) -> bool:
+    return span.end is not None and span.end.event <= event and span.end.time <= time
 
 
 def expiry_line(span: FaultSpan) -> NarrationLine:

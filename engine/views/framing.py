@@ -384,6 +384,11 @@ class Framer:
         self._update_event_lines()
         return self._event_lines.lines()
 
+    def story_since(self, event: int) -> list[NarrationLine]:
+        """Return the lines of Events that tell the story of the faults from the index `event` on."""
+        self._update_event_lines()
+        return self._story.lines_since(event)
+
     def _event_lines_with_roles(self) -> tuple[NarrationLine, ...]:
         """Return the lines with their roles in the latest fault. A tutorial quotes the newest lines, and gets none."""
         self._update_event_lines()

@@ -1,17 +1,18 @@
 """Finds the lines of Events that tell the story of the latest fault: the fault, its detection and the recovery.
 
 The record of faults decides which lines report a fault or a repair. The other roles follow from a line's tone, from
-whether it is a key event or names a faulty agent, and from how often the run reports the same thing anyway. Roles only
-decide which lines a full pane keeps in view.
+whether it is a key event or names a faulty agent, and from how often the run reports the same thing anyway. Roles
+decide which lines a full pane keeps in view, and which ones explain the status line.
 """
 
 from __future__ import annotations
 
 import re
 from bisect import bisect_left
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Hashable, Mapping, Sequence
 from heapq import merge
+from itertools import pairwise
 from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -30,6 +31,7 @@ if TYPE_CHECKING:
 
 ROUTINE_COUNT = 4  # a topic with this many lines is routine
 MAX_STEPS = 200  # that are kept of one story
+LATEST_WARNINGS = 2  # that end a story
 _FAILURE_KINDS = frozenset({"broken", "failed", "standstill"})
 _ALARMING_TONES = ("warn", "bad")
 _RECOVERY_TONES = ("good", "accent")
@@ -60,6 +62,16 @@ class _Step(NamedTuple):
         return self.faults, self.is_key_event, self.topic.names_faulty_agent
 
 
+def _subject_of(note: Noted) -> Hashable:
+    """Return a value that the outcomes of one decision share, such as a scale-up and a scale-down.
+
+    Their classes inherit all fields from the same base class.
+    """
+    kind = type(note.data)
+    fields = getattr(kind, "__struct_fields__", None)
+    return kind.__base__ if fields and fields == getattr(kind.__base__, "__struct_fields__", None) else note.kind
+
+
 class Story:
     """The roles of the lines since the latest fault period of `sim` began. Add each line, oldest first."""
 
@@ -72,6 +84,8 @@ class Story:
         self._without_fault: Counter[_Topic] = Counter()  # the lines outside all periods
         self._since_fault: Counter[_Topic] = Counter()
         self._since_change: set[_Topic] = set()  # since the latest fault or repair
+        self._subjects: dict[str, Hashable] = {}  # by the kind of note
+        self._earlier: deque[NarrationLine] = deque(maxlen=MAX_STEPS)  # the stories of the previous periods
 
     def add(self, key: Hashable, line: NarrationLine, note: Noted | None, *, is_commanded: bool) -> None:
         """Add `line`, which Events lists under `key`. It describes `note`, or else repeats a command."""
@@ -106,6 +120,7 @@ class Story:
         """Start another story. It keeps the failures, and the faults that outlast the previous one."""
         log = self._sim.fault_log
         period = log.periods[number - 1]
+        self._earlier.extend([line for line in self._outline() if line.index <= period.events])
         spans = log.spans.between(period.start.time, period.start.time)
         lasting = {span.number for span in spans if span.end is None or span.end.event > period.events}
         self._steps = {
@@ -133,6 +148,7 @@ class Story:
             return
         topic = _Topic(note.kind, line.tone, self._names_faulty_agent(line))
         self._since_fault[topic] += 1
+        self._subjects[note.kind] = _subject_of(note)
         self._latest.pop(topic, None)
         self._latest[topic] = key, line
         if topic not in self._since_change:
@@ -173,6 +189,19 @@ class Story:
         newer = [replace(line, role=roles[key]) if key in roles else line for key, line in lines.items()]
         return tuple(merge(sorted(older, key=attrgetter("time")), newer, key=attrgetter("time")))
 
+    def lines_since(self, event: int) -> list[NarrationLine]:
+        """Return the faults, the repairs and the responses to them, from the index `event` on, oldest first."""
+        lines = {(line.index, line.text): line for line in (*self._earlier, *self._outline()) if line.index >= event}
+        return sorted(lines.values(), key=attrgetter("time", "index"))
+
+    def _outline(self) -> list[NarrationLine]:
+        """Return the latest warnings, the line after each repair, and the lines with a role that have a colour."""
+        steps = [step for step in self._steps.values() if (step.role, step.line.tone) != ("notable", "plain")]
+        responses = [step.line for before, step in pairwise(steps) if (before.role, step.role) == ("repair", "notable")]
+        warnings = [line for _, line in self._latest.values() if line.tone in _ALARMING_TONES]
+        marked = [line for line in self.with_roles({}) if (line.role, line.tone) != ("notable", "plain")]
+        return [*responses, *warnings[-LATEST_WARNINGS:], *marked] if steps else []
+
     def _unlisted_faults(self, roles: Mapping[Hashable, StoryRole]) -> dict[int, list[FaultSpan]]:
         """Return the active faults of each event that has lost its line, or the line of one of its agents."""
         listed = Counter([step.line.index for key, step in self._steps.items() if step.spans and roles[key] != "ended"])
@@ -194,8 +223,6 @@ class Story:
         roles: dict[Hashable, StoryRole] = {
             key: "ended" if step.spans and self._has_ended(step) else step.role for key, step in steps.items()
         }
-        if news := [key for topic, (key, _) in self._latest.items() if not self._is_routine(topic)]:
-            roles.setdefault(news[-1], "notable")
         if alarms := [key for key, step in consequences.items() if step.line.tone in _ALARMING_TONES]:
             first = max(alarms, key=lambda key: (key not in routine, steps[key].relevance))
             roles[first] = "detection"
@@ -203,7 +230,19 @@ class Story:
         if responses := [key for key in responses if key not in routine]:
             last = max(reversed(responses), key=lambda key: steps[key].relevance)
             roles[last] = "recovery"
-        return {key: role for key, role in roles.items() if role != "notable" or key not in routine}
+        roles = {key: role for key, role in roles.items() if role != "notable" or key not in routine}
+        if news := [topic for topic in self._latest if not self._is_routine(topic)]:
+            roles.setdefault(self._latest_decision(news[-1]), "notable")
+        return roles
+
+    def _latest_decision(self, topic: _Topic) -> Hashable:
+        """Return the key of the newest line on `topic`, or of a later line that reverses it."""
+        subject = self._subjects[topic.kind]
+        return next(
+            key
+            for other, (key, _) in reversed(self._latest.items())
+            if other == topic or (other.kind != topic.kind and self._subjects[other.kind] == subject)
+        )
 
     def _is_routine(self, topic: _Topic) -> bool:
         """Return whether the run often reports `topic` without a fault, or often without a warning."""

@@ -211,6 +211,10 @@ class RunsFramer(Framer):
         """Return the rows of the Metrics pane."""
         raise NotImplementedError
 
+    def story_since(self, event: int) -> list[NarrationLine]:
+        """Return the story of the faults of the selected run."""
+        return self._selected_framer.story_since(event)
+
     def event_lines_by_run(self) -> tuple[tuple[NarrationLine, ...], ...]:
         """Return the event lines of each run."""
         return tuple([framer.event_lines() for framer in self.framers])

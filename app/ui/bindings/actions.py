@@ -322,7 +322,7 @@ LIVE: tuple[Action, ...] = (
         "W",
         "explain_status_line",
         "Explain",
-        "Explain the violation or event in the status line",
+        "Explain the status line: why it happened",
         NAVIGATION,
         30,
     ),

@@ -81,3 +81,27 @@ def test_lines_have_no_roles_before_a_fault_or_in_a_tutorial():
     assert story(lines_at(framer, 1))
     framer.has_tutorial = True
     assert not story(lines_at(framer, 1))
+
+
+@pytest.mark.integration
+def test_a_decision_does_not_stay_in_view_after_a_later_one_has_reversed_it():
+    script = (
+        "at 8.89s freeze w-1\nat 11.47s partition w-1,w-2 | *\nat 14.14s thaw w-1\n"
+        "at 15.84s byzantine w-3 duplicator\nat 23.87s crash w-2"
+    )
+    decisions = [line for line in lines_at(framer_of("scaling", script, 12229), 54.8) if " scales " in line.text]
+    assert "scales up" in decisions[-1].text
+    assert decisions[-1].role and not [line for line in decisions if "scales down" in line.text][-1].role
+
+
+def test_the_story_since_an_earlier_fault_includes_the_later_ones():
+    framer = framer_of("raft", "at 1s crash s1\nat 1.2s restart s1\nat 1.5s freeze s3")
+    framer.sim.run(until=1.7)
+    changes = [line for line in framer.story_since(1) if line.role in ("fault", "ended", "repair")]
+    assert [line.time for line in changes] == [1_000_000, 1_200_000, 1_500_000]
+    assert framer.story_since(changes[-1].index)[0] == changes[-1]
+
+
+def test_the_repair_counts_the_partitions_that_it_heals():
+    framer = framer_of("raft", "at 0.1s partition s1 | *\nat 0.2s partition s2 | *\nat 0.3s heal")
+    assert story(lines_at(framer, 0.3))["repair"] == "2 partitions healed."

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
+from itertools import chain
 
+from app.runs.control_run.controls import ControlRuns
 from app.runs.rewinding.explainer import Explainer
+from app.ui.screens.live.fault_story import latest_story, story_dialog
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.inspector import InspectScreen
 from app.ui.screens.live.layout_presets import MAIN_VIEW, MESSAGES
@@ -15,9 +18,11 @@ from app.ui.screens.live.playback import PlaybackController
 from app.ui.screens.live.selection import SelectedItem, SelectionController, TraceTarget
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.violation import ViolationScreen
-from app.ui.screens.live.why import WhyScreen
+from app.ui.screens.live.why import WhyScreen, narrate_event
+from engine.base.tone import Tone
+from engine.base.viewdata.countdown_text import has_bar
 from engine.base.viewdata.main_view import Words
-from engine.base.viewdata.panes import Headline, MessageDetails
+from engine.base.viewdata.panes import Headline, MessageDetails, NarrationLine
 from engine.declarations.authoring.validation import describe_scenario_error
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import CAUSE
@@ -28,6 +33,8 @@ from engine.views.causes import events_of
 from engine.views.headline import BROKEN
 from widgets.inspector.message_details import item_lines, page_lines
 from widgets.kit.text import Line, format_count
+
+RECENT_LINES = 8
 
 
 class CauseController:
@@ -50,6 +57,13 @@ class CauseController:
         self._panes = panes
         self._selection = selection
         self._playback = playback
+
+    def explain_selection(self) -> None:
+        """Trace the selection. A sentence of Events opens the dialog at once, because only that names the faults."""
+        if line := self._panes.events.selected_line:
+            self.explain_line(line)
+        else:
+            self.trace_selection()
 
     def trace_selection(self) -> None:
         """Number the causes of the selection in the panes. If they are numbered already, list them in the dialog."""
@@ -140,8 +154,20 @@ class CauseController:
         self._list_traced_causes(target)
         self._run.framer.forget_causes()
 
-    def explain_status_line(self, headline: Headline) -> None:
-        """Explain the violation or the stall that the status line reports, or list the causes of its event."""
+    def explain_line(self, line: NarrationLine) -> None:
+        """List the causes of a `line` of Events, or the story of the faults that it sums up."""
+        subject = line.text.removesuffix(".")
+        story = [one for one in self._run.framer.story_since(line.index) if one.time <= line.time]
+        if line.is_summary and story:
+            self._show_story(story, subject)
+        else:
+            self.explain(line.index, subject)
+
+    def explain_status_line(self, headline: Headline, controls: ControlRuns | None) -> None:
+        """Explain the violation, the stall or the event that the status line reports.
+
+        If it reports none of these, list what has happened since the latest fault, or explain the latest key event.
+        """
         run = self._run
         symptom = None
         if headline.index and headline.invariant:
@@ -150,12 +176,34 @@ class CauseController:
             symptom = symptom_at(run.sim, headline.index)
         if symptom is None and headline.rank == BROKEN:
             symptom = symptom_of(run.sim, run.session.found)
+        subject = next((text for text in headline.texts if not has_bar(text)), headline.texts[-1]).removesuffix(".")
         if symptom is not None:
             self._explain_violation(symptom)
         elif headline.index:
-            self.explain(headline.index, headline.texts[-1])
+            self.explain(headline.index, subject)
+        elif story := latest_story(run, headline, controls):
+            self._show_story(story.lines, subject, story.context)
+        elif latest := self._latest_key_event(headline.tone):
+            self.explain(latest, f"{subject}. The latest key event is below.")
         else:
-            self._host.inform("The status line refers to no single event. Press w to trace the selection.")
+            self._host.inform("Nothing has happened yet.")
+
+    def _latest_key_event(self, tone: Tone) -> int:
+        """Return the index of the latest key event, or else of the latest note or event.
+
+        A recent line of Events with the status line's `tone` comes first: a warning is about the fork, not the block
+        that followed it.
+        """
+        run, sim = self._run, self._run.sim
+        lines = (
+            line.index for line in reversed(run.framer.event_lines()[-RECENT_LINES:]) if line.tone == tone != "dim"
+        )
+        marks = (mark.index for mark in reversed(run.history.branch.key_events) if mark.index <= sim.events)
+        notes = (note.index for note in reversed(sim.trace.notes))
+        return next(filter(None, chain(lines, marks, notes)), sim.events)
+
+    def _show_story(self, lines: Sequence[NarrationLine], subject: str, context: Sequence[str] = ()) -> None:
+        self._host.app.push_screen(story_dialog(self._run.history, lines, subject, context), self._go_to_chosen_event)
 
     def _explain_violation(self, symptom: Symptom) -> None:
         export = self._host.export_trace if self.CAN_EXPORT else None
@@ -216,7 +264,7 @@ class CauseController:
             )
             return
         self._panes.messages.sequence.causal_path = [event.index for event in events]
-        description = description or f"event {format_count(index)}"
+        description = description or ". ".join(narrate_event(run.sim, events[-1])) or f"event {format_count(index)}"
         dialog = WhyScreen(run.sim, events, run.find_event, description, self._host.export_trace)
         self._host.app.push_screen(dialog, self._go_to_chosen_event)
 

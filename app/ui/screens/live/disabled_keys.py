@@ -14,13 +14,12 @@ def unavailable_actions(
     has_tutorial: bool,
     can_undo: bool,
     has_suggestions: bool,
-    has_status_event: bool,
     has_control: bool,
     has_scenario_file: bool,
 ) -> frozenset[str]:
     """Return the ids of the actions that would have no effect on `runs`.
 
-    `is_agent_down` refers to the selected agent, and `has_status_event` is whether the status line reports an event.
+    `is_agent_down` refers to the selected agent.
     """
     history = runs.histories[0]
     sims = [history.sim for history in runs.histories]
@@ -35,8 +34,7 @@ def unavailable_actions(
         "end": not history.is_behind,
         "broken": not any(sim.invariant_checker.broken for sim in sims),
         "reload": not has_scenario_file,
-        "cause": not has_status_event,
-        **dict.fromkeys(("back", "start", "landmark-before"), not history.sim.events),
+        **dict.fromkeys(("back", "start", "landmark-before", "cause"), not history.sim.events),
         UNDO_ID: not has_tutorial and not can_undo,
         **dict.fromkeys(("tour.on", "tour.leave"), not has_tutorial),
     }

@@ -201,7 +201,6 @@ class LiveScreen(SizedScreen):
             has_tutorial=self.tutorial is not None,
             can_undo=bool(self.driver.undo_log),
             has_suggestions=self.suggestions.is_enabled,
-            has_status_event=self.renderer.headline.index > 0,
             has_control=bool(self.control.fault),
             has_scenario_file=is_file_name(self.session.scenario),
         )
@@ -631,10 +630,10 @@ class LiveScreen(SizedScreen):
     # Causes
 
     def action_why(self) -> None:
-        self.causes.trace_selection()
+        self.causes.explain_selection()
 
     def action_explain_status_line(self) -> None:
-        self.causes.explain_status_line(self.renderer.headline)
+        self.causes.explain_status_line(self.renderer.headline, self.control.controls)
 
     def action_inspect(self) -> None:
         """Open the selected call, or explain any other selection."""
@@ -658,7 +657,7 @@ class LiveScreen(SizedScreen):
 
     @on(EventsPane.Opened)
     def _explain_event(self, event: EventsPane.Opened) -> None:
-        self.causes.explain(event.index)
+        self.causes.explain_line(event.line)
 
     # Filters
 

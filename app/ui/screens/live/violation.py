@@ -14,7 +14,8 @@ from textual.widgets import Static
 
 from app.runs.rewinding.explainer import Explainer
 from app.ui.screens.dialog_keys import DialogKeys
-from app.ui.screens.live.why import EventListScreen
+from app.ui.screens.live.cause_list import event_step
+from app.ui.screens.live.why import PADDING_CELLS, EventListScreen
 from engine.base.duration import seconds
 from engine.tools.explanation.builder import ExplainedEvent, ViolationReport
 from engine.tools.explanation.plain_text import event_lines
@@ -24,7 +25,6 @@ SLICE_S = 0.03  # of replaying, between two checks for keys
 PAUSE_S = 0.001
 MAX_DETAIL_ROWS = 4
 FIXED_ROWS = 3  # the border and the title
-PADDING_CELLS = 4  # with the border
 
 
 class ViolationScreen(EventListScreen):
@@ -87,7 +87,11 @@ class ViolationScreen(EventListScreen):
         current = min(relevant, default=0) if is_new else self._events[self._causes.position].index
         self._events = [step.event for step in steps]
         position = next((at for at, event in enumerate(self._events) if event.index >= current), 0)
-        self._show_events([step.text for step in steps], position, relevant if len(relevant) < len(steps) else set())
+        self._show_events(
+            [event_step(step.event, step.text) for step in steps],
+            position,
+            relevant if len(relevant) < len(steps) else set(),
+        )
         if is_new:  # the events before it are mostly routine
             self.call_after_refresh(lambda: self._causes.scroll_rows(self._causes.cursor or 0))
 

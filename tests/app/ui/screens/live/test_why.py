@@ -11,8 +11,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from textual.pilot import Pilot
 
+from app.ui.screens.live.cause_list import CauseList
 from app.ui.screens.live.playback import PlaybackController
-from app.ui.screens.live.why import CauseList, WhyScreen
+from app.ui.screens.live.why import WhyScreen
 from engine.base.duration import NEVER, SECOND
 from engine.base.viewdata.panes import NarrationLine, SequenceArrow
 from engine.runtime.events import IN_FLIGHT
@@ -164,7 +165,7 @@ async def test_the_cursor_of_events_moves_by_whole_entries() -> None:
         pane.show((*LONG[1:], NarrationLine(20 * S, "one more", index=200)))
         assert pane.current_event == 180
         await pilot.press("enter")
-        assert [event.index for event in posted(app, EventsPane.Opened)] == [180]
+        assert [event.line.index for event in posted(app, EventsPane.Opened)] == [180]
         await pilot.press("down", "down")
         assert pane.current_event == 200
         pane.show((*LONG[1:], NarrationLine(20 * S, "one more", index=200), NarrationLine(21 * S, "the end")))

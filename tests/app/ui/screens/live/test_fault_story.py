@@ -1,0 +1,106 @@
+"""`W` and `w` name the faults behind the status line and behind a sentence of Events."""
+
+from contextlib import asynccontextmanager
+
+import pytest
+
+from app.ui.screens.live.cause_list import CauseList
+from app.ui.screens.live.why import StoryScreen, WhyScreen
+from engine.base.duration import NEVER, SECOND
+from scenarios.launch import read_script
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
+from tests.support.app import NARROW, WIDE, open_live_screen, press, screen_text, settle, toasts, until, within
+
+pytestmark = pytest.mark.integration
+
+HEALED_PARTITION = "at 28.002s partition miner-[1-4] | *; at 89.871s heal"
+
+
+@asynccontextmanager
+async def demo_at(name, seed, script, seconds, size=WIDE):
+    kind = find(name)
+    commands = tuple(read_script(script.replace("; ", "\n"), kind))
+    params = with_preset(kind, DEMO, {})
+    async with open_live_screen(params, scenario=name, seed=seed, script=commands, size=size) as (screen, pilot):
+        screen.driver.history.advance(round(seconds * SECOND), NEVER)
+        screen.control.finish()
+        screen.draw(everything=True)
+        await settle(pilot)
+        yield screen, pilot
+
+
+def dialog_text(pilot):
+    """Return the visible text of the dialog as one line."""
+    rows = within(pilot.app.screen.query_one("#why-box"), screen_text(pilot.app).splitlines())
+    return " ".join(" ".join(row.strip("│▐ ") for row in rows).split())
+
+
+async def explain_sentence(screen, pilot, is_wanted):
+    await press(pilot, "5", "up")
+    for _ in range(100):
+        if is_wanted(line := screen.panes.events.selected_line):
+            await press(pilot, "w")
+            return line
+        screen.focused.action_cursor_up()
+    raise AssertionError("Events has no such sentence")
+
+
+async def test_the_story_has_the_fault_its_detection_and_the_recovery():
+    async with demo_at("pbft", 1, "at 3s crash r0", 8, NARROW) as (screen, pilot):
+        await press(pilot, "W")
+        text = dialog_text(pilot)
+        parts = ["Active fault: r0 crashed, since t=3s", "3.000s", "timed out waiting for r0", "View 1 started"]
+        assert [text.index(part) for part in parts] == sorted(map(text.index, parts))
+        await press(pilot, "enter")
+        await until(pilot, lambda: screen.sim.now == 3 * SECOND)
+
+
+async def test_the_story_says_which_faults_cost_the_quorum():
+    script = "at 0.93s crash r1; at 0.93s crash r2; at 4.54s restart r2; at 8.77s crash r2; at 10.77s restart r2"
+    async with demo_at("pbft", 255404, script, 12.94) as (_, pilot):
+        await press(pilot, "W")
+        steps = pilot.app.screen.query_one(CauseList).steps
+        losses = [(step.time, step.text[:10]) for step in steps if "2 of 4 replicas up, 3 needed" in step.detail]
+        assert losses == [(930_000, "r2 crashed"), (8_770_000, "r2 crashed")]
+        assert dialog_text(pilot).count("r2 restarted") == 2
+
+
+async def test_a_fork_long_after_the_recovery_is_not_part_of_the_story():
+    async with demo_at("pow", 169290, HEALED_PARTITION, 600) as (_, pilot):
+        await press(pilot, "W")
+        assert isinstance(pilot.app.screen, WhyScreen)
+        assert pilot.app.screen.events[-1].time > 570 * SECOND
+        assert "No injected fault was active" in dialog_text(pilot) and "competing with" in dialog_text(pilot)
+
+
+async def test_the_summary_of_a_fault_opens_its_story():
+    async with demo_at("pbft", 1, "at 1s partition r0,r1 | *; at 2s heal", 9) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: line.is_summary)
+        assert isinstance(pilot.app.screen, StoryScreen)
+        assert "Network partitioned" in dialog_text(pilot) and "Partition healed" in dialog_text(pilot)
+
+
+async def test_a_sentence_is_the_title_and_only_the_faults_of_its_time_follow():
+    script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 14.8s loss 5%"
+    async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
+        line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text)
+        faults = "Active fault: w-1 crashed, since t=8s. Earlier fault: w-2 frozen, from t=2s to t=2.5s."
+        assert f"Why: {line.text.removesuffix('.')} {faults} ─" in dialog_text(pilot)
+
+
+async def test_each_step_of_a_chain_has_its_sentence():
+    async with demo_at("pbft", 1, "at 3s crash r0", 5.2) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: "View 1 started" in line.text)
+        await press(pilot, "w")
+        *earlier, last = pilot.app.screen.query_one(CauseList).steps
+        assert any("timed out" in step.text for step in earlier) and "View 1 started" in last.text
+
+
+async def test_the_status_line_has_an_answer_once_something_has_happened():
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "W")
+        assert toasts(pilot.app) == ["Nothing has happened yet."]
+    async with demo_at("gossip", 1, "", 1) as (screen, pilot):
+        await press(pilot, "W")
+        assert f"latest receiver: {pilot.app.screen.events[-1].agent}" in screen.renderer.headline.texts[0]
