@@ -16,6 +16,8 @@ from engine.base.viewdata.main_view import Words
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.views.memoize import memoize
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -26,18 +28,24 @@ STOP_KINDS = (*DOWN_KINDS, FaultKind.FREEZE)
 
 
 class StoppedState(NamedTuple):
-    """The word that replaces the state of a stopped agent (`crashed`, `failed` or `frozen`), and its tone."""
+    """The word that replaces the state of a stopped agent, and its tone."""
 
     text: str
     tone: Tone
 
 
 def stopped_state(sim: Simulation, agent: int) -> StoppedState | None:
-    """Return the state to show for `agent`, or None if it is running."""
+    """Return `crashed`, `failed` or `frozen` as the state of `agent`, or None if it is running."""
     if sim.lifecycle.is_up(agent):
         return None
     health = sim.health(agent)
     return StoppedState(str(health), "warn" if health == Health.FROZEN else "bad")
+
+
+def stopped_label(sim: Simulation, agent: int) -> StoppedState | None:
+    """Return `down` or `frozen`, for a narrow label or a sentence such as `w-1 is down`. Return None if it runs."""
+    state = stopped_state(sim, agent)
+    return state._replace(text="down") if state and sim.lifecycle.is_down(agent) else state
 
 
 def running(sim: Simulation, kind: type[A]) -> list[A]:
@@ -48,11 +56,33 @@ def running(sim: Simulation, kind: type[A]) -> list[A]:
 def running_until(sim: Simulation, agent: int) -> int:
     """Return the time (µs) at which `agent` stopped, or the current time if it is running."""
     time = sim.now
-    if not sim.lifecycle.is_up(agent):
-        for span in reversed(sim.fault_log.spans.between(0, sim.now, *STOP_KINDS)):
-            if span.target == agent and span.end_time >= time:  # a crash can follow a freeze
-                time = span.start.time
+    for span in () if sim.lifecycle.is_up(agent) else reversed(_stops(sim).get(agent, [])):
+        if span.end_time >= time:  # a crash can follow a freeze
+            time = span.start.time
     return time
+
+
+def running_periods(sim: Simulation, agent: int, start: int, end: int) -> list[tuple[int, int]]:
+    """Return the parts of the period from `start` to `end` (µs) in which `agent` was not stopped.
+
+    An agent that is stopped now counts as stopped in the future too.
+    """
+    periods = []
+    for span in _stops(sim).get(agent, ()):
+        if span.start.time < end and span.end_time > start:
+            if start < span.start.time:
+                periods.append((start, span.start.time))
+            start = span.end_time
+    return [*periods, (start, end)] if start <= end else periods
+
+
+@memoize(lambda sim: (sim.restores, sim.fault_log.spans.changes))
+def _stops(sim: Simulation) -> dict[int, list[FaultSpan]]:
+    """Return the recorded crashes, failures and freezes of each agent, oldest first."""
+    stops: dict[int, list[FaultSpan]] = {}
+    for span in sim.fault_log.spans.between(0, sim.now, *STOP_KINDS):
+        stops.setdefault(span.target, []).append(span)
+    return stops
 
 
 def without_activity(sim: Simulation, row: AgentRow) -> AgentRow:

@@ -14,6 +14,7 @@ from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
 from scenarios.blackboard.cluster import board_of, controller_of
 from scenarios.blackboard.controller import Controller
 from scenarios.blackboard.entries import FILLS_CELL, Entry, Kind, hypothesis_name, with_dependents
@@ -78,23 +79,31 @@ def _contradiction(sim: Simulation) -> tuple[int, ...]:
     return grid_of(board_of(sim).contents.entries).contradiction if sim.params.problem == "sudoku" else ()
 
 
+def _rating(sim: Simulation, source: int) -> int:
+    """Return the rating of `source` on the agenda, or 0 if the source or the controller has stopped."""
+    is_current = sim.lifecycle.is_up(source) and sim.lifecycle.is_up(CONTROLLER)
+    return controller_of(sim).agenda.get(source, 0) if is_current else 0
+
+
 def _agenda(sim: Simulation) -> Bars:
     """Return a bar for each source's latest rating."""
     controller = controller_of(sim)
     rows = []
     for agent in sim.present():
         if isinstance(sim.agents[agent], Source):
-            rating = controller.agenda.get(agent, 0)
+            rating = _rating(sim, agent)
             text, tone = _agenda_label(sim, controller, agent)
             rows.append(BarRow(sim.names[agent], rating, text, agent=agent, tone=tone))
     return Bars("Agenda", tuple(rows), "ratings", full=MAX_RATING)
 
 
 def _agenda_label(sim: Simulation, controller: Controller, source: int) -> tuple[str, Tone]:
-    """Return the text after a source's bar, and its tone. All have one width, so the bars keep their scale."""
-    rating = controller.agenda.get(source)
-    if sim.lifecycle.is_down(source):
-        return "down", "bad"
+    """Return the text after a source's bar, and its tone. Short texts are padded, so the bars keep their scale."""
+    if stopped := stopped_label(sim, source):
+        return stopped
+    if not sim.lifecycle.is_up(CONTROLLER):
+        return "    ", "dim"
+    rating = _rating(sim, source)
     if controller.activation is not None and controller.activation.assignee == source:
         return "runs", "plain"
     if controller.is_demoted(source):
@@ -148,7 +157,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         return row_of(sim, agent, "waiting" if assignee is None else f"→ {sim.names[assignee]}", "", "", tone="accent")
     if not isinstance(agent, Source):
         return row_of(sim, agent, "open" if board_of(sim).contents.is_open else "closed", "", "", tone="accent")
-    state = "working" if agent.is_working else "ready" if controller.agenda.get(agent.id) else "idle"
+    state = "working" if agent.is_working else "ready" if _rating(sim, agent.id) else "idle"
     posted, strikes = sim.meters.value(f"entries by {agent.id}"), controller.strikes.get(agent.id, "")
     return row_of(sim, agent, state, posted, strikes, tone="good" if agent.is_working else "plain")
 

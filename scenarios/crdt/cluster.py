@@ -17,7 +17,13 @@ def replicas_of(sim: Simulation) -> list[Replica]:
     return [one for one in sim.agents if one.id not in left] if left else sim.agents  # type: ignore[return-value, misc]
 
 
+def reference_replica(sim: Simulation) -> Replica:
+    """Return the replica with which the others are compared: the first that is running, or else the first."""
+    replicas = replicas_of(sim)
+    return next((replica for replica in replicas if sim.lifecycle.is_up(replica.id)), replicas[0])
+
+
 def divergent_replicas(sim: Simulation) -> list[Replica]:
-    """Return the replicas whose value differs from that of the first."""
-    first, *others = replicas_of(sim)
-    return [replica for replica in others if replica.value != first.value]
+    """Return the replicas whose value differs from that of the reference."""
+    value = reference_replica(sim).value
+    return [replica for replica in replicas_of(sim) if replica.value != value]

@@ -14,7 +14,7 @@ from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.crdt import messages as m
 from scenarios.crdt import notes
-from scenarios.crdt.cluster import divergent_replicas, replica_of, replicas_of
+from scenarios.crdt.cluster import divergent_replicas, reference_replica, replica_of, replicas_of
 from scenarios.crdt.conflicts import Update, can_be_lost, explain, is_cancelled, is_conflict, subject_of
 from scenarios.crdt.history import history_of
 from scenarios.crdt.params import CrdtParams
@@ -68,13 +68,13 @@ class CrdtMetrics(Scenario):
 
     @metric(unit="replicas", theory="0 once all updates are delivered")
     def divergent(self, sim: Simulation) -> int:
-        """Replicas whose value differs from that of the first, including those that are down."""
+        """Replicas whose value differs from that of the first running one, including those that are down."""
         return len(divergent_replicas(sim))
 
     @metric(is_name=True)
     def value(self, sim: Simulation) -> str:
-        """Value of the first replica, as text."""
-        return replicas_of(sim)[0].value
+        """Value of the first running replica, as text."""
+        return reference_replica(sim).value
 
     @metric(unit="B")
     def metadata_bytes(self, sim: Simulation) -> int:

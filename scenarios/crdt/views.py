@@ -16,7 +16,7 @@ from engine.simulation import Simulation
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from scenarios.crdt.clocks import Clock
-from scenarios.crdt.cluster import divergent_replicas, replica_of, replicas_of
+from scenarios.crdt.cluster import divergent_replicas, reference_replica, replica_of, replicas_of
 from scenarios.crdt.conflicts import Update, explain, is_conflict
 from scenarios.crdt.datatypes.base import Payload, format_set
 from scenarios.crdt.datatypes.counter import PnCounter
@@ -41,14 +41,14 @@ _SYNC_NAMES = {"state": "state-based", "delta": "delta-based", "op": "operation-
 
 def main_view(sim: Simulation) -> StageView:
     """Return the main view: the values and the conflicts. With room, it has clocks, merges and messages."""
-    replicas = replicas_of(sim)
+    replicas, reference = replicas_of(sim), reference_replica(sim)
     rows = [
         ConvergenceRow(
             replica.name,
             replica.id,
             _shown_value(sim, replica.value),
             tuple(_clock_entries(sim, replica.clock)),
-            replica.value != replicas[0].value,
+            replica.value != reference.value,
             sim.health(replica.id),
         )
         for replica in replicas
@@ -59,6 +59,7 @@ def main_view(sim: Simulation) -> StageView:
         tuple(sim.names),
         tuple(rows),
         tuple([_merge_view(sim, merge) for merge in reversed(merges)]),
+        reference=reference.name,
     )
     full = part, spacetime(sim, sim.present()[:MAX_LANES])
     return StageView(
@@ -123,7 +124,7 @@ def _replica_details(sim: Simulation, replica: Replica) -> Words:
         (f"vector clock {_clock_entries(sim, replica.clock)}", "plain"),
     ]
     lines += [(text, "dim") for text in _metadata(sim, replica.payload)]
-    if isinstance(replica, OperationReplica) and replica.held_back:
+    if isinstance(replica, OperationReplica) and replica.held_back and sim.lifecycle.is_up(replica.id):
         lines.append((f"holds back {plural(len(replica.held_back), 'operation')}", "warn"))
     return Words(replica.name, tuple(lines))
 
@@ -170,12 +171,16 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield the status line: whether the replicas have the same value."""
-    replicas, divergent = replicas_of(sim), len(divergent_replicas(sim))
-    if divergent:
-        verb = "differs" if divergent == 1 else "differ"
-        text = f"{divergent} of {len(replicas)} replicas {verb} from {replicas[0].name}"
-        texts = [text, f"{divergent} divergent"]
-        if stopped := [replica.name for replica in replicas if not sim.lifecycle.is_up(replica.id)]:
+    replicas, divergent = replicas_of(sim), [replica.name for replica in divergent_replicas(sim)]
+    stopped = [replica.name for replica in replicas if not sim.lifecycle.is_up(replica.id)]
+    verb = "differs" if len(divergent) == 1 else "differ"
+    if divergent and set(divergent) <= set(stopped) and len(replicas) - len(stopped) > 1:
+        brief = "The running replicas have converged"
+        yield Headline((f"{brief}; only {abbreviate_list(divergent)} {verb}", brief), "accent", STATUS_RANK)
+    elif divergent:
+        text = f"{len(divergent)} of {len(replicas)} replicas {verb} from {reference_replica(sim).name}"
+        texts = [text, f"{len(divergent)} divergent"]
+        if stopped:
             texts.insert(0, f"{text}; no update reaches {abbreviate_list(stopped)}")
         elif sim.network.cuts:
             texts.insert(0, f"{text}; updates cannot cross the partition")

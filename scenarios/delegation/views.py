@@ -10,6 +10,7 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import StageView, TableCell, TextTable
 from engine.simulation import Simulation
+from engine.views.stopped import stopped_label
 from scenarios.hierarchy.delegator import Delegator
 from scenarios.hierarchy.layout import ROOT
 from scenarios.hierarchy.member import Member
@@ -118,11 +119,11 @@ def _team_rows(lead: TableCell, workers: Sequence[TableCell], span: int) -> list
 
 
 def _worker_cell(sim: Simulation, worker: int, held: int, assigned: int, badge: str = "") -> TableCell:
-    """Return a worker with the tasks that it holds or, if it is down, those that are still `assigned` to it."""
+    """Return a worker with the tasks that it holds or, if it has stopped, those that are still `assigned` to it."""
     text: Pieces
-    if sim.lifecycle.is_down(worker):
-        text = ((f" {assigned:,} stuck" if assigned else " down", "bad"),)
-    elif not held:
+    if stopped := stopped_label(sim, worker):
+        return _agent_cell(sim, worker, ((f" {assigned:,} stuck" if assigned else f" {stopped.text}", stopped.tone),))
+    if not held:
         text = ((" idle", "dim"),)
     else:
         queue = WAITING * (held - 1) if held <= MAX_MARKS_AT_WORKER else f"{WAITING} {held:,}"

@@ -20,7 +20,7 @@ def comparison_headlines(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[
     pbft = pbft_ledgers(pbft_sim)
     if not pbft.times:
         return
-    lag_us = _settled_until(pbft) - _settled_until(chain)
+    lag_us = _settled_until(pbft_sim, pbft) - _settled_until(pow_sim, chain)
     if lag_us > 0:
         settled, reverted = (share.count for share in chain.shares[:2])
         brief = f"Proof of work is {lag_us // SECOND} s behind PBFT"
@@ -30,7 +30,7 @@ def comparison_headlines(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[
         yield Headline((full, brief) if reverted else (brief,), "dim", LAG_RANK)
 
 
-def _settled_until(view: Ledgers) -> int:
-    """Return the time (µs) of the last payment that most nodes consider settled, or 0 if there is none."""
-    states = zip(view.times, majority_states(view.cells), strict=True)
+def _settled_until(sim: Simulation, view: Ledgers) -> int:
+    """Return the time (µs) of the last payment that most running nodes consider settled, or 0 if there is none."""
+    states = zip(view.times, majority_states(sim, view.cells), strict=True)
     return max([time for time, state in states if state in (SETTLED, RESETTLED)], default=0)

@@ -8,6 +8,7 @@ from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Ledgers, MatrixCell, Share, Stay
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
+from engine.views.partitions import partition_periods
 from scenarios.finality.payments import Client, PayingMiner, PayingValidator, Payment, payment_schedule
 from scenarios.hybrid.node import Node
 from scenarios.pbft import cluster
@@ -66,8 +67,9 @@ def pbft_ledgers(sim: Simulation) -> Ledgers:
     return _ledgers_view(sim, payments, rows, 0, in_blocks=False)
 
 
-def majority_states(rows: Sequence[bytes]) -> list[int]:
-    """Return the most common state of each payment across the nodes."""
+def majority_states(sim: Simulation, rows: Sequence[bytes]) -> list[int]:
+    """Return the most common state of each payment across the running nodes, or across all if none runs."""
+    rows = [row for node, row in enumerate(rows) if sim.lifecycle.is_up(node)] or rows
     return [max(sorted(set(column)), key=column.count) for column in zip(*rows, strict=True)]
 
 
@@ -103,7 +105,7 @@ def _ledgers_view(
     sim: Simulation, payments: Sequence[Payment], rows: Sequence[bytes], reverted: int, *, in_blocks: bool
 ) -> Ledgers:
     """Build the view from one row of states per node, with totals by majority state."""
-    majority = majority_states(rows)
+    majority = majority_states(sim, rows)
     waiting = [payment.time for payment, state in zip(payments, majority, strict=True) if state in (PENDING, REVERTED)]
     settled = sum([state in (SETTLED, RESETTLED) for state in majority])
     confirming = sum([state in (IN_BLOCK, REINCLUDED) for state in majority])
@@ -127,7 +129,8 @@ def _ledgers_view(
         cells=tuple(rows),
         legend=LEGEND,
         shares=tuple(shares),
-        outages=tuple([Stay(outage.start, outage.end, "partition", "bad") for outage in sim.network.outages]),
+        outages=tuple([Stay(period.start, period.end, "partition", "bad") for period in partition_periods(sim)]),
         now=sim.now,
         down=frozenset(filter(sim.lifecycle.is_down, range(count))),
+        frozen=frozenset(filter(sim.lifecycle.is_frozen, range(count))),
     )

@@ -31,6 +31,7 @@ from engine.views.memoize import memoize, state_cache_key
 from engine.views.messages.traffic import message_of, recent_messages, spacetime
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.invariants import has_verdict, participating_generals
 from scenarios.generals.messages import Order, OrderMessage, Path
@@ -49,6 +50,7 @@ ORDER_CELLS = {
     None: MatrixCell("·", "pending", "dim"),
 }
 BOTH_ORDERS = MatrixCell("◆", "both", "bad")
+NO_ORDER = MatrixCell("✕", "nothing", "bad")
 LIE = "a lie"
 _STATUS_GLYPHS = {"loyal": "", "traitor": " ☠", "down": " ✕", "omission": " ?"}
 
@@ -110,10 +112,7 @@ def _tree_cache_key(sim: Simulation) -> object:
 def message_tree(sim: Simulation) -> Tree:
     """Return a tree with one root per general. With few generals, the first loyal lieutenant's root is expanded."""
     commander, *lieutenants = participating_generals(sim)
-    order = ORDER_CELLS[commander.campaign.received[()][0].order]
-    label = f"{_marked_name(sim, commander)} commands"
-    remark = "is a traitor" if commander.campaign.status == "traitor" else ""
-    roots = [TreeNode(commander.name, label, order, outcome=remark, tone="dim", agent=COMMANDER)]
+    roots = [_commander_node(sim, commander)]
     shown = lieutenants[:MAX_CHILDREN]
     expanded = None
     if len(shown) <= MAX_LIEUTENANTS_TO_EXPAND:
@@ -124,6 +123,22 @@ def message_tree(sim: Simulation) -> Tree:
     headings = ("order", "votes" if sim.params.algorithm == "om" else "signed", "outcome")
     tree = Tree("Relayed orders", tuple(roots), headings, len(lieutenants) - len(shown))
     return replace(tree, title=_lie_summary(sim, tree) or tree.title)
+
+
+def _is_order_missing(sim: Simulation) -> bool:
+    """Return whether the commander stopped before it sent the order of the latest campaign."""
+    return not (sim.lifecycle.is_up(COMMANDER) or participating_generals(sim)[COMMANDER].campaign.sent)
+
+
+def _commander_node(sim: Simulation, commander: General) -> TreeNode:
+    verb, order = "commands", ORDER_CELLS[commander.campaign.received[()][0].order]
+    remark = "is a traitor" if commander.campaign.status == "traitor" else ""
+    if stopped := stopped_label(sim, COMMANDER):
+        verb, remark = "commanded", f"is {stopped.text}"
+    if _is_order_missing(sim):
+        verb, order = "gave no order", NO_ORDER
+    label = f"{_marked_name(sim, commander)} {verb}"
+    return TreeNode(commander.name, label, order, outcome=remark, tone="dim", agent=COMMANDER)
 
 
 def _lie_summary(sim: Simulation, tree: Tree) -> str:
@@ -156,10 +171,12 @@ def _lieutenant_tree(sim: Simulation, general: General, max_nodes: int) -> TreeN
 
 def _outcome_label(sim: Simulation, general: General, tentative: Order | None) -> tuple[str, Tone]:
     campaign = general.campaign
+    if (stopped := stopped_label(sim, general.id)) and not campaign.decision:
+        return f"is {stopped.text}", "dim"
     if campaign.status == "traitor":
         return "is a traitor", "dim"
-    if campaign.status == "down" or not (campaign.decision or sim.lifecycle.is_alive(general.id)):
-        return "is down", "dim"
+    if campaign.status == "down":
+        return "was down", "dim"
     if campaign.decision:
         return f"{campaign.decision}s", ORDER_CELLS[campaign.decision].tone
     return f"would {tentative}" if tentative else "", ORDER_CELLS[tentative].tone
@@ -215,7 +232,7 @@ def _received_cell(receiver: General, sender: General, path: Path) -> MatrixCell
     if not messages:
         reason = receiver.campaign.rejected.get(path)
         if reason or receiver.received_order(path):
-            return MatrixCell("✕", reason or "nothing", "bad")
+            return replace(NO_ORDER, meaning=reason) if reason else NO_ORDER
         return ORDER_CELLS[None]
     if len(messages) > 1:
         return BOTH_ORDERS
@@ -226,6 +243,8 @@ def _received_cell(receiver: General, sender: General, path: Path) -> MatrixCell
 
 def _marked_name(sim: Simulation, general: General) -> str:
     """Return the general's name, followed by a glyph if it is faulty."""
+    if sim.lifecycle.is_frozen(general.id):
+        return f"{general.name} ◐"
     return general.name + _STATUS_GLYPHS[general.campaign.status if sim.lifecycle.is_alive(general.id) else "down"]
 
 
@@ -257,18 +276,27 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, received, tone=ORDER_CELLS[decision].tone)
 
 
+def _round_action(sim: Simulation, number: int) -> str:
+    """Say what the generals do in the round `number`."""
+    if _is_order_missing(sim):
+        return "g0 gave no order"
+    if number > 1:
+        return f"lieutenants relay the orders of round {number - 1}"
+    return "g0 sends its order" if sim.lifecycle.is_up(COMMANDER) else "g0 sent its order before it stopped"
+
+
 def headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield the status line: the current round, or the outcome of the campaign."""
     prefix = f"order {sim.meters.value('campaigns')}: " if sim.params.order_interval else ""
     if not has_verdict(sim):
         number = min(max(1, *[general.campaign.round for general in participating_generals(sim)]), sim.params.m + 1)
         brief = f"round {number} of {sim.params.m + 1}"
-        action = f"lieutenants relay the orders of round {number - 1}" if number > 1 else "g0 sends its order"
         timers = [timer_countdown(one, "round") for one in participating_generals(sim) if sim.lifecycle.is_up(one.id)]
         wait = soonest([Wait(("the round ends in",), timer) for timer in timers if timer])
-        texts = status_texts(f"{prefix}{brief}: {action}", wait, f"{prefix}{brief}")
+        texts = status_texts(f"{prefix}{brief}: {_round_action(sim, number)}", wait, f"{prefix}{brief}")
         yield Headline((*texts, brief), "accent", NEWS - 1)
     elif verdict := next((note.data for note in reversed(sim.trace.notes) if isinstance(note.data, Verdict)), None):
         hint = "" if sim.params.order_interval else "; the command “order attack” starts another campaign"
-        texts = (f"{prefix}{verdict.outcome}{hint}", verdict.outcome, verdict.outcome.partition(";")[0])
+        cause = "g0 gave no order; " if _is_order_missing(sim) else ""
+        texts = (f"{prefix}{cause}{verdict.outcome}{hint}", verdict.outcome, verdict.outcome.partition(";")[0])
         yield Headline(texts, verdict.get_tone(), NOW + 1)

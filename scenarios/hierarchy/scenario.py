@@ -77,10 +77,16 @@ class Hierarchy(HierarchyInvariants):
     experiments = EXPERIMENTS
     columns = (
         Column(
-            "tasks", "tasks", align="right", width=6, help="finished tasks, and all tasks of its order", is_pinned=True
+            "tasks",
+            "tasks",
+            align="right",
+            width=6,
+            help="finished tasks, and all tasks of its order",
+            is_pinned=True,
+            is_activity=True,
         ),
         Column("lead", "lead", width=7, help="the agent that it reports to"),
-        Column("team", "team", align="right", width=4, help="members that report to it"),
+        Column("team", "team", align="right", width=4, help="members that report to it", is_activity=True),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "done": "tasks done",

@@ -16,6 +16,7 @@ from engine.simulation import Simulation
 from engine.views.messages.traffic import in_flight, spacetime
 from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
+from engine.views.stopped import running, stopped_label
 from scenarios.common.silence import is_silent, silence_countdown
 from scenarios.hierarchy.delegator import Delegator
 from scenarios.hierarchy.jobs import value_of
@@ -53,12 +54,12 @@ def root_of(sim: Simulation) -> Root:
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield a status line if the root is down, a silent member has tasks, or a team has an acting lead."""
+    """Yield a status line if the root has stopped, a silent member has tasks, or a team has an acting lead."""
     yield from _reassignment(sim)
-    if not sim.lifecycle.is_alive(ROOT):
-        brief = "The root is down"
+    if stopped := stopped_label(sim, ROOT):
+        brief = f"The root is {stopped.text}"
         yield Headline((f"{brief}: teams finish their orders and keep the results", brief), "warn", OUTAGE_RANK)
-    elif acting := next((member for member in sim.alive(Member) if member.is_acting_lead), None):
+    elif acting := next((member for member in running(sim, Member) if member.is_acting_lead), None):
         yield Headline((f"{acting.name} leads the team of {sim.names[acting.home]}",), "accent", ACTING_RANK)
 
 
@@ -97,8 +98,8 @@ def _timeout(sim: Simulation, member: Member) -> tuple[str, Wait] | None:
 
 def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]:
     """Return an agent's progress from 0 to 1, a short text, and a tone. A lead knows only what was reported to it."""
-    if not sim.lifecycle.is_alive(agent.id):
-        return None, "down", "bad"
+    if stopped := stopped_label(sim, agent.id):
+        return None, *stopped
     total, done = len(agent.tasks), len(agent.values)
     if isinstance(agent, Root):
         if agent.job is not None and not agent.job.is_decomposed:
@@ -165,9 +166,9 @@ def _node(sim: Simulation, agent: Agent, layout: Layout) -> OrgNode:
     while parent != ROOT and parent in sim.lifecycle.left:
         parent = layout.home(parent)
     lead = sim.agents[agent.lead]
-    is_alive = sim.lifecycle.is_alive
-    is_linked = is_alive(agent.id) and is_alive(lead.id) and isinstance(lead, Delegator) and agent.id in lead.team
-    badge = ACTING_LEAD.glyph if agent.is_acting_lead else ""
+    is_up = sim.lifecycle.is_up
+    is_linked = is_up(agent.id) and is_up(lead.id) and isinstance(lead, Delegator) and agent.id in lead.team
+    badge = ACTING_LEAD.glyph if agent.is_acting_lead and is_up(agent.id) else ""
     return OrgNode(agent.id, agent.name, parent, health, progress, text, tone, badge, is_linked)
 
 

@@ -10,6 +10,7 @@ from engine.base.viewdata.main_view import TableCell, TextTable
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.parts.countdowns import timer_countdown
+from engine.views.stopped import stopped_label
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client, Delegation
@@ -36,8 +37,8 @@ def routes(sim: Simulation) -> TextTable:
     servers: list[A2aServer] = [*remote[:MAX_ROUTES], *adapters]
     for server in servers:
         backend, protocol = (legacy, "ACP") if isinstance(server, Adapter) else (tools, "MCP")
-        order = oldest_orders.get(server.id)
-        is_calling = bool(server.store.active) and not sim.lifecycle.is_down(server.id)
+        order = oldest_orders.get(server.id) if sim.lifecycle.is_up(client.id) else None
+        is_calling = bool(server.store.active) and sim.lifecycle.is_up(server.id)
         status, remark, tone = _status(sim, client, server, order)
         rows.append(
             (
@@ -50,7 +51,7 @@ def routes(sim: Simulation) -> TextTable:
             )
         )
         skills = _text(",".join(server.skills))
-        rows.append((TableCell(), _discovery(client, server), skills, TableCell(), TableCell(), _text(remark)))
+        rows.append((TableCell(), _discovery(sim, client, server), skills, TableCell(), TableCell(), _text(remark)))
     others = ROWS_PER_ROUTE * max(0, len(remote) - MAX_ROUTES)
     return TextTable("", tuple(rows), ("", "task", "agent", "call", "server", "work"), MIN_WIDTHS, others)
 
@@ -72,22 +73,25 @@ def _arrow(sim: Simulation, source: Agent, target: Agent, protocol: str, length:
     return TableCell(((stroke * length, tone), (protocol, "plain"), (stroke * length, tone), head))
 
 
-def _discovery(client: Client, server: A2aServer) -> TableCell:
+def _discovery(sim: Simulation, client: Client, server: A2aServer) -> TableCell:
     """Say by which protocol the client has found `server`, or why it has not."""
     if server.id in client.directory.skills:
         return _text(f"found by {'ANP' if isinstance(server, RemoteAgent) and server.uses_anp else 'A2A'}")
+    if not sim.lifecycle.is_up(client.id):
+        return _text("not found")
     return _text("discovering" if client.directory.pending.get(server.id) is None else "not verified", "warn")
 
 
 def _status(sim: Simulation, client: Client, server: A2aServer, order: Delegation | None) -> Status:
     """Describe the oldest task of `server`, or else the oldest `order` for which the client waits."""
-    if server.store.active and not sim.lifecycle.is_down(server.id):
+    stopped = stopped_label(sim, server.id)
+    if server.store.active and not stopped:
         return _task_status(server)
     if order is not None:
         remark = _attempt(client, ("retry", order.message.message_id), order.attempts)
         awaited = "result" if order.task_id else "reply"
         return f"order {order.order.number:,}: no {awaited} yet", remark, "warn" if order.attempts > 1 else "plain"
-    return ("down", "", "bad") if sim.lifecycle.is_down(server.id) else ("idle", "", "dim")
+    return (stopped.text, "", stopped.tone) if stopped else ("idle", "", "dim")
 
 
 def _task_status(server: A2aServer) -> Status:

@@ -18,6 +18,7 @@ from engine.simulation import Simulation
 from engine.views.details import message_lines
 from engine.views.messages.traffic import FATES, spacetime
 from engine.views.rows import row_of
+from engine.views.stopped import running, stopped_label
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client
 from scenarios.interop.invariants import client_of
@@ -67,8 +68,8 @@ def main_view(sim: Simulation) -> StageView:
 
 
 def _lane_note(sim: Simulation, agent: int) -> tuple[str, Tone, bool]:
-    if not sim.lifecycle.is_alive(agent):
-        return "down", "bad", False
+    if stopped := stopped_label(sim, agent):
+        return *stopped, False
     return _protocols(sim.agents[agent]), "dim", False
 
 
@@ -158,7 +159,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         if isinstance(server, ToolServer | LegacyAgent) and not sim.lifecycle.is_up(server.id):
             brief = f"{server.name} is not running"
             yield Headline((f"{brief}: its callers retry after every timeout", brief), "warn", WAITING_RANK + 1)
-    if retried := sum([task.attempts > 1 for agent in sim.alive(RemoteAgent) for task in agent.store.active.values()]):
+    tasks = [task for agent in running(sim, RemoteAgent) for task in agent.store.active.values()]
+    if retried := sum([task.attempts > 1 for task in tasks]):
         brief = f"retrying {plural(retried, 'tool call')}"
         yield Headline((f"{brief} without a result · {tools}", brief), "warn", RETRY_RANK)
     if recognized := value("deduplicated"):

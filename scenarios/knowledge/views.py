@@ -136,7 +136,15 @@ def _task_line(sim: Simulation, task: str, able: list[str]) -> tuple[str, Tone]:
         failed = {*stopped_agents(sim), *_casualties(sim)} - {task}
         if blockers := sorted(failed.intersection(groups(sim)[0].peer.graph.objects(task, DEPENDS_ON))):
             return f"✗ {task}: blocked by {abbreviate_list(blockers)}", "bad"
-    return f"✓ {task}: {abbreviate_list(able)}", "good"
+    frozen = _frozen_agents(sim)
+    if available := [name for name in able if name not in frozen]:
+        return f"✓ {task}: {abbreviate_list(available)}", "good"
+    return f"◐ {task}: waits for frozen {abbreviate_list(able)}", "warn"
+
+
+@memoize(knowledge_key)
+def _frozen_agents(sim: Simulation) -> list[str]:
+    return [sim.names[agent] for agent in sim.present() if sim.lifecycle.is_frozen(agent)]
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
@@ -216,4 +224,6 @@ def _why_behind(sim: Simulation) -> str:
     """Say why some agents lack statements, or return "" if a Byzantine agent may be the cause."""
     if sim.network.cuts:
         return "statements cannot cross the partition"
+    if frozen := _frozen_agents(sim):
+        return f"gossip does not reach frozen {abbreviate_list(frozen)}"
     return "" if Health.BYZANTINE in map(sim.health, sim.present()) else "gossip is spreading new statements"

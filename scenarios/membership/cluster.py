@@ -39,3 +39,13 @@ def census(sim: Simulation) -> Census:
             running.append(member)
             by_checksum.setdefault(member.view.checksum, []).append(member)
     return Census(members, running, down, sorted(by_checksum.values(), key=len, reverse=True))
+
+
+def census_without_frozen(sim: Simulation) -> Census:
+    """Return the census for the screen, on which a frozen member does not count as running."""
+    group, is_up = census(sim), sim.lifecycle.is_up
+    if not sim.lifecycle.frozen_queues:
+        return group
+    running = [member for member in group.running if is_up(member.id)]
+    holders = [[member for member in members if is_up(member.id)] for members in group.holders]
+    return Census(group.members, running, group.down, sorted(filter(None, holders), key=len, reverse=True))

@@ -88,6 +88,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
             width=4,
             help="members that it has not declared dead, with itself",
             is_pinned=True,
+            is_activity=True,
         ),
     )
     message_kinds = (

@@ -18,8 +18,9 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
 from engine.views.rows import row_of
+from engine.views.stopped import running
 from scenarios.membership.client import Client
-from scenarios.membership.cluster import Census, census
+from scenarios.membership.cluster import Census, census_without_frozen
 from scenarios.membership.history import last_change
 from scenarios.membership.member import MAX_INSTANCES, Member
 from scenarios.membership.opinions import ALIVE, DEAD, DRAINING, LEGEND, NO_RECORD, SUSPECT, Opinions, opinion
@@ -48,7 +49,7 @@ MINORITY_RANK, FAILURE_RANK, DISPUTE_RANK, STEADY_RANK = 55, 50, 45, 20
 
 def main_view(sim: Simulation) -> StageView:
     """Return what the group believes about each member. Zoomed, it has each view and the healthy instances."""
-    group = census(sim)
+    group = census_without_frozen(sim)
     table, views = _beliefs(sim, group), (_matrix(sim, group), _routing(sim, group))
     return StageView(
         "What the group believes about each member",
@@ -144,7 +145,7 @@ def _routing(sim: Simulation, group: Census) -> Words:
         for index, service in enumerate(SERVICES):
             if _is_offered(view, index):
                 lines.append(_instances_line(sim, service, view.instances(service, MAX_INSTANCES + 1, 0)))
-    if clients := sim.alive(Client)[:MAX_CLIENTS]:
+    if clients := running(sim, Client)[:MAX_CLIENTS]:
         lines += [("", "plain"), ("Clients route to", "accent")]
         lines += [_instances_line(sim, client.name, sorted(client.usable_instances())) for client in clients]
     return Words("Healthy instances", tuple(lines))
@@ -213,7 +214,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield the status line: which members lack a majority, or how far the group is from the truth about one member."""
-    group = census(sim)
+    group = census_without_frozen(sim)
     if not group.running:
         return
     if stopped := [member.name for member in group.running if member.is_in_minority]:
@@ -231,6 +232,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         elif is_accused:
             state = "frozen, and" if sim.lifecycle.is_frozen(member) else "running, but"
             yield Headline((f"{name} is {state} {opinions.describe()}", f"{name} is accused"), "warn", DISPUTE_RANK)
+        elif sim.lifecycle.is_frozen(member):
+            yield Headline((f"{name} is frozen: no member has noticed yet", f"{name} is frozen"), "warn", DISPUTE_RANK)
         elif counts[DRAINING]:
             yield Headline((f"{name} is draining: clients avoid it", f"{name} is draining"), "accent", DISPUTE_RANK)
     if len(group.holders) == 1:

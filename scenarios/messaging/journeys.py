@@ -10,6 +10,7 @@ from engine.base.viewdata.main_view import Journeys, Share, Stay, Words
 from engine.base.viewdata.passages import DROPPED
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TIME
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
+from engine.views.partitions import partition_periods
 from scenarios.messaging import messages
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.delivery import MessagingAgent
@@ -55,6 +56,8 @@ def journeys_view(sim: Simulation, traffic: Traffic) -> Journeys:
     window, since = _display_window(sim.params), traffic.since
     sample = _HopSample(sim, traffic, _recent_since(sim), visible_since=max(since, sim.now - window))
     rows = tuple([hop_row(sim, hop, traffic) for hop in sample.in_display_order()[:MAX_ROWS]])
+    while 0 < window < max([row.passages[-1].due - row.begun for row in rows], default=0):
+        window *= 2
     return Journeys(
         "Message delivery", rows, _outcome_totals(sim), sim.now, window, _outages(sim, since), sample.longest
     )
@@ -130,7 +133,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
         if passage.fate == "moving":
             lines.append((f"{start}: in flight", "plain"))
         else:
-            tone: Tone = "bad" if passage.fate in DROPPED else "good"
+            tone: Tone = "bad" if passage.fate in DROPPED else "warn" if passage.fate == "held" else "good"
             lines.append((f"{start}: {passage.fate} at {passage.due / SECOND:.2f}s", tone))
     return Words(key, tuple(lines))
 
@@ -196,9 +199,7 @@ def _ids_in_progress(sim: Simulation) -> set[messages.Id]:
 def _outages(sim: Simulation, since: int) -> tuple[Stay, ...]:
     """Return the periods after `since` (µs) in which the network was partitioned or a broker was down."""
     partitions = [
-        Stay(max(since, outage.start), outage.end, PARTITION_LABEL, "bad")
-        for outage in sim.network.outages
-        if not 0 <= outage.end < since
+        Stay(max(since, period.start), period.end, PARTITION_LABEL, "bad") for period in partition_periods(sim, since)
     ]
     spans = sim.fault_log.spans.between(since, sim.now, *DOWN_KINDS)
     downtimes = [(span.target, span.start.time, span.end.time if span.end else -1) for span in spans]  # -1: it lasts

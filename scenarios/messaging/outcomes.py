@@ -5,12 +5,15 @@ from __future__ import annotations
 from itertools import starmap
 from typing import TYPE_CHECKING
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Journey, Stay
 from engine.base.viewdata.passages import DROPPED, Passage
 from engine.runtime.events import MESSAGE
 from engine.views.messages.drops import mark_past_drops
+from engine.views.stopped import running_until, stopped_label
 from scenarios.messaging import messages, notes
 from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.traffic import Hop, Traffic, to_passage
@@ -32,6 +35,8 @@ def hop_row(sim: Simulation, hop: Hop, traffic: Traffic) -> Journey:
     task_passages = [to_passage(*transmission) for transmission in traffic.tasks.get(id, ())]
     stays = _task_periods(sim, hop, message, passages, task_passages)
     outcome, why, tone = _task_outcome(sim, message, stays) if stays else _hop_outcome(sim, hop, passages, traffic)
+    if hop in traffic.truncated and hop not in traffic.abandoned and not stays:
+        why = "earlier tries not shown"
     return Journey(
         hop_key(sim, hop),
         source,
@@ -43,9 +48,17 @@ def hop_row(sim: Simulation, hop: Hop, traffic: Traffic) -> Journey:
         why,
         tone,
         _unacked_period(sim, hop, passages, traffic),
-        stays,
+        tuple([_until_stop(sim, stay, stay.agent) if stay.agent >= 0 else stay for stay in stays]),
         _contents(sim, hop, traffic),
     )
+
+
+def _until_stop(sim: Simulation, stay: Stay, agent: int) -> Stay:
+    """Return `stay`. If `agent` has stopped, the period ends no later than that."""
+    if sim.lifecycle.is_up(agent):
+        return stay
+    stop = max(stay.start, running_until(sim, agent))
+    return replace(stay, end=stop if stay.end == ONGOING else min(stop, stay.end))
 
 
 def _contents(sim: Simulation, hop: Hop, traffic: Traffic) -> tuple[str, str]:
@@ -82,7 +95,7 @@ def _unacked_period(sim: Simulation, hop: Hop, passages: list[Passage], traffic:
     assert isinstance(sender, MessagingAgent)
     start = passages[0].sent
     if (target, id) in sender.unacked:
-        return Stay(start, ONGOING, tone="warn")
+        return _until_stop(sim, Stay(start, ONGOING, tone="warn"), source)
     if hop in traffic.abandoned:
         return Stay(start, traffic.abandoned[hop][0], tone="dim")
     acks = (passage.due for passage in passages if passage.source == target and passage.fate == "arrived")
@@ -109,6 +122,10 @@ def _hop_outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Tr
     if deliveries:
         return _delivered_outcome(sim, traffic.messages[hop], attempts, acks)
     last_fate = attempts[-1].fate
+    if any(attempt.fate == "held" for attempt in attempts):
+        stopped = stopped_label(sim, target)
+        label = "lost" if sim.lifecycle.is_down(target) else "held"
+        return label, f"{sim.names[target]} is {stopped.text}" if stopped else "", "warn"
     if last_fate not in DROPPED:
         return "in flight", f"try {len(attempts)}" if len(attempts) > 1 else "", "plain"
     label = {"dropped": f"{sim.names[target]} was down", "cut": "partitioned"}.get(last_fate, "lost")
@@ -116,6 +133,8 @@ def _hop_outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Tr
         label = "unreadable by v1"
     if sim.params.delivery == "at-most-once":
         return label, "not retried", "bad"
+    if stopped := stopped_label(sim, source):
+        return label, f"{sim.names[source]} is {stopped.text}: no retry", "warn"
     return label, f"no ack: try {len(attempts)}", "warn"
 
 
@@ -175,6 +194,8 @@ def _task_outcome(sim: Simulation, task: messages.AppMessage, stays: tuple[Stay,
     age = ((sim.now if last.end == ONGOING else last.end) - task.born) / SECOND
     if last.agent < 0:
         return "queued", f"for {age:.1f}s", "plain"
+    if last.end == ONGOING and (stopped := stopped_label(sim, last.agent)):
+        return f"{last.text} is {stopped.text}", f"sent {age:.1f}s ago", "warn"
     if last.end == ONGOING:
         return f"assigned to {last.text}", f"sent {age:.1f}s ago", "plain" if len(stays) == 2 else "warn"
     return f"done by {last.text}", f"after {age:.1f}s", "good"

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.viewdata.passages import Passage
 from engine.declarations.describe import kind_of
-from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, TARGET, TIME, Event, Kind
+from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.trace.trace import Noted
 from engine.views.messages.traffic import FATES
 from scenarios.messaging import messages, notes
@@ -28,10 +28,9 @@ IndexedEvent = tuple[int, Event]
 
 
 class Traffic:
-    """The transmissions after `since` (µs), and what the agents noted about them."""
+    """The transmissions after `since` (µs) with their earlier attempts, and what the agents noted about them."""
 
     def __init__(self, sim: Simulation, since: int) -> None:
-        self.since = since
         self.messages: dict[Hop, messages.AppMessage] = {}  # a translator changes the text between two hops
         self.hops: defaultdict[Hop, list[IndexedEvent]] = defaultdict(list)  # attempts and acks, oldest first
         self.tasks: defaultdict[messages.Id, list[IndexedEvent]] = defaultdict(list)  # assignments and reports
@@ -39,20 +38,30 @@ class Traffic:
         self.abandoned: dict[Hop, tuple[int, notes.GivenUp | notes.Expired]] = {}  # hop → (time, note)
         self.unreadable: set[int] = set()  # the event indexes of frames that arrived at an agent on version 1
         self.processed_again: set[tuple[int, messages.Id]] = set()  # (receiver, id)
+        self.truncated: set[Hop] = set()  # whose first attempts are too old to be read from the trace
+        pending = in_flight(sim)
+        self.since = min([since, *[_creation_time(event) for _, event in pending]])
         ended = []
         for index, event in sim.trace.ring.newest(MAX_EVENTS):
-            if event[TIME] < since:
+            if event[TIME] < self.since:
                 break
             if type(event[MESSAGE]) in TRACKED_TYPES and event[KIND] in FATES:
                 ended.append((index, self._dropped_if_unreadable(sim, index, event)))
-        for transmission in (*reversed(ended), *in_flight(sim)):
+                if event[TIME] >= since:
+                    self.since = min(self.since, _creation_time(event))
+        transmissions = _without_released([*reversed(ended), *pending])
+        for transmission in transmissions:
             self._add_transmission(transmission)
-        for note in notes_since(sim, since, "given-up", "expired", "duplicate"):
+        first_sent = min([since, *[event[SENT] for _, event in transmissions]])
+        for note in notes_since(sim, first_sent, "given-up", "expired", "duplicate", "retried"):
             match note.data:
                 case notes.GivenUp(id=id, peer=peer) | notes.Expired(id=id, to=peer):
                     self.abandoned[note.agent, peer, id] = note.time, note.data
                 case notes.Duplicate(id=id, to=to, acted=True):
                     self.processed_again.add((to, id))
+                case notes.Retried(id=id, to=to) if known := self.hops.get((note.agent, to, id)):
+                    if all(note.time <= event[SENT] for _, event in known):
+                        self.truncated.add((note.agent, to, id))
 
     def _dropped_if_unreadable(self, sim: Simulation, index: int, event: Event) -> Event:
         """Return `event`, marked as dropped if it delivered a frame that the receiver could not read."""
@@ -75,6 +84,28 @@ class Traffic:
             if (is_attempt and hop in self.hops) or (index and kind != Kind.DELIVER):
                 self.troubled.add(hop)
             self.hops[hop].append(transmission)
+
+
+def _creation_time(event: Event) -> int:
+    """Return when the oldest message of a transmission was created, in µs. No attempt is earlier."""
+    payload = event[MESSAGE]
+    if isinstance(payload, messages.Bundle):
+        return min([letter.born for letter in payload.letters], default=event[SENT])
+    return payload.born if isinstance(payload, messages.AppMessage) else event[SENT]
+
+
+def _without_released(transmissions: list[IndexedEvent]) -> list[IndexedEvent]:
+    """Omit the record of each hold that has ended, because the released message has a second record."""
+    if all(event[KIND] != Kind.HELD for _, event in transmissions):
+        return transmissions
+
+    def key_of(event: Event) -> tuple[object, ...]:
+        return event[SOURCE], event[TARGET], event[SENT], type(event[MESSAGE]), event[CAUSE]
+
+    latest = {key_of(event): index for index, event in transmissions}
+    return [
+        (index, event) for index, event in transmissions if event[KIND] != Kind.HELD or latest[key_of(event)] == index
+    ]
 
 
 def in_flight(sim: Simulation) -> list[IndexedEvent]:

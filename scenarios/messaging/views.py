@@ -21,6 +21,7 @@ from engine.base.viewdata.main_view import (
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
+from engine.views.stopped import running, stopped_label
 from scenarios.messaging import journeys, messages
 from scenarios.messaging.broker import QUEUE_CAPACITY, Broker
 from scenarios.messaging.delivery import MessagingAgent
@@ -101,7 +102,7 @@ def _plain_list(title: str, lines: Iterable[str]) -> Words:
 
 def _caches(sim: Simulation) -> Words:
     """List the topics whose responses each running endpoint has in its cache."""
-    lines = [f"{agent.name}: {', '.join(sorted(agent.cache)) or 'empty'}" for agent in sim.alive(Endpoint)]
+    lines = [f"{agent.name}: {', '.join(sorted(agent.cache)) or 'empty'}" for agent in running(sim, Endpoint)]
     return _plain_list("Cached responses", lines)
 
 
@@ -109,7 +110,7 @@ def _connection_pools(sim: Simulation) -> Words:
     """List the peers to which each running agent has an open connection."""
     lines = [
         f"{agent.name} → {abbreviate_list([sim.names[peer] for peer in sorted(agent.connected)])}"
-        for agent in sim.alive(MessagingAgent)
+        for agent in running(sim, MessagingAgent)
         if agent.connected
     ]
     return _plain_list(f"Open connections, at most {sim.params.pool} in each pool", lines)
@@ -133,14 +134,20 @@ def _endpoints(sim: Simulation) -> list[Endpoint]:
     return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Endpoint)]
 
 
+def _brokers(sim: Simulation) -> list[Broker]:
+    """Return the brokers that have not left. One that is down keeps its queue."""
+    return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Broker)]
+
+
 def worker_pool(sim: Simulation) -> Pool:
     """Return the length of the brokers' queues and the tasks at each worker."""
-    brokers = sim.alive(Broker)
+    brokers = _brokers(sim)
     tiles = []
     for worker in _endpoints(sim):
-        count = len(worker.tasks)
-        fill = count / sim.params.prefetch
-        tiles.append(PoolWorker(worker.id, worker.name, sim.health(worker.id), fill, plural(count, "task")))
+        fill, text = len(worker.tasks) / sim.params.prefetch, plural(len(worker.tasks), "task")
+        if stopped := stopped_label(sim, worker.id):
+            fill, text = 0.0, stopped.text
+        tiles.append(PoolWorker(worker.id, worker.name, sim.health(worker.id), fill, text))
     queued = sum(len(broker.queue) for broker in brokers)
     return Pool("Workers", tuple(tiles), queued, QUEUE_CAPACITY * max(1, len(brokers)), len(tiles), None)
 
@@ -150,6 +157,8 @@ def detail(sim: Simulation, key: str) -> Words | None:
     if key not in sim.ids:
         return journeys.detail(sim, key)
     worker = sim.agents[sim.ids[key]]
+    if not sim.lifecycle.is_up(worker.id):
+        return None
     lines: list[tuple[str, Tone]] = [
         (f"{sim.names[task.id[0]]}'s task {task.id[1]}, from {sim.names[broker]}", "plain")
         for broker, task in (worker.tasks if isinstance(worker, Endpoint) else ())
@@ -196,14 +205,14 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield status lines about messages that are retried without success, a long queue, and a steady load."""
     stuck = Counter(
         to
-        for agent in sim.alive(MessagingAgent)
+        for agent in running(sim, MessagingAgent)
         for (to, _), (_, attempts) in agent.unacked.items()
         if attempts >= STUCK_ATTEMPTS
     )
     if stuck.total() >= MIN_STUCK_MESSAGES:
         yield _stuck_headline(sim, stuck)
-    queued = sum([len(broker.queue) for broker in sim.alive(Broker)])
-    workers = len(sim.alive(Endpoint))
+    queued = sum([len(broker.queue) for broker in _brokers(sim)])
+    workers = len(running(sim, Endpoint))
     if queued > BACKLOG_PER_WORKER * max(1, workers):
         yield Headline((f"{queued:,} tasks queued for {plural(workers, 'worker')}",), "warn", BACKLOG_RANK)
     if sim.params.rate and (sent := sim.meters.value("sent")):
@@ -225,8 +234,8 @@ def _stuck_headline(sim: Simulation, stuck: Counter[int]) -> Headline:
     target = ""
     if 2 * count > stuck.total():
         share = "all" if len(stuck) == 1 else f"{count:,}"
-        down = ", which is down" if sim.lifecycle.is_down(receiver) else ""
-        target = f", {share} to {sim.name_of(receiver)}{down}"
+        state = f", which is {stopped.text}" if (stopped := stopped_label(sim, receiver)) else ""
+        target = f", {share} to {sim.name_of(receiver)}{state}"
     dead_letters = sim.meters.value("given-up")
     dead = f"; {plural(dead_letters, 'dead letter')}" if dead_letters else ""
     texts = dict.fromkeys((f"{brief}{target}{dead}", f"{brief}{target}", brief, shortest))

@@ -64,8 +64,8 @@ class Negotiation(NegotiationInvariants):
     preview_at = 1.0
     titles = (Title("deadlocked", "the processes in a deadlock", lambda sim, agent: agent.id in views.deadlocked(sim)),)
     columns = (
-        Column("held", "holds", width=14, help="the amounts that it has been granted"),
-        Column("pending", "wants", width=8, help="the request for which it waits", is_pinned=True),
+        Column("held", "holds", width=14, help="the amounts that it has been granted", is_activity=True),
+        Column("pending", "wants", width=8, help="the request for which it waits", is_pinned=True, is_activity=True),
     )
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
@@ -227,7 +227,7 @@ class Negotiation(NegotiationInvariants):
         return views.main_view(sim, self.configuration)
 
     def detail(self, sim: Simulation, key: str) -> Words | None:
-        agent = sim.agents[sim.ids[key]] if key in sim.ids else None
+        agent = sim.agents[sim.ids[key]] if key in sim.ids and sim.lifecycle.is_up(sim.ids[key]) else None
         if isinstance(agent, Owner):
             return views.owner_detail(sim, agent)
         return views.process_detail(sim, agent) if isinstance(agent, Process) else None

@@ -22,9 +22,11 @@ from engine.base.viewdata.main_view import (
     Words,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.rows import row_of
+from engine.views.stopped import running, stopped_label
 from scenarios.negotiation.amounts import format_amount, format_amounts, format_vector, total
 from scenarios.negotiation.banker import Banker, completion_order, need
 from scenarios.negotiation.configuration import Configuration
@@ -47,14 +49,27 @@ SUMMARY_RANK = 10
 _STATE_TONES: dict[str, Tone] = {"working": "good", "eating": "good", "holding": "good", "waiting": "warn"}
 
 
+def _is_queued(sim: Simulation, process: int) -> bool:
+    """Return whether `process` is running, and waits for an owner that is running."""
+    request = one_of(Process, sim, process).pending
+    return request is not None and sim.lifecycle.is_up(process) and sim.lifecycle.is_up(request.owner)
+
+
+def _deadlocks(sim: Simulation) -> list[list[int]]:
+    """Return the deadlocks, except those with a frozen agent, which end when its leases expire."""
+    return [knot for knot in current_deadlocks(sim) if all(_is_queued(sim, process) for process in knot)]
+
+
 @memoize()
 def deadlocked(sim: Simulation) -> frozenset[int]:
     """Return the ids of the processes that are in a deadlock."""
-    return frozenset([process for knot in current_deadlocks(sim) for process in knot])
+    return frozenset([process for knot in _deadlocks(sim) for process in knot])
 
 
 def state_of(sim: Simulation, process: Process) -> tuple[str, Tone]:
     """Return the state of `process` in a word or two, and its tone."""
+    if stopped := stopped_label(sim, process.id):
+        return stopped
     dines = process.role == "philosopher"
     if process.pending is not None:
         if process.id in deadlocked(sim):
@@ -107,7 +122,8 @@ def wait_graph(sim: Simulation) -> WaitGraph:
     in_deadlock = deadlocked(sim)
     shown = sorted(processes, key=lambda one: (one.id not in in_deadlock, not one.holdings))[:MAX_NODES]
     shown.sort(key=lambda process: process.id)
-    components = strong_components({process.id: blocked_by(sim, process.id) for process in shown})
+    queued = [process for process in shown if _is_queued(sim, process.id)]
+    components = strong_components({process.id: blocked_by(sim, process.id) for process in queued})
     cycle_of = {process: members[0] for members in components if len(members) > 1 for process in members}
 
     def status(*ends: int) -> CycleStatus:
@@ -118,7 +134,7 @@ def wait_graph(sim: Simulation) -> WaitGraph:
     nodes = [WaitNode(one.id, one.name, sim.health(one.id), *state_of(sim, one), status(one.id)) for one in shown]
     ids = {process.id for process in shown}
     labels: dict[tuple[int, int], list[str]] = {}
-    for process in shown:
+    for process in queued:
         for resource, holder in awaited(sim, process):
             if holder.process in ids:
                 labels.setdefault((process.id, holder.process), []).append(resource)
@@ -137,6 +153,14 @@ def _allocation_row(sim: Simulation, resource: str, owner_id: int) -> Allocation
     owner = sim.agents[owner_id]
     assert isinstance(owner, Owner)
     table, capacity = owner.table, owner.capacity[resource]
+    sessions = sorted(table.holders(resource), key=lambda session: session.process)
+    queue = [sim.names[process] for process in table.queue if resource in table.sessions[process].wanted]
+    used, expired = capacity - table.free[resource], []
+    if not sim.lifecycle.is_up(owner_id):  # its table is out of date
+        expired = [sim.names[session.process] for session in sessions if not _lease_left(owner, session)]
+        sessions = [session for session in sessions if _still_holds(sim, owner, session)]
+        queue = [one.name for one in running(sim, Process) if one.pending and resource in one.pending.amounts]
+        used = sum([session.held[resource] for session in sessions])
     holders = [
         Allocation(
             agent=session.process,
@@ -144,11 +168,10 @@ def _allocation_row(sim: Simulation, resource: str, owner_id: int) -> Allocation
             share=session.held[resource] / capacity,
             text=format_amount(session.held[resource]) if session.held[resource] < capacity else "",
             is_down=sim.lifecycle.is_down(session.process),
+            is_frozen=sim.lifecycle.is_frozen(session.process),
         )
-        for session in sorted(table.holders(resource), key=lambda session: session.process)[:MAX_NODES]
+        for session in sessions[:MAX_NODES]
     ]
-    queue = [sim.names[process] for process in table.queue if resource in table.sessions[process].wanted]
-    used = capacity - table.free[resource]
     return AllocationRow(
         name=resource,
         key="" if isinstance(owner, Banker) else owner.name,
@@ -157,7 +180,20 @@ def _allocation_row(sim: Simulation, resource: str, owner_id: int) -> Allocation
         used=used / capacity,
         text=f"{format_amount(used)}/{format_amount(capacity)}",
         queue=abbreviate_list(queue, MAX_QUEUE_NAMES),
+        expired=abbreviate_list(expired),
     )
+
+
+def _lease_left(owner: Owner, session: Session) -> int:
+    """Return the µs until the lease of `session` expires, or 0 if it has expired."""
+    return max(0, owner.table.leases.held[session.process].expires - owner.ctx.steady)
+
+
+def _still_holds(sim: Simulation, owner: Owner, session: Session) -> bool:
+    """Return whether the process of `session` is running, and may still use what `owner` granted."""
+    process = one_of(Process, sim, session.process)
+    holding = process.holdings.get(owner.id)
+    return bool(sim.lifecycle.is_up(process.id) and holding and holding.amounts and process.may_use(holding))
 
 
 def _share_bars(sim: Simulation) -> Bars:
@@ -165,10 +201,10 @@ def _share_bars(sim: Simulation) -> Bars:
     processes = _processes(sim)
     rows, demands = [], []
     for process in processes[:MAX_ROWS]:
-        is_running = sim.lifecycle.is_alive(process.id)
-        held = sum(process.held.values()) if is_running else 0
+        stopped = stopped_label(sim, process.id)
+        held = 0 if stopped else sum(process.held.values())
         demands.append(sum(total(process.job.requests).values()) if process.job else 0)
-        about = f"of {format_amount(demands[-1])}" if is_running else "down"
+        about = stopped.text if stopped else f"of {format_amount(demands[-1])}"
         rows.append(BarRow(process.name, held, format_amount(held), about, process.id))
     return Bars("Share of each demand", tuple(rows), "", max(demands, default=0), len(processes) - len(rows))
 
@@ -189,13 +225,13 @@ def _banker_table(sim: Simulation, configuration: Configuration) -> Words:
     lines = [("  ".join(map(str.ljust, cells, widths)).rstrip(), tone) for cells, tone in rows]
     if order := [sim.names[session.process] for session in completion_order(table.free, sessions)]:
         lines.append((f"safe order: {abbreviate_list(order, MAX_QUEUE_NAMES)}", "good"))
-    return Words("The banker's state", tuple(lines))
+    title = "The banker's state" if sim.lifecycle.is_up(banker.id) else "The banker's state when it stopped"
+    return Words(title, tuple(lines))
 
 
 def process_detail(sim: Simulation, process: Process) -> Words:
     """Describe the job of `process`, its leases and what it waits for."""
-    state, tone = state_of(sim, process) if sim.lifecycle.is_alive(process.id) else ("down", "bad")
-    lines: list[tuple[str, Tone]] = [(state, tone)]
+    lines: list[tuple[str, Tone]] = [state_of(sim, process)]
     if process.job is not None:
         lines.append((f"{process.job.name} needs {format_amounts(total(process.job.requests))}", "plain"))
     for holding in process.holdings.values():
@@ -204,7 +240,7 @@ def process_detail(sim: Simulation, process: Process) -> Words:
             lines.append((f"holds {format_amounts(holding.amounts)}, lease valid for {remaining}", "plain"))
     if process.pending is not None:
         holders = list(dict.fromkeys([sim.names[holder.process] for _, holder in awaited(sim, process)]))
-        cause = f", held by {abbreviate_list(holders)}" if holders else ""
+        cause = f", held by {abbreviate_list(holders)}" if holders and _is_queued(sim, process.id) else ""
         lines.append((f"waits for {format_amounts(process.pending.amounts)}{cause}", "warn"))
     if 0 < process.speed < 1:
         lines.append((f"has {process.speed:.0%} of what it asked for", "plain"))
@@ -214,10 +250,12 @@ def process_detail(sim: Simulation, process: Process) -> Words:
 def owner_detail(sim: Simulation, owner: Owner) -> Words:
     """Describe the free amounts of `owner`, its holders and its queue."""
     table = owner.table
-    lines: list[tuple[str, Tone]] = [] if sim.lifecycle.is_alive(owner.id) else [("down", "bad")]
-    lines.append((f"free: {format_amounts(table.free)}", "plain"))
+    lines: list[tuple[str, Tone]] = [(f"free: {format_amounts(table.free)}", "plain")]
     for session in table.sessions.values():
-        if session.held:
+        if session.held and (stopped := stopped_label(sim, session.process)):
+            name = sim.names[session.process]
+            lines.append((f"{format_amounts(session.held)} reserved for {name}, which is {stopped.text}", stopped.tone))
+        elif session.held:
             lines.append((f"{sim.names[session.process]} holds {format_amounts(session.held)}", "good"))
     for process in table.queue:
         lines.append((f"{sim.names[process]} waits for {format_amounts(table.sessions[process].wanted)}", "warn"))
@@ -226,14 +264,17 @@ def owner_detail(sim: Simulation, owner: Owner) -> Words:
 
 def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headline]:
     """Yield the status lines for a deadlock, for a dead holder or owner, and for the ordinary state."""
-    for knot in current_deadlocks(sim)[:1]:
+    for knot in _deadlocks(sim)[:1]:
         brief = f"deadlock: {abbreviate_list([sim.names[process] for process in sorted(knot)], 5)}"
         outlook = "a probe will find it" if configuration.params.policy == "detect" else "no owner will break it"
         yield Headline((f"{brief} wait for each other · {outlook}", brief), "bad", DEADLOCK_RANK)
-    for owner, session in islice(_dead_holders(sim), 1):
-        remaining = brief_duration(max(0, owner.table.leases.held[session.process].expires - owner.ctx.steady))
+    for owner, session, state in islice(_stopped_holders(sim), 1):
+        remaining = brief_duration(_lease_left(owner, session))
         name, expiry = sim.names[session.process], f"lease expires in {remaining}"
-        texts = (f"{name} is down and holds {format_amounts(session.held)} · its {expiry}", f"{name}'s {expiry}")
+        texts = (
+            f"{name} is {state} · its lease on {format_amounts(session.held)} expires in {remaining}",
+            f"{name}'s {expiry}",
+        )
         yield Headline(texts, "warn", DEAD_HOLDER_RANK)
     for agent in map(sim.agent, sim.present()):
         if isinstance(agent, Owner) and not sim.lifecycle.is_up(agent.id):
@@ -244,7 +285,7 @@ def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headlin
 
 
 def _summary(sim: Simulation, activity: str, job: str) -> Headline:
-    processes = sim.alive(Process)
+    processes = running(sim, Process)
     active, waiting = sum([bool(one.speed) for one in processes]), sum([bool(one.pending) for one in processes])
     counts = f"{active} {activity}, {waiting} waiting"
     progress = f"{counts} · {plural(sim.meters.value('finished'), job)} done"
@@ -260,8 +301,9 @@ def _latest_counter_offer(sim: Simulation) -> str:
     return ""
 
 
-def _dead_holders(sim: Simulation) -> Iterator[tuple[Owner, Session]]:
-    for owner in sim.alive(Owner):
+def _stopped_holders(sim: Simulation) -> Iterator[tuple[Owner, Session, str]]:
+    """Yield each lease that a running owner keeps for a stopped process, with that process's state."""
+    for owner in running(sim, Owner):
         for session in owner.table.sessions.values():
-            if session.held and sim.lifecycle.is_down(session.process):
-                yield owner, session
+            if session.held and (stopped := stopped_label(sim, session.process)):
+                yield owner, session, stopped.text

@@ -26,6 +26,7 @@ from engine.runtime.events import NOBODY
 from engine.simulation import Simulation
 from engine.views.messages.traffic import message_of, spacetime
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.learner import Learner
@@ -165,6 +166,8 @@ def _ballot_row(
         outcome, tone = "not needed", "dim"
     elif counts[ACCEPTED]:
         outcome = f"{counts[ACCEPTED]} of {quorum} for “{value}”"
+    elif owner != NOBODY and (stopped := stopped_label(sim, owner)):
+        outcome, tone = f"{sim.names[owner]} is {stopped.text}", "dim"
     elif counts[PROMISED] > params.phase1_quorum:
         outcome = f"{counts[PROMISED]} promises"
     else:
@@ -208,9 +211,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     waiting = len(agent.waiting) or ""
     if agent.phase == IDLE:
         return row_of(sim, agent, "waiting" if agent.waiting else "idle", "", learned, "", waiting, tone="plain")
-    return row_of(
-        sim, agent, _PHASE_LABELS[agent.phase], _ballot_name(sim, agent.ballot), learned, "", waiting, tone="accent"
-    )
+    ballot = _ballot_name(sim, agent.ballot) if sim.lifecycle.is_up(agent.id) else ""
+    return row_of(sim, agent, _PHASE_LABELS[agent.phase], ballot, learned, "", waiting, tone="accent")
 
 
 def _acceptor_row(sim: Simulation, acceptor: Acceptor) -> AgentRow:

@@ -80,6 +80,7 @@ class QuorumStore(QuorumInvariants):
             width=14,
             help="a client's last result, or the hints that a node keeps",
             is_pinned=True,
+            is_activity=True,
         ),
     )
     misbehaviours = MISBEHAVIOURS

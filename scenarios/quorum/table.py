@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import HashRing, KeyCopy, TableCell, TextTable
 from engine.simulation import Simulation
+from engine.views.stopped import stopped_label
 from scenarios.quorum.answers import Answer, latest_answers
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring
@@ -30,7 +31,7 @@ def answer_table(sim: Simulation, ring: HashRing) -> TextTable:
     """Return a row for each of the first clients, and below them a row for each key of `ring`."""
     clients = shown_clients(sim)
     callers = [client.id for client in clients if client.operation or client.last_call]
-    answers = latest_answers(sim, {client for client in callers if not sim.lifecycle.is_down(client)})
+    answers = latest_answers(sim, {client for client in callers if sim.lifecycle.is_up(client)})
     rows = [_client_row(sim, client, answers.get(client.id, {})) for client in clients]
     rows += [(), (_text("key", "dim"), TableCell(), _text("value at each replica", "dim"))]
     hidden, placement = ring.other_keys, current_ring(sim)
@@ -46,8 +47,8 @@ def answer_table(sim: Simulation, ring: HashRing) -> TextTable:
 
 
 def _client_row(sim: Simulation, client: Client, answers: Mapping[int, Answer]) -> Row:
-    if sim.lifecycle.is_down(client.id):
-        return (_agent_cell(sim, client.id, "down", "bad"),)
+    if stopped := stopped_label(sim, client.id):
+        return (_agent_cell(sim, client.id, *stopped),)
     call = client.operation.call if client.operation else client.last_call
     if call is None:
         return (_agent_cell(sim, client.id, "idle", "dim"),)

@@ -13,6 +13,7 @@ from engine.base.viewdata.main_view import CopyStatus, HashRing, KeyCopy, RingKe
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.simulation import Simulation
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring, known_keys, latest_versions, node_of
 from scenarios.quorum.invariants import lagging_keys
@@ -167,7 +168,7 @@ def _key_detail(sim: Simulation, key: str) -> Words:
 
 
 def _node_detail(sim: Simulation, node: Node) -> Words:
-    lines: list[tuple[str, Tone]] = [] if sim.lifecycle.is_alive(node.id) else [("down", "bad")]
+    lines: list[tuple[str, Tone]] = [stopped] if (stopped := stopped_label(sim, node.id)) else []
     lines.append((f"first replica for {format_percent(current_ring(sim).shares.get(node.id, 0))} of the ring", "plain"))
     for replica, entries in node.hints.items():
         lines.append((f"hints for {sim.names[replica]}: {abbreviate_list(list(entries))}", "warn"))

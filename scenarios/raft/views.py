@@ -18,6 +18,7 @@ from engine.views.faults import side_labels
 from engine.views.messages.traffic import spacetime
 from engine.views.parts.countdowns import timeout_countdown
 from engine.views.rows import row_of
+from engine.views.stopped import running, stopped_label
 from scenarios.raft.cluster import can_commit, current_leader, last_entry, servers, slow_network_advice, supporters
 from scenarios.raft.membership import Membership, majority
 from scenarios.raft.metrics import leaders_by_term, outage_start
@@ -64,7 +65,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     if isinstance(agent, Client):
         return "accent" if agent.command else "dim", "c"
     assert isinstance(agent, Server)
-    if agent.raft_state == "follower" or not sim.lifecycle.is_alive(agent.id):
+    if agent.raft_state == "follower" or not sim.lifecycle.is_up(agent.id):
         return "plain", ""
     if agent.raft_state == "leader":
         return "accent", "♛" if agent is current_leader(sim) else ""
@@ -99,6 +100,8 @@ def logs_view(sim: Simulation) -> Logs:
     """Build the view of the newest entries in each server's log."""
     shown = _shown_servers(sim)
     leader = current_leader(sim)
+    if leader is not None and not sim.lifecycle.is_up(leader.id):
+        leader = None
     last_hidden = max(0, max([server.log.last for server in shown], default=0) - MAX_SHOWN_ENTRIES)
     sides = side_labels(sim)
     rows = tuple([_log_row(sim, server, leader, last_hidden, sides.get(server.id, "")) for server in shown])
@@ -142,8 +145,8 @@ def election_timer(sim: Simulation, server: Server) -> Countdown | None:
 
 def _server_status(sim: Simulation, server: Server) -> tuple[str, Tone]:
     """Return the label beside a server's log, and its tone."""
-    if not sim.lifecycle.is_alive(server.id):
-        return "down", "bad"
+    if stopped := stopped_label(sim, server.id):
+        return stopped
     if server.raft_state == "leader":
         return f"term {server.term} leader", "accent"
     if server.is_removed:
@@ -158,7 +161,7 @@ def _server_status(sim: Simulation, server: Server) -> tuple[str, Tone]:
 
 def _vote_counts(sim: Simulation, server: Server) -> tuple[int, int, int]:
     """Return the votes granted, rejected and needed; all 0 unless the server is a candidate or pre-candidate."""
-    if not server.raft_state.endswith("candidate") or not sim.lifecycle.is_alive(server.id):
+    if not server.raft_state.endswith("candidate") or not sim.lifecycle.is_up(server.id):
         return 0, 0, 0
     return len(server.votes), len(server.rejections - server.votes), majority(len(server.members.voters))
 
@@ -214,7 +217,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         return
     # The report of a stall has its own duration.
     duration = "" if stall_of(sim) else f" for {seconds(sim.now - (outage_start(sim) or 0)):.2f} s"
-    candidates = [server for server in sim.alive(Server) if server.raft_state == "candidate"]
+    candidates = [server for server in running(sim, Server) if server.raft_state == "candidate"]
     if leader is not None and not sim.lifecycle.is_up(leader.id) and _has_had_successor(sim, leader):
         leader = None
     if leader is not None and not sim.lifecycle.is_up(leader.id):

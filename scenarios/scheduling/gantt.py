@@ -12,6 +12,7 @@ from engine.base.duration import SECOND, ceil_div
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
 from engine.simulation import Simulation
+from engine.views.stopped import running_periods, stopped_label
 from scenarios.common import busy_time
 from scenarios.common.tasks import Task
 from scenarios.scheduling import metrics
@@ -38,8 +39,8 @@ def worker_status(sim: Simulation, worker: Worker) -> tuple[str, Tone]:
     record = scheduler_of(sim).workers.get(worker.id)
     if worker.id in sim.lifecycle.left:
         return "left", "dim"
-    if not sim.lifecycle.is_alive(worker.id):
-        return "down", "bad"
+    if stopped := stopped_label(sim, worker.id):
+        return stopped
     if record is not None and record.state != "active":
         return ("suspended", "warn") if record.state == "slow" else ("silent", "bad")
     if worker.task is None:
@@ -71,6 +72,8 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
         rows.append(GanttRow(worker.name, tuple(bar for _, bar in own), deadlines, worker.id, note, tone))
     waiting = [record for record in scheduler.tasks.values() if record.is_ready and record.task.status == "pending"]
     note = f"{len(waiting):,} ready" if waiting else "empty"
+    if not sim.lifecycle.is_up(SCHEDULER) and (unfinished := metrics.unfinished(sim)):
+        note = f"{unfinished:,} waiting"
     rows.append(GanttRow("queue", (), _deadlines(waiting[:MAX_QUEUED], now), note=note, has_bars=False))
     return Gantt(title, tuple(rows), start, start + window, now, len(sim.agents) - 1 - len(workers), SCHEDULER)
 
@@ -102,8 +105,9 @@ def _bars(sim: Simulation, workers: list[Worker], since: int) -> dict[int, list[
     def add(worker: int, record: TaskRecord, start: int, end: int, state: BarState, *, has_label: bool = True) -> None:
         task = record.task
         label = task.id if has_label else ""
-        bar = GanttBar(KEY_PREFIX + task.id, label, start, end, state, _tone(sim, record), task.deadline, worker)
-        bars[worker].append((record, bar))
+        for period in running_periods(sim, worker, start, end):
+            bar = GanttBar(KEY_PREFIX + task.id, label, *period, state, _tone(sim, record), task.deadline, worker)
+            bars[worker].append((record, bar))
 
     for run in metrics.recent_runs(sim):
         if run.end >= since and run.number in records:
@@ -116,7 +120,7 @@ def _bars(sim: Simulation, workers: list[Worker], since: int) -> dict[int, list[
             add(worker.id, records[number], start, sim.now, "run")
             add(worker.id, records[number], sim.now, free_at, "planned", has_label=False)
         elif (known := scheduler.workers.get(worker.id)) and known.task and known.task != worker.finished:
-            run_time = known.spec.run_time(scheduler.tasks[known.task].task)  # it waits for inputs, or is down
+            run_time = known.spec.run_time(scheduler.tasks[known.task].task)  # it waits for inputs
             free_at = max(free_at, known.free_at)
             if free_at > sim.now:
                 add(worker.id, scheduler.tasks[known.task], max(sim.now, free_at - run_time), free_at, "planned")

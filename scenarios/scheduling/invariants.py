@@ -30,7 +30,7 @@ def measure_work(sim: Simulation) -> Work:
     """Count the tasks that are done or unfinished. Tasks also arrive while the scheduler is not running."""
     scheduler = scheduler_of(sim)
     is_blocked = scheduler.workload.next_time is not None and not sim.lifecycle.is_up(SCHEDULER)
-    waiting = len(scheduler.tasks) or (None if is_blocked else 0)
+    waiting = metrics.unfinished(sim) or (None if is_blocked else 0)
     harms = (Harm("deadline", "missed", sim.meters.value("late") + metrics.overdue(sim)),)
     return Work("task", "completed", sim.meters.value("done"), waiting, 5 * sim.params.size, harms)
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from engine.base.duration import SECOND
 from engine.simulation import Simulation
 from scenarios.common import busy_time
+from scenarios.scheduling.arrivals import unadmitted
 from scenarios.scheduling.fleet import Fleet
 from scenarios.scheduling.messages import SCHEDULER
 from scenarios.scheduling.scheduler import HISTORY, Scheduler
@@ -84,9 +85,14 @@ def elapsed(sim: Simulation) -> int:
     return int(sim.meters.gauges.get("last completion", 0)) if scheduler_of(sim).is_finished else sim.now
 
 
+def unfinished(sim: Simulation) -> int:
+    """Return the number of tasks without a result, including those that wait for a stopped scheduler."""
+    return len(scheduler_of(sim).tasks) + unadmitted(sim).tasks
+
+
 def overdue(sim: Simulation) -> int:
     """Return the number of unfinished tasks whose deadline has passed."""
-    return sum(record.task.is_late(sim.now) for record in scheduler_of(sim).tasks.values())
+    return sum(record.task.is_late(sim.now) for record in scheduler_of(sim).tasks.values()) + unadmitted(sim).overdue
 
 
 def not_yet_due(sim: Simulation) -> set[str]:

@@ -74,7 +74,9 @@ class Scheduling(SchedulingInvariants):
     hunt_variations = ("policy", "workload", "objective")
     experiments = EXPERIMENTS
     columns = (
-        Column("busy", "busy", align="right", width=4, help="share of the time that it has been busy"),
+        Column(
+            "busy", "busy", align="right", width=4, help="share of the time that it has been busy", is_activity=True
+        ),
         Column("speed", "speed", align="right", width=5, help="work per second"),
         Column("price", "price", align="right", width=5, help="cost of a busy second"),
         Column("capabilities", "capabilities", width=8, help="its capabilities"),

@@ -16,8 +16,10 @@ from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
+from engine.views.stopped import running, stopped_label
 from scenarios.common.silence import is_silent, silence_countdown
 from scenarios.scheduling import metrics, theory
+from scenarios.scheduling.arrivals import unadmitted
 from scenarios.scheduling.fleet import Fleet
 from scenarios.scheduling.gantt import gantt_chart, worker_status
 from scenarios.scheduling.messages import SCHEDULER
@@ -36,15 +38,15 @@ OVERDUE_RANK = 25
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield a status line if the scheduler is down, a silent worker has a task, or tasks are overdue."""
-    if not sim.lifecycle.is_alive(SCHEDULER):
-        brief = "The scheduler is down"
+    """Yield a status line if the scheduler has stopped, a silent worker has a task, or tasks are overdue."""
+    if stopped := stopped_label(sim, SCHEDULER):
+        brief = f"The scheduler is {stopped.text}"
         yield Headline((f"{brief}: workers finish their tasks and get no new ones", brief), "warn", OUTAGE_RANK)
     else:
         yield from _reassignment(sim)
     if overdue := metrics.overdue(sim):
         brief = f"{plural(overdue, 'task')} overdue"
-        yield Headline((f"{brief}, of {len(scheduler_of(sim).tasks):,} unfinished", brief), "warn", OVERDUE_RANK)
+        yield Headline((f"{brief}, of {metrics.unfinished(sim):,} unfinished", brief), "warn", OVERDUE_RANK)
 
 
 def _reassignment(sim: Simulation) -> Iterator[Headline]:
@@ -115,7 +117,7 @@ def _steals(sim: Simulation) -> Words:
 
 def _run_times(sim: Simulation, fleet: Fleet) -> Words:
     """Compare the run time of each worker's task with its run times on the other workers."""
-    workers = sim.alive(Worker)[:CHARTED_WORKERS]
+    workers = running(sim, Worker)[:CHARTED_WORKERS]
     lines: list[tuple[str, Tone]] = []
     for worker in workers:
         if worker.task is None:
@@ -130,12 +132,29 @@ def _run_times(sim: Simulation, fleet: Fleet) -> Words:
 
 def _queue(sim: Simulation) -> Words:
     """List the ready tasks that have no worker, in the policy's order if it has one."""
+    if not sim.lifecycle.is_up(SCHEDULER):
+        return _waiting_for_scheduler(sim)
     scheduler = scheduler_of(sim)
     policy = scheduler.queues
     ready = [record for record in scheduler.tasks.values() if record.is_ready and record.task.status == "pending"]
     first = nsmallest(LISTED_TASKS, ready, key=policy.rank) if isinstance(policy, ListScheduling) else ready
     lines = [_queue_line(record, sim.now) for record in first[:LISTED_TASKS]]
     return Words(f"ready tasks: {len(ready):,}", tuple(lines) or (("none is waiting for a worker", "dim"),))
+
+
+def _waiting_for_scheduler(sim: Simulation) -> Words:
+    """Count the unfinished tasks of a scheduler that has stopped."""
+    records = scheduler_of(sim).tasks.values()
+    pending = sum([record.task.status == "pending" for record in records])
+    counts = {
+        "arrived after it stopped": unadmitted(sim).tasks,
+        "admitted, but not assigned": pending,
+        "assigned, with no result received": len(records) - pending,
+    }
+    lines: list[tuple[str, Tone]] = [(f"{count:,} {text}", "plain") for text, count in counts.items() if count]
+    if overdue := metrics.overdue(sim):
+        lines.append((f"{plural(overdue, 'task')} overdue in total", "bad"))
+    return Words(f"tasks waiting for the scheduler: {metrics.unfinished(sim):,}", tuple(lines) or (("none", "dim"),))
 
 
 def _queue_line(record: TaskRecord, now: int) -> tuple[str, Tone]:

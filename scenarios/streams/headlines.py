@@ -57,7 +57,7 @@ def _broker_headlines(sim: Simulation) -> Iterator[Headline]:
 def _group_headlines(sim: Simulation) -> Iterator[Headline]:
     coordinator = cluster.coordinator(sim)
     group = coordinator.group
-    if group.is_rebalancing:
+    if group.is_rebalancing and sim.lifecycle.is_up(coordinator.id):
         brief, _ = group_status(sim)
         awaited = [sim.names[consumer] for consumer, member in group.members.items() if not member.has_joined]
         full = f"{brief}; waiting for {abbreviate_list(awaited)}" if awaited else brief

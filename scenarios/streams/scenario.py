@@ -95,6 +95,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
             align="right",
             width=5,
             help="partitions that a broker leads or a consumer holds",
+            is_activity=True,
         ),
         Column(
             "lag",
@@ -103,6 +104,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
             width=5,
             help="uncommitted records in the consumer's partitions",
             is_pinned=True,
+            is_activity=True,
         ),
         Column(
             "schema",

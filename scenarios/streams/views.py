@@ -25,6 +25,7 @@ from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.parts.lifelines import lifelines
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
 from scenarios.streams import cluster
 from scenarios.streams.broker import Broker
 from scenarios.streams.consumer import Consumer
@@ -61,8 +62,9 @@ CONSUMER_STATES = (
     LifeState("░", "rebalancing", "warn"),
     LifeState("▽", "evicted", "bad"),
     LifeState("✕", "down", "bad", once=True),
+    LifeState("◐", "frozen", "warn", once=True),
 )
-BUSY, IDLE, REBALANCING, EVICTED, DOWN = range(1, 1 + len(CONSUMER_STATES))
+BUSY, IDLE, REBALANCING, EVICTED, DOWN, FROZEN = range(1, 1 + len(CONSUMER_STATES))
 
 
 # Agents
@@ -70,8 +72,8 @@ BUSY, IDLE, REBALANCING, EVICTED, DOWN = range(1, 1 + len(CONSUMER_STATES))
 
 def consumer_state(sim: Simulation, consumer: Consumer) -> int:
     """Return the consumer's state as a position in `CONSUMER_STATES`, counted from 1."""
-    if not sim.lifecycle.is_alive(consumer.id):
-        return DOWN
+    if not sim.lifecycle.is_up(consumer.id):
+        return FROZEN if sim.lifecycle.is_frozen(consumer.id) else DOWN
     if cluster.coordinator(sim).group.retired.get(consumer.id) == consumer.member_epoch or consumer.phase == "left":
         return EVICTED
     if consumer.task is not None:
@@ -94,7 +96,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     match agent:
         case Consumer():
             state = CONSUMER_STATES[consumer_state(sim, agent) - 1].meaning
-            lag = sum([cluster.lag_of(sim, partition) for partition in agent.partitions])
+            lag = sum([cluster.lag_of(sim, partition) for partition in agent.partitions]) if agent.partitions else ""
             return row_of(sim, agent, state, len(agent.partitions), lag, f"v{agent.reader_version}", tone=tone)
         case Broker():
             state = "live" if agent.id in cluster.controller(sim).metadata.live_brokers else "fenced"
@@ -156,7 +158,10 @@ def partitions(sim: Simulation) -> Partitions:
 
 def group_status(sim: Simulation) -> tuple[str, Tone]:
     """Describe the state of the consumer group in a few words."""
-    group = cluster.coordinator(sim).group
+    coordinator = cluster.coordinator(sim)
+    if stopped := stopped_label(sim, coordinator.id):
+        return f"the coordinator is {stopped.text}", stopped.tone
+    group = coordinator.group
     if group.is_rebalancing:
         joined = sum([member.has_joined for member in group.members.values()])
         return f"rebalancing: {joined} of {len(group.members)} joined", "warn"
@@ -200,7 +205,13 @@ def _strip(sim: Simulation, partition: str, log: PartitionLog, committed: int) -
     """Build the strip of a partition as if it had no owner."""
     state = cluster.controller(sim).metadata.partitions[partition]
     replicas = [
-        StripReplica(sim.names[one], one == state.leader, one in state.isr, sim.lifecycle.is_down(one))
+        StripReplica(
+            sim.names[one],
+            one == state.leader,
+            one in state.isr,
+            sim.lifecycle.is_down(one),
+            sim.lifecycle.is_frozen(one),
+        )
         for one in sorted(state.replicas)
     ]
     return PartitionStrip(
@@ -222,8 +233,17 @@ def _timeline(sim: Simulation) -> Lifelines:
     notes: dict[int, tuple[str, Tone]] = {}
     for consumer in consumers:
         schema = f", schema v{consumer.reader_version}" if has_versions else ""
-        notes[consumer.id] = plural(counts[consumer.id], "partition") + schema, "dim"
+        text = plural(counts[consumer.id], "partition") + schema
+        notes[consumer.id] = stopped_label(sim, consumer.id) or (text, "dim")
     return lifelines(sim, "Consumers", CONSUMER_STATES, list(notes), TIMELINE_WINDOW, notes)
+
+
+def _reader_line(sim: Simulation, name: str) -> tuple[str, Tone]:
+    if not name:
+        return "no consumer reads it", "warn"
+    if stopped := stopped_label(sim, sim.ids[name]):
+        return f"assigned to {name}, which is {stopped.text}", stopped.tone
+    return f"read by {name}", "plain"
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
@@ -235,7 +255,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     is_input = config.is_input(partition)
     strip = _input_strip(sim, partition, cluster.owners(sim)) if is_input else _output_strip(sim, partition)
     lines: list[tuple[str, Tone]] = [
-        (f"read by {strip.owner_name}", "plain") if strip.owner_name else ("no consumer reads it", "warn"),
+        _reader_line(sim, strip.owner_name),
         (f"start {strip.start:,}, high watermark {strip.high_watermark:,}, end {strip.end:,}", "plain"),
         (f"committed {strip.committed:,}, lag {strip.end - strip.committed:,}", "plain"),
     ]
@@ -246,6 +266,8 @@ def detail(sim: Simulation, key: str) -> Words | None:
         role = "in sync" if replica in state.isr else "out of sync"
         if replica == state.leader:
             role = f"leader in epoch {state.leader_epoch}"
+        if stopped := stopped_label(sim, replica):
+            role = f"{stopped.text}, listed as {role}"
         end = cluster.replica_log(sim, replica, partition).end.offset
         lines.append((f"{sim.names[replica]}: {role}, end {end:,}", "good" if replica in state.isr else "warn"))
     for offset, record in cluster.leader_log(sim, partition).records(strip.end - MAX_SHOWN_RECORDS, strip.end):

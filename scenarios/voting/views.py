@@ -16,6 +16,7 @@ from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
 from scenarios.voting import tally_views
 from scenarios.voting.choice.profiles import format_ranking
 from scenarios.voting.choice.tally import PollVotes
@@ -60,7 +61,7 @@ def main_view(sim: Simulation) -> StageView:
     }
     statuses |= dict.fromkeys(poll.box, tally_views.LOST_DELEGATION)
     title = f"Poll {poll.proposal.poll}: {_poll_status(sim)}"
-    if (pause := timer_countdown(chair_of(sim), "next poll")) and pause.remaining:
+    if (pause := timer_countdown(chair_of(sim), "next poll")) and pause.remaining and sim.lifecycle.is_up(CHAIR):
         title += f"; next in {format_remaining(pause.remaining)}"
     election = tally_views.election_view(title, tally, poll.quorum, statuses, is_final=bool(poll.winner))
     rankings = (tally_views.ranking_bars(tally),) if election.support else ()
@@ -78,6 +79,8 @@ def _poll_status(sim: Simulation) -> str:
         return f"“{chair.poll.winner}” declared{' after a tie' if current_tally(sim).result.is_tied else ''}"
     if chair.poll.counted:
         return "no decision"
+    if stopped := stopped_label(sim, CHAIR):
+        return f"the chair is {stopped.text}"
     return f"{format_remaining(chair.time_left)} left" if chair.time_left > 0 else "overdue"
 
 

@@ -16,7 +16,7 @@ from scenarios.workflow.asl.execution import SUCCEEDED, Execution, Thread
 from scenarios.workflow.asl.values import to_text
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.coverage import unreached, was_taken
-from scenarios.workflow.graph import active_threads, critical_path, outline_of
+from scenarios.workflow.graph import active_threads, critical_path, outline_of, stopped_agent
 from scenarios.workflow.notes import long_duration
 from scenarios.workflow.orchestrator import Orchestrator
 from scenarios.workflow.report import duration_of
@@ -38,6 +38,8 @@ def _brief(value: object) -> str:
 def activity(sim: Simulation, execution: Execution, thread: Thread) -> str:
     """Describe what `thread` is doing, as a phrase that follows the name of its state."""
     orchestrator = orchestrator_of(sim)
+    if (stopped := stopped_agent(sim, thread)) is not None:
+        return f"waits for {sim.names[stopped]}"
     if (worker := orchestrator.holders.get(thread.token)) is not None:
         return f"on {sim.names[worker]}"
     if poll := orchestrator.polls.get(thread.token):
@@ -59,7 +61,8 @@ def execution_list(sim: Simulation) -> Words:
     lines += [_running_line(sim, execution) for execution in running]
     latest = islice(reversed(orchestrator.ended.items()), MAX_LINES - len(lines))
     lines += [_ended_line(summary, duration_of(sim, number)) for number, summary in latest]
-    return Words(f"Executions: {len(orchestrator.running):,} running".ljust(LIST_WIDTH), tuple(lines))
+    state = "running" if sim.lifecycle.is_up(orchestrator.id) else "waiting"
+    return Words(f"Executions: {len(orchestrator.running):,} {state}".ljust(LIST_WIDTH), tuple(lines))
 
 
 def _unreached_lines(sim: Simulation) -> list[_Line]:

@@ -17,7 +17,6 @@ from scenarios.workflow.asl.model import Transition
 from scenarios.workflow.asl.resources import APPROVE
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.coverage import was_entered, was_taken
-from scenarios.workflow.orchestrator import Orchestrator
 from scenarios.workflow.theory import ideal_execution
 
 PAGE_STATES = 40  # a larger definition is shown one page at a time
@@ -71,9 +70,18 @@ def active_threads(execution: Execution) -> Iterator[Thread]:
     return (thread for thread in execution.threads.values() if thread.fork is None)
 
 
-def thread_status(orchestrator: Orchestrator, thread: Thread) -> TokenStatus:
+def stopped_agent(sim: Simulation, thread: Thread) -> int | None:
+    """Return the id of the stopped orchestrator or worker for which `thread` waits, or None."""
+    orchestrator = orchestrator_of(sim)
+    needed = orchestrator.id, orchestrator.holders.get(thread.token)
+    return next((agent for agent in needed if agent is not None and not sim.lifecycle.is_up(agent)), None)
+
+
+def thread_status(sim: Simulation, thread: Thread) -> TokenStatus:
     """Return what `thread` is doing in its state."""
-    if thread.token in orchestrator.queue.tasks:
+    if stopped_agent(sim, thread) is not None:
+        return "waiting"
+    if thread.token in orchestrator_of(sim).queue.tasks:
         return "queued"
     if "retry" in thread.timers:
         return "retrying"
@@ -88,9 +96,7 @@ def state_graph(sim: Simulation) -> StateGraph:
     tokens: dict[str, list[GraphToken]] = {}
     for execution in orchestrator.running.values():
         for thread in active_threads(execution):
-            tokens.setdefault(thread.state, []).append(
-                GraphToken(execution.number, thread_status(orchestrator, thread))
-            )
+            tokens.setdefault(thread.state, []).append(GraphToken(execution.number, thread_status(sim, thread)))
     latest = next(reversed(orchestrator.ended.values()), None)
     candidates = (*tokens, *(latest.states[-1:] if latest else ()), definition.start)
     focus = next(outline.positions[name] for name in candidates if name in outline.positions)

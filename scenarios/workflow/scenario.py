@@ -69,7 +69,7 @@ class Workflow(WorkflowCommands):
     unsafe = (*WorkflowCommands.unsafe, "redefine data=generated")
     experiments = EXPERIMENTS
     columns = (
-        Column("execution", "execution", width=6, help="the execution that its task belongs to"),
+        Column("execution", "execution", width=6, help="the execution that its task belongs to", is_activity=True),
         Column("done", "done", align="right", width=5, help="tasks completed"),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {

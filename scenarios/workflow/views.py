@@ -12,6 +12,7 @@ from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
 from scenarios.common.silence import is_silent
 from scenarios.workflow import details
 from scenarios.workflow.cluster import orchestrator_of
@@ -86,8 +87,12 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline(
             (f"{brief}; a restart replays the history of {plural(running, 'execution')}", brief), "warn", OUTAGE_RANK
         )
-    elif not sim.lifecycle.is_alive(SERVICE):
-        yield Headline(("The service is down; workers repeat their calls", "The service is down"), "warn", OUTAGE_RANK)
+    elif sim.lifecycle.is_frozen(ORCHESTRATOR):
+        brief = "The orchestrator is frozen"
+        yield Headline((f"{brief}; no execution advances", brief), "warn", OUTAGE_RANK)
+    elif stopped := stopped_label(sim, SERVICE):
+        brief = f"The service is {stopped.text}"
+        yield Headline((f"{brief}; workers repeat their calls", brief), "warn", OUTAGE_RANK)
     elif silent := [worker for worker in orchestrator.leases if is_silent(sim, worker, ORCHESTRATOR)]:
         yield from _lease_headline(sim, min(silent, key=lambda worker: orchestrator.leases[worker].heard_at))
     elif queued and not orchestrator.leases:

@@ -71,7 +71,7 @@ def test_a_tied_elimination_is_not_reported_as_a_tied_result():
         ("voting", "crash chair", "the chair is not running: no poll opens"),
         ("interop", "crash tools", "tools is not running: its callers retry after every timeout"),
         ("blackboard", "partition controller | *", "The controller is cut off from the board"),
-        ("crdt", "crash r1", "2 of 3 replicas differ from r1; no update reaches r1"),
+        ("crdt", "crash r1", "2 of 3 replicas differ from r2; no update reaches r1"),
         ("market", "partition b-1,b-2 | *", "2 traders cannot reach the market maker"),
         ("negotiation", "crash cpu", "cpu is not running: processes that need its resources wait"),
         ("security", "crash broker", "The broker is not running: no request or response is relayed"),

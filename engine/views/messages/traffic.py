@@ -21,6 +21,8 @@ from engine.runtime.trace.ring import CAPACITY
 from engine.runtime.trace.trace import Noted
 from engine.runtime.trace.value_text import Formatters, ValueFormatter
 from engine.views.messages.drops import mark_past_drops
+from engine.views.partitions import partition_periods
+from engine.views.stopped import stopped_label
 from engine.views.summaries import Summary
 
 if TYPE_CHECKING:
@@ -182,7 +184,7 @@ def build_diagram(
     if sim.network.cuts:
         sides = reachability(present, sim.topology, sim.network.cuts).groups  # an agent that is down keeps its side
         groups = {agent: number for number, side in enumerate(sides) for agent in side}
-    cut = sim.network.outages[-1].start if sim.network.cuts else -1
+    cut = _wall_start(sim, lanes) if sim.network.cuts else -1
     recent = list(takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)))[::-1]
     time_marks = [
         TimeMark(note.time, note.agent, *sign, "crash" if note.kind == "failed" else note.kind, note.index)
@@ -211,6 +213,20 @@ def build_diagram(
         len(present),
         manual_times=_manual_times(sim, since),
     )
+
+
+def _wall_start(sim: Simulation, lanes: Sequence[int]) -> int:
+    """Return the time (µs) since which the active partitions have separated the first lane's side from the others."""
+    period = partition_periods(sim)[-1]
+
+    def first_side(partitions: int) -> set[int]:
+        sides = reachability(sim.present(), sim.topology, period.cuts[:partitions]).groups
+        return next((set(side).intersection(lanes) for side in sides if lanes and lanes[0] in side), set())
+
+    needed = len(period.spans)
+    while needed > 1 and first_side(needed - 1) == first_side(needed):
+        needed -= 1
+    return period.spans[needed - 1].start.time
 
 
 def _manual_times(sim: Simulation, since: int) -> tuple[int, ...]:
@@ -265,8 +281,8 @@ def _note_mark(sim: Simulation, note: Noted, marks: Mapping[str, tuple[str, Tone
 
 
 def _diagram_title(sim: Simulation, agent: int) -> tuple[str, Tone, bool]:
-    if not sim.lifecycle.is_alive(agent):
-        return "down", "bad", False
+    if stopped := stopped_label(sim, agent):
+        return *stopped, False
     title = next((one.name for one in sim.declared.titles if one.holds(sim, sim.agents[agent])), "")
     return title, "accent", False
 

@@ -42,7 +42,7 @@ def test_a_deadlock_is_a_highlighted_cycle_until_a_member_crashes():
     graph, forks = parts(sim)
     assert {node.status for node in graph.nodes} == {"none"}
     assert forks.rows[1].holders[0].is_down
-    assert status_line(sim).startswith("p1 is down and holds fork-1 · its lease expires in 3.")
+    assert status_line(sim).startswith("p1 is down · its lease on fork-1 expires in 3.")
 
 
 def test_the_bankers_table_has_a_safe_order():

@@ -67,6 +67,9 @@ def _draw_bar(sheet: Sheet, row: AllocationRow, left: int, y: int, width: int) -
     used = round(row.used * width)
     sheet.put(left, y, _USED * used, "dim")
     sheet.put(left + used, y, _FREE * (width - used), "dim")
+    if row.expired:
+        labels = [f"lease expired: {clean(row.expired)} ", "lease expired", "expired"]
+        sheet.put_text(left + used, y, first_fitting(labels, width - used, ""), "warn")
     start, share = 0, 0.0
     for holder in row.holders:
         share += holder.share
@@ -76,12 +79,13 @@ def _draw_bar(sheet: Sheet, row: AllocationRow, left: int, y: int, width: int) -
 
 
 def _draw_holder(sheet: Sheet, holder: Allocation, x: int, y: int, width: int) -> None:
-    ink = "bad" if holder.is_down else f"@{holder.agent}"
-    if holder.is_down:
+    is_stuck = holder.is_down or holder.is_frozen
+    ink = "bad" if is_stuck else f"@{holder.agent}"
+    if is_stuck:
         sheet.put(x, y, _USED_BY_DEAD * width, ink)
     else:  # with a background of the same colour, so that the bar is as high as its label in any font
         sheet.put(x, y, _USED * width, f"{ink}/{ink}~00")
-    name = f"{glyphs.HEALTH[Health.CRASHED]} " * holder.is_down + clean(holder.name)
+    name = f"{glyphs.HEALTH[Health.FROZEN if holder.is_frozen else Health.CRASHED]} " * is_stuck + clean(holder.name)
     labels = [f" {name}: {clean(holder.text)} " if holder.text else f" {name} ", f" {name} ", name]
     sheet.put_text(x, y, first_fitting(labels, width, ""), f"{ink}!/reverse")
 

@@ -77,7 +77,7 @@ def _listed_merges(part: Convergence, room: int, selected: str) -> list[Converge
 def _legend(part: Convergence, hidden: int) -> list[LegendEntry]:
     """Return the legend. Its marks come and go with each update, so it names them even while they are not drawn."""
     more = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
-    differs = [LegendEntry(_DIFFERS, "warn", f"differs from {row.name}") for row in part.rows[:1]]
+    differs = [LegendEntry(_DIFFERS, "warn", f"differs from {part.reference or row.name}") for row in part.rows[:1]]
     behind = [] if part.is_brief else [LegendEntry(_BEHIND, "warn", "lacks updates")]
     return [*more, *differs, *behind]
 

@@ -183,7 +183,7 @@ def _journey_labels(
     for message in journey.passages:
         is_attempt = message.source == journey.source
         is_lost = message.fate in DROPPED
-        has_ended = message.due <= now
+        has_ended = message.due <= now and message.fate != "held"
         start = scale.x(message.sent) if is_attempt else max(delivered_at + 1, scale.x(message.sent))
         end = max(start + _MIN_ARROW_WIDTH, scale.x(min(now, message.due)))
         if is_attempt and has_ended and not is_lost:

@@ -105,14 +105,15 @@ def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
 
 def _rows(part: Ledgers, room: int) -> list[LedgerRow]:
     """Return one row per agent. If they exceed `room`, group identical ledgers and drop the smallest groups."""
+    marks = dict.fromkeys(part.down, "✕ ") | dict.fromkeys(part.frozen, "◐ ")
     rows = [
-        LedgerRow(("✕ " if agent in part.down else "") + clean(name), name, agent, cells)
+        LedgerRow(marks.get(agent, "") + clean(name), name, agent, cells)
         for name, agent, cells in zip(part.rows, part.row_ids, part.cells, strict=True)
     ]
     if len(rows) <= room:
         return rows
     by_ledger: dict[bytes, list[LedgerRow]] = {}
-    for row in sorted(rows, key=lambda row: row.agent in part.down):  # name a group after a running agent
+    for row in sorted(rows, key=lambda row: row.agent in marks):  # name a group after a running agent
         by_ledger.setdefault(row.cells, []).append(row)
     groups = sorted(sorted(by_ledger.values(), key=len, reverse=True)[:room], key=lambda group: group[0].agent)
     return [group[0]._replace(name=_group_name(group, len(rows)), agents=len(group)) for group in groups]

@@ -318,6 +318,8 @@ def _leader(strip: PartitionStrip) -> Line:
     leader = next((replica for replica in strip.replicas if replica.leads), None)
     if leader is None:
         line = [("none", "bad")] if strip.replicas else []
+    elif leader.is_frozen:
+        line = [(f"{clean(leader.name)} frozen", "warn")]
     else:
         line = [(f"{clean(leader.name)} down", "bad") if leader.is_down else (clean(leader.name), "accent")]
     if behind := [clean(replica.name) for replica in strip.replicas if not replica.is_in_sync]:
@@ -337,6 +339,8 @@ def _replicas(strip: PartitionStrip) -> Line:
     for replica in replicas:
         if replica.leads and replica.is_down:
             pieces.append((f"{CROWN}{clean(replica.name)}{HEALTH[Health.CRASHED]} ", "bad"))
+        elif replica.leads and replica.is_frozen:
+            pieces.append((f"{CROWN}{clean(replica.name)}{HEALTH[Health.FROZEN]} ", "warn"))
         elif replica.leads:
             pieces.append((f"{CROWN}{clean(replica.name)} ", "accent"))
         elif replica.is_in_sync:

@@ -16,7 +16,7 @@ class ConvergenceRow(Struct, frozen=True):
         agent: The agent's id.
         value: The formatted value.
         clock: One entry for each of the view's `origins`.
-        differs: The value is not that of the first replica.
+        differs: The value is not that of the view's `reference`.
         health: The agent's health, from `sim.health`.
     """
 
@@ -57,6 +57,7 @@ class Convergence(MainViewPart, frozen=True):
         rows: The replicas.
         merges: The latest merges, newest first.
         is_brief: Whether it shows only the values, and the merges that are conflicts.
+        reference: The name of the replica with which the others are compared; empty for the first.
     """
 
     title: str
@@ -64,3 +65,4 @@ class Convergence(MainViewPart, frozen=True):
     rows: tuple[ConvergenceRow, ...]
     merges: tuple[ConvergenceMerge, ...] = ()
     is_brief: bool = False
+    reference: str = ""

@@ -18,12 +18,14 @@ class StripReplica(Struct, frozen=True):
         leads: Whether it is the partition's leader.
         is_in_sync: Whether it is an in-sync replica.
         is_down: Whether the agent is down.
+        is_frozen: Whether the agent is frozen.
     """
 
     name: str
     leads: bool = False
     is_in_sync: bool = True
     is_down: bool = False
+    is_frozen: bool = False
 
 
 class PartitionStrip(Struct, frozen=True):

@@ -166,6 +166,7 @@ class Ledgers(MainViewPart, frozen=True):
         outages: The intervals in which an agent or a link was down.
         now: The current virtual time, in µs.
         down: The ids of the agents that are down.
+        frozen: The ids of the agents that are frozen.
     """
 
     title: str
@@ -178,6 +179,7 @@ class Ledgers(MainViewPart, frozen=True):
     outages: tuple[Stay, ...]
     now: int
     down: frozenset[int] = frozenset()
+    frozen: frozenset[int] = frozenset()
 
     is_comparable: ClassVar[bool] = True
     is_traceable: ClassVar[bool] = False

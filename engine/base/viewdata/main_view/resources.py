@@ -76,6 +76,7 @@ class Allocation(Struct, frozen=True):
         share: The share of the capacity, from 0 to 1.
         text: The formatted amount.
         is_down: Whether the agent is down.
+        is_frozen: Whether the agent is frozen.
     """
 
     agent: int
@@ -83,6 +84,7 @@ class Allocation(Struct, frozen=True):
     share: float
     text: str = ""
     is_down: bool = False
+    is_frozen: bool = False
 
 
 class AllocationRow(Struct, frozen=True):
@@ -96,6 +98,7 @@ class AllocationRow(Struct, frozen=True):
         queue: The names of the waiting agents.
         health: The health of its owner.
         key: The selection key, such as its owner's name; empty if it cannot be selected.
+        expired: The agents whose leases have expired while the owner was stopped, as text.
     """
 
     name: str
@@ -105,6 +108,7 @@ class AllocationRow(Struct, frozen=True):
     queue: str = ""
     health: Health = Health.UP
     key: str = ""
+    expired: str = ""
 
 
 class Allocations(MainViewPart, frozen=True):

@@ -88,8 +88,17 @@ def draw(part: StateGraph, width: int, height: int, viewport: Viewport) -> Pictu
     has_unreached = any(node.is_unreached for node in part.nodes) or any(edge.is_unreached for edge in part.edges)
     legend = (*UNREACHED_LEGEND, *GRAPH_LEGEND) if has_unreached else GRAPH_LEGEND
     put_title(heading, f"{part.title}: {total - hidden} of {total:,} states" if hidden else part.title, legend)
-    put_legend(heading, [*drawn_entries(STATUS_LEGEND, sheet, top=0), RUNNING_LEGEND], 1, 0, width)
+    put_legend(heading, _token_legend(part, sheet), 1, 0, width)
     return Picture([clip_line(line, width) for line in (*heading.lines(), *sheet.lines())], items)
+
+
+def _token_legend(part: StateGraph, sheet: Sheet) -> list[LegendEntry]:
+    """Explain the marks of the executions. While all of them wait, the example does not say that one is running."""
+    tokens = [token for node in part.nodes for token in node.tokens]
+    if tokens and all(token.status == "waiting" for token in tokens):
+        number = min([token.number for token in tokens])
+        return [LegendEntry(f"{TOKEN_GLYPHS['waiting']}{number}", "plain", f"execution {number} is waiting")]
+    return [*drawn_entries(STATUS_LEGEND, sheet, top=0), RUNNING_LEGEND]
 
 
 def _offset(part: StateGraph, layout: GraphLayout, sheet: Sheet, selected: str) -> tuple[int, int]:
