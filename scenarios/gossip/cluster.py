@@ -13,6 +13,7 @@ from engine.base.duration import SECOND
 from engine.runtime.events import KIND, MESSAGE, Kind
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
+from engine.views.stopped import running
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Entry
 from scenarios.gossip.params import GossipParams
@@ -58,8 +59,8 @@ def active_warnings(agent: Gossiper) -> dict[int, tuple[int, int]]:
 
 @memoize()
 def avoidance_counts(sim: Simulation) -> Counter[int]:
-    """Return how many live agents avoid each peer now."""
-    agents = live_agents(sim) if tally_of(sim).distrusted_by else ()
+    """Return how many running agents avoid each peer now."""
+    agents = running(sim, Gossiper) if tally_of(sim).distrusted_by else ()
     return Counter([peer for agent in agents for peer in agent.distrusted_until if is_avoiding(agent, peer)])
 
 

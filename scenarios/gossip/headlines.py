@@ -11,7 +11,9 @@ from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
 from engine.views.behaviours import active_attackers
 from engine.views.headline import ATTACK, NEWS, QUIET
+from engine.views.stopped import running
 from scenarios.gossip import cluster, propagation
+from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.tally import NO_SENDER, Tracked
 
 PARTITIONED_RANK = 45
@@ -30,7 +32,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 def _warning_headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield the peer that most agents avoid because of warnings, and the agents that sent them."""
-    records = [cluster.active_warnings(agent) for agent in cluster.live_agents(sim)]
+    records = [cluster.active_warnings(agent) for agent in running(sim, Gossiper)]
     for peer, warned in Counter([peer for record in records for peer in record]).most_common(1):
         witnesses = sorted({witness for record in records for witness in record.get(peer, ())})
         names = abbreviate_list([sim.names[witness] for witness in witnesses])

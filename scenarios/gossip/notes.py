@@ -234,9 +234,7 @@ class Interrupted(Note):
     version: int
     informed: int
     agents: int
-    event_text = (
-        "Version {version} of rumour {key} has reached {informed} of {agents} agents when update_interval ends."
-    )
+    event_text = "Version {version} of rumour {key} reached {informed} of {agents} agents within update_interval."
 
 
 class Agreed(Note):

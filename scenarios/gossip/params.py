@@ -76,6 +76,12 @@ class GossipParams(NetworkParams, frozen=True, kw_only=True):
         Ignored("removal", "feedback", "k", unless={"protocol": "rumour"}),
         Ignored("share_reputation", unless={"trust": True}),
         Ignored("share_reputation", unless={"protocol": "anti-entropy"}),
+        Ignored(
+            "share_reputation",
+            when={"mode": "push"},
+            commands=("upgrade",),
+            hint="a push expects no reply, so no agent detects a silent peer; use mode=pull or push-pull",
+        ),
         Ignored("certificate_ttl", unless={"death_certificates": True}),
         Ignored(
             "death_certificates", "certificate_ttl", commands=("delete",), hint="it applies only when you run delete"

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND
-from engine.base.tone import Health
 from engine.declarations.work import LONGEST_EXPONENTIAL
 from engine.runtime.events import NOBODY, SENT, SOURCE
-from engine.runtime.network import Outage
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.views.partitions import PartitionPeriod, partition_periods
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.tally import NO_SENDER, Receipt, Receipts, Tracked, Version, tally_of
 
@@ -83,16 +83,19 @@ def has_just_reached_all(sim: Simulation, table: Receipts, live: int) -> bool:
     return is_recent and _count_live(sim, table) == live
 
 
-def partitions_since_publication(sim: Simulation) -> list[Outage]:
+def partitions_since_publication(sim: Simulation) -> list[PartitionPeriod]:
     """Return the partitions since the followed update was published, including one that was active then."""
-    published = publication_time(receipts(sim))
-    return [outage for outage in sim.network.outages if outage.end < 0 or outage.end > published]
+    return partition_periods(sim, since=publication_time(receipts(sim)))
 
 
-def side_sizes(sim: Simulation, outage: Outage) -> tuple[int, ...]:
-    """Return the size of each side of `outage`, the publisher's first; empty if some agent is on no side."""
+def side_sizes(sim: Simulation, period: PartitionPeriod) -> tuple[int, ...]:
+    """Return the size of each side in `period`, the publisher's first.
+
+    The result is empty if some agent is on no side, or if the update has met more than one partition.
+    """
     update = followed_update(sim)
-    groups = outage.cuts[0].groups if len(outage.cuts) == 1 else ()
+    spans = sim.fault_log.spans.between(publication_time(receipts(sim)), sim.now, FaultKind.PARTITION)
+    groups = period.cuts[0].groups if len(spans) == 1 else ()
     if sum(map(len, groups)) < len(sim.agents):
         return ()
     return tuple(map(len, sorted(groups, key=lambda group: update is None or update.origin not in group)))
@@ -157,7 +160,7 @@ def _can_spread(sim: Simulation, tracked: Tracked) -> bool:
     if sim.params.protocol == "rumour" and not tally_of(sim).update(tracked.version.key).spreaders:
         return False
     table = tracked.receipts
-    running = {one for one in sim.present() if sim.lifecycle.is_alive(one) and sim.health(one) != Health.FROZEN}
+    running = {one for one in sim.present() if sim.lifecycle.is_up(one)}
     groups = [running.intersection(group) for group in sim.reachability().groups] if sim.network.cuts else [running]
     return any(0 < len(group & table.keys()) < len(group) for group in groups)
 

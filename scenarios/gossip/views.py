@@ -31,6 +31,7 @@ from engine.views.messages.drops import without_past_drops
 from engine.views.messages.traffic import in_flight, latest_messages, message_of
 from engine.views.placement.layout import MAX_UNCLUSTERED, make_layout
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_state
 from scenarios.gossip import cluster, predictions, propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Answer, DeathCertificate, Entry, Push
@@ -120,7 +121,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     assert isinstance(agent, Gossiper)
     if agent.id not in propagation.receipts(sim):
         return "dim", ""
-    update = propagation.followed_update(sim) if agent.hot else None
+    update = propagation.followed_update(sim) if agent.hot and sim.lifecycle.is_up(agent.id) else None
     return "good" if update is not None and update.key in agent.hot else "plain", ""
 
 
@@ -196,7 +197,7 @@ def _infecting(sim: Simulation, moving: Sequence[Passage]) -> frozenset[int]:
         message = message_of(sim, passage)
         if passage.fate != "moving" or passage.target in informed or not isinstance(message, Push | Answer):
             continue
-        is_received = sim.lifecycle.is_alive(passage.target) and not sim.lifecycle.is_frozen(passage.target)
+        is_received = sim.lifecycle.is_up(passage.target)
         if is_received and any(tracked.includes(Version(one.key, one.version, one.origin)) for one in message.entries):
             first.setdefault(passage.target, passage.number)
     return frozenset(first.values())
@@ -257,7 +258,7 @@ def update_matrix(sim: Simulation) -> Matrix:
             return CERTIFICATE
         if entry is not newest[key] and entry != newest[key]:
             return OTHER_VERSION
-        return SPREADING if key in agent.hot else HAS_UPDATE
+        return SPREADING if key in agent.hot and sim.lifecycle.is_up(agent.id) else HAS_UPDATE
 
     down = bytes([DOWN]) * len(keys)
     present = sim.present()
@@ -327,7 +328,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
 def _warning_lines(sim: Simulation, agent: int) -> list[tuple[str, Tone]]:
     """List the peers that `agent` avoids because of warnings, with the agents that sent them."""
     names = sim.names
-    warnings = cluster.active_warnings(one_of(Gossiper, sim, agent)) if sim.lifecycle.is_alive(agent) else {}
+    warnings = cluster.active_warnings(one_of(Gossiper, sim, agent)) if sim.lifecycle.is_up(agent) else {}
     return [
         (f"avoids {names[peer]} after warnings from {names[first]} and {names[second]}", "warn")
         for peer, (first, second) in warnings.items()
@@ -336,8 +337,8 @@ def _warning_lines(sim: Simulation, agent: int) -> list[tuple[str, Tone]]:
 
 def _explain_missing(sim: Simulation, agent: int, key: str) -> str:
     """Explain why `agent` has not received the update `key`."""
-    if not sim.lifecycle.is_alive(agent):
-        return f"has not received {key}: crashed"
+    if stopped := stopped_state(sim, agent):
+        return f"has not received {key}: {stopped.text}"
     reach = sim.reachability()
     if not reach.is_fully_connected and not any(reach.reaches(other, agent) for other in propagation.receipts(sim)):
         return f"has not received {key}: partitioned from all informed agents"

@@ -728,3 +728,29 @@ def test_there_are_no_details_of_an_unknown_agent_or_without_an_update() -> None
     for key, rumours in (("a-99", 1), ("a-01", 0)):
         sim = started_run("gossip", agents=3, rumours=rumours)
         assert sim.scenario.detail(sim, key) is None
+
+
+@pytest.mark.parametrize(
+    ("healed", "reachable"), [("", None), ("at 3s heal a-08 | *", 4 / 8), ("at 3s heal a-0[1-4] | *", 7 / 8)]
+)
+def test_the_theory_of_an_update_follows_the_partition_that_remains(healed: str, reachable: float | None) -> None:
+    script = f"at 1s partition a-08 | *\nat 2s partition a-0[1-4] | *\nat 4s rumour a-01 hello\n{healed}"
+    sim, _ = watch(3.5, script, agents=8, trust=False)
+    overlapped = views.spread_view(sim)
+    assert (overlapped.cuts, overlapped.theory) == (((1_000_000, -1),), None), "f1 has met both partitions"
+    sim.run(until=10)
+    curve = views.spread_view(sim).theory
+    assert (curve and curve.ys[-1]) == pytest.approx(reachable, abs=0.02)
+
+
+def test_a_frozen_agent_does_not_spread_a_rumour() -> None:
+    sim, _ = watch(1, "at 0s freeze a-01,a-02", agents=3, protocol="rumour")
+    assert sim.agents[0].hot and views.update_matrix(sim).cells[0][0] == views.HAS_UPDATE
+    assert views.detail(sim, "a-02").lines[0][0] == "has not received update f1: frozen"
+
+
+def test_shared_reputation_gives_a_warning_with_push_because_it_changes_nothing() -> None:
+    alone, shared = [
+        watch(15, "at 0s crash a-02", agents=4, mode="push", share_reputation=on)[0] for on in (False, True)
+    ]
+    assert alone.digest == shared.digest and "has no effect with mode=push" in shared.warnings[0]
