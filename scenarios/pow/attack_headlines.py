@@ -13,7 +13,7 @@ from engine.simulation import Simulation
 from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK, COST
 from scenarios.pow import faults, notes
-from scenarios.pow.cluster import blocks_behind, canonical_chain, hash_power_shares, live_miners, miner
+from scenarios.pow.cluster import blocks_behind, canonical_chain, hash_power_shares, miner, running_miners
 from scenarios.pow.miner import Miner
 
 RACE_RANK = 50  # above a fork, which is routine
@@ -28,7 +28,7 @@ def attack_headlines(sim: Simulation) -> Iterator[Headline]:
         yield from _double_spend_outcome(sim)
     yield from _hash_power_headline(sim)
     attackers = {agent.id for agent in active_attackers(sim)}
-    for node in live_miners(sim):
+    for node in running_miners(sim):
         if node.eclipsed_by:
             behind = plural(blocks_behind(sim, node), "block")
             yield Headline((f"{node.name} is eclipsed, and {behind} behind the chain",), "warn", RACE_RANK)
@@ -82,8 +82,8 @@ def _hash_power_headline(sim: Simulation) -> Iterator[Headline]:
     if period is None or period.repair or period.before.work is None:
         return
     spans = [span for span in sim.fault_log.spans.active() if not span.is_setup]
-    if live_miners(sim) and {span.noun for span in spans} == {"hashpower"}:
-        strongest = max(live_miners(sim), key=attrgetter("power"))
+    if running_miners(sim) and {span.noun for span in spans} == {"hashpower"}:
+        strongest = max(running_miners(sim), key=attrgetter("power"))
         if texts := _revenue_texts(sim, strongest, period.before.work.done):
             yield Headline(texts, "accent", ATTACK)
 

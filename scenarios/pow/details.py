@@ -127,13 +127,16 @@ def _miner_details(sim: Simulation, node: Miner) -> Words:
     ledger = node.tree.ledger
     address = node.address
     tip = node.tree.tip
-    lines = (
+    lines = [
         f"address {address}",
         f"balance {ledger.balance(address):,} on its own chain",
         f"{ledger.nonce(address)} own transactions mined, {len(node.wallet.outbox)} pending",
         f"tip {short_id(tip.id)} at height {tip.height}",
         f"{plural(cluster.mined_count(sim, node), 'block')} mined with {round(node.hashes_done()):,} hashes",
-        f"{len(node.orphans)} orphans, {len(node.downloader.pending_headers)} blocks to download, "
-        f"{len(node.mempool)} transactions in the mempool",
-    )
+    ]
+    if sim.lifecycle.is_up(node.id):
+        lines.append(
+            f"{len(node.orphans)} orphans, {len(node.downloader.pending_headers)} blocks to download, "
+            f"{len(node.mempool)} transactions in the mempool"
+        )
     return Words(node.name, tuple([(line, "plain") for line in lines]))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from itertools import takewhile
 from typing import Any, ClassVar
 
 from msgspec.structs import replace
@@ -85,7 +86,7 @@ class PowMetrics(Scenario):
         mined: notes.Mined = noted.data
         height = mined.height
         block_id = next(reversed(miner(sim, noted.agent).mined_blocks))
-        trees = [node.tree for node in miners(sim) if not node.hidden]
+        trees = [node.tree for node in cluster.running_miners(sim) if not node.hidden]
         other = next((tree for tree in trees if tree.id_at(height) not in (None, block_id)), None)
         if other is None:
             sim.note(noted.agent, notes.Found(mined.block, height, mined.parent, mined.hidden))
@@ -112,13 +113,13 @@ class PowMetrics(Scenario):
 
     @hears(notes.LeftBranch)
     def count_reorgs(self, sim: Simulation, noted: Noted[notes.LeftBranch]) -> None:
-        """Count the reorgs of honest nodes, and report the first one between each pair of tips."""
+        """Count the reorgs of honest nodes, and report each unless another node has just made the same one."""
         if sim.agents[noted.agent].mode == "honest":
             data: notes.LeftBranch = noted.data
             sim.meters.count("reorgs")
             sim.meters.gauge("max reorg depth", max(data.depth, sim.meters.gauges.get("max reorg depth", 0)))
             record_end_of_fork(sim, miner(sim, noted.agent), data.depth)
-            if sim.trace.is_first(noted, "left", "joined"):
+            if not _was_just_reported(sim, data):
                 times = sim.meters.count(f"reorgs of {data.depth}")
                 node = miner(sim, noted.agent)
                 by_work = (
@@ -277,6 +278,13 @@ class PowMetrics(Scenario):
         }
         with_luck = [replace(row, luck="mining") for row in rows.values()]
         return with_secondary(with_luck, [name for name in applies if not applies[name]])
+
+
+def _was_just_reported(sim: Simulation, reorg: notes.LeftBranch) -> bool:
+    """Return whether a reorg between the same tips was reported within the last block interval."""
+    since = sim.now - sim.params.interval * SECOND
+    recent = (note.data for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)))
+    return any(isinstance(one, notes.Reorg) and (one.left, one.joined) == (reorg.left, reorg.joined) for one in recent)
 
 
 def _count_reverted_blocks(sim: Simulation, node: Miner, depth: int) -> None:

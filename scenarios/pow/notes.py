@@ -239,11 +239,17 @@ class Hashpower(Note):
     """A miner's share of the hash power changed."""
 
     share: float
-    event_text = "{who} now has {percent:g}% of the hash power."
+    counts_frozen: bool = False  # the total includes frozen miners, which the views leave out
     key_event = "∆ {who} has {percent:g}% of the hash power"
     tone = "accent"
 
-    display = NoteDisplay(Field("share", "the miner's share of the hash power", format="percent"))
+    display = NoteDisplay(
+        Field("share", "the miner's share of the hash power", format="percent"), hidden=("counts_frozen",)
+    )
+
+    def get_event_text(self) -> str:
+        remark = ", counting that of frozen miners" if self.counts_frozen else ""
+        return f"{{who}} now has {{percent:g}}% of the hash power{remark}."
 
     @property
     def percent(self) -> float:
@@ -302,7 +308,7 @@ class Fork(CountedNote):
 
 
 class Reorg(CountedNote):
-    """The first node switched from the tip `left` to the tip `joined`."""
+    """A node switched from the tip `left` to the tip `joined`. It stands for all that do so in one block interval."""
 
     left: str
     joined: str

@@ -31,6 +31,7 @@ from engine.simulation import Simulation
 from engine.views.faults import side_labels
 from engine.views.memoize import memoize
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_state
 from scenarios.pow import cluster, theory
 from scenarios.pow.chain import short_id
 from scenarios.pow.faults import DoubleSpender, Selfish
@@ -50,7 +51,15 @@ COLUMNS = (
     Column("mined", "mined", align="right", width=5, help="valid blocks mined"),
     Column("revenue", "revenue", align="right", width=5, help="share of the canonical blocks", is_secondary=True),
     Column("reorgs", "reorgs", align="right", width=6, help="recent reorgs, up to 8", is_secondary=True),
-    Column("pool", "mempool", align="right", width=5, help="transactions in the mempool", is_secondary=True),
+    Column(
+        "pool",
+        "mempool",
+        align="right",
+        width=5,
+        help="transactions in the mempool",
+        is_secondary=True,
+        is_activity=True,
+    ),
 )
 MESSAGE_KINDS = (
     MessageKind("inv", "·", "dim", quiet=True),
@@ -142,8 +151,10 @@ def hash_power(sim: Simulation) -> StackedBar:
     ]
     blocks = cluster.found_blocks(sim)
     note = f"{(sim.now - (blocks[-1].time if blocks else 0)) / SECOND:.1f} s since the last block"
-    if down := [node.name for node in cluster.miners(sim) if node.power and sim.lifecycle.is_down(node.id)]:
-        note += f" · {abbreviate_list(down, 3)} down"
+    for state, agents in _stopped_by_state(
+        sim, [one for one in sim.present() if cluster.miner(sim, one).power]
+    ).items():
+        note += f" · {abbreviate_list([sim.names[agent] for agent in agents], 3)} {state}"
     has_attacker = any(segment.is_faulty for segment in segments)  # its segment is first, and ends before or after 50%
     return StackedBar("Hash power", tuple(segments), threshold=0.5 if has_attacker else None, note=note)
 
@@ -182,7 +193,7 @@ def _block_tree_key(sim: Simulation) -> tuple[object, ...]:
             next(reversed(node.mutated_blocks), b""),
             node.reorgs,
             node.mode,
-            sim.lifecycle.is_alive(node.id),
+            sim.health(node.id),
             node.visible_tip().id,
         )
         for node in cluster.miners(sim)
@@ -217,7 +228,7 @@ def block_tree(sim: Simulation) -> Chain:
         blocks=tuple([block for _, _, block in shown]),
         tips=tuple([tip for tip in _tips(sim) if tip.block in shown_ids]),
         reorganisations=tuple(_recent_reorgs(sim)[-SHOWN_REORGS:]),
-        hidden_note="; ".join([_attack_summary(node) for node in cluster.miners(sim) if node.hidden][:2]),
+        hidden_note="; ".join([_attack_summary(sim, node) for node in cluster.miners(sim) if node.hidden][:2]),
         role=sim.names[0].rpartition("-")[0],
     )
     return with_sides(sim, chain, [time for _, time, _ in shown])
@@ -245,8 +256,8 @@ def _block_view(sim: Simulation, canonical: cluster.CanonicalChain, mined: clust
 
 
 def _is_orphan(sim: Simulation, mined: cluster.FoundBlock) -> bool:
-    """Return whether live nodes have the block only as an orphan, because its parent's miner crashed."""
-    live = sim.alive(Miner)
+    """Return whether running nodes have the block only as an orphan, because its parent's miner stopped."""
+    live = cluster.running_miners(sim)
     return not any(mined.id in node.tree.records for node in live) and any(mined.id in node.orphans for node in live)
 
 
@@ -282,19 +293,29 @@ def _tips(sim: Simulation) -> Iterator[Tip]:
             tip_id.hex(),
             tuple(agents),
             marks,
-            _down_note(sim, agents),
+            _stopped_note(sim, agents),
             is_running=any(map(sim.lifecycle.is_up, agents)),
         )
 
 
-def _down_note(sim: Simulation, agents: list[int]) -> str:
-    """Say which of the `agents` at a tip are down: `miner 3 down`, `2 of 8 down`, or `down` for all of them."""
-    down = [agent for agent in agents if not sim.lifecycle.is_alive(agent)]
-    if len(down) == len(agents):
-        return "down"
-    if len(down) > 1:
-        return f"{len(down)} of {len(agents)} down"
-    return f"{sim.names[down[0]].replace('-', ' ')} down" if down else ""
+def _stopped_by_state(sim: Simulation, agents: list[int]) -> dict[str, list[int]]:
+    """Return those of `agents` that are not running, under the words `down` and `frozen`."""
+    stopped: dict[str, list[int]] = {}
+    for agent in agents:
+        if not sim.lifecycle.is_up(agent):
+            stopped.setdefault("frozen" if sim.lifecycle.is_frozen(agent) else "down", []).append(agent)
+    return stopped
+
+
+def _stopped_note(sim: Simulation, agents: list[int]) -> str:
+    """Say which of the `agents` at a tip have stopped: `miner 3 down`, `2 of 8 frozen`, or `down` for all of them."""
+    clauses = []
+    for state, stopped in _stopped_by_state(sim, agents).items():
+        if len(stopped) == len(agents):
+            return state
+        subject = f"{len(stopped)} of {len(agents)}" if len(stopped) > 1 else sim.names[stopped[0]].replace("-", " ")
+        clauses.append(f"{subject} {state}")
+    return ", ".join(clauses)
 
 
 def _recent_reorgs(sim: Simulation) -> list[Reorganisation]:
@@ -312,8 +333,10 @@ def _recent_reorgs(sim: Simulation) -> list[Reorganisation]:
     return sorted(merged, key=lambda reorg: (reorg.time, reorg.left))
 
 
-def _attack_summary(node: Miner) -> str:
+def _attack_summary(sim: Simulation, node: Miner) -> str:
     """Describe the private blocks of `node` and when it will publish them."""
+    if stopped := stopped_state(sim, node.id):
+        return f"{node.name} ({stopped.text}) has {plural(len(node.hidden), 'private block')}"
     if node.public_tip is None:
         return f"{node.name} withholds {plural(len(node.hidden), 'block')}"
     height = node.tree.tip.height

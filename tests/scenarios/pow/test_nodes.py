@@ -225,7 +225,7 @@ def test_an_invalid_command_is_rejected_with_a_reason(command: str, words: str) 
     [
         ("crash miner-1,miner-2", 0.5, 0.5),
         ("leave miner-1,miner-2", 0.25, 0.25),
-        ("freeze miner-1,miner-2", 0.9, 0.9),
+        ("freeze miner-1,miner-2\nat 2.5s thaw miner-1,miner-2", 0.9, 0.9),
         ("crash miner-1,miner-2,miner-3", 0.5, 1.0),
         ("crash miner-1,miner-2,miner-3", 0.999, 1.0),
         ("crash miner-1,miner-2,miner-3", 0, 0.0),
