@@ -15,7 +15,7 @@ from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from scenarios.pbft import waiting
 from scenarios.pbft.client import Client
-from scenarios.pbft.cluster import current_view, rejections_of, replicas, votes_at_primary
+from scenarios.pbft.cluster import current_view, rejections_of, replicas, stopped_label, votes_at_primary
 from scenarios.pbft.replica import Replica
 
 NO_QUORUM_RANK = 55
@@ -80,9 +80,9 @@ def _view_change_headline(sim: Simulation, changing: list[Replica]) -> Headline:
     brief = f"View change to {view}: {votes} of {quorum} votes"
     primary = sim.names[view % sim.params.replicas]
     full = f"{brief} have reached the next primary {primary}"
-    if not sim.lifecycle.is_alive(view % sim.params.replicas):
-        full = f"View change to {view}: the next primary {primary} is down"
-        brief = f"Next primary {primary} is down"
+    if stopped := stopped_label(sim, view % sim.params.replicas):
+        full = f"View change to {view}: the next primary {primary} is {stopped}"
+        brief = f"Next primary {primary} is {stopped}"
     elif view % sim.params.replicas in waiting.silent_replicas(sim):
         full = brief = f"Next primary {primary} is silent"
     return Headline(status_texts(full, waiting.next_timeout(sim), brief), "warn", VIEW_CHANGE_RANK)
@@ -97,6 +97,6 @@ def _outvoted_headline(sim: Simulation, outvoted: list[Replica]) -> Headline:
 def _late_request_headline(sim: Simulation, late: list[Client]) -> Headline:
     primary = current_view(sim) % sim.params.replicas
     cause = f"No reply to {abbreviate_list([client.name for client in late])}"
-    if not sim.lifecycle.is_up(primary):
-        cause = f"Primary {sim.names[primary]} is {'frozen' if sim.lifecycle.is_frozen(primary) else 'down'}"
+    if stopped := stopped_label(sim, primary):
+        cause = f"Primary {sim.names[primary]} is {stopped}"
     return Headline(status_texts(cause, waiting.next_timeout(sim)), "warn", LATE_REQUEST_RANK)

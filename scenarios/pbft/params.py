@@ -14,6 +14,7 @@ from engine.protocols.workload import MIN_RATE_PER_S
 from scenarios.common.overridden import overridden_warning
 
 MIN_TIMEOUT_DELAYS = 8  # a reply takes five message delays, and some messages are slower than the median
+MIN_CLIENTS_FOR_BATCHES = 3  # two requests must arrive while a third is in progress
 MIN_LOG_SIZE = 16  # with a smaller log, slow replicas drop too many messages above their high watermark
 LOG_SIZE_WITHOUT_CHECKPOINTS = 1024  # counted from the last executed sequence number
 
@@ -65,10 +66,16 @@ class PbftParams(NetworkParams, frozen=True, kw_only=True):
         return self if "timeout" in explicit else replace(self, timeout=seconds(self.timeout_us))
 
     def input_warnings(self) -> tuple[str, ...]:
-        if round(self.timeout * SECOND) >= self._min_timeout_us:
-            return ()
-        reason = f"the minimum is {MIN_TIMEOUT_DELAYS} × latency"
-        return overridden_warning(self, "timeout", seconds(self.timeout_us), reason)
+        warnings: tuple[str, ...] = ()
+        if round(self.timeout * SECOND) < self._min_timeout_us:
+            reason = f"the minimum is {MIN_TIMEOUT_DELAYS} × latency"
+            warnings += overridden_warning(self, "timeout", seconds(self.timeout_us), reason)
+        if self.batch > 1 and self.clients < MIN_CLIENTS_FOR_BATCHES:
+            warnings += (
+                f"batch={self.batch} needs more clients to fill a batch, because each sends one request at a time; "
+                "try clients=7",
+            )
+        return warnings
 
     @property
     def is_silent(self) -> bool:

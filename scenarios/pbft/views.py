@@ -17,6 +17,7 @@ from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.parts.replicated import LABEL_DIGITS, chain_view
 from engine.views.rows import row_of
+from engine.views.stopped import running, stopped_state
 from scenarios.pbft import cluster, votes
 from scenarios.pbft.client import Client
 from scenarios.pbft.notes import Answered
@@ -25,13 +26,14 @@ from scenarios.pbft.versions import Versions
 
 SHOWN_PENDING_REQUESTS = 4  # in the latency chart
 SHOWN_COMPLETED_REQUESTS = 8
+MIN_DIAGRAM_HEIGHT = 12  # a terminal that has fewer rows to spare is usually too narrow for the diagram
 
 COLUMNS = (
     Column("view", "view", align="right", width=4, help="current view; → while a view change to it is pending"),
     Column("executed", "executed", align="right", width=4, help="last executed sequence number", is_pinned=True),
     Column("stable", "checkpoint", align="right", width=6, help="last stable checkpoint", is_secondary=True),
     Column("log", "log", align="right", width=4, help="sequence numbers in the log", is_secondary=True),
-    Column("waits", "queue", align="right", width=5, help="pending requests", is_secondary=True),
+    Column("waits", "queue", align="right", width=5, help="pending requests", is_secondary=True, is_activity=True),
     Column("head", "head", width=4, help="last executed block", is_secondary=True),
     Column("answer", "result", width=7, help="result of the client's last request", is_secondary=True),
     Column("completed", "completed", align="right", width=4, help="the client's completed requests", is_secondary=True),
@@ -104,12 +106,12 @@ def _replica_state(replica: Replica) -> tuple[str, Tone]:
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     """Return the agent's tone and label in the network drawing: ♛ for the primary, → during a view change."""
     if isinstance(agent, Client):
-        return "accent" if agent.pending else "dim", "c"
+        return "accent" if agent.pending and sim.lifecycle.is_up(agent.id) else "dim", "c"
     assert isinstance(agent, Replica)
     _, tone = _replica_state(agent)
     if cluster.is_primary(sim, agent):
         return tone, "♛"
-    return tone, "→" if agent.view_pending else ""
+    return tone, "→" if agent.view_pending and sim.lifecycle.is_up(agent.id) else ""
 
 
 # --- main view ------------------------------------------------------------------------------------
@@ -118,14 +120,20 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 def main_view(sim: Simulation) -> StageView:
     """Return the vote matrix and the committed chain above the sequence diagram. Zooming adds the latencies."""
     grid, chain, diagram = vote_matrix(sim), chain_view(sim, cluster.replica_group(sim)), sequence_diagram(sim)
-    replicas, clients = len(cluster.replicas(sim)), len(cluster.clients(sim))
     return StageView(
         "Votes",
         (grid, chain, diagram),
-        # The votes alone; spaced; above the sequence diagram and its partition.
-        height=(replicas + 5, 2 * replicas + 4, 2 * replicas + clients + 8),
+        height=_useful_heights(len(cluster.replicas(sim)), len(cluster.clients(sim))),
         zoomed_parts=(grid, chain, diagram, latency_bars(sim)),
     )
+
+
+def _useful_heights(replicas: int, clients: int) -> tuple[int, ...]:
+    """Return the rows that each arrangement of the votes and the sequence diagram fills."""
+    votes_alone, spaced_votes = replicas + 5, 2 * replicas + 4
+    diagram = replicas + clients + 4  # with a row for a partition
+    stacked = replicas + 4 + diagram
+    return tuple(sorted({votes_alone, spaced_votes, max(diagram, MIN_DIAGRAM_HEIGHT), stacked - 1, stacked}))
 
 
 def vote_matrix(sim: Simulation) -> PhaseGrid:
@@ -154,14 +162,14 @@ def _untagged_diagram(sim: Simulation) -> SpaceTime:
     primary = view % len(replicas)
     lane_labels: dict[int, tuple[str, Tone, bool]] = {}
     for client in clients:
-        if not sim.lifecycle.is_alive(client.id):
-            lane_labels[client.id] = "down", "bad", False
+        if stopped := stopped_state(sim, client.id):
+            lane_labels[client.id] = cluster.stopped_label(sim, client.id), stopped.tone, False
         elif client.pending and sim.now - client.sent_at > client.params.timeout_us:
             lane_labels[client.id] = "waiting", "warn", False
     for replica in replicas:
         is_primary = replica.id == primary
-        if not sim.lifecycle.is_alive(replica.id):
-            lane_labels[replica.id] = "down", "bad", is_primary
+        if stopped := stopped_state(sim, replica.id):
+            lane_labels[replica.id] = cluster.stopped_label(sim, replica.id), stopped.tone, is_primary
         elif replica.view_pending:
             lane_labels[replica.id] = f"→ view {replica.view}", "warn", is_primary
         else:
@@ -173,10 +181,10 @@ def _untagged_diagram(sim: Simulation) -> SpaceTime:
 
 
 def latency_bars(sim: Simulation) -> Bars:
-    """Return one bar per request: the oldest pending requests, then the most recently completed ones."""
+    """Return one bar per request: the oldest that running clients wait for, then the latest completed ones."""
     clients = cluster.clients(sim)
     rows: list[BarRow] = []
-    waiting = sorted([client for client in clients if client.pending], key=lambda client: client.sent_at)
+    waiting = sorted([client for client in running(sim, Client) if client.pending], key=lambda client: client.sent_at)
     for client in waiting[:SHOWN_PENDING_REQUESTS]:
         waited = sim.now - client.sent_at
         tone: Tone = "warn" if waited > client.params.timeout_us else "accent"

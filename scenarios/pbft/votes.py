@@ -38,7 +38,7 @@ def vote_matrix(sim: Simulation, versions: Versions) -> PhaseGrid:
             note=_status(sim, replica, view),
             cells=tuple([phase_cells(replica, seq, versions.letters(seq)) for seq in shown]),
             tone=_tone(sim, replica),
-            timer=waiting.view_change_timer(replica) if shows_timers and sim.lifecycle.is_alive(replica.id) else None,
+            timer=waiting.view_change_timer(replica) if shows_timers and sim.lifecycle.is_up(replica.id) else None,
         )
         for replica in replicas
     ]
@@ -57,9 +57,9 @@ def _shown_sequence_numbers(sim: Simulation) -> tuple[range, int]:
 
     A replica that is cut off or Byzantine therefore neither holds the view back nor takes it along.
     """
-    is_alive = sim.lifecycle.is_alive
-    live = [replica for replica in cluster.replicas(sim) if is_alive(replica.id)] or cluster.replicas(sim)
-    correct = [replica for replica in cluster.correct_replicas(sim) if is_alive(replica.id)] or live
+    is_up = sim.lifecycle.is_up
+    live = [replica for replica in cluster.replicas(sim) if is_up(replica.id)] or cluster.replicas(sim)
+    correct = [replica for replica in cluster.correct_replicas(sim) if is_up(replica.id)] or live
     newest = max([max(replica.last_executed, replica.highest_seen) for replica in live])
     executed = highest_reached_by_quorum([replica.last_executed for replica in correct], len(correct) // 2 + 1)
     focus = min(newest, executed + 1)
@@ -69,15 +69,13 @@ def _shown_sequence_numbers(sim: Simulation) -> tuple[range, int]:
 
 def _status(sim: Simulation, replica: Replica, view: int) -> str:
     """Return the note beside a replica's row; empty while it takes part in the current `view`."""
-    if not sim.lifecycle.is_alive(replica.id):
-        return "down"
+    if stopped := cluster.stopped_label(sim, replica.id):
+        return stopped
     if replica.view_pending and replica.mode == "silent":
         return f"→ view {replica.view}, silent"
     if replica.view_pending:
         votes = cluster.held_view_changes(replica, replica.view)
         return f"→ view {replica.view}, {votes} of {sim.params.quorum} votes"
-    if not sim.lifecycle.is_up(replica.id):
-        return "frozen"
     if sim.network.cuts and _is_cut_off(sim, replica):
         return "cut off"
     return "" if replica.view == view else f"view {replica.view}"
@@ -91,7 +89,7 @@ def _is_cut_off(sim: Simulation, replica: Replica) -> bool:
 
 
 def _tone(sim: Simulation, replica: Replica) -> Tone:
-    if not sim.lifecycle.is_alive(replica.id):
+    if not sim.lifecycle.is_up(replica.id):
         return "dim"
     if replica.view_pending:
         return "warn"
@@ -100,7 +98,7 @@ def _tone(sim: Simulation, replica: Replica) -> Tone:
 
 def _view_change_banner(sim: Simulation, view: int) -> str:
     """Describe the pending view with the most support, or return "" if no view after `view` is pending."""
-    live = [replica for replica in cluster.correct_replicas(sim) if sim.lifecycle.is_alive(replica.id)]
+    live = [replica for replica in cluster.correct_replicas(sim) if sim.lifecycle.is_up(replica.id)]
     views = [replica.view for replica in live if replica.view_pending and replica.view > view]
     if not views or waiting.outvoted_replicas(sim):
         return ""
@@ -108,8 +106,8 @@ def _view_change_banner(sim: Simulation, view: int) -> str:
     votes = cluster.votes_at_primary(sim, target)
     quorum = sim.params.quorum
     primary = sim.names[target % sim.params.replicas]
-    if not sim.lifecycle.is_alive(target % sim.params.replicas):
-        return f"view {view} → {target}: its primary {primary} is down"
+    if stopped := cluster.stopped_label(sim, target % sim.params.replicas):
+        return f"view {view} → {target}: its primary {primary} is {stopped}"
     if target % sim.params.replicas in waiting.silent_replicas(sim):
         return f"view {view} → {target}: its primary {primary} is silent"
     if votes >= quorum and stall_of(sim):

@@ -69,7 +69,7 @@ async def test_the_headline_counts_the_sides_as_the_ring_does_in_every_frame() -
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize(("scenario", "longest"), [("pow", "stale rate"), ("pbft", "messages/request")])
+@pytest.mark.parametrize(("scenario", "longest"), [("pow", "stale rate"), ("pbft", "msgs/request")])
 async def test_compared_metrics_keep_their_full_labels(scenario: str, longest: str) -> None:
     async with open_live_screen(scenario=scenario) as (_, pilot):
         await shown_at(pilot, 2.0)

@@ -17,6 +17,8 @@ _HEADER_ROWS = 3  # the title with the legend, requests and phases
 _GRID_WIDTH = 78  # two requests, or one with a note and a timer
 _MIN_WIDTH_BESIDE_GRID = 30
 _MIN_WIDTH_FOR_FLAT_SIDEBAR = 96  # in a narrower brief view, the votes keep the whole row
+_GRID_WIDTH_BESIDE_DIAGRAM = 54  # one request, and a brief note or a timer
+_MIN_DIAGRAM_WIDTH = 50
 _MAX_SPARE_ROWS = 5  # extra rows for the top row if the sequence diagram does not need them
 _MIN_WIDTHS_FOR_TOP_PARTS = (0, 52, 170)  # for one, two and three parts in the top row
 
@@ -25,7 +27,8 @@ def arrange(layout: MainViewLayout, grid: PhaseGrid, others: Parts, height: int)
     """Draw the grid beside a part that fits a sidebar, with a sequence diagram below and a chart in any room left.
 
     Text, such as the details of the selection, goes below if there is no diagram. Otherwise it replaces the sidebar
-    or, if the selected item is in the sidebar, the grid.
+    or, if the selected item is in the sidebar, the grid. A diagram that does not fit below replaces a sidebar
+    that is flat, such as a chain without a fork.
     """
     if not others:
         return None
@@ -38,9 +41,12 @@ def arrange(layout: MainViewLayout, grid: PhaseGrid, others: Parts, height: int)
     charts = [part for part in others[1:] if not part.shows_traffic and not part.is_text]
     if diagram is not None and not charts and layout.width < _MIN_WIDTH_FOR_FLAT_SIDEBAR:
         sidebars = [part for part in sidebars if not layout.rules(part).height.is_flat(part)]
-    if diagram is not None and room_below < layout.rules(diagram).height.minimum(diagram):
-        diagram = None
     text = others[-1] if others[-1].is_text else None
+    if diagram is not None and room_below < layout.rules(diagram).height.minimum(diagram):
+        can_replace = all(layout.rules(part).height.is_flat(part) for part in sidebars)
+        if can_replace and (picture := _beside_diagram(layout, grid, diagram, text, height)):
+            return picture
+        diagram = None
     top: list[MainViewPart] = [grid, *sidebars, *charts]
     bottom = diagram
     if text is not None and diagram is None and room_below >= MIN_PART_HEIGHT:
@@ -60,6 +66,22 @@ def arrange(layout: MainViewLayout, grid: PhaseGrid, others: Parts, height: int)
     above = layout.side_by_side(shown, widths, top_height)
     above = above._replace(lines=[*above.lines, horizontal_rule(layout.width)])
     return join_vertically(above, layout.side_by_side((bottom,), [layout.width], height - top_height - 1, len(shown)))
+
+
+def _beside_diagram(
+    layout: MainViewLayout, grid: PhaseGrid, diagram: MainViewPart, text: MainViewPart | None, height: int
+) -> Picture | None:
+    """Draw the grid, or the `text` about a selected message, to the left of the diagram.
+
+    Return None if they do not fit, or if `text` is about something else and needs the diagram's place.
+    """
+    grid_width = max(_GRID_WIDTH_BESIDE_DIAGRAM, min(_GRID_WIDTH, 2 * layout.width // 5))
+    diagram_width = layout.width - grid_width - GAP
+    if diagram_width < _MIN_DIAGRAM_WIDTH or height < layout.rules(diagram).height.minimum(diagram):
+        return None
+    if text is not None and not diagram.has_item(layout.viewport.selected):
+        return None
+    return layout.side_by_side((grid if text is None else text, diagram), [grid_width, diagram_width], height)
 
 
 def _with_chart_below_sidebar(
