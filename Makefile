@@ -20,7 +20,7 @@ PYTHON ?= $(shell for python in python3 $(addprefix python3.,11 12 13 14 15 16 1
 	$$python -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo $$python && break; done)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup run test test-integration test-external test-scenario test-all test-slow fidelity test-screens coverage mutants lint format types contracts check release-check bench docs pictures wheel clean
+.PHONY: help setup run test test-integration test-external test-scenario test-all test-slow fidelity test-screens coverage mutants lint format types contracts check release-check bench docs manual pictures wheel clean
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' Makefile | awk -F ':.*## ' '{ printf "make %-17s %s\n", $$1, $$2 }'
@@ -77,7 +77,7 @@ contracts: $(VENV)/.dev ## check the import layers and the other rules for the s
 
 check: lint types contracts test test-integration ## run the linters and the quick and integration tests
 
-release-check: ## run all that CI leaves out; PARTS="slow fidelity pythons lowest digests site windows" selects parts
+release-check: ## run all that CI leaves out; PARTS="slow fidelity pythons lowest digests site manual windows" selects parts
 	bash .ci/release $(PARTS)
 
 bench: $(VENV)/.dev ## measure the main results in about ten minutes; ARGS="--all" runs every benchmark
@@ -87,6 +87,9 @@ docs: $(VENV)/.dev ## regenerate the reference pages of the manual
 	$(PY) docs/tools/make_commands.py
 	$(PY) docs/tools/make_keys.py
 	$(PY) docs/tools/make_reference.py
+
+manual: $(VENV)/.manual ## build the manual as a web site with a search, in build/manual/
+	$(PY) docs/tools/make_manual.py
 
 pictures: $(VENV)/.dev ## retake the screenshots and the animation
 	$(PY) docs/tools/make_pictures.py $(ARGS)
@@ -103,29 +106,36 @@ clean: ## remove .venv, build output and caches
 # .run marks an environment that can run the program, .dev one that can also test it.
 $(VENV)/.run: pyproject.toml constraints.txt | $(VENV)/bin/python
 	@echo "Installing Swarmscope into $(VENV)"
-	@$(PY) -m pip install -qq -c constraints.txt -e . || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
+	@$(call install,.)
 	@touch $@
 
 $(VENV)/.dev: pyproject.toml constraints.txt | $(VENV)/bin/python
 	@echo "Installing Swarmscope and the development tools into $(VENV)"
-	@$(PY) -m pip install -qq -c constraints.txt -e '.[dev]' || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
+	@$(call install,.[dev])
 	@touch $(VENV)/.run $@
 
 $(VENV)/.external: $(VENV)/.dev
 	@echo "Installing the packages of the external tests into $(VENV)"
-	@$(PY) -m pip install -qq --no-compile -c constraints.txt -e '.[test-external]' || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
+	@$(call install,.[test-external])
 	@touch $@
 
 $(VENV)/.coverage: $(VENV)/.dev
 	@echo "Installing the coverage tools into $(VENV)"
-	@$(PY) -m pip install -qq -c constraints.txt -e '.[coverage]' || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
+	@$(call install,.[coverage])
 	@touch $@
 
 $(VENV)/.mutants: $(VENV)/.dev
 	@echo "Installing the mutation tools into $(VENV)"
-	@$(PY) -m pip install -qq -c constraints.txt -e '.[mutants]' || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
+	@$(call install,.[mutants])
 	@touch $@
 
+$(VENV)/.manual: $(VENV)/.run
+	@echo "Installing the tools for the manual into $(VENV)"
+	@$(call install,.[manual])
+	@touch $@
+
+# pip names each package as it goes. Python compiles only the modules that are used, when it first imports them.
+install = $(PY) -m pip install --no-compile -c constraints.txt -e '$(1)' >&2 || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
 INSTALL_FAILED = Swarmscope: the packages above could not be installed. Fix the cause and run make again.
 
 $(VENV)/bin/python:
@@ -135,4 +145,5 @@ $(VENV)/bin/python:
 	or newer, and $(PYTHON) is older; give the path of a newer one: make setup PYTHON=/path/to/python3" >&2; exit 1; }
 	@$(PYTHON) -c 'import ensurepip, venv' 2>/dev/null || { echo "Swarmscope needs Python's venv module, \
 	which $(PYTHON) lacks; on Debian and Ubuntu: apt install python3-venv" >&2; exit 1; }
+	@echo "Creating $(VENV)"
 	@$(PYTHON) -m venv --clear $(VENV) || { rm -rf $(VENV); exit 1; }
