@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import os
+import re
 import subprocess
 import sys
-from collections.abc import Coroutine, Sequence
+from collections.abc import Coroutine, Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
@@ -21,11 +22,14 @@ from app.ui.screens.menu.screen import MenuScreen
 from app.ui.settings.settings import Settings
 from engine.base.duration import NEVER, SECOND
 from scenarios.launch import read_script
+from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.cases import cases
 
 HERE = Path(__file__).parents[1] / "pictures"
 SIZE = (120, 40)
+TOP_PX, ROW_PX = 41, 24.4  # of Rich's SVG: the title bar, and a row of text
+MARGIN_PX = 190
 COMPARE_BRANCHES = (*"g250s", "enter", "n", "enter", *"g320s", "enter", "d", "enter", "1")
 """Keys that rewind to before the heal, branch without it, and compare the two branches."""
 REWIND_TO_PARTITION = (*"g0.1s", "enter", "1")
@@ -49,9 +53,21 @@ PICTURES = (
 SEED = 7
 
 
-def save(app: SwarmscopeApp, name: str) -> None:
+def save(app: SwarmscopeApp, name: str, labels: Mapping[str, float] | None = None) -> None:
     """Save the screen as `name`.svg. The file uses the reader's monospace font and loads no web font."""
-    (HERE / f"{name}.svg").write_text(remove_web_fonts(app.export_screenshot()), encoding="utf-8")
+    svg = remove_web_fonts(app.export_screenshot())
+    (HERE / f"{name}.svg").write_text(with_labels(svg, labels) if labels else svg, encoding="utf-8")
+
+
+def with_labels(svg: str, labels: Mapping[str, float]) -> str:
+    """Return the screenshot `svg` with a margin on its right, which has each label at the height of its row."""
+    [(width, height)] = re.findall(r'viewBox="0 0 (\d+) ([\d.]+)"', svg)
+    margin = [f'<rect x="{width}" width="{MARGIN_PX}" height="{height}" fill="white"/>']
+    for label, row in labels.items():
+        position = f'x="{int(width) + 6}" y="{TOP_PX + row * ROW_PX:.0f}" dominant-baseline="central"'
+        margin.append(f'<text {position} font-family="sans-serif" font-size="23">← {label}</text>')
+    svg = svg.replace(f'viewBox="0 0 {width} ', f'viewBox="0 0 {int(width) + MARGIN_PX} ')
+    return svg.replace("</svg>", "\n".join([*margin, "</svg>"]))
 
 
 async def live(picture: Picture) -> None:
@@ -75,6 +91,30 @@ async def live(picture: Picture) -> None:
         screen.metric_detail.finish_other_seed_runs()
         await pilot.pause()
         save(app, picture.name)
+
+
+async def interface() -> None:
+    """Take the screenshot of docs/interface.md, with the name of each part in its right margin."""
+    session = Session("pbft", with_preset(find("pbft"), DEMO, {}), seed=1, paused=True)
+    app = SwarmscopeApp(session, settings=Settings(), clock=lambda: 0.0)
+    async with app.run_test(size=SIZE) as pilot:
+        await pilot.pause()
+        screen = app.screen
+        assert isinstance(screen, LiveScreen)
+        screen.driver.history.advance(3 * SECOND, NEVER)
+        screen.draw(everything=True)
+        await pilot.pause()
+        panes = screen.panes
+        parts = {
+            "Header": panes.header,
+            "Status line": panes.status_line,
+            "Main view": panes.main_view,
+            "Panes 2 to 4": panes.metrics,
+            "Events": panes.events,
+            "Timeline": panes.timeline,
+            "Footer": panes.footer,
+        }
+        save(app, "interface", {label: part.region.center[1] for label, part in parts.items()})
 
 
 async def menu() -> None:
@@ -111,11 +151,13 @@ def take(shot: Coroutine[Any, Any, None]) -> None:
 
 
 def main(names: Sequence[str]) -> None:
-    """Take the screenshots of the named scenarios, `menu` or `node`. Without names, take all."""
+    """Take the screenshots of the named scenarios, `interface`, `menu` or `node`. Without names, take all."""
     HERE.mkdir(exist_ok=True)
     for picture in PICTURES:
         if not names or picture.scenario in names:
             take(live(picture))
+    if not names or "interface" in names:
+        take(interface())
     if not names or "menu" in names:
         take(menu())
     if not names or "node" in names:
