@@ -33,6 +33,18 @@ def equilibrium_bid(
     return worth + (highest - worth) / bidders
 
 
+def weighted_bid(amount: float, trust: float, *, rising: bool) -> float:
+    """Return the amount that a bid counts as. A `trust` below 1 makes it worse."""
+    return amount * trust if rising else amount / trust
+
+
+def rank_bidders(amounts: Mapping[int, float], trust: Mapping[int, float], *, rising: bool) -> list[int]:
+    """Return the bidders by their weighted bids, best first. The lower id wins a tie."""
+    if trust:
+        amounts = {one: weighted_bid(amount, trust.get(one, 1.0), rising=rising) for one, amount in amounts.items()}
+    return sorted(sorted(amounts), key=amounts.__getitem__, reverse=rising)
+
+
 def winner_and_price(
     amounts: Mapping[int, float], trust: Mapping[int, float], rule: str, reserve: float, *, rising: bool
 ) -> tuple[int, float]:
@@ -42,17 +54,11 @@ def winner_and_price(
     worst bid with which the winner would still have won: the runner-up's bid if trust is equal, or `reserve` if there
     is no other bid.
     """
-
-    def score(bidder: int) -> float:  # lower is better
-        amount = amounts[bidder]
-        weight = trust.get(bidder, 1.0)
-        return -amount * weight if rising else amount / weight
-
-    winner, *others = sorted(amounts, key=lambda bidder: (score(bidder), bidder))
+    winner, *others = rank_bidders(amounts, trust, rising=rising)
     if rule != "second-price":
         return winner, amounts[winner]
     if not others:
         return winner, reserve
-    second_score = score(others[0])
+    second = weighted_bid(amounts[others[0]], trust.get(others[0], 1.0), rising=rising)
     winner_trust = trust.get(winner, 1.0)
-    return winner, max(reserve, -second_score / winner_trust) if rising else min(reserve, second_score * winner_trust)
+    return winner, max(reserve, second / winner_trust) if rising else min(reserve, second * winner_trust)

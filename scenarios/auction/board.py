@@ -13,10 +13,12 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BidStatus, Board, BoardBid, BoardTask
 from engine.simulation import Simulation
+from engine.views.stopped import stopped_state
 from scenarios.auction import cluster
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
 from scenarios.auction.params import AuctionParams, Task
+from scenarios.auction.reasons import RoundReasons
 from scenarios.auction.records import FINAL_STATES, TaskRecord
 from scenarios.auction.trader import HeldTask, Order, Trader
 
@@ -33,7 +35,6 @@ TONES: dict[str, Tone] = {
     "expired": "bad",
     "refused": "warn",
     "bidding": "accent",
-    "asking": "accent",
     "won": "good",
     "best": "good",
     "late": "dim",
@@ -61,7 +62,8 @@ def task_board(sim: Simulation) -> Board:
     closed = sim.meters.value("ended")
     if managers := cluster.acting_managers(sim):  # count from the acting managers' records, which the board shows
         where = f" at {managers[0].name}" if len(managers) == 1 else ""
-        where += " (down)" if where and not sim.lifecycle.is_alive(managers[0].id) else ""
+        if where and not sim.lifecycle.is_up(managers[0].id):
+            where += " (frozen)" if sim.lifecycle.is_frozen(managers[0].id) else " (down)"
         title = f"Tasks{where}: {sim.current_params.rule}, {_bidding_policy(sim)} bids"
         total = sum([len(item.tasks) + sum(item.discarded.values()) for item in managers])
         closed = total - len(open_)
@@ -96,21 +98,34 @@ def _order_row(sim: Simulation, order: Order) -> BoardTask:
     return replace(row, winner=order.by, winner_name=sim.name_of(order.by), note=f"price {order.price:.2f}, {origin}")
 
 
+def held_state_label(sim: Simulation, trader: Trader, held: HeldTask) -> str:
+    """Return the state of a task at `trader`. A stopped trader does nothing with its tasks."""
+    return HELD_STATE_LABELS[held.state] if sim.lifecycle.is_up(trader.id) else "stalled"
+
+
+def stopped_note(sim: Simulation, agent: int) -> str:
+    """Return a text such as `c-01 frozen`, or "" if `agent` is running."""
+    stopped = stopped_state(sim, agent)
+    return f"{sim.name_of(agent)} {stopped.text}" if stopped else ""
+
+
 def _held_task_row(sim: Simulation, trader: Trader, held: HeldTask) -> BoardTask:
     task = held.task
-    state = held.state
+    stopped = stopped_note(sim, trader.id)
+    state = "stalled" if stopped else held.state
     lasts = trader.profile.work_time(held.task)
+    trades = f", {plural(len(held.path), 'trade')}" if held.path else ""
     holder = held.to if state == "giving" else trader.id
     return BoardTask(
         id=task.id,
         about=task.description(),
-        state=HELD_STATE_LABELS[state],
+        state=held_state_label(sim, trader, held),
         bids=ranked_quotes(sim, trader, held),
-        tone=TONES.get(state, "plain"),
+        tone="accent" if state == "asking" else "plain",  # the tone selects the glyph, and ✓ means completed
         winner=holder,
         winner_name=sim.name_of(holder),
         progress=1.0 - trader.ctx.remaining_work(("work", task.id)) / lasts if state == "working" else None,
-        note=f"from {sim.name_of(task.market)}" + (f", {plural(len(held.path), 'trade')}" if held.path else ""),
+        note=stopped or f"from {sim.name_of(task.market)}{trades}",
     )
 
 
@@ -118,13 +133,14 @@ def _record_row(sim: Simulation, manager: Manager, record: TaskRecord) -> BoardT
     task = record.task
     state = record.state
     now = manager.ctx.steady
-    is_leased = state == "awarded" and sim.lifecycle.is_alive(manager.id)  # a crash loses the leases
+    is_leased = state == "awarded" and sim.lifecycle.is_up(manager.id)  # a stopped manager ends no lease
     lease = manager.leases.held.get(task.id) if is_leased else None
     about = task.description()
     if state in ("waiting", "bidding"):
         about += f", deadline {seconds(max(0, task.deadline - sim.now)):.0f}s"
     winner = record.winner if state in ("awarded", "done") else -1
-    notes = []
+    stopped = stopped_note(sim, winner) if state == "awarded" else ""
+    notes = [stopped]
     if winner >= 0:
         notes.append(f"price {record.price:.2f}")
     elif state != "bidding":
@@ -150,14 +166,15 @@ def ranked_bids(sim: Simulation, manager: Manager, record: TaskRecord) -> tuple[
     """Return a task's bids, best first, followed by late bids and refusals."""
     is_awarded = record.state in ("awarded", "done")
     rows = list[BoardBid]()
-    for bidder, bid in sorted(record.bids.items(), key=lambda one: (one[1].amount, one[0]), reverse=sim.params.is_sale):
-        status: BidStatus = "lost" if is_awarded or bidder in record.refusals else "open"
+    reasons = RoundReasons(record, sim.params, sim.name_of)
+    by_amount = sorted(sorted(record.bids), key=reasons.amount, reverse=sim.params.is_sale)
+    for bidder in dict.fromkeys(reasons.ranking + by_amount) if reasons.has_winner else by_amount:
+        status: BidStatus = "lost" if is_awarded or bidder in record.refusals or reasons.is_ignored(bidder) else "open"
         if is_awarded and bidder == record.winner:
             status = "won"
-        elif status == "open" and not rows and not record.step:
+        elif status == "open" and not rows and not record.step and manager.trust.get(bidder, 1.0) == 1.0:
             status = "best"
-        text = "barred" if bidder in manager.barred else ""
-        rows.append(BoardBid(bidder, sim.name_of(bidder), status, bid.amount, text))
+        rows.append(BoardBid(bidder, sim.name_of(bidder), status, reasons.amount(bidder), reasons.adjustment(bidder)))
     late = [BoardBid(bidder, sim.name_of(bidder), "late", amount, "too late") for bidder, amount in record.late.items()]
     refused = [
         BoardBid(bidder, sim.name_of(bidder), "refused", None, refusal.why)

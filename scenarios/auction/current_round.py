@@ -15,6 +15,7 @@ from scenarios.auction.manager import Manager
 from scenarios.auction.messages import Refusal
 from scenarios.auction.params import Task
 from scenarios.auction.participant import Worker
+from scenarios.auction.reasons import RoundReasons
 from scenarios.auction.records import TaskRecord
 
 SHOWN_US = 3 * SECOND  # a round that has closed stays on the screen for this long after its announcement
@@ -29,10 +30,11 @@ class Round(NamedTuple):
 
 
 class RowNote(NamedTuple):
-    """An agent's part in a round."""
+    """An agent's part in a round. `is_decisive` means that the award cannot be recomputed without it."""
 
     text: str = ""
     tone: Tone = "dim"
+    is_decisive: bool = False
 
 
 def current_round(sim: Simulation) -> Round | None:
@@ -57,25 +59,30 @@ def _round_of(sim: Simulation, note: Noted[Any]) -> Round | None:
 
 
 def round_notes(sim: Simulation, round: Round) -> dict[int, RowNote]:
-    """Return the manager's announcement and each contractor's reply, by agent."""
+    """Return the manager's announcement or price, and each contractor's reply, by agent."""
     manager, record = round
     is_open = record.state == "bidding"
     notes = dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply"))
     for contractor, refusal in record.refusals.items():
         notes[contractor] = RowNote(_refusal_text(sim.agents[contractor], record.task, refusal))
+    reasons = RoundReasons(record, sim.params, sim.name_of)
+    decisive = [*reasons.ranking[:2], *reasons.passed_over()] if reasons.has_winner else []
     for contractor in record.bids:
-        note = RowNote(_bid_text(sim, record, contractor), "plain")
-        if record.state in AWARDED_STATES and contractor == record.winner:
-            verb = "pays" if sim.params.is_sale else "gets"
-            note = RowNote(f"{note.text} wins, {verb} {_amount_text(sim, record.price)}", "good")
-        notes[contractor] = note
-    notes[manager.id] = RowNote(f"announces {record.task.id}", "accent")
-    return notes
+        notes[contractor] = RowNote(_bid_text(sim, record, reasons, contractor), "plain", contractor in decisive)
+    if not reasons.has_winner:
+        return notes | {manager.id: RowNote(f"announces {record.task.id}", "accent")}
+    outcome = f"wins, {'pays' if sim.params.is_sale else 'gets'} {_amount_text(sim, record.price)}"
+    notes[record.winner] = RowNote(f"{notes[record.winner].text} {outcome}", "good", is_decisive=True)
+    return notes | {manager.id: RowNote(f"price = {reasons.price_source()}", "accent")}
 
 
-def _bid_text(sim: Simulation, record: TaskRecord, contractor: int) -> str:
-    """Return a contractor's bid and, if the parameters state them, its value or cost."""
-    text = f"bid {_amount_text(sim, record.bids[contractor].amount)}"
+def _bid_text(sim: Simulation, record: TaskRecord, reasons: RoundReasons, contractor: int) -> str:
+    """Return a contractor's bid, with how it counted or else, if the parameters state them, its value or cost."""
+    amount = _amount_text(sim, reasons.amount(contractor))
+    if adjustment := reasons.adjustment(contractor):
+        return f"bid {amount} {adjustment}"
+    has_exited = record.rule == "english" and reasons.has_winner and contractor != record.winner
+    text = f"exits at {amount}" if has_exited else f"bid {amount}"
     agent = sim.agents[contractor]
     if not sim.params.stated.worths or not isinstance(agent, Worker):
         return text

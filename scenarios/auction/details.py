@@ -10,10 +10,11 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BoardBid, Words
 from engine.simulation import Simulation
 from scenarios.auction import cluster
-from scenarios.auction.board import HELD_STATE_LABELS, TONES, ranked_bids, ranked_quotes
+from scenarios.auction.board import TONES, held_state_label, ranked_bids, ranked_quotes, stopped_note
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
 from scenarios.auction.params import Task
+from scenarios.auction.reasons import RoundReasons
 from scenarios.auction.records import TaskRecord
 from scenarios.auction.trader import Order, Trader
 
@@ -31,7 +32,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
             if order := agent.tasks.get(key):
                 lines[:0] = _order_lines(sim, order)
             if held := agent.held.get(key):
-                lines.append((f"held by {agent.name}: {HELD_STATE_LABELS[held.state]}", "accent"))
+                lines.append((f"held by {agent.name}: {held_state_label(sim, agent, held)}", "accent"))
                 lines += [
                     (f"{_format_bid(quote)} {quote.text}".rstrip(), "plain")
                     for quote in ranked_quotes(sim, agent, held)
@@ -49,6 +50,9 @@ def _record_lines(sim: Simulation, manager: Manager, record: TaskRecord) -> Iter
         yield f"because {record.why}" if record.has_ended else f"last round: {record.why}", "warn"
     if state in ("awarded", "done"):
         yield f"{sim.name_of(record.winner)} for {record.price:.3f}", "good"
+        reasons = RoundReasons(record, sim.params, sim.name_of)
+        if reasons.has_winner:
+            yield f"price = {reasons.price_source()}", "plain"
         worker = sim.agent(record.winner)
         if isinstance(worker, Contractor):
             cost = sim.params.task_cost(task, worker.profile)
@@ -56,9 +60,14 @@ def _record_lines(sim: Simulation, manager: Manager, record: TaskRecord) -> Iter
     if state == "awarded":
         left = manager.leases.left(task.id, manager.ctx.steady)
         yield f"{100 * record.progress:.0f} % done, lease {100 * left:.0f} % left", "plain"
+        if stopped := stopped_note(sim, record.winner):
+            yield f"stalled: {stopped}", "warn"
     for bid in ranked_bids(sim, manager, record):
         tone: Tone = "dim" if bid.status == "refused" else TONES.get(bid.status, "plain")
-        yield f"{_format_bid(bid)} {bid.status}{': ' + bid.text if bid.text else ''}", tone
+        if bid.text and bid.status in ("won", "lost"):  # the text continues the amount
+            yield f"{_format_bid(bid)} {bid.text}; {bid.status}", tone
+        else:
+            yield f"{_format_bid(bid)} {bid.status}{': ' + bid.text if bid.text else ''}", tone
 
 
 def _order_lines(sim: Simulation, order: Order) -> Iterator[Line]:

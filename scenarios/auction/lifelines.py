@@ -12,21 +12,24 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
-from engine.runtime.observers.fault_kinds import DOWN_KINDS
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.views.parts.lifelines import with_faults
+from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, waiting
-from scenarios.auction.current_round import RowNote, current_round, round_notes
+from scenarios.auction.current_round import Round, RowNote, current_round, round_notes
 from scenarios.auction.manager import Manager
 from scenarios.auction.participant import Worker
+from scenarios.auction.reasons import RoundReasons
 
 WINDOW_US = 12 * SECOND
 MAX_CONTRACTORS = 40
 NOTE_WIDTH = 26  # for a bid and the price
-STATED_NOTE_WIDTH = 36  # for a bid, its value and the price
+WIDE_NOTE_WIDTH = 36  # also for a stated value, or for the trust in the bidder
+MANAGER_WEIGHT = 6  # no contractor has a higher claim to a row
 FRAME_ROWS = 3  # the title, the time axis and the countdown
-WORKING, DOWN, ANNOUNCED, IDLE, MANAGING, REANNOUNCED, LEASE_EXPIRED, RETURNED = range(8)
+WORKING, DOWN, ANNOUNCED, IDLE, MANAGING, REANNOUNCED, LEASE_EXPIRED, RETURNED, OVERDUE, FROZEN = range(10)
 STATES = (
     LifeState("▅", "working", "accent"),
     LifeState("✕", "down", "bad", once=True),
@@ -37,14 +40,10 @@ STATES = (
     LifeState("↯", "lease expired", "bad"),
     LifeState("↶", "returned", "warn"),
     LifeState("!", "result overdue", "warn"),
+    LifeState("◐", "frozen", "warn", once=True),
 )
 MARKS = {"announced": ANNOUNCED, "lease-lost": LEASE_EXPIRED, "given-back": RETURNED}
 OUTCOME_TONES: dict[str, Tone] = {"✓": "good", "✕": "bad", "↶": "warn"}
-RULE_LABELS = {
-    "first-price": "first price",
-    "second-price": "second price",
-    "english": "English auction",
-}
 GOES_DOWN = frozenset({"crash", "failed", "leave"})
 LONG_LIVED_KINDS = GOES_DOWN | {"began", "delivered", "gave-up", "took-over", "stepped-down"}
 """The kinds of notes that still affect the timeline after they have left the window."""
@@ -60,24 +59,29 @@ def task_timeline(sim: Simulation) -> Lifelines:
     notes |= {agent: RowNote("frozen", "warn") for agent in sim.present() if sim.health(agent) == Health.FROZEN}
     lines = []
     for manager in cluster.managers(sim):
-        strip = spans.leads[manager.id] + spans.down[manager.id] + spans.marks[manager.id]
+        strip = (
+            sorted(spans.leads[manager.id] + spans.down[manager.id], key=lambda span: span.start)
+            + spans.marks[manager.id]
+        )
         if strip or sim.params.managers == 1:  # a single standby keeps its row, so that a failover moves nothing
             note = notes.get(manager.id, RowNote("" if manager.acting else "standby manager"))
-            lines.append(Lifeline(manager.id, manager.name, tuple(strip), note.text, note.tone, 4 if strip else 1))
+            lines.append(
+                Lifeline(manager.id, manager.name, tuple(strip), note.text, note.tone, MANAGER_WEIGHT if strip else 1)
+            )
     present = [one for one in cluster.workers(sim) if one.id not in sim.lifecycle.left or spans.works[one.id]]
-    shown = sorted(present, key=lambda one: (not spans.works[one.id], one.id))[:MAX_CONTRACTORS]
+    weights = {one.id: _row_weight(sim, spans, one.id, notes.get(one.id, RowNote())) for one in present}
+    shown = sorted(present, key=lambda one: (-weights[one.id], one.id))[:MAX_CONTRACTORS]
     for one in sorted(shown, key=lambda one: one.id):
-        is_winner = round is not None and round.record.winner == one.id
-        lines += _contractor_lines(sim, spans, one, notes.get(one.id, RowNote()), is_winner=is_winner)
+        lines += _contractor_lines(sim, spans, one, notes.get(one.id, RowNote()), weights[one.id])
     part = Lifelines(
-        _timeline_title(sim, "" if round is None else round.record.rule),
+        _timeline_title(sim, round),
         STATES,
         tuple(lines),
         sim.now,
         WINDOW_US,
         others=tuple([(len(present) - len(shown)) * (state == IDLE) for state in range(len(STATES))]),
         head="" if round is None else f"Bids for {'item' if sim.params.is_sale else 'task'} {round.record.task.id}",
-        note_width=_note_width(sim),
+        note_width=_note_width(sim, round),
         waits=waiting.waits(sim),
         spaced_lines=_most_lines(sim),
     )
@@ -90,9 +94,17 @@ def timeline_heights(sim: Simulation) -> tuple[int, int, int]:
     return _most_lines(sim) + FRAME_ROWS + 1, spaced - 1, spaced
 
 
-def _note_width(sim: Simulation) -> int:
-    if sim.params.stated.worths:
-        return STATED_NOTE_WIDTH
+def _uses_trust(sim: Simulation, round: Round | None) -> bool:
+    """Return whether trust has weighted a bid of `round`, or may weight one of the next rounds."""
+    if round is not None and round.record.trust:
+        return True
+    trusts = [trust for manager in cluster.acting_managers(sim) for trust in manager.trust.values()]
+    return sim.current_params.rule != "english" and min(trusts, default=1.0) < 1.0
+
+
+def _note_width(sim: Simulation, round: Round | None) -> int:
+    if sim.params.stated.worths or _uses_trust(sim, round):
+        return WIDE_NOTE_WIDTH
     return 0 if sim.params.is_peer_trading else NOTE_WIDTH
 
 
@@ -102,15 +114,24 @@ def _most_lines(sim: Simulation) -> int:
     return len(cluster.managers(sim)) + min(MAX_CONTRACTORS, len(cluster.workers(sim))) * slots
 
 
+def _row_weight(sim: Simulation, spans: SpanBuilder, worker: int, note: RowNote) -> int:
+    """Return a contractor's claim to a row: for deciding the round, for a fault, or for current or recent work."""
+    if note.is_decisive:
+        return MANAGER_WEIGHT
+    if spans.down[worker] or sim.health(worker) != Health.UP:
+        return MANAGER_WEIGHT - 1
+    works = spans.works[worker]
+    return 2 + bool(works) + any(work.end >= sim.now for work in works)
+
+
 def _contractor_lines(
-    sim: Simulation, spans: SpanBuilder, worker: Worker, note: RowNote, *, is_winner: bool
+    sim: Simulation, spans: SpanBuilder, worker: Worker, note: RowNote, weight: int
 ) -> list[Lifeline]:
     """Return the contractor's named row, and a row for each further task that it has run at the same time."""
     works, down = spans.works[worker.id], spans.down[worker.id]
     first, *more = _pack_rows(works)
     idle = [StateSpan(start, end, IDLE) for start, end in spans.uptime_intervals(worker)]
     strip = (*sorted(idle + down, key=lambda span: span.start), *first)
-    weight = 4 if down or is_winner else 2 + any(work.end >= sim.now for work in works)
     return [
         Lifeline(worker.id, worker.name, strip, note.text, note.tone, weight),
         *[Lifeline(worker.id, "", tuple(row), weight=int(row[-1].end >= sim.now)) for row in more],
@@ -221,12 +242,30 @@ class SpanBuilder:
             )  # or when its lease expired
 
     def _add_downtimes(self) -> None:
-        """Add the times for which agents were down. One that has left stays down."""
+        """Add the times for which agents were down or frozen. One that has left stays down."""
         sim = self._sim
-        for span in sim.fault_log.spans.between(self._since, sim.now, *DOWN_KINDS):
-            self.down[span.target].append(StateSpan(span.start.time, min(span.end_time, sim.now), DOWN))
+        for span in sim.fault_log.spans.between(self._since, sim.now, *STOP_KINDS):
+            agent, state = span.target, FROZEN if span.kind == FaultKind.FREEZE else DOWN
+            self.down[agent].append(StateSpan(span.start.time, min(span.end_time, sim.now), state))
+            if state == FROZEN:
+                for strips in self.works, self.leads:
+                    strips[agent] = _without_interval(strips[agent], span.start.time, span.end_time)
         for agent, time in sim.lifecycle.departures.items():
             self.down[agent].append(StateSpan(time, sim.now, DOWN))
+
+
+def _without_interval(spans: list[StateSpan], start: int, end: int) -> list[StateSpan]:
+    """Return the parts of `spans` that lie before `start` or after `end`."""
+    parts = []
+    for span in spans:
+        if span.end <= start or span.start >= end:
+            parts.append(span)
+            continue
+        if span.start < start:
+            parts.append(replace(span, end=start, outcome=""))
+        if span.end >= end:
+            parts.append(replace(span, start=end))
+    return parts
 
 
 def _pack_rows(works: list[StateSpan]) -> list[list[StateSpan]]:
@@ -241,8 +280,8 @@ def _pack_rows(works: list[StateSpan]) -> list[list[StateSpan]]:
     return rows
 
 
-def _timeline_title(sim: Simulation, rule: str) -> str:
-    """Return the timeline's title: the latest trade, or the pricing `rule` of the round, by default the current one."""
+def _timeline_title(sim: Simulation, round: Round | None) -> str:
+    """Return the timeline's title: the latest trade, or the rule of `round`, by default the current one."""
     if sim.params.is_peer_trading:
         trade = next((note for note in reversed(sim.trace.notes) if note.kind == "traded"), None)
         if trade is None:
@@ -250,5 +289,14 @@ def _timeline_title(sim: Simulation, rule: str) -> str:
         giver = sim.name_of(trade.data.by)
         taker = sim.name_of(trade.data.to)
         return f"Last trade: {trade.data.task} from {giver} to {taker}"
-    rule = rule or sim.current_params.rule
-    return f"{'Highest' if sim.params.is_sale else 'Lowest'} bid wins; {RULE_LABELS[rule]}"
+    rule = sim.current_params.rule if round is None else round.record.rule
+    if rule == "english":
+        return "Last bidder wins; English auction"
+    bid = "bid"
+    if round is not None and any(
+        map(RoundReasons(round.record, sim.params, sim.name_of).is_ignored, round.record.bids)
+    ):
+        bid = "valid bid"
+    if _uses_trust(sim, round):
+        bid += " × trust" if sim.params.is_sale else " ÷ trust"
+    return f"{'Highest' if sim.params.is_sale else 'Lowest'} {bid} wins; {rule.replace('-', ' ')}"

@@ -88,6 +88,7 @@ class Awarded(Recurring):
     missing: int
     rule: str
     sold: bool
+    why: str = ""
     per = "task"
     tone = "accent"
 
@@ -98,6 +99,7 @@ class Awarded(Recurring):
         Field("bestBid", "the best bid", "best"),
         Field("noReply", "contractors that did not answer", "missing"),
         Field("isSale", "an item was sold, not a task assigned", "sold"),
+        REASON,
     )
 
     def get_event_text(self) -> str:
@@ -105,16 +107,7 @@ class Awarded(Recurring):
         verb = "sold" if self.sold else "awarded"
         if self.times > 1:
             verb = f"re-{verb}"
-        best = "highest" if self.sold else "lowest"
-        if self.rule == "english":
-            reason = "last remaining bidder"
-        elif self.bids == 1:
-            reason = "only bidder"
-        elif self.rule == "second-price":
-            reason = f"second price, {best} of {{bids}} bids was {{best:.2f}}"
-        else:
-            reason = f"{best} of {{bids}} bids"
-        return f"{{task}} {verb} to {{to}} for {{price:.2f}}: {reason}."
+        return f"{{task}} {verb} to {{to}} for {{price:.2f}}: {{why}}."
 
 
 class AwardedAgain(Note):
@@ -322,17 +315,39 @@ class SteppedDown(Note):
 # --- trades and commands --------------------------------------------------------------------------
 
 
+class TransferAccepted(Quiet):
+    """A trader accepted a task. Only the sender knows how the price arose, so an observer records `Traded`."""
+
+    task: str
+    by: AgentId
+    price: float
+
+
 class Traded(Note):
-    """A task moved to a cheaper neighbour."""
+    """A task moved to a cheaper neighbour. `cost` is the previous holder's, capped at the ceiling price."""
 
     task: str
     by: AgentId
     to: AgentId
     price: float
-    event_text = "{by} trades {task} to the cheaper {who} for {price:.2f}."
+    quote: float | None = None
+    cost: float | None = None
+    is_capped: bool = False
     tone = "accent"
 
-    display = NoteDisplay(Field("from", "the previous holder", "by", "agent"))
+    display = NoteDisplay(
+        Field("from", "the previous holder", "by", "agent"),
+        Field("quote", "the cost that the new holder quoted"),
+        Field("cost", "the cost to the previous holder, at most the ceiling price"),
+        hidden=("is_capped",),
+    )
+
+    def get_event_text(self) -> str:
+        text = "{by} trades {task} to {who} for {price:.2f}"
+        if self.quote is None:
+            return f"{text}."
+        upper = "the ceiling" if self.is_capped else "{by}'s cost"
+        return f"{text}: halfway between the lowest quote {{quote:.2f}} and {upper} {{cost:.2f}}."
 
 
 class Distrusts(Recurring):

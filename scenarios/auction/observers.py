@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from msgspec.structs import replace
+
 from engine.base.duration import seconds
 from engine.declarations.decorators import hears, sees
 from engine.declarations.scenario import Scenario
@@ -13,6 +15,7 @@ from scenarios.auction import notes, task_stream
 from scenarios.auction.messages import COUNTED, UPKEEP, Call
 from scenarios.auction.params import AuctionParams
 from scenarios.auction.task_stream import COMPACT_EVERY
+from scenarios.auction.trader import Trader
 from scenarios.common.key_events import is_milestone, is_notable
 
 
@@ -60,6 +63,17 @@ class AuctionObservers(Scenario):
         sim.meters.count("missing", noted.data.missing)
         if noted.data.times > 1 and is_notable(sim.meters.count("tasks_reawarded")):
             sim.note(noted.agent, notes.AwardedAgain(noted.data.task, noted.data.to))
+
+    @hears(notes.TransferAccepted)
+    def record_trade(self, sim: Simulation, noted: Noted[notes.TransferAccepted]) -> None:
+        """Record the trade with the two amounts that gave its price, unless the transfer was forged."""
+        trade = notes.Traded(noted.data.task, noted.data.by, noted.agent, noted.data.price)
+        sender = sim.agents[trade.by]
+        held = sender.held.get(trade.task) if isinstance(sender, Trader) else None
+        if held is not None and held.offer == trade.price and trade.to in held.quotes:
+            cost = min(held.cost, self.params.max_price(held.task))
+            trade = replace(trade, quote=held.quotes[trade.to].cost, cost=cost, is_capped=cost < held.cost)
+        sim.note(noted.agent, trade)
 
     @hears(notes.Delivered)
     def record_wait_time(self, sim: Simulation, noted: Noted[notes.Delivered]) -> None:

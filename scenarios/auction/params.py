@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from math import ceil
 from typing import Annotated, Literal, Self
 
 from msgspec import Meta, Struct
@@ -27,6 +28,8 @@ STATED_CEILING_FACTOR = 2  # a manager pays at most this multiple of the largest
 MAX_TASK_SIZE = 100  # units of work, for the `announce` command
 LATENCIES_IN_WINDOW = 16  # a round trip takes up to 13 latencies with the long tail of `lognormal`
 ROUND_TRIPS_PER_LEASE = 1.5  # the least: a contractor requests a renewal when two thirds of its lease are left
+SLOTS_PER_OPEN_AUCTION = 2.5  # leaves room for bursts of arrivals, and for running tasks
+MAX_CAPACITY = 100
 MIN_WINDOW_US = 50 * MILLISECOND
 MIN_LEADERSHIP_LEASE_US = 2 * SECOND
 
@@ -85,7 +88,7 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
             "time allowed for bids; 0 for automatic, starting at 16 latencies plus 50 ms", unit="s", low=0.0, high=60.0
         ),
     ] = 0.0
-    capacity: Annotated[int, param("maximum concurrent tasks per contractor", low=1, high=100)] = 2
+    capacity: Annotated[int, param("maximum concurrent tasks per contractor", low=1, high=MAX_CAPACITY)] = 2
     reserve: Annotated[
         float,
         param(
@@ -121,8 +124,14 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
         Ignored("topology", unless={"mode": "neighbours"}),
         Ignored("managers", "rule", "bids", "shade", "increment", when={"mode": "neighbours"}),
         Ignored("lease", when={"mode": "neighbours", "continuous": False}),
-        Ignored("skills", "costs", when={"mode": "single-item"}),
+        Ignored("skills", "costs", "capacity", when={"mode": "single-item"}),
         Ignored("shade", unless={"bids": "shaded"}, commands=("bidding",)),
+        Ignored(
+            "bids",
+            when={"bids": "equilibrium", "rule": ("second-price", "english")},
+            hint="the equilibrium bid is the truthful one, so try rule=first-price",
+        ),
+        Ignored("costs", unless={"stated_costs": "", "stated_bids": ""}, hint="the stated amounts replace the costs"),
         Ignored("increment", unless={"rule": "english"}),
         Ignored("tasks", when={"continuous": True}),
         Ignored("reserve", "stated_values", unless={"mode": "single-item"}),
@@ -155,7 +164,21 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
                 f"lease={self.lease:g} is too short to be renewed at latency={self.latency:g}, so contractors abandon "
                 f"their work and tasks may expire; try lease={3 * round_trip:g}"
             )
+        if self.mode == "contract-net" and self.rule == "english" and self.capacity < (slots := self._english_slots()):
+            remedy = f"capacity={slots}" if slots <= MAX_CAPACITY else "mode=single-item"
+            warnings.append(
+                "English auctions overlap and open bids fill the slots, so fewer contractors bid and prices rise; "
+                f"try {remedy}"
+            )
         return tuple(warnings)
+
+    def _english_slots(self) -> int:
+        """Estimate the capacity with which a contractor can bid in all English auctions that are open at once."""
+        if not self.gap:
+            return self.tasks
+        longest_auction = 2 * self.latency / self.increment  # each price step takes a round trip
+        slots = ceil(SLOTS_PER_OPEN_AUCTION * longest_auction / self.gap)
+        return slots if self.continuous else min(slots, self.tasks)
 
     @property
     def is_peer_trading(self) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from scenarios.auction import messages
+from scenarios.auction.bids import rank_bidders
 from scenarios.auction.params import Task
 
 FINAL_STATES = ("done", "expired", "refused")
@@ -38,11 +39,27 @@ class TaskRecord(Struct):
     why: str = ""
     paid: bool = False
     failed_award: tuple[int, int, float] | None = None  # (contractor, round, price) of the last failed award
+    valid_bids: dict[int, float] | None = None  # once bidding has closed; after an English auction, the exit prices
+    trust: dict[int, float] = {}  # by which those bids were weighted, where it was below 1
 
     @property
     def has_ended(self) -> bool:
         """Whether the task is done, expired or refused."""
         return self.state in FINAL_STATES
+
+    def ranking(self, *, rising: bool) -> list[int]:
+        """Return the bidders with valid bids, best first. An English auction stores them in that order."""
+        bids = self.valid_bids or {}
+        return list(bids) if self.rule == "english" else rank_bidders(bids, self.trust, rising=rising)
+
+    def keep_best_bids(self, count: int, *, rising: bool) -> None:
+        """Discard the refusals, and all bids except the best `count` and those of the winner and the runner-up."""
+        best = sorted(self.bids, key=lambda bidder: self.bids[bidder].amount, reverse=rising)[:count]
+        kept = best + self.ranking(rising=rising)[:2]
+        self.bids = {bidder: self.bids[bidder] for bidder in kept if bidder in self.bids}
+        self.refusals = {}
+        if self.valid_bids:
+            self.valid_bids = {bidder: amount for bidder, amount in self.valid_bids.items() if bidder in self.bids}
 
     def is_awarded_to(self, contractor: int, round: int) -> bool:
         """Return whether the latest award went to `contractor` in `round`."""

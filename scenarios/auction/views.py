@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from engine.base.duration import SECOND
+from engine.base.duration import NEVER, SECOND
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_decimal
@@ -17,7 +17,7 @@ from scenarios.auction import cluster, theory
 from scenarios.auction.board import TONES, task_board
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.lifelines import task_timeline, timeline_heights
-from scenarios.auction.manager import Manager
+from scenarios.auction.manager import FAILURE_TRUST_FACTOR, Manager
 from scenarios.auction.participant import Worker
 from scenarios.auction.trader import Trader
 
@@ -46,8 +46,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         if isinstance(agent, Contractor):
             bids = is_up * len(agent.valid_bids())
             managers = cluster.acting_managers(sim)
-            trust = min([manager.trust.get(agent.id, 1.0) for manager in managers], default=1.0)
-            barred = any(agent.id in manager.barred for manager in managers)
+            trust = min([_next_trust(manager, agent.id) for manager in managers], default=1.0)
+            barred = any(manager.ctx.steady < manager.barred.get(agent.id, 0) for manager in managers)
             state = "barred" if barred else "idle"
             if bids:
                 state = "bidding"
@@ -58,10 +58,16 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         if sim.params.capacity > 1 and not sim.params.is_sale:  # with one slot, the load repeats the state
             load = min(1.0, len(names) / sim.params.capacity)
         works = plural(len(names), "task") if len(names) > 1 else "".join(names)
-        distrust = "" if trust >= 1.0 else f"{100 * trust:.0f}%"
+        distrust = "" if trust >= 1.0 else f"{round(100 * trust, 1):g}%"
         cells = works, bids or "", agent.delivered_count, format_decimal(agent.profit, 2), distrust, ""
     row = row_of(sim, agent, state, *cells, tone=TONES.get(state, "dim"), load=load)
     return replace(row, is_first=isinstance(agent, Manager))
+
+
+def _next_trust(manager: Manager, contractor: int) -> float:
+    """Return the trust for the contractor's next bid. The manager lifts an expired bar only when that bid arrives."""
+    has_bar_expired = manager.barred.get(contractor, NEVER) <= manager.ctx.steady
+    return FAILURE_TRUST_FACTOR if has_bar_expired else manager.trust.get(contractor, 1.0)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
@@ -72,6 +78,8 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
         return "accent" if agent.is_leader else "warn", "M"
     if not isinstance(agent, Worker):
         return "dim", "w"
+    if not sim.lifecycle.is_up(agent.id):
+        return "plain", ""
     bids = agent.valid_bids() if isinstance(agent, Contractor) else getattr(agent, "held", None)
     if agent.running_tasks():
         return "good", ""

@@ -182,6 +182,7 @@ def test_metrics_show_their_expected_values() -> None:
     assert shown(mode="neighbours")["messages_per_task"] == ""
 
 
+@pytest.mark.filterwarnings("ignore:English auctions overlap")
 def test_tasks_and_costs_do_not_depend_on_the_rule_or_policy() -> None:
     one = play(5, bids="shaded", rule="first-price", tasks=10)
     other = play(5, bids="adaptive", rule="english", tasks=10)

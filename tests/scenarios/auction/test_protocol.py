@@ -202,6 +202,7 @@ def test_bids() -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("mode", ["contract-net", "single-item"])
 @pytest.mark.parametrize("rule", ["first-price", "english"])
+@pytest.mark.filterwarnings("ignore:English auctions overlap")
 def test_lost_messages_delay_but_never_stop_the_auction(mode: str, rule: str) -> None:
     for seed in range(3):
         sim = play(seed, mode=mode, rule=rule, loss=0.25, tasks=12, deadline=120)

@@ -113,12 +113,12 @@ def test_the_timeline_shows_a_task_from_announcement_to_completion() -> None:
 
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(80, 12), (120, 18)])
-def test_the_demo_draws_the_announcement_the_bids_and_the_winner(size) -> None:
+def test_the_demo_draws_the_price_the_bids_and_the_winner(size) -> None:
     sim = play(15, **DEMO)
     record = sim.agent(sim.ids["m-1"]).tasks["t-15"]
     lines = ["".join(text for text, _ in line) for line in compose(sim.scenario.stage(sim).parts, *size).lines]
     rows = {line.split()[0]: line.rstrip() for line in lines if line.strip()}
-    assert rows["m-1"].endswith("announces t-15")
+    assert "price = c-0" in rows["m-1"] and rows["m-1"].endswith(f"'s bid {record.price:.2f}")
     for bidder, bid in record.bids.items():
         result = f" wins, gets {record.price:.2f}" * (bidder == record.winner)
         assert rows[sim.names[bidder]].endswith(f"bid {bid.amount:.2f}{result}")
@@ -276,24 +276,24 @@ def test_the_agents_pane_shows_the_leader() -> None:
 @pytest.mark.parametrize(
     ("params", "script", "sentences"),
     [
-        ({}, "", ["lowest of", ": second price, ", "completes t-"]),
-        ({"rule": "first-price"}, "", [": lowest of"]),
-        ({"rule": "english"}, "", [": last remaining bidder."]),
-        ({"mode": "single-item"}, "", ["highest of", "sold to"]),
+        ({}, "", [" beat c-", ", which sets the price.", "completes t-"]),
+        ({"rule": "first-price"}, "", ["'s own bid."]),
+        ({"rule": "english", "capacity": 10}, "", [": last remaining bidder; price = "]),
+        ({"mode": "single-item"}, "", ["which sets the price", "sold to"]),
         ({}, "at 2s crash m-1", ["s-1 takes over as manager in term 2"]),
         ({}, "at 2s crash m-1\nat 8s restart m-1", ["s-1 takes over"]),
         ({}, "at 2s partition m-1 | s-1,w-1\nat 7s heal", ["m-1 steps down: another manager leads in term 2"]),
         (
             {},
             "at 1s byzantine c-0* silent\nat 9s byzantine c-0* honest",
-            [" never started.", "after repeated failures"],
+            [" never reported.", "after repeated failures"],
         ),
         ({"skills": 1}, "at 0s byzantine c-01 overbidder", ["returns t-", "it lacks the skill", "abandons"]),
         ({}, "at 0s byzantine c-01 late", ["Ignored a late bid"]),
         ({}, "at 0s byzantine c-0* doubler", ["Ignored a duplicate bid"]),
         ({"contractors": 1, "skills": 1}, "", ["no contractor has the required skill"]),
         ({"contractors": 1, "capacity": 1, "deadline": 3}, "", [" expired: 1 of 1 has no free slot.", "No award for"]),
-        ({"mode": "neighbours"}, "", ["to the cheaper"]),
+        ({"mode": "neighbours"}, "", ["halfway between the lowest quote"]),
         (
             {},
             "at 1s deviate c-01 2\nat 1s bidding c-02 shaded",
@@ -388,3 +388,31 @@ def test_records_and_rounds_have_short_texts_in_the_inspector() -> None:
     assert text(HeldTask(TASK, 0.5, 0.5)) == "asking"
     assert text(messages.Entry(TASK, "done", 1, 0, 0.5, 1.0)) == "x done"
     assert text(2 * messages.ROUNDS_PER_TERM + 3, messages.format_round) == "attempt 3 in term 2"
+
+
+@pytest.mark.integration
+def test_a_frozen_contractor_works_only_before_and_after_the_freeze() -> None:
+    sim = play(13, "at 12s freeze c-01\nat 13.5s thaw c-01", seed=12300, **DEMO)
+    assert SpanBuilder(sim).works[0][-1].end == 12 * SECOND
+    assert "frozen" in span_labels(task_timeline(sim), "c-01")
+    sim.run(until=13.7)
+    before, after = [span for span in SpanBuilder(sim).works[0] if span.name == "t-10"]
+    assert (before.end, after.start) == (12 * SECOND, 13.5 * SECOND)
+
+
+@pytest.mark.integration
+def test_the_runner_up_and_recent_work_get_rows_before_idle_contractors() -> None:
+    part = task_timeline(play(28, seed=1201, **DEMO | {"contractors": 30}))
+    lines = sorted([line for line in part.lines if line.name.startswith("c-")], key=lambda line: -line.weight)
+    assert [line.note for line in lines[:2]] == ["bid 1.50 wins, gets 2.26", "bid 2.26"]
+    has_work = [any(span.name for span in line.stretches) for line in lines[2:]]
+    assert has_work == sorted(has_work, reverse=True)
+
+
+def test_a_traded_task_has_a_tick_only_when_done_and_runs_only_on_a_running_trader() -> None:
+    sim = play(5, mode="neighbours", **DEMO)
+    tasks = sim.scenario.stage(sim).parts[1].tasks
+    assert "running" in [task.state for task in tasks]
+    assert all((task.tone == "good") == (task.state == "done") for task in tasks)
+    sim.apply("freeze *")
+    assert {task.state for task in sim.scenario.stage(sim).parts[1].tasks} - {"done"} == {"stalled"}

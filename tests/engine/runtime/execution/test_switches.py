@@ -38,6 +38,7 @@ def test_these_are_all_switchable_parameters() -> None:
 
 @pytest.mark.integration
 @pytest.mark.parametrize(("name", "parameter"), SWITCHES)
+@pytest.mark.filterwarnings("ignore:English auctions overlap", "ignore:budget=.* limits nothing")
 def test_no_work_is_lost_between_any_two_values(name: str, parameter: str) -> None:
     for seed, (old, new) in enumerate(permutations(find_spec(find(name).Params, parameter).choices, 2)):
         script = f"at 1.53s switch {parameter} {new}\nat 4s switch {parameter} {old}"
@@ -45,6 +46,7 @@ def test_no_work_is_lost_between_any_two_values(name: str, parameter: str) -> No
 
 
 @pytest.mark.parametrize(("name", "parameter"), SWITCHES)
+@pytest.mark.filterwarnings("ignore:bids=equilibrium has no effect")
 def test_rewinding_and_replaying_repeat_a_switch(name: str, parameter: str) -> None:
     spec = find_spec(find(name).Params, parameter)
     value = next(choice for choice in reversed(spec.choices) if choice != spec.default)
@@ -71,6 +73,7 @@ def test_gossip_agents_that_restart_or_join_use_the_new_mode() -> None:
     assert {event[3] for event in pulls} == set(range(8))
 
 
+@pytest.mark.filterwarnings("ignore:English auctions overlap")
 def test_an_auction_round_keeps_its_rule_and_a_new_manager_uses_the_new_one() -> None:
     sim = simulate("auction", params={"contractors": 4, "tasks": 16, "rule": "english"}, until=0)
     while not any(note.kind == "announced" for note in sim.trace.notes):
@@ -84,6 +87,7 @@ def test_an_auction_round_keeps_its_rule_and_a_new_manager_uses_the_new_one() ->
 
 
 @pytest.mark.parametrize(("old", "new"), [("first-price", "second-price"), ("second-price", "first-price")])
+@pytest.mark.filterwarnings("ignore:bids=equilibrium has no effect")
 def test_a_call_in_flight_is_bid_under_the_rule_of_its_round(old: str, new: str) -> None:
     def bids(rule: str, command: str = "") -> list[float]:
         sim = simulate("auction", params={"contractors": 4, "tasks": 1, "bids": "equilibrium", "rule": rule}, until=0)
