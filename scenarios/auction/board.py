@@ -13,7 +13,7 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BidStatus, Board, BoardBid, BoardTask
 from engine.simulation import Simulation
-from engine.views.stopped import stopped_state
+from engine.views.stopped import stopped_label
 from scenarios.auction import cluster
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
@@ -62,8 +62,8 @@ def task_board(sim: Simulation) -> Board:
     closed = sim.meters.value("ended")
     if managers := cluster.acting_managers(sim):  # count from the acting managers' records, which the board shows
         where = f" at {managers[0].name}" if len(managers) == 1 else ""
-        if where and not sim.lifecycle.is_up(managers[0].id):
-            where += " (frozen)" if sim.lifecycle.is_frozen(managers[0].id) else " (down)"
+        if where and (stopped := stopped_label(sim, managers[0].id)):
+            where += f" ({stopped.text})"
         title = f"Tasks{where}: {sim.current_params.rule}, {_bidding_policy(sim)} bids"
         total = sum([len(item.tasks) + sum(item.discarded.values()) for item in managers])
         closed = total - len(open_)
@@ -105,7 +105,7 @@ def held_state_label(sim: Simulation, trader: Trader, held: HeldTask) -> str:
 
 def stopped_note(sim: Simulation, agent: int) -> str:
     """Return a text such as `c-01 frozen`, or "" if `agent` is running."""
-    stopped = stopped_state(sim, agent)
+    stopped = stopped_label(sim, agent)
     return f"{sim.name_of(agent)} {stopped.text}" if stopped else ""
 
 

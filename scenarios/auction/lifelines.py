@@ -16,7 +16,7 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.views.parts.lifelines import with_faults
-from engine.views.stopped import STOP_KINDS
+from engine.views.stopped import STOP_KINDS, stopped_label
 from scenarios.auction import cluster, waiting
 from scenarios.auction.current_round import Round, RowNote, current_round, round_notes
 from scenarios.auction.manager import Manager
@@ -55,8 +55,7 @@ def task_timeline(sim: Simulation) -> Lifelines:
     spans = SpanBuilder(sim)
     round = current_round(sim)
     notes = {} if round is None else round_notes(sim, round)
-    notes |= {one.id: RowNote("down", "bad") for one in sim.agents if sim.lifecycle.is_down(one.id)}
-    notes |= {agent: RowNote("frozen", "warn") for agent in sim.present() if sim.health(agent) == Health.FROZEN}
+    notes |= {agent: RowNote(*label) for agent in sim.present() if (label := stopped_label(sim, agent))}
     lines = []
     for manager in cluster.managers(sim):
         strip = (

@@ -27,6 +27,7 @@ class RoundReasons:
         self.has_winner = (
             record.state in ("awarded", "done")
             and self.ranking[:1] == [record.winner]
+            and record.winner in record.bids
             and record.bids[record.winner].round == record.round
         )
 

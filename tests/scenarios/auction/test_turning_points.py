@@ -23,7 +23,7 @@ ROUNDING = 0.03  # of amounts in cents, after weighting
 
 
 def facts(sim: Simulation) -> Iterator[tuple[tuple[str, object], Round | None]]:
-    """Yield what holds at the acting managers, as (text, what tells it from a repetition), with the round if any."""
+    """Yield ((text, occurrence), round) for each fact in the acting managers' state. Only an award has a round."""
     for manager in cluster.managers(sim):
         if not manager.acting:
             continue
@@ -36,7 +36,8 @@ def facts(sim: Simulation) -> Iterator[tuple[tuple[str, object], Round | None]]:
                 text = f"{name} awarded to {sim.names[record.winner]} for {record.price:.2f}"
                 yield (text, record.round), Round(manager, record)
             if record.failed_award and record.why == "the lease expired":
-                yield (f"Lease on {name} expired: {sim.names[record.failed_award[0]]}", record.failed_award), None
+                holder, round, _ = record.failed_award
+                yield (f"Lease on {name} expired: {sim.names[holder]}", (manager.term, round)), None
 
 
 def assert_rows_give_the_award(sim: Simulation, round: Round) -> None:

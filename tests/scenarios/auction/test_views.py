@@ -416,3 +416,11 @@ def test_a_traded_task_has_a_tick_only_when_done_and_runs_only_on_a_running_trad
     assert all((task.tone == "good") == (task.state == "done") for task in tasks)
     sim.apply("freeze *")
     assert {task.state for task in sim.scenario.stage(sim).parts[1].tasks} - {"done"} == {"stalled"}
+
+
+@pytest.mark.integration
+def test_a_former_leader_shows_no_bids_for_an_award_that_its_successor_completed() -> None:
+    sim = play(20, "at 3s freeze m-1\nat 9s thaw m-1\nat 14s crash s-1", **DEMO)
+    board = sim.scenario.stage(sim).zoomed_parts[1]
+    assert board.title.startswith("Tasks at m-1")
+    assert any(task.state == "done" and not task.bids for task in board.tasks if task.id <= "t-03")
