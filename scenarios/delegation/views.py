@@ -57,7 +57,7 @@ def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> Sta
     waiting = sum([record.is_ready and record.task.status == "pending" for record in scheduler.tasks.values()])
     unreported = central_unreported(sim)
     rows = [
-        _progress_row(scheduler.workload.generated, done + unreported, total),
+        _progress_row(sim, SCHEDULER, scheduler.workload.generated, done, unreported, total),
         _top_row(sim, SCHEDULER, waiting, unreported),
     ]
     rows += _team_rows(TableCell(), cells, round(sim.params.workers**0.5))
@@ -81,7 +81,7 @@ def hierarchy_main_view(sim: Simulation, batch_size: int, chart: StageView) -> S
     total = len(root.job.tasks) if root.job else batch_size
     unreported = hierarchy_unreported(sim)
     rows = [
-        _progress_row(root.jobs.started, len(root.values) + unreported, total),
+        _progress_row(sim, ROOT, root.jobs.started, len(root.values), unreported, total),
         _top_row(sim, ROOT, waiting, unreported),
     ]
     for lead, cells in teams.items():
@@ -97,11 +97,14 @@ def _table_view(rows: Sequence[Row], workers: int, chart: StageView) -> StageVie
     return StageView(TITLE, (table,), zoomed_parts=chart.parts, zoomed_title=chart.title, large_parts=large)
 
 
-def _progress_row(batch: int, done: int, total: int) -> Row:
+def _progress_row(sim: Simulation, top: int, batch: int, reported: int, unreported: int, total: int) -> Row:
+    """Return the bar of finished tasks. If the agent `top` has stopped, also count the results that it received."""
+    done = reported + unreported
+    remark = f", {reported:,} reported" if unreported and not sim.lifecycle.is_up(top) else ""
     length = PROGRESS_WIDTH * done // max(1, total)
     bar: Pieces = (DONE * length, "good"), (NOT_DONE * (PROGRESS_WIDTH - length), "dim")
     label = TableCell(((f"batch {max(1, batch):,}", "dim"),))
-    return label, TableCell((*bar, (f" {done:,} of {total:,} done", "plain")))
+    return label, TableCell((*bar, (f" {done:,} of {total:,} done{remark}", "plain")))
 
 
 def _top_row(sim: Simulation, agent: int, waiting: int, unreported: int) -> Row:

@@ -49,6 +49,11 @@ def checked_generals(sim: Simulation) -> list[General]:
     )
 
 
+def is_order_missing(sim: Simulation) -> bool:
+    """Return whether the commander stopped before it sent the order of the latest campaign."""
+    return not (sim.lifecycle.is_up(COMMANDER) or participating_generals(sim)[COMMANDER].campaign.sent)
+
+
 def has_verdict(sim: Simulation) -> bool:
     """Return whether the latest campaign has ended."""
     return sim.meters.value("judged") == sim.meters.value("campaigns")
@@ -119,8 +124,10 @@ def end_campaign(sim: Simulation) -> Verdict:
         sim.meters.count("failed campaigns")
         return Verdict(violation + _faults_clause(sim, "down", "omission"), False)
     decision = next((general.campaign.decision for general in generals if general.id != COMMANDER), None)
-    if decision is None or not sim.lifecycle.is_up(COMMANDER):  # without an order, they agree on the default
+    if decision is None:
         sim.meters.count("failed campaigns")
+    elif is_order_missing(sim):  # they agree on the default
+        sim.meters.count("missing orders")
     outcome = f"all loyal lieutenants {decision}" if decision else "no loyal lieutenant is left"
     return Verdict(outcome + _faults_clause(sim, "omission"), True)
 

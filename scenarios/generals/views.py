@@ -33,7 +33,7 @@ from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
-from scenarios.generals.invariants import has_verdict, participating_generals
+from scenarios.generals.invariants import has_verdict, is_order_missing, participating_generals
 from scenarios.generals.messages import Order, OrderMessage, Path
 from scenarios.generals.notes import Orders, Verdict
 
@@ -125,17 +125,12 @@ def message_tree(sim: Simulation) -> Tree:
     return replace(tree, title=_lie_summary(sim, tree) or tree.title)
 
 
-def _is_order_missing(sim: Simulation) -> bool:
-    """Return whether the commander stopped before it sent the order of the latest campaign."""
-    return not (sim.lifecycle.is_up(COMMANDER) or participating_generals(sim)[COMMANDER].campaign.sent)
-
-
 def _commander_node(sim: Simulation, commander: General) -> TreeNode:
     verb, order = "commands", ORDER_CELLS[commander.campaign.received[()][0].order]
     remark = "is a traitor" if commander.campaign.status == "traitor" else ""
     if stopped := stopped_label(sim, COMMANDER):
         verb, remark = "commanded", f"is {stopped.text}"
-    if _is_order_missing(sim):
+    if is_order_missing(sim):
         verb, order = "gave no order", NO_ORDER
     label = f"{_marked_name(sim, commander)} {verb}"
     return TreeNode(commander.name, label, order, outcome=remark, tone="dim", agent=COMMANDER)
@@ -278,7 +273,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 def _round_action(sim: Simulation, number: int) -> str:
     """Say what the generals do in the round `number`."""
-    if _is_order_missing(sim):
+    if is_order_missing(sim):
         return "g0 gave no order"
     if number > 1:
         return f"lieutenants relay the orders of round {number - 1}"
@@ -297,6 +292,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline((*texts, brief), "accent", NEWS - 1)
     elif verdict := next((note.data for note in reversed(sim.trace.notes) if isinstance(note.data, Verdict)), None):
         hint = "" if sim.params.order_interval else "; the command “order attack” starts another campaign"
-        cause = "g0 gave no order; " if _is_order_missing(sim) else ""
+        cause = "g0 gave no order; " if is_order_missing(sim) else ""
         texts = (f"{prefix}{cause}{verdict.outcome}{hint}", verdict.outcome, verdict.outcome.partition(";")[0])
+        if verdict.get_tone() != "good":
+            texts += ("the campaign failed",)
         yield Headline(texts, verdict.get_tone(), NOW + 1)

@@ -39,7 +39,7 @@ def routes(sim: Simulation) -> TextTable:
         backend, protocol = (legacy, "ACP") if isinstance(server, Adapter) else (tools, "MCP")
         order = oldest_orders.get(server.id) if sim.lifecycle.is_up(client.id) else None
         is_calling = bool(server.store.active) and sim.lifecycle.is_up(server.id)
-        status, remark, tone = _status(sim, client, server, order)
+        status, remark, tone = _status(sim, client, server, backend, order)
         rows.append(
             (
                 _agent(sim, client),
@@ -82,16 +82,18 @@ def _discovery(sim: Simulation, client: Client, server: A2aServer) -> TableCell:
     return _text("discovering" if client.directory.pending.get(server.id) is None else "not verified", "warn")
 
 
-def _status(sim: Simulation, client: Client, server: A2aServer, order: Delegation | None) -> Status:
+def _status(sim: Simulation, client: Client, server: A2aServer, backend: Agent, order: Delegation | None) -> Status:
     """Describe the oldest task of `server`, or else the oldest `order` for which the client waits."""
-    stopped = stopped_label(sim, server.id)
-    if server.store.active and not stopped:
+    if server.store.active and sim.lifecycle.is_up(server.id):
         return _task_status(server)
     if order is not None:
         remark = _attempt(client, ("retry", order.message.message_id), order.attempts)
         awaited = "result" if order.task_id else "reply"
         return f"order {order.order.number:,}: no {awaited} yet", remark, "warn" if order.attempts > 1 else "plain"
-    return (stopped.text, "", stopped.tone) if stopped else ("idle", "", "dim")
+    for agent in (server, backend):
+        if stopped := stopped_label(sim, agent.id):
+            return f"{agent.name} is {stopped.text}", "", stopped.tone
+    return "idle", "", "dim"
 
 
 def _task_status(server: A2aServer) -> Status:

@@ -215,7 +215,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         running = sum([len(group.members) for group in all_groups])
         latest = _latest_versions(sim)
         current = sum([len(members) for peer, members in all_groups if peer.replica.versions == latest])
-        brief = f"{current} of {plural(running, 'agent')} up to date"
+        noun = "live agent" if running < len(sim.present()) else "agent"
+        brief = f"{current} of {plural(running, noun)} up to date"
         reason = _why_behind(sim) if current < running else ""
         yield Headline((f"{reason}: {brief}", brief) if reason else (brief,), "accent", PROGRESS_RANK)
 

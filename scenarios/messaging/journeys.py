@@ -29,6 +29,7 @@ SAMPLE_SIZE = 12  # under load; a sampled message is shown from its first attemp
 TROUBLED_OVERSAMPLING = 3  # how much more often messages with a loss or a retry are sampled
 RECENT_TIMEOUTS = 16  # a message is recent for this many ack timeouts
 ATTEMPTS_SHOWN = 4
+WINDOW_GROWTH = 2.3  # for further attempts; above the usual backoff, to leave room for the last ack
 TASK_TIMEOUTS_SHOWN = 32  # the width of the view for a queue, in ack timeouts
 SLOW_TASK_FACTOR = 5  # a task that takes this many times `work` counts as troubled
 PARTITION_LABEL = "╱╱ partition"
@@ -56,8 +57,9 @@ def journeys_view(sim: Simulation, traffic: Traffic) -> Journeys:
     window, since = _display_window(sim.params), traffic.since
     sample = _HopSample(sim, traffic, _recent_since(sim), visible_since=max(since, sim.now - window))
     rows = tuple([hop_row(sim, hop, traffic) for hop in sample.in_display_order()[:MAX_ROWS]])
-    while 0 < window < max([row.passages[-1].due - row.begun for row in rows], default=0):
-        window *= 2
+    longest = max([row.passages[-1].due - row.begun for row in rows], default=0)
+    while 0 < window < longest:
+        window = round(window * WINDOW_GROWTH)
     return Journeys(
         "Message delivery", rows, _outcome_totals(sim), sim.now, window, _outages(sim, since), sample.longest
     )

@@ -117,7 +117,8 @@ def _bars(sim: Simulation, workers: list[Worker], since: int) -> dict[int, list[
         start, number = busy_time.busy_since(sim).get(worker.id, (0, 0))
         if number in records:
             free_at += worker.ctx.remaining_work(RUN) * worker.ctx.slowness // 1000
-            add(worker.id, records[number], start, sim.now, "run")
+            is_lost = not sim.lifecycle.is_up(worker.id) and records[number].task.assignee != worker.id
+            add(worker.id, records[number], start, sim.now, "lost" if is_lost else "run")
             add(worker.id, records[number], sim.now, free_at, "planned", has_label=False)
         elif (known := scheduler.workers.get(worker.id)) and known.task and known.task != worker.finished:
             run_time = known.spec.run_time(scheduler.tasks[known.task].task)  # it waits for inputs

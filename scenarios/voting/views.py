@@ -94,8 +94,9 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     poll = chair_of(sim).poll
     if not isinstance(agent, Voter):
         return row_of(sim, agent, "closed" if poll.counted else "collecting", "", "", tone="accent")
-    state = "deciding" if agent.proposal.poll else "waiting"
-    if ballot := agent.ballot:
+    is_called = agent.proposal.poll >= max(1, poll.proposal.poll)  # otherwise its ballot belongs to an earlier poll
+    state = "deciding" if is_called else "waiting"
+    if is_called and (ballot := agent.ballot):
         state = format_ranking(ballot.ranking) if ballot.delegate == agent.id else f"→ {sim.name_of(ballot.delegate)}"
     preference = format_ranking(agent.preference or ())
     return row_of(sim, agent, state, "" if preference == state else preference, poll.roll.get(agent.id, 0))

@@ -51,6 +51,7 @@ def test_a_stopped_commander_gives_no_order(stop):
     commander = parts(sim)[0].roots[0]
     assert commander.label.endswith("gave no order") and commander.value.meaning == "nothing"
     assert "g0 gave no order" in status(sim)
+    assert (sim.meters.value("failed campaigns"), sim.meters.value("missing orders")) == (0, 1)
 
 
 @pytest.mark.parametrize(("stop", "repair"), [("crash", "restart"), ("freeze", "thaw")])

@@ -66,7 +66,8 @@ def draw(part: Allocations, width: int, height: int, viewport: Viewport) -> Pict
 def _draw_bar(sheet: Sheet, row: AllocationRow, left: int, y: int, width: int) -> None:
     used = round(row.used * width)
     sheet.put(left, y, _USED * used, "dim")
-    sheet.put(left + used, y, _FREE * (width - used), "dim")
+    if row.health not in (Health.CRASHED, Health.FAILED, Health.FROZEN):  # a stopped owner grants nothing
+        sheet.put(left + used, y, _FREE * (width - used), "dim")
     if row.expired:
         labels = [f"lease expired: {clean(row.expired)} ", "lease expired", "expired"]
         sheet.put_text(left + used, y, first_fitting(labels, width - used, ""), "warn")

@@ -38,7 +38,8 @@ GRAPH_LEGEND = (
     LegendEntry("5╮", "dim", "5 visits"),
 )
 UNREACHED_LEGEND = (LegendEntry("┈▷", "dim", "never reached"),)
-RUNNING_LEGEND = LegendEntry(f"{TOKEN_GLYPHS['running']}3", "plain", "execution 3 is running")
+RUNNING_LEGEND = LegendEntry(f"{TOKEN_GLYPHS['running']}N", "plain", "execution N is running")
+WAITING_LEGEND = LegendEntry(f"{TOKEN_GLYPHS['waiting']}N", "plain", "execution N is waiting")
 STATUS_LEGEND = [LegendEntry(glyph, "plain", status) for status, glyph in TOKEN_GLYPHS.items() if status != "running"]
 _HEADING_ROWS = 2  # the title with the legend of the graph, and the legend of the executions
 
@@ -96,8 +97,7 @@ def _token_legend(part: StateGraph, sheet: Sheet) -> list[LegendEntry]:
     """Explain the marks of the executions. While all of them wait, the example does not say that one is running."""
     tokens = [token for node in part.nodes for token in node.tokens]
     if tokens and all(token.status == "waiting" for token in tokens):
-        number = min([token.number for token in tokens])
-        return [LegendEntry(f"{TOKEN_GLYPHS['waiting']}{number}", "plain", f"execution {number} is waiting")]
+        return [WAITING_LEGEND]
     return [*drawn_entries(STATUS_LEGEND, sheet, top=0), RUNNING_LEGEND]
 
 
