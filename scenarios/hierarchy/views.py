@@ -98,8 +98,6 @@ def _timeout(sim: Simulation, member: Member) -> tuple[str, Wait] | None:
 
 def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]:
     """Return an agent's progress from 0 to 1, a short text, and a tone. A lead knows only what was reported to it."""
-    if stopped := stopped_label(sim, agent.id):
-        return None, *stopped
     total, done = len(agent.tasks), len(agent.values)
     if isinstance(agent, Root):
         if agent.job is not None and not agent.job.is_decomposed:
@@ -158,7 +156,8 @@ def org_chart(sim: Simulation) -> OrgChart:
 
 def _node(sim: Simulation, agent: Agent, layout: Layout) -> OrgNode:
     assert isinstance(agent, Delegator)
-    progress, text, tone = _status(sim, agent)
+    stopped = stopped_label(sim, agent.id)
+    progress, text, tone = (None, *stopped) if stopped else _status(sim, agent)
     health = sim.health(agent.id)
     if not isinstance(agent, Member):
         return OrgNode(agent.id, agent.name, -1, health, progress, text, tone)

@@ -55,21 +55,14 @@ def _is_queued(sim: Simulation, process: int) -> bool:
     return request is not None and sim.lifecycle.is_up(process) and sim.lifecycle.is_up(request.owner)
 
 
-def _deadlocks(sim: Simulation) -> list[list[int]]:
-    """Return the deadlocks, except those with a frozen agent, which end when its leases expire."""
-    return [knot for knot in current_deadlocks(sim) if all(_is_queued(sim, process) for process in knot)]
-
-
 @memoize()
 def deadlocked(sim: Simulation) -> frozenset[int]:
     """Return the ids of the processes that are in a deadlock."""
-    return frozenset([process for knot in _deadlocks(sim) for process in knot])
+    return frozenset([process for knot in current_deadlocks(sim) for process in knot])
 
 
 def state_of(sim: Simulation, process: Process) -> tuple[str, Tone]:
     """Return the state of `process` in a word or two, and its tone."""
-    if stopped := stopped_label(sim, process.id):
-        return stopped
     dines = process.role == "philosopher"
     if process.pending is not None:
         if process.id in deadlocked(sim):
@@ -84,6 +77,10 @@ def state_of(sim: Simulation, process: Process) -> tuple[str, Tone]:
     else:
         state = "retrying"
     return state, _STATE_TONES.get(state, "dim")
+
+
+def _shown_state(sim: Simulation, process: Process) -> tuple[str, Tone]:
+    return stopped_label(sim, process.id) or state_of(sim, process)
 
 
 def process_row(sim: Simulation, process: Process) -> AgentRow:
@@ -122,7 +119,7 @@ def wait_graph(sim: Simulation) -> WaitGraph:
     in_deadlock = deadlocked(sim)
     shown = sorted(processes, key=lambda one: (one.id not in in_deadlock, not one.holdings))[:MAX_NODES]
     shown.sort(key=lambda process: process.id)
-    queued = [process for process in shown if _is_queued(sim, process.id)]
+    queued = [process for process in shown if process.id in in_deadlock or _is_queued(sim, process.id)]
     components = strong_components({process.id: blocked_by(sim, process.id) for process in queued})
     cycle_of = {process: members[0] for members in components if len(members) > 1 for process in members}
 
@@ -131,7 +128,7 @@ def wait_graph(sim: Simulation) -> WaitGraph:
             return "deadlock"
         return "cycle" if ends[0] in cycle_of and cycle_of[ends[0]] == cycle_of.get(ends[-1]) else "none"
 
-    nodes = [WaitNode(one.id, one.name, sim.health(one.id), *state_of(sim, one), status(one.id)) for one in shown]
+    nodes = [WaitNode(one.id, one.name, sim.health(one.id), *_shown_state(sim, one), status(one.id)) for one in shown]
     ids = {process.id for process in shown}
     labels: dict[tuple[int, int], list[str]] = {}
     for process in queued:
@@ -264,7 +261,7 @@ def owner_detail(sim: Simulation, owner: Owner) -> Words:
 
 def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headline]:
     """Yield the status lines for a deadlock, for a dead holder or owner, and for the ordinary state."""
-    for knot in _deadlocks(sim)[:1]:
+    for knot in current_deadlocks(sim)[:1]:
         brief = f"deadlock: {abbreviate_list([sim.names[process] for process in sorted(knot)], 5)}"
         outlook = "a probe will find it" if configuration.params.policy == "detect" else "no owner will break it"
         yield Headline((f"{brief} wait for each other · {outlook}", brief), "bad", DEADLOCK_RANK)

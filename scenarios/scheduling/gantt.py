@@ -39,8 +39,6 @@ def worker_status(sim: Simulation, worker: Worker) -> tuple[str, Tone]:
     record = scheduler_of(sim).workers.get(worker.id)
     if worker.id in sim.lifecycle.left:
         return "left", "dim"
-    if stopped := stopped_label(sim, worker.id):
-        return stopped
     if record is not None and record.state != "active":
         return ("suspended", "warn") if record.state == "slow" else ("silent", "bad")
     if worker.task is None:
@@ -69,6 +67,8 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
         kept = {record.number: record for record, bar in own if bar.state != "lost"}
         deadlines = _deadlines([one for one in kept.values() if one.task.assignee in (None, worker.id)], now)
         note, tone = worker_status(sim, worker)
+        if worker.id not in sim.lifecycle.left and (stopped := stopped_label(sim, worker.id)):
+            note, tone = stopped
         rows.append(GanttRow(worker.name, tuple(bar for _, bar in own), deadlines, worker.id, note, tone))
     waiting = [record for record in scheduler.tasks.values() if record.is_ready and record.task.status == "pending"]
     note = f"{len(waiting):,} ready" if waiting else "empty"

@@ -72,8 +72,8 @@ BUSY, IDLE, REBALANCING, EVICTED, DOWN, FROZEN = range(1, 1 + len(CONSUMER_STATE
 
 def consumer_state(sim: Simulation, consumer: Consumer) -> int:
     """Return the consumer's state as a position in `CONSUMER_STATES`, counted from 1."""
-    if not sim.lifecycle.is_up(consumer.id):
-        return FROZEN if sim.lifecycle.is_frozen(consumer.id) else DOWN
+    if not sim.lifecycle.is_alive(consumer.id):
+        return DOWN
     if cluster.coordinator(sim).group.retired.get(consumer.id) == consumer.member_epoch or consumer.phase == "left":
         return EVICTED
     if consumer.task is not None:
@@ -86,7 +86,7 @@ def states(sim: Simulation) -> bytes:
     """Return each agent's state for the timeline, or 0 if it is not a consumer."""
     result = bytearray(len(sim.agents))
     for consumer in cluster.consumers(sim):
-        result[consumer.id] = consumer_state(sim, consumer)
+        result[consumer.id] = FROZEN if sim.lifecycle.is_frozen(consumer.id) else consumer_state(sim, consumer)
     return bytes(result)
 
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from msgspec.structs import replace
+
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
@@ -79,7 +81,7 @@ def _poll_status(sim: Simulation) -> str:
         return f"“{chair.poll.winner}” declared{' after a tie' if current_tally(sim).result.is_tied else ''}"
     if chair.poll.counted:
         return "no decision"
-    if stopped := stopped_label(sim, CHAIR):
+    if chair.time_left > 0 and (stopped := stopped_label(sim, CHAIR)):
         return f"the chair is {stopped.text}"
     return f"{format_remaining(chair.time_left)} left" if chair.time_left > 0 else "overdue"
 
@@ -94,12 +96,13 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     poll = chair_of(sim).poll
     if not isinstance(agent, Voter):
         return row_of(sim, agent, "closed" if poll.counted else "collecting", "", "", tone="accent")
-    is_called = agent.proposal.poll >= max(1, poll.proposal.poll)  # otherwise its ballot belongs to an earlier poll
-    state = "deciding" if is_called else "waiting"
-    if is_called and (ballot := agent.ballot):
+    state = "deciding" if agent.proposal.poll else "waiting"
+    if ballot := agent.ballot:
         state = format_ranking(ballot.ranking) if ballot.delegate == agent.id else f"→ {sim.name_of(ballot.delegate)}"
     preference = format_ranking(agent.preference or ())
-    return row_of(sim, agent, state, "" if preference == state else preference, poll.roll.get(agent.id, 0))
+    shown = "waiting" if agent.proposal.poll < poll.proposal.poll else state  # its ballot is for an earlier poll
+    row = row_of(sim, agent, shown, "" if preference == shown else preference, poll.roll.get(agent.id, 0))
+    return replace(row, selector_state=state)
 
 
 def describe_outcome(sim: Simulation) -> str:

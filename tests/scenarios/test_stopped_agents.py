@@ -10,6 +10,7 @@ from msgspec import Struct
 from msgspec.structs import asdict
 
 from engine.base.viewdata.main_view import Countdown, GanttBar, Lifelines
+from engine.runtime.execution.role_selectors import state_of
 from engine.views.framing import Framer
 from scenarios.registry import CATALOG
 from tests.support.demos import recorded_demo, watch
@@ -93,9 +94,10 @@ def activity_after_stops(sim):
     watch(sim, WARM_UP)
     for role in dict.fromkeys([agent.role for agent in sim.alive()]):
         agent = run_until_busy(sim, role)
-        checkpoint, stopped_at = sim.checkpoint(), sim.now
+        checkpoint, stopped_at, state = sim.checkpoint(), sim.now, state_of(sim, agent.id)
         for command in (f"crash {agent.name}", f"freeze {agent.name}"):
             sim.apply(command)
+            assert state_of(sim, agent.id) in (state, "crashed"), "a freeze must keep the state that scripts select by"
             for delay in DELAYS:
                 watch(sim, delay)
                 if agent.id in sim.present():

@@ -250,7 +250,7 @@ def test_unquoted_rules_get_a_hint_about_quotes() -> None:
 def test_a_commander_that_is_down_is_marked_before_the_verdict() -> None:
     sim = launch("generals", {"traitors": 0}, 1, "crash g0")
     sim.run(until=0.2)
-    assert views.message_tree(sim).roots[0].label == "g0 ✕ commands"
+    assert views.message_tree(sim).roots[0].label == "g0 ✕ gave no order"
 
 
 def test_a_narrow_tree_still_marks_lies() -> None:
