@@ -1,8 +1,14 @@
-"""Finds the guide to a scenario. A built-in scenario's guide is in its `guide.py`, which is imported on first use."""
+"""Finds the guide to a scenario, and the faults that it suggests for a run.
+
+A built-in scenario's `guide.py` is imported on first use. It has the texts in `GUIDE`, and a function `faults`, which
+takes the agents and values from the run.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from importlib import import_module
+from types import ModuleType
 
 from msgspec.structs import replace
 
@@ -19,24 +25,38 @@ DEFAULT_FAULTS = (
     FaultToTry("Partition the network", "partition", "Messages between the two sides are dropped until you heal it."),
     FaultToTry("Lose messages", "loss 30%", "Each message is dropped with a probability of 30%."),
 )
-"""The faults of a guide that declares none. Their effects hold in every simulated scenario."""
+"""The faults of a guide that has none for the run. Their effects hold in every simulated scenario."""
 
 
 def declared_guide(kind: type[Scenario]) -> Guide:
     """Return the guide that `kind` declares, or an empty one."""
-    if (declared := declared_by(kind).guide) is not None:
-        return declared
-    if f"{kind.__module__}:{kind.__name__}" not in BUILT_IN.values():
-        return Guide()
-    guide: Guide = import_module(f"{kind.__module__.removesuffix('.scenario')}.guide").GUIDE
+    module = _guide_module(kind)
+    guide: Guide = module.GUIDE if module else declared_by(kind).guide or Guide()
     return guide
 
 
 def guide_of(kind: type[Scenario]) -> Guide:
-    """Return the guide to `kind`, with defaults for the summary and the faults."""
+    """Return the guide to `kind`, with a default for the summary."""
     guide = declared_guide(kind)
-    default_faults = () if kind.name in REAL_TIME_SCENARIOS else DEFAULT_FAULTS
-    return replace(guide, summary=guide.summary or declared_by(kind).description, faults=guide.faults or default_faults)
+    return replace(guide, summary=guide.summary or declared_by(kind).description)
+
+
+def declared_faults(kind: type[Scenario], runs: Sequence[Simulation] = ()) -> tuple[FaultToTry, ...]:
+    """Return the faults that apply to `runs` now, or by default to the demo. A guide reads the last of the sides."""
+    if faults := getattr(_guide_module(kind), "faults", None):
+        return tuple(faults((runs or demo_runs(kind, seed=0))[-1]))
+    return tuple(declared_guide(kind).faults)
+
+
+def suggested_faults(kind: type[Scenario], runs: Sequence[Simulation]) -> tuple[FaultToTry, ...]:
+    """Return the `declared_faults`, or the default ones if none applies."""
+    return declared_faults(kind, runs) or (() if kind.name in REAL_TIME_SCENARIOS else DEFAULT_FAULTS)
+
+
+def _guide_module(kind: type[Scenario]) -> ModuleType | None:
+    if declared_by(kind).guide is not None or f"{kind.__module__}:{kind.__name__}" not in BUILT_IN.values():
+        return None
+    return import_module(f"{kind.__module__.removesuffix('.scenario')}.guide")
 
 
 def demo_runs(kind: type[Scenario], seed: int) -> list[Simulation]:

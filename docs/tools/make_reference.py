@@ -35,7 +35,7 @@ from app.ui.guides.instructions import instruction
 from app.ui.guides.markup import with_parameters
 from engine.base.viewdata import chart_guides
 from engine.declarations.params import NetworkParams, specs
-from scenarios.guides import demo_runs, guide_of
+from scenarios.guides import demo_runs, guide_of, suggested_faults
 from scenarios.registry import find, names
 
 DOCS = Path(__file__).resolve().parents[1]
@@ -112,7 +112,10 @@ def network_reference() -> str:
     return table(DECLARATION_COLUMNS["Parameters"], map(parameter_row, specs(NetworkParams)))
 
 
-FAULT_ORDER = "{next-fault} injects and [repairs](../interface.md#faults) these faults, one at a time."
+FAULT_ORDER = (
+    "Press {next-fault} to inject and [repair](../interface.md#faults) these faults, one at a time. "
+    "With other parameters, the faults and their agents can differ."
+)
 
 
 def scenario_guide(name: str) -> dict[str, str]:
@@ -124,20 +127,22 @@ def scenario_guide(name: str) -> dict[str, str]:
         for chart in guide.charts
     ]
     shared = wrap(f"Shared charts: {', '.join(links)}.") if links else ""
-    demo_params = demo_runs(scenario, seed=0)[0].params
+    runs = demo_runs(scenario, seed=0)
     faults = [
         (
             fault.title if step is fault else "then",
-            markdown(instruction(step.command, scenario)),
-            markdown(with_parameters(re.sub(r"^{target}", "The agent", step.effect), demo_params)),
+            markdown(with_parameters(re.sub(r"^{target}", "The agent", step.effect), runs[0].params)),
+            markdown(instruction(step.command, scenario, has_work=True)),
         )
-        for fault in guide.faults
+        for fault in suggested_faults(scenario, runs)
         for step in fault.steps()
     ]
     bodies = {
         "Reading the main view": paragraphs(chart_text(guide.main_view, guide.symbols), shared),
         "Faults to try": paragraphs(
-            f"    swarmscope play {name}", wrap(markdown(FAULT_ORDER)), table(("Fault", "Keys", "Effect"), faults)
+            f"    swarmscope play {name}",
+            wrap(markdown(FAULT_ORDER)),
+            table(("Fault", "Effect", "To inject it yourself"), faults),
         ),
     }
     return {"summary": wrap(markdown(guide.summary)), "guide": sections(bodies)}

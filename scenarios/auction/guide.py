@@ -1,6 +1,13 @@
 """The guide to the auction scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.auction.params import AuctionParams
+from scenarios.common.agent_names import names_of
+
+MAX_PERIODS = 20  # leases, gaps between tasks or deadlines that an effect may take
 
 GUIDE = Guide(
     summary=(
@@ -34,25 +41,75 @@ GUIDE = Guide(
         "!": "the lease expired before the result arrived. On the board: a lease is about to expire",
         "▓ ░": "on the board: finished and remaining work",
     },
-    faults=(
-        FaultToTry(
-            title="Crash busy contractors",
-            command="announce leader\ncrash state:working",
-            effect="A crashed contractor's lease expires, so its task is open again.",
-            causes="lease-lost about health:crashed",
-        ),
-        FaultToTry(
-            title="Crash the manager",
-            command="crash leader",
-            effect="The standby takes over, and lets the old leases run out.",
-            causes="s-1 took-over and time > {start.time + 9}",  # the failover and a lease
-        ),
-        FaultToTry(
-            title="Add two cheats",
-            command="byzantine c-01,c-02 defaulter" + 4 * "\nannounce leader",
-            effect="c-01 and c-02 win tasks and never deliver, so their leases expire.",
-            causes="awarded about c-01 and lease-lost about c-01; awarded about c-02 and lease-lost about c-02",
-        ),
-    ),
     selected_agent="c-01",
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    contractors = names_of(sim, "contractor")
+    if sim.params.is_peer_trading:
+        yield from _trading_faults(contractors, sim.params)
+    elif contractors:
+        yield from _auction_faults(contractors, sim.params)
+
+
+def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[FaultToTry]:
+    timeout = MAX_PERIODS * max(params.lease, params.gap)
+    announce = ["announce leader"] if params.managers == 1 else []  # the command takes one agent
+    if not params.is_sale:  # a buyer does no work
+        yield FaultToTry(
+            title="Crash busy contractors",
+            command="\n".join([*announce, "crash state:working"]),
+            effect="A crashed contractor's lease expires, so its task is open again.",
+            causes="lease-lost about health:crashed",
+            timeout=timeout,
+        )
+    yield FaultToTry(
+        title="Crash the manager" if params.managers == 1 else "Crash the managers",
+        command="crash leader",
+        effect="The standby takes over, and lets the old leases run out.",
+        causes=f"took-over and time > {{start.time + {3 * params.lease:g}}}",  # the failover and a lease
+        timeout=timeout,
+    )
+    cheats = contractors[:2]
+    goods, duty = ("items", "pay") if params.is_sale else ("tasks", "deliver")
+    expiries = [f"awarded about {name} and lease-lost about {name}" for name in cheats]
+    if params.continuous and len(cheats) == 2:
+        effect = f"{' and '.join(cheats)} win {goods} and never {duty}, so their leases expire."
+        causes = "; ".join(expiries)
+    else:  # one cheat may win all remaining tasks
+        effect = f"A cheat wins {goods} and does not {duty}, so its leases expire."
+        causes = " or ".join([f"({expiry})" for expiry in expiries])
+    yield FaultToTry(
+        title="Add a cheat" if len(cheats) == 1 else "Add two cheats",
+        command="\n".join([f"byzantine {','.join(cheats)} defaulter", *4 * announce]),
+        effect=effect,
+        causes=causes,
+        timeout=timeout,
+    )
+
+
+def _trading_faults(traders: list[str], params: AuctionParams) -> Iterator[FaultToTry]:
+    if len(traders) < 2:
+        return
+    first, second = traders[:2]
+    yield FaultToTry(
+        title="Crash a trader",
+        command=f"crash {first}\nannounce {second}",
+        effect=f"The others complete tasks without {first}, since no agent is a manager.",
+        causes=f"{first} crashed and delivered",
+    )
+    yield FaultToTry(
+        title="Lose all messages",
+        command=f"loss 100%\nannounce {second}",
+        effect="Trading stops, so each task stays with the agent that has it.",
+        stops="traded",
+    )
+    yield FaultToTry(
+        title="Add a cheat",
+        command=f"byzantine {first} defaulter" + 4 * f"\nannounce {second}",
+        effect=f"{first} takes tasks and never delivers, so they expire.",
+        causes=f"{first} traded and expired",
+        timeout=MAX_PERIODS * params.deadline,
+    )

@@ -1,7 +1,11 @@
 """The guide to the blackboard scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import BAR_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -27,20 +31,29 @@ GUIDE = Guide(
         "◇ ✓ ○": "in the sequence diagram: a problem is posed, solved, or abandoned",
         "↶": "in the sequence diagram: an entry is retracted",
     },
-    faults=(
-        FaultToTry(
+    charts=(SEQUENCE_DIAGRAM, BAR_CHART),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    sources = names_of(sim, "source")
+    if "boxes" in sources and "checker" in sources:
+        yield FaultToTry(
             title="Post wrong digits",
             command="byzantine boxes wrong",
             effect="The controller demotes boxes after the checker has refuted it {params.strikes} times.",
             causes="demoted about boxes",
-        ),
-        FaultToTry(
+        )
+    if "guesser" in sources:
+        yield FaultToTry(
             title="Flood the board",
             command="byzantine guesser flood",
             effect="The guesser claims every turn, until the controller demotes it.",
             causes="demoted about guesser",
-        ),
-        FaultToTry(
+        )
+    if names_of(sim, "controller"):
+        yield FaultToTry(
             title="Crash the controller",
             command="crash controller",
             effect="No source is activated, so work stops.",
@@ -51,7 +64,4 @@ GUIDE = Guide(
                 effect="Work resumes, although the controller keeps no durable state.",
                 causes="posted 3 times",
             ),
-        ),
-    ),
-    charts=(SEQUENCE_DIAGRAM, BAR_CHART),
-)
+        )

@@ -1,7 +1,11 @@
 """The guide to the crdt scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -22,39 +26,46 @@ GUIDE = Guide(
         "▾ !": "a clock entry that is behind, and a merge with a conflict",
         "Ψ": "in the sequence diagram: a replica resolves a conflict",
     },
-    faults=(
-        FaultToTry(
-            title="Isolate a replica",
-            command="partition r1 | *",
-            effect="Both sides keep accepting updates, and their values diverge.",
-            causes="r1 updated 8 times and r2 updated 8 times and divergent > 0 and not r1 merged",
-            stops="r1 merged",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect="r1 merges updates that it missed.",
-                causes="r1 merged",
-            ),
-        ),
-        FaultToTry(
-            title="Crash a replica",
-            command="crash r2",
-            effect="r2 keeps its old value, and the other replicas continue.",
-            causes="r2 crashed and r1 updated 3 times and r3 updated 3 times",
-            stops="r2 updated",
-            then=FaultToTry(
-                title="Restart the replica",
-                command="restart r2",
-                effect="r2 keeps its state from disk, and merges updates that it missed.",
-                causes="r2 merged",
-            ),
-        ),
-        FaultToTry(
-            title="Corrupt a replica",
-            command="byzantine r2 tamper",
-            effect="Replicas with the same updates have different values. CRDTs do not tolerate Byzantine replicas.",
-            causes="strong-convergence broken",
-        ),
-    ),
     charts=(SEQUENCE_DIAGRAM,),
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    replicas = names_of(sim, "replica")
+    if len(replicas) < 2:
+        return
+    first, second, *others = replicas
+    others_continue = " and ".join([f"{name} updated 3 times" for name in (first, *others[:1])])
+    yield FaultToTry(
+        title="Isolate a replica",
+        command=f"partition {first} | *",
+        effect="Both sides keep accepting updates, and their values diverge.",
+        causes=f"{first} updated 8 times and {second} updated 8 times and divergent > 0 and not {first} merged",
+        stops=f"{first} merged",
+        then=FaultToTry(
+            title="Heal",
+            command="heal",
+            effect=f"{first} merges updates that it missed.",
+            causes=f"{first} merged",
+        ),
+    )
+    yield FaultToTry(
+        title="Crash a replica",
+        command=f"crash {second}",
+        effect=f"{second} keeps its old value, and the other replicas continue.",
+        causes=f"{second} crashed and {others_continue}",
+        stops=f"{second} updated",
+        then=FaultToTry(
+            title="Restart the replica",
+            command=f"restart {second}",
+            effect=f"{second} keeps its state from disk, and merges updates that it missed.",
+            causes=f"{second} merged",
+        ),
+    )
+    yield FaultToTry(
+        title="Corrupt a replica",
+        command=f"byzantine {second} tamper",
+        effect="Replicas with the same updates have different values. CRDTs do not tolerate Byzantine replicas.",
+        causes="strong-convergence broken",
+    )

@@ -1,7 +1,11 @@
 """The guide to the delegation scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import BAR_CHART, DELEGATION_TREE, GANTT_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of, nth_name
 
 GUIDE = Guide(
     summary=(
@@ -22,26 +26,31 @@ GUIDE = Guide(
         "█ ░": "the share of the batch that the workers have finished, and the rest",
         "⇄ ♛ ✓": "in the sequence diagram: a member is lost, a member replaces its lead, a job is done",
     },
-    faults=(
-        FaultToTry(
-            title="Crash a worker",
-            command="crash w-2",
-            effect="The scheduler reassigns one task. The lead reassigns the worker's whole share.",
-            causes="Central: reassigned > {start.reassigned}; Hierarchy: reassigned > {start.reassigned}",
-        ),
-        FaultToTry(
-            title="Crash the top",
-            command="crash scheduler,root",
-            effect="The central side stops after the running tasks. The teams continue with their orders.",
-            causes="Central: scheduler crashed; Hierarchy: root crashed and returned",
-            stops="Central: started",
-        ),
-        FaultToTry(
-            title="Crash a lead",
-            command="crash lead-1",
-            effect="The team of lead-1 replaces it. The central side has no leads.",
-            causes="Hierarchy: took-over",
-        ),
-    ),
     charts=(GANTT_CHART, DELEGATION_TREE, BAR_CHART, SEQUENCE_DIAGRAM),
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    if len(names_of(sim, "worker")) < 2:
+        return
+    yield FaultToTry(
+        title="Crash a worker",
+        command=f"crash {nth_name(sim, 'worker', 2)}",
+        effect="The scheduler reassigns one task. The lead reassigns the worker's whole share.",
+        causes="Central: reassigned > {start.reassigned}; Hierarchy: reassigned > {start.reassigned}",
+    )
+    yield FaultToTry(
+        title="Crash the top",
+        command="crash scheduler,root",
+        effect="The central side stops after the running tasks. The teams continue with their orders.",
+        causes="Central: scheduler crashed; Hierarchy: root crashed and returned",
+        stops="Central: started",
+    )
+    if lead := nth_name(sim, "lead", 1):
+        yield FaultToTry(
+            title="Crash a lead",
+            command=f"crash {lead}",
+            effect=f"The team of {lead} replaces it. The central side has no leads.",
+            causes="Hierarchy: took-over",
+        )

@@ -1,5 +1,7 @@
 """The guide to the finality scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import (
     BAR_CHART,
     BLOCK_TREE,
@@ -10,6 +12,8 @@ from engine.base.viewdata.chart_guides import (
     VOTE_MATRIX,
 )
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -33,33 +37,40 @@ GUIDE = Guide(
         "✓": "its end; in the totals, nothing was reverted",
         "! △ →": "in the sequence diagram: a client retransmits, a replica times out, and asks for this view",
     },
-    faults=(
-        FaultToTry(
-            title="Split the nodes in half",
-            command="partition",
-            effect="PBFT and finality stall. Proof of work mines a branch on each side.",
-            causes="PoW: fork 4 times",
-            stops="PBFT: executed; Hybrid: finalised",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect="Proof of work reverts one branch. PBFT and finality resume.",
-                causes="PoW: reorg and max_reorg_depth >= 3; PBFT: executed; Hybrid: finalised",
-            ),
-        ),
-        FaultToTry(
-            title="Isolate one node",
-            command="partition node-4 | *",
-            effect="The other three have a quorum, so PBFT continues without node-4.",
-            causes="PBFT: node-1 executed 10 times and not node-4 executed 3 times",
-        ),
-        FaultToTry(
-            title="Crash more than f nodes",
-            command="crash node-[3-5]",
-            effect="PBFT stalls, and mining continues.",
-            causes="PoW: node-4 crashed and mined 5 times",
-            stops="PBFT: executed",
-        ),
-    ),
     charts=(BLOCK_TREE, VOTE_MATRIX, SIGNATURES, SEQUENCE_DIAGRAM, LINE_CHART, BAR_CHART, STACKED_BAR),
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    nodes = names_of(sim, "node")
+    if len(nodes) < sim.params.miners:  # the effects assume that no node has left
+        return
+    first, last = nodes[0], nodes[-1]
+    tolerated = (len(nodes) - 1) // 3
+    yield FaultToTry(
+        title="Split the nodes in half",
+        command="partition",
+        effect="PBFT and finality stall. Proof of work mines a branch on each side.",
+        causes="PoW: fork 4 times",
+        stops="PBFT: executed; Hybrid: finalised",
+        then=FaultToTry(
+            title="Heal",
+            command="heal",
+            effect="Proof of work reverts one branch. PBFT and finality resume.",
+            causes="PoW: reorg and max_reorg_depth >= 3; PBFT: executed; Hybrid: finalised",
+        ),
+    )
+    yield FaultToTry(
+        title="Isolate one node",
+        command=f"partition {last} | *",
+        effect=f"The others have a quorum, so PBFT continues without {last}.",
+        causes=f"PBFT: {first} executed 10 times and not {last} executed 3 times",
+    )
+    yield FaultToTry(
+        title="Crash more than f nodes",
+        command=f"crash {','.join(nodes[-tolerated - 1 :])}",
+        effect="PBFT stalls, and mining continues.",
+        causes=f"PoW: {last} crashed and mined 5 times",
+        stops="PBFT: executed",
+    )

@@ -1,7 +1,11 @@
 """The guide to the generals scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, TREE
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -24,34 +28,38 @@ GUIDE = Guide(
         "☠": "a traitor",
         "?": "a general that is blamed for lost messages",
     },
-    faults=(
-        FaultToTry(
-            title="Remove the traitor",
-            command="byzantine g1,g2,g3 honest",
-            effect="No traitor is left for the next order.",
-            causes="not any * byzantine",
-            then=FaultToTry(
-                title="Split the orders",
-                command="byzantine commander split",
-                effect=(
-                    "The commander sends different orders, yet the lieutenants agree. They relay the orders and take "
-                    "the majority."
-                ),
-                causes="commander byzantine and verdict 2 times and agreed = 1",
-            ),
-        ),
-        FaultToTry(
-            title="Crash the commander",
-            command="crash commander",
-            effect="No order arrives, so each loyal lieutenant falls back to retreat.",
-            stops="2 of * state:attacks",
-        ),
-        FaultToTry(
-            title="Delay every message",
-            command="latency 1s",
-            effect="Orders miss their round, so the loyal lieutenants retreat.",
-            stops="2 of * state:attacks",
-        ),
-    ),
     charts=(TREE, SEQUENCE_DIAGRAM),
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    lieutenants = len(names_of(sim, "general")) - 1
+    if lieutenants >= 2 and sim.params.m:
+        split = FaultToTry(
+            title="Split the orders",
+            command="byzantine commander split",
+            effect="The commander sends different orders, yet the lieutenants agree. "
+            "They relay the orders and take the majority.",
+            causes="commander byzantine and verdict 2 times and agreed = 1",
+        )
+        removal = FaultToTry(
+            title="Remove the traitor" if sim.params.traitors == 1 else "Remove the traitors",
+            command="byzantine * honest",
+            effect="No traitor is left for the next order.",
+            causes="not any * byzantine",
+            then=split,
+        )
+        yield removal if sim.params.traitors else split
+    yield FaultToTry(
+        title="Crash the commander",
+        command="crash commander",
+        effect="No order arrives, so each loyal lieutenant falls back to retreat.",
+        stops="2 of * state:attacks",
+    )
+    yield FaultToTry(
+        title="Delay every message",
+        command="latency 1s",
+        effect="Orders miss their round, so the loyal lieutenants retreat.",
+        stops="2 of * state:attacks",
+    )

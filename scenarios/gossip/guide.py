@@ -1,6 +1,13 @@
 """The guide to the gossip scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of, nth_name
+
+MIN_CYCLES = 60  # that an effect may take
+MIN_AGENTS_FOR_DELAY = 12  # an update reaches fewer agents within 15 s despite the loss
 
 GUIDE = Guide(
     summary=(
@@ -9,15 +16,14 @@ GUIDE = Guide(
         "reaches n agents in O(log n) cycles."
     ),
     main_view=(
-        "The main view follows the latest update (`f1`, `f2`, …). It stays on an update that you publish until that "
-        "has reached every agent that it can. The coverage in Metrics is that of the same update. "
-        "The ring shows the agents and their messages or, with more than 20 "
-        "agents, only the latest infections. With a sparse topology, such as a tree, up to 20 agents take its shape "
-        "and show their links, except during a partition. The chart "
-        "plots coverage against the theoretical curve. Select an agent to see the path that the update took to it, "
-        "or click a message to see its content. "
-        "While other updates are still spreading, and after an `update` command, zoom the view for a matrix of "
-        "agents by updates.\n\n"
+        "The agents form a ring, or take the shape of a sparse topology such as a tree. Each changes from `○` to "
+        "`●` when the update reaches it. The chart beside the ring plots the share of agents that have the update "
+        "(the coverage) against the theoretical curve. Select an agent to see the path that the update took to it, "
+        "or click a message to see its content.\n\n"
+        "The title names the update (`f1`, `f2`, …) and its version. If a new version is published before the "
+        "previous one has reached every agent, the view stays on the previous one and counts the agents that have "
+        "that version or a later one. The view also stays on an update that you publish until it stops spreading. "
+        "While several updates spread, zoom the view to see which agent has which.\n\n"
         "In the Agents pane, a `susceptible` agent has not received the update, and an `informed` one has. With "
         "rumours, an `infective` agent is spreading it, and a `removed` one has it but no longer spreads it."
     ),
@@ -32,31 +38,53 @@ GUIDE = Guide(
         "■ □": "in the matrix: the agent has the update, or lacks it",
         "▣ ◪ ∅": "in the matrix: it spreads the rumour, has another version, or holds a death certificate",
     },
-    faults=(
-        FaultToTry(
-            title="Partition the network",
-            command="partition\nrumour a-01 hello",
-            effect="New updates stay on the side where they start.",
-            stops="coverage = 100%",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect="Updates reach every agent again.",
-                causes="coverage = 100%",
-            ),
-        ),
-        FaultToTry(
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params, agents = sim.params, names_of(sim, "gossiper")
+    if len(agents) < 2:
+        return
+    source, liar = agents[0], nth_name(sim, "gossiper", 5)
+    timeout = max(MIN_CYCLES, 2 * len(agents)) * params.interval  # on a ring, an update moves one agent at a time
+    heal = FaultToTry(
+        title="Heal",
+        command="heal",
+        effect="Updates reach every agent again.",
+        causes="coverage = 100% or all-have-version",
+        timeout=timeout,
+    )
+    is_anti_entropy = params.protocol == "anti-entropy"  # a rumour can die out before it reaches every agent
+    yield FaultToTry(
+        title="Partition the network",
+        command=f"partition\nrumour {source} hello",
+        effect="New updates stay on the side where they start.",
+        stops="coverage = 100%",
+        then=heal if is_anti_entropy else None,
+    )
+    if len(agents) >= MIN_AGENTS_FOR_DELAY and params.fanout == 1 and params.interval >= 1:
+        yield FaultToTry(
             title="Lose most messages",
-            command="rumour a-01 again\nloss 80%",
+            command=f"rumour {source} again\nloss 80%",
             effect="Updates still spread, but for 15 s the latest one misses some agents.",
             causes="link and heard 5 times",
             stops="coverage = 100%",
-        ),
-        FaultToTry(
+            timeout=timeout,
+        )
+    else:
+        yield FaultToTry(
+            title="Lose most messages",
+            command=f"rumour {source} again\nloss 80%",
+            effect="Updates still spread, although 80% of the messages are lost.",
+            causes="link and heard",
+            timeout=timeout,
+        )
+    if len(agents) > 2:
+        yield FaultToTry(
             title="Falsify updates",
-            command="byzantine a-05 liar",
-            effect="a-05 alters the text of updates, which violates `one-text-per-version`.",
+            command=f"byzantine {liar} liar",
+            effect=f"{liar} alters the text of updates, which violates `one-text-per-version`.",
             causes="one-text-per-version broken",
-        ),
-    ),
-)
+            timeout=timeout,
+        )

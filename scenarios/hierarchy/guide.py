@@ -1,7 +1,12 @@
 """The guide to the hierarchy scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import DELEGATION_TREE, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import nth_name
+from scenarios.hierarchy.layout import Layout
 
 GUIDE = Guide(
     summary=(
@@ -16,31 +21,40 @@ GUIDE = Guide(
     symbols={
         "⇄ ♛ ✓": "in the sequence diagram: a member is lost, a member replaces its lead, a job is done",
     },
-    faults=(
-        FaultToTry(
+    charts=(DELEGATION_TREE, SEQUENCE_DIAGRAM),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    layout, present = Layout(sim.params.span, sim.params.depth), set(sim.present())
+    team = [1, *layout.members(1)[:2]]  # the first lead and its two successors
+    if len(team) == 3 and present.issuperset(team):
+        lead, successor, next_successor = map(sim.name_of, team)
+        yield FaultToTry(
             title="Crash a lead",
-            command="crash lead-1",
-            effect="w-1 takes over as the lead of its team.",
-            causes="w-1 took-over",
+            command=f"crash {lead}",
+            effect=f"{successor} takes over as the lead of its team.",
+            causes=f"{successor} took-over",
             then=FaultToTry(
                 title="Crash its successor",
                 command="crash acting-lead",
                 effect="The next member moves up.",
-                causes="w-2 took-over",
+                causes=f"{next_successor} took-over",
             ),
-        ),
-        FaultToTry(
+        )
+    if layout.span > 1 and (worker := nth_name(sim, "worker", 8)):
+        superior = sim.names[layout.home(sim.ids[worker])]
+        yield FaultToTry(
             title="Crash a worker",
-            command="crash w-8",
-            effect="lead-3 detects the crash, and gives any tasks of w-8 to its siblings.",
-            causes="lead-3 member-lost about w-8",
-        ),
-        FaultToTry(
+            command=f"crash {worker}",
+            effect=f"{superior} detects the crash, and gives any tasks of {worker} to its siblings.",
+            causes=f"{superior} member-lost about {worker}",
+        )
+    if liar := nth_name(sim, "worker", 5):
+        yield FaultToTry(
             title="Return wrong results",
-            command="byzantine w-5 wrong-results",
+            command=f"byzantine {liar} wrong-results",
             effect="The job's result is wrong, which violates `correct-result`.",
             causes="correct-result broken",
-        ),
-    ),
-    charts=(DELEGATION_TREE, SEQUENCE_DIAGRAM),
-)
+        )

@@ -1,7 +1,11 @@
 """The guide to the hybrid scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, SIGNATURES
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -14,21 +18,30 @@ GUIDE = Guide(
         "compares the mined, justified and finalized heights; it is replaced by the list of slashable validators "
         "when there are any."
     ),
-    faults=(
-        FaultToTry(
+    charts=(BLOCK_TREE, SIGNATURES, LINE_CHART),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    validators = names_of(sim, "validator")
+    if len(validators) > 1:
+        half = validators[: (len(validators) + 1) // 2]
+        yield FaultToTry(
             title="Silence half the stake",
-            command="byzantine v1,v2 silent",
+            command=f"byzantine {','.join(half)} silent",
             effect="Finality stalls while the chain grows.",
-            causes="v1 byzantine and mined 10 times",
+            causes=f"{half[0]} byzantine and mined 10 times",
             stops="finalised",
-        ),
-        FaultToTry(
+        )
+        yield FaultToTry(
             title="Vote twice",
-            command="byzantine v2 votes-twice",
-            effect="v2 becomes slashable, but no conflicting blocks are finalized.",
+            command=f"byzantine {validators[1]} votes-twice",
+            effect=f"{validators[1]} becomes slashable, but no conflicting blocks are finalized.",
             causes="slashable > {start.slashable} and agreement holds",
-        ),
-        FaultToTry(
+        )
+    if len(validators) > 1 or sim.params.mode == "committee":
+        yield FaultToTry(
             title="Partition the network",
             command="partition",
             effect="Mining continues, but neither side can finalize.",
@@ -40,7 +53,4 @@ GUIDE = Guide(
                 effect="One branch is reverted, and finality resumes.",
                 causes="reorg and finalised",
             ),
-        ),
-    ),
-    charts=(BLOCK_TREE, SIGNATURES, LINE_CHART),
-)
+        )

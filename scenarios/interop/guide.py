@@ -1,7 +1,12 @@
 """The guide to the interop scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
+from scenarios.interop.profiles import WITH_SESSION, profile_of
 
 GUIDE = Guide(
     summary=(
@@ -24,33 +29,45 @@ GUIDE = Guide(
         "✗": "a link that a partition blocks; in the sequence diagram, a description with an invalid signature",
         "→": "from the sender to the receiver; in `A2A→ACP`, a translation",
     },
-    faults=(
-        FaultToTry(
+    charts=(SEQUENCE_DIAGRAM,),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params, agents = sim.params, names_of(sim, "remote-agent")
+    if not agents or not names_of(sim, "tool-server"):
+        return
+    if params.deduplicate:
+        yield FaultToTry(
             title="Lose tool results",
             command="byzantine tools drops-results",
             effect="Agents retry their calls. The server recognizes each retry, and does not run the tool again.",
             causes="call-retried and call-deduplicated and repeated_executions = 0",
-        ),
-        FaultToTry(
-            title="Crash the tool server",
-            command="crash tools",
-            effect="Tool calls time out, and the agents retry them.",
-            causes="call-retried 8 times",
-            then=FaultToTry(
-                title="Restart the tool server",
-                command="restart tools",
-                effect=(
-                    "agent-2 has lost its session, and initializes again. It uses MCP 2025-11-25. The others continue."
-                ),
-                causes="agent-2 session-lost and agent-2 connected and not agent-1 session-lost",
-            ),
-        ),
-        FaultToTry(
-            title="Drop the artifacts",
-            command="byzantine agent-1 drops-artifacts",
-            effect="Tasks complete without a result, so the client calls `GetTask`.",
-            causes="polled about agent-1",
-        ),
-    ),
-    charts=(SEQUENCE_DIAGRAM,),
-)
+        )
+    with_session = [
+        name for name in agents if profile_of(name, params.discovery, params.mcp).mcp_version == WITH_SESSION
+    ]
+    yield FaultToTry(
+        title="Crash the tool server",
+        command="crash tools",
+        effect="Tool calls time out, and the agents retry them.",
+        causes="call-retried 8 times",
+        then=_restart(with_session[0]) if with_session else None,
+    )
+    yield FaultToTry(
+        title="Drop the artifacts",
+        command=f"byzantine {agents[0]} drops-artifacts",
+        effect="Tasks complete without a result, so the client calls `GetTask`.",
+        causes=f"polled about {agents[0]}",
+    )
+
+
+def _restart(agent: str) -> FaultToTry:
+    """Return the restart of the tool server, with which `agent` has a session."""
+    return FaultToTry(
+        title="Restart the tool server",
+        command="restart tools",
+        effect=f"{agent} has lost its session, and initializes again. Only MCP {WITH_SESSION} has sessions.",
+        causes=f"{agent} session-lost and {agent} connected",
+    )

@@ -1,7 +1,11 @@
 """The guide to the knowledge scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -26,17 +30,25 @@ GUIDE = Guide(
         "✓": "a task with its providers",
         "≠": "in the sequence diagram: a statement is overruled",
     },
-    faults=(
-        FaultToTry(
+    charts=(SEQUENCE_DIAGRAM,),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    peers = names_of(sim, "peer")
+    if "a3" in peers and sim.params.dataset == "workshop":  # the data set assigns the skills by name
+        yield FaultToTry(
             title="Crash a provider",
             command="crash a3",
             effect="A task that needs the skills of a3 loses its provider. The status line lists what fails with it.",
             causes="a3 crashed and matched < 2",
-        ),
-        FaultToTry(
+        )
+    if len(peers) > 1:
+        yield FaultToTry(
             title="Isolate an agent",
-            command="partition a2 | *",
-            effect="a2 and the others learn different facts, so their agreement falls.",
+            command=f"partition {peers[1]} | *",
+            effect=f"{peers[1]} and the others learn different facts, so their agreement falls.",
             stops="agreement = 100%",
             then=FaultToTry(
                 title="Heal",
@@ -44,13 +56,10 @@ GUIDE = Guide(
                 effect="Gossip brings the graphs together again.",
                 causes="agreement = 100%",
             ),
-        ),
-        FaultToTry(
+        )
+        yield FaultToTry(
             title="Withhold statements",
-            command="byzantine a1,a2,a3 withhold",
+            command=f"byzantine {','.join(peers[:3])} withhold",
             effect="Their new statements reach no one, so the graphs no longer agree.",
             stops="agreement = 100%",
-        ),
-    ),
-    charts=(SEQUENCE_DIAGRAM,),
-)
+        )

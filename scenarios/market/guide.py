@@ -1,7 +1,11 @@
 """The guide to the market scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import LINE_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -23,34 +27,40 @@ GUIDE = Guide(
         "◆": "the price of a trade in this period",
         "✓ ✗ ·": "a solver's answer is correct, wrong, or missing",
     },
-    faults=(
-        FaultToTry(
-            title="Crash the market maker",
-            command="crash maker",
-            effect="Trading halts.",
-            stops="placed",
-            then=FaultToTry(
-                title="Restart the maker",
-                command="restart maker",
-                effect="Trading resumes from the durable book.",
-                causes="traded",
-            ),
+    charts=(LINE_CHART, SEQUENCE_DIAGRAM),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    buyers, sellers = names_of(sim, "buyer"), names_of(sim, "seller")
+    if not (buyers and sellers and names_of(sim, "maker")):
+        return
+    yield FaultToTry(
+        title="Crash the market maker",
+        command="crash maker",
+        effect="Trading halts.",
+        stops="placed",
+        then=FaultToTry(
+            title="Restart the maker",
+            command="restart maker",
+            effect="Trading resumes from the durable book.",
+            causes="traded",
         ),
-        FaultToTry(
+    )
+    if len(buyers) > 2 and len(sellers) > 2 and not sim.params.values and sim.params.strategy != "unconstrained":
+        yield FaultToTry(
             title="Crash the best buyers",
-            command="crash b-1,b-2,b-3,b-4",
+            command=f"crash {','.join(buyers[: len(buyers) // 2 + 1])}",
             effect=(
                 "Efficiency falls once a whole period has closed without them. That can take 30 seconds. These "
                 "buyers have the highest values."
             ),
             causes="closed 2 times and (efficiency < 70% or (time > 100s and efficiency < {start.efficiency - 0.005}))",
-        ),
-        FaultToTry(
-            title="Spoof the book",
-            command="byzantine s-1 spoof",
-            effect="s-1 places fake bids and cancels them.",
-            causes="cancelled > {start.cancelled}",
-        ),
-    ),
-    charts=(LINE_CHART, SEQUENCE_DIAGRAM),
-)
+        )
+    yield FaultToTry(
+        title="Spoof the book",
+        command=f"byzantine {sellers[0]} spoof",
+        effect=f"{sellers[0]} places fake bids and cancels them.",
+        causes="cancelled > {start.cancelled}",
+    )

@@ -1,6 +1,10 @@
 """The guide to the membership scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of, nth_name
 
 GUIDE = Guide(
     summary=(
@@ -24,24 +28,31 @@ GUIDE = Guide(
         "-": "no record, or the row's member is down",
         "░ ▒ ▓ █": "in the matrix of a large group: the share of views that do not say alive",
     },
-    faults=(
-        FaultToTry(
-            title="Crash a member",
-            command="crash m3",
-            effect="The members suspect m3, and then it is dead in every view.",
-            causes="m3 crashed and removal_periods > 0 and failures-detected holds",
-        ),
-        FaultToTry(
-            title="Overload a member",
-            command="byzantine m1 overloaded",
-            effect="m1 reads its acks too late, so it accuses healthy members.",
-            causes="m1 suspected 8 times",
-        ),
-        FaultToTry(
-            title="Degrade a member",
-            command="byzantine m3 degrading",
-            effect="m3 slows down, announces that it is draining, and then crashes.",
-            causes="m3 drained and predictions_correct > 0",
-        ),
-    ),
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    members = names_of(sim, "member")
+    if len(members) < 2:
+        return
+    first, victim = members[0], nth_name(sim, "member", 3)
+    yield FaultToTry(
+        title="Crash a member",
+        command=f"crash {victim}",
+        effect=f"The members suspect {victim}, and then it is dead in every view.",
+        causes=f"{victim} crashed and removal_periods > 0 and failures-detected holds",
+    )
+    if sim.params.detector in ("swim", "lifeguard"):  # the others have no acks
+        yield FaultToTry(
+            title="Overload a member",
+            command=f"byzantine {first} overloaded",
+            effect=f"{first} reads its acks too late, so it accuses healthy members.",
+            causes=f"{first} suspected 8 times",
+        )
+    yield FaultToTry(
+        title="Degrade a member",
+        command=f"byzantine {victim} degrading",
+        effect=f"{victim} slows down, announces that it is draining, and then crashes.",
+        causes=f"{victim} drained and predictions_correct > 0",
+    )

@@ -1,6 +1,10 @@
 """The guide to the messaging scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -28,30 +32,38 @@ GUIDE = Guide(
         "✎ ·": "among the receivers: the sender, and an agent that is not addressed",
         "○ ■ ▣ ✕": "among the receivers: in flight, delivered, duplicate, dead letter",
     },
-    faults=(
-        FaultToTry(
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params, endpoints = sim.params, names_of(sim, "endpoint")
+    if len(endpoints) < 2 or params.delivery == "at-most-once" or not params.retries:  # each effect is about retries
+        return
+    first, second = endpoints[:2]
+    if params.pattern != "queue":
+        yield FaultToTry(
             title="Lose messages",
             command="loss 50%",
             effect="Senders retry. A lost ack makes the receiver see a message twice, so duplicates increase.",
             causes="retried and duplicate 8 times",
+        )
+    yield FaultToTry(
+        title="Isolate an endpoint",
+        command=f"partition {first} | *",
+        effect=f"Messages to {first} stay pending while their senders retry with backoff.",
+        stops=f"{first} delivered",
+        then=FaultToTry(
+            title="Heal",
+            command="heal",
+            effect=f"{first} receives messages again.",
+            causes=f"{first} delivered",
         ),
-        FaultToTry(
-            title="Isolate an endpoint",
-            command="partition a-01 | *",
-            effect="Messages to a-01 stay pending while their senders retry with backoff.",
-            stops="a-01 delivered",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect="a-01 receives messages again.",
-                causes="a-01 delivered",
-            ),
-        ),
-        FaultToTry(
+    )
+    if params.pattern not in ("request", "queue"):
+        yield FaultToTry(
             title="Drop all acks",
-            command="byzantine a-02 ungrateful",
-            effect="Senders keep retrying, so a-02 receives each message several times.",
-            causes="a-02 duplicate 5 times",
-        ),
-    ),
-)
+            command=f"byzantine {second} ungrateful",
+            effect=f"Senders keep retrying, so {second} receives each message several times.",
+            causes=f"{second} duplicate 5 times",
+        )

@@ -1,6 +1,9 @@
 """The guide to the negotiation scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
 
 GUIDE = Guide(
     summary=(
@@ -23,24 +26,29 @@ GUIDE = Guide(
         "•": "a process, with its state beside it if there is room",
         "█ ▒ ·": "units that are held, held by an agent that is down, and free",
     },
-    faults=(
-        FaultToTry(
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    if sim.params.mode == "bargaining":  # it has no leases
+        return
+    if sim.params.mode == "resources" and sim.params.policy != "first-come":  # in a deadlock, no process works
+        yield FaultToTry(
             title="Crash working processes",
             command="crash state:working",
             effect="A crashed holder blocks its resource until its lease expires.",
             causes="lease-expired",
-        ),
-        FaultToTry(
-            title="Cut off the holders",
-            command="partition",
-            effect="A holder cannot renew its lease, and gives up. The owner then frees the resource.",
-            causes="lease-lost and lease-expired",
-        ),
-        FaultToTry(
-            title="Hoard resources",
-            command="byzantine p* hoarder",
-            effect="The processes keep renewing their leases, so no job finishes.",
-            stops="finished",
-        ),
-    ),
-)
+        )
+    yield FaultToTry(
+        title="Cut off the holders",
+        command="partition",
+        effect="A holder cannot renew its lease, and gives up. The owner then frees the resource.",
+        causes="lease-lost and lease-expired",
+    )
+    yield FaultToTry(
+        title="Hoard resources",
+        command="byzantine p* hoarder",
+        effect="The processes keep renewing their leases, so no job finishes.",
+        stops="finished",
+    )

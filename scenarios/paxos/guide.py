@@ -1,7 +1,11 @@
 """The guide to the paxos scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of, nth_name
 
 GUIDE = Guide(
     summary=(
@@ -24,37 +28,46 @@ GUIDE = Guide(
         "✗": "a false reply: a faulty acceptor broke a promise or hid an accepted value",
         "✓ ♛ !": "in the sequence diagram: a value is decided, a proposer becomes the leader, values collide",
     },
-    faults=(
-        FaultToTry(
+    charts=(SEQUENCE_DIAGRAM,),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params, acceptors = sim.params, names_of(sim, "acceptor")
+    quorum = max(params.phase1_quorum, params.phase2_quorum)
+    if (spare := len(acceptors) - quorum) > 0:
+        yield FaultToTry(
             title="Crash a minority",
-            command="crash a-1,a-2",
-            effect="Three of five acceptors are a quorum, so values are still chosen.",
-            causes="a-1 crashed and learnt 3 times",
-        ),
-        FaultToTry(
-            title="Crash a majority",
-            command="crash a-1,a-2,a-3",
+            command=f"crash {','.join(acceptors[:spare])}",
+            effect=f"{quorum} of {len(acceptors)} acceptors are a quorum, so values are still chosen.",
+            causes=f"{acceptors[0]} crashed and learnt 3 times",
+        )
+    if spare >= 0:
+        crashed = acceptors[: len(acceptors) - params.phase2_quorum + 1]
+        restart = FaultToTry(
+            title="Restart one acceptor",
+            command=f"restart {crashed[0]}",
+            effect="Values are chosen again.",
+            causes="decided",
+        )
+        yield FaultToTry(
+            title="Crash a majority" if 2 * len(crashed) > len(acceptors) else "Crash too many acceptors",
+            command=f"crash {','.join(crashed)}",
             effect="No ballot reaches a quorum, so nothing is chosen.",
             stops="decided",
-            then=FaultToTry(
-                title="Restart one acceptor",
-                command="restart a-1",
-                effect="Values are chosen again.",
-                causes="decided",
-            ),
-        ),
-        FaultToTry(
+            then=restart if quorum == params.phase2_quorum else None,
+        )
+    if learner := nth_name(sim, "learner", 1):
+        yield FaultToTry(
             title="Isolate the learner",
-            command="partition l-1 | *",
-            effect="Values are still chosen, but l-1 does not find out.",
-            causes="decided 3 times and not l-1 learnt 2 times",
+            command=f"partition {learner} | *",
+            effect=f"Values are still chosen, but {learner} does not find out.",
+            causes=f"decided 3 times and not {learner} learnt 2 times",
             then=FaultToTry(
                 title="Heal",
                 command="heal",
-                effect="l-1 fetches values that it missed.",
-                causes="l-1 learnt 5 times",
+                effect=f"{learner} fetches values that it missed.",
+                causes=f"{learner} learnt 5 times",
             ),
-        ),
-    ),
-    charts=(SEQUENCE_DIAGRAM,),
-)
+        )

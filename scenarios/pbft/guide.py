@@ -1,7 +1,13 @@
 """The guide to the pbft scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import BAR_CHART, BLOCK_TREE, SEQUENCE_DIAGRAM, VIOLATION, VOTE_MATRIX
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
+
+MAX_TIMEOUTS = 18  # that an effect may take; each failed view change doubles the wait
 
 GUIDE = Guide(
     summary=(
@@ -11,42 +17,54 @@ GUIDE = Guide(
         "fails, a view change replaces it."
     ),
     main_view=(
-        "The main view shows the vote matrix above a sequence diagram like the paper's Figure 1. A replica that is "
-        "not in the current view has its own view beside its row. A wide view adds the committed chain, in which each "
-        "block is one executed batch and is final at once. In a large terminal, zoom for the request latencies. The "
-        "status line reports a missing quorum, the progress of a view change, and the timer that a late request waits "
-        "for."
+        "The vote matrix has a row for each replica, and shows the votes that the replica has received in each "
+        "phase. The sequence diagram has a line for each agent, and shows the messages between them; time runs to "
+        "the right.\n\n"
+        "A view is one replica's numbered turn as primary. If a replica is in a different view than the others, "
+        "its row shows that number. A wide pane adds the executed requests as a chain of blocks. In a large "
+        "terminal, zoom the pane to see how long each request took. When requests stop, the status line says what "
+        "they wait for: a quorum, a view change or a timer."
     ),
     symbols={
         "! △": "in the sequence diagram: a client retransmits, a replica times out",
         "→ ↥": "in the sequence diagram: a replica asks for this view, or fetches the state",
         "✓ ≠": "in the sequence diagram: a request is executed, the primary equivocates",
     },
-    faults=(
-        FaultToTry(
-            title="Crash the primary",
-            command="crash primary\npay c-1 c-2 5",
-            effect="The backups time out and change the view.",
-            causes="new-view",
-        ),
-        FaultToTry(
-            title="Partition the replicas",
-            command="partition\npay c-1 c-2 5",
-            effect="Neither side has a quorum, so nothing commits.",
-            stops="executed",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect="The replicas agree on a view, and execute requests again.",
-                causes="executed 8 times",
-            ),
-        ),
-        FaultToTry(
-            title="Let the primary lie",
-            command="byzantine primary equivocator\npay c-1 c-2 5",
-            effect="The primary sends conflicting pre-prepares. Correct replicas still agree.",
-            causes="equivocates and executed 8 times and agreement holds",
-        ),
-    ),
     charts=(VOTE_MATRIX, BLOCK_TREE, SEQUENCE_DIAGRAM, BAR_CHART, VIOLATION),
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    clients = names_of(sim, "client")
+    if not clients or len(names_of(sim, "replica")) < sim.params.replicas:  # a departure is already a failure
+        return
+    request = f"pay {clients[0]} {clients[1] if len(clients) > 1 else sim.names[0]} 5"
+    timeout = MAX_TIMEOUTS * sim.params.timeout
+    yield FaultToTry(
+        title="Crash the primary",
+        command=f"crash primary\n{request}",
+        effect="The backups time out and change the view.",
+        causes="new-view",
+        timeout=timeout,
+    )
+    yield FaultToTry(
+        title="Partition the replicas",
+        command=f"partition\n{request}",
+        effect="Neither side has a quorum, so nothing commits.",
+        stops="executed",
+        then=FaultToTry(
+            title="Heal",
+            command="heal",
+            effect="The replicas agree on a view, and execute requests again.",
+            causes="executed 8 times",
+            timeout=timeout,
+        ),
+    )
+    yield FaultToTry(
+        title="Let the primary lie",
+        command=f"byzantine primary equivocator\n{request}",
+        effect="The primary sends conflicting pre-prepares. Correct replicas still agree.",
+        causes="equivocates and executed 8 times and agreement holds",
+        timeout=timeout,
+    )

@@ -1,7 +1,18 @@
 """The guide to the pow scenario."""
 
+import math
+from collections.abc import Iterator
+from typing import cast
+
+from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, STACKED_BAR
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.pow import cluster
+from scenarios.pow.scenario import ProofOfWork
+
+MAX_BLOCKS = 80  # block intervals that an effect may take
+MAJORITY, SMALL_SHARE = 0.8, 0.15  # of the hash power
 
 GUIDE = Guide(
     summary=(
@@ -12,7 +23,8 @@ GUIDE = Guide(
     main_view=(
         "The block tree shows canonical, stale, private and invalid blocks, and each miner's tip. A tile names "
         "its miner, as in `miner-4` or `by 4`, above the last four hex digits of its hash. Select one to see its "
-        "transactions and when it reached each node; `enter` adds its nonce, and its hash above the target.\n\n"
+        "transactions and when it reached each node. Press `enter` to see its nonce, and to compare its hash with the "
+        "target.\n\n"
         "During a partition, each side has its own rows. After a heal, the blocks that the losing side reverted are "
         "marked for a while. When a fork is over, its winner moves to the top row.\n\n"
         "The hash power bar has a segment for each miner's share, which is its chance of mining the next block. "
@@ -20,43 +32,74 @@ GUIDE = Guide(
         "Zoom the view for a chart that compares the block intervals with theory. It changes to the stale rate after "
         "the first stale block, and to the attacker's revenue during an attack."
     ),
-    faults=(
-        FaultToTry(
-            title="Partition the network",
-            command="partition",
-            effect="Both sides keep mining, each on its own branch.",
-            causes="partition and miner-[1-4] mined 5 times and miner-[5-8] mined 5 times and fork 3 times",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect="The side with less work reverts its blocks.",
-                causes="reorg and max_reorg_depth >= 3 and one-chain holds",
-            ),
-        ),
-        FaultToTry(
-            title="Slow the network",
-            command="latency 10s",
-            effect="Forks become frequent. Miners find blocks before they hear of each other's.",
-            causes="fork 10 times and not mined 22 times",
-        ),
-        FaultToTry(
-            title="Give miner-8 a majority",
-            command="hashpower miner-8 0.8",
-            effect="miner-8 mines most of the blocks.",
-            causes="miner-8 mined 14 times and not mined 28 times",
-            then=FaultToTry(
-                title="Spend twice",
-                command="double-spend miner-8 miner-1 2",
-                effect="A private branch reverts a payment that has two confirmations. miner-1 has already shipped.",
-                causes="double_spends_won > {start.double_spends_won}",
-                then=FaultToTry(
-                    title="Restore the hash power",
-                    command="hashpower miner-8 0.125",
-                    effect="miner-8 mines an eighth of the blocks again.",
-                    stops="miner-8 mined 8 times",
-                ),
-            ),
-        ),
-    ),
     charts=(BLOCK_TREE, STACKED_BAR, LINE_CHART),
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params, attacker = sim.params, cluster.initial_attacker(sim)
+    miners = [cluster.miner(sim, agent) for agent in sim.present()]
+    honest = [miner for miner in miners if miner.id != attacker]
+    total = math.fsum([miner.power for miner in miners])
+    if len(miners) < 2 or not total:
+        return
+    timeout = MAX_BLOCKS * params.interval
+    agreement = " and one-chain holds" if attacker < 0 else ""  # an attacker keeps its own branch
+    yield FaultToTry(
+        title="Partition the network",
+        command="partition",
+        effect="Both sides keep mining, each on its own branch.",
+        causes="partition and fork 7 times",  # each block of the shorter branch is a fork
+        timeout=timeout,
+        then=FaultToTry(
+            title="Heal",
+            command="heal",
+            effect="The side with less work reverts its blocks.",
+            causes=f"reorg and max_reorg_depth >= 3{agreement}",
+            timeout=timeout,
+        ),
+    )
+    # A miner never forks its own block, so forks are rarer if one miner has much of the hash power.
+    is_spread = max([miner.power for miner in miners]) / total < SMALL_SHARE
+    yield FaultToTry(
+        title="Slow the network",
+        command=f"latency {format_duration(round(2 * max(params.interval, params.latency) * SECOND))}",
+        effect="Forks become frequent. Miners find blocks before they hear of each other's.",
+        causes=f"fork 10 times and not mined {22 if is_spread else 50} times",
+        timeout=timeout,
+    )
+    if len(honest) > 1:
+        share = honest[-1].power / total
+        if share > 0.5:  # the fault is active
+            share = cast(ProofOfWork, sim.scenario).hash_power_of(honest[-1].id + 1)
+        yield _majority_attack(honest[-1].name, honest[0].name, share, timeout)
+
+
+def _majority_attack(attacker: str, merchant: str, share: float, timeout: float) -> FaultToTry:
+    """Return a double spend with a majority of the hash power, after which `attacker` has its `share` again."""
+    blocks = 16 if share < SMALL_SHARE else 50  # enough to tell `share` from the majority
+    too_many = math.ceil(blocks * (share + MAJORITY) / 2)
+    restore = FaultToTry(
+        title="Restore the hash power",
+        command=f"hashpower {attacker} {share:.4g}",
+        effect=f"{attacker} mines about {share:.1%} of the blocks again.",
+        causes=f"mined {blocks} times and not {attacker} mined {too_many} times",
+        timeout=timeout,
+    )
+    spend_twice = FaultToTry(
+        title="Spend twice",
+        command=f"double-spend {attacker} {merchant} 2",
+        effect=f"A private branch reverts a payment that has two confirmations. {merchant} has already shipped.",
+        causes="double_spends_won > {start.double_spends_won}",
+        timeout=timeout,
+        then=restore,
+    )
+    return FaultToTry(
+        title=f"Give {attacker} a majority",
+        command=f"hashpower {attacker} {MAJORITY}",
+        effect=f"{attacker} mines most of the blocks.",
+        causes=f"{attacker} mined 14 times and not mined 28 times",
+        timeout=timeout,
+        then=spend_twice,
+    )

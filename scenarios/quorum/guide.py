@@ -1,7 +1,12 @@
 """The guide to the quorum scenario."""
 
+from collections.abc import Iterator
+
+from engine.base.plural import plural
 from engine.base.viewdata.chart_guides import VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of, nth_name
 
 GUIDE = Guide(
     summary=(
@@ -24,31 +29,42 @@ GUIDE = Guide(
         "⠤⠤ ■ ◆": "when zoomed: the ring, a node's token on it, and a key",
         "● ○ ◇": "when zoomed: an up-to-date version, a stale one, and a hint",
     },
-    faults=(
-        FaultToTry(
+    charts=(VIOLATION,),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params, nodes = sim.params, names_of(sim, "node")
+    quorum = max(params.r, params.w)
+    if len(nodes) < max(2, params.n):
+        return
+    if quorum < params.n and params.fanout == "all":
+        node = nth_name(sim, "node", 3)
+        yield FaultToTry(
             title="Crash a node",
-            command="crash n3",
-            effect="Each key keeps two of three replicas, so operations still succeed.",
-            causes="n3 crashed and wrote 5 times and unavailable = {start.unavailable}",
-        ),
-        FaultToTry(
-            title="Crash three nodes",
-            command="crash n1,n2,n3",
-            effect="Keys with one replica left have no quorum, so operations time out.",
+            command=f"crash {node}",
+            effect=f"Each key keeps {params.n - 1} of {params.n} replicas, so operations still succeed.",
+            causes=f"{node} crashed and wrote 5 times and unavailable = {{start.unavailable}}",
+        )
+    # If every node can serve every key, any `quorum` nodes are enough.
+    survivors = quorum - 1 if params.sloppy or len(nodes) == params.n else quorum
+    if crashed := nodes[: len(nodes) - survivors]:
+        yield FaultToTry(
+            title=f"Crash {plural(len(crashed), 'node')}",
+            command=f"crash {','.join(crashed)}",
+            effect="Keys with too few replicas have no quorum, so operations time out.",
             causes="timed-out",
             then=FaultToTry(
                 title="Restart the nodes",
-                command="restart n1,n2,n3",
+                command=f"restart {','.join(crashed)}",
                 effect="Every key has a quorum again.",
                 stops="timed-out",
             ),
-        ),
-        FaultToTry(
-            title="Drop acknowledged writes",
-            command="byzantine n1,n2,n3,n4 drop-writes",
-            effect="A quorum loses an acknowledged write, and a get returns a stale value.",
-            causes="stale-read and linearizable broken",
-        ),
-    ),
-    charts=(VIOLATION,),
-)
+        )
+    yield FaultToTry(
+        title="Drop acknowledged writes",
+        command=f"byzantine {','.join(nodes[:-1])} drop-writes",
+        effect="A quorum loses an acknowledged write, and a get returns a stale value.",
+        causes="stale-read and linearizable broken",
+    )

@@ -1,7 +1,11 @@
 """The guide to the raft scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -22,31 +26,38 @@ GUIDE = Guide(
         "◂": "the log ends further left, or a snapshot has replaced those entries",
         "▽ ↥": "in the sequence diagram: a leader steps down, a server installs a snapshot",
     },
-    faults=(
-        FaultToTry(
-            title="Crash the leader",
-            command="crash leader",
-            effect="A follower times out, starts a new term, and wins the election.",
-            causes="leader_changes > {start.leader_changes}",
-        ),
-        FaultToTry(
-            title="Isolate the leader",
-            command="partition leader | *",
-            effect="The old leader cannot commit, and the other servers elect a new one.",
-            causes="leader_changes > {start.leader_changes}",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect="The old leader sees the higher term and steps down.",
-                causes="steps-down",
-            ),
-        ),
-        FaultToTry(
+    charts=(SEQUENCE_DIAGRAM, VIOLATION),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params = sim.params
+    if len(names_of(sim, "server")) < 3:  # the followers have no majority
+        return
+    yield FaultToTry(
+        title="Crash the leader",
+        command="crash leader",
+        effect="A follower times out, starts a new term, and wins the election.",
+        causes="leader_changes > {start.leader_changes}",
+    )
+    heal = FaultToTry(
+        title="Heal",
+        command="heal",
+        effect="The old leader sees the higher term and steps down.",
+        causes="steps-down",
+    )
+    yield FaultToTry(
+        title="Isolate the leader",
+        command="partition leader | *",
+        effect="The old leader cannot commit, and the other servers elect a new one.",
+        causes="leader_changes > {start.leader_changes}",
+        then=None if params.check_quorum else heal,  # with CheckQuorum, it steps down before the heal
+    )
+    if not params.prevote:  # PreVote keeps the term from rising
+        yield FaultToTry(
             title="Slow the network",
             command="latency 400ms",
             effect="Elections time out before the votes arrive, so the term keeps rising.",
             causes="split_votes > {start.split_votes + 2}",
-        ),
-    ),
-    charts=(SEQUENCE_DIAGRAM, VIOLATION),
-)
+        )

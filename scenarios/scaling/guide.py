@@ -1,7 +1,16 @@
 """The guide to the scaling scenario."""
 
+import math
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import LINE_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
+from scenarios.scaling.params import ScalingParams
+
+MAX_LEASES = 10  # that the detection of a crash may take
+MAX_SPIKE_FACTOR = 1000
 
 GUIDE = Guide(
     summary=(
@@ -32,28 +41,49 @@ GUIDE = Guide(
         "╸ ─": "a lease, an overdue task or the stabilization window is running out. `━` is the time left",
         "!": "in a row: the worker's result is overdue. Below the rows: a warning",
     },
-    faults=(
-        FaultToTry(
-            title="Crash a worker",
-            command="crash 1 of state:busy",
-            effect="The coordinator suspects {target} and declares it dead. Its tasks return to the queue.",
-            causes="suspected and dead",
-        ),
-        FaultToTry(
+    charts=(LINE_CHART,),
+    selected_agent="w-1",
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params = sim.current_params
+    timeout = MAX_LEASES * params.lease
+    yield FaultToTry(
+        title="Crash a worker",
+        command="crash 1 of state:busy",
+        effect="The coordinator suspects {target} and declares it dead. Its tasks return to the queue.",
+        causes="suspected and dead",
+        timeout=timeout,
+    )
+    if params.eject:
+        yield FaultToTry(
             title="Make a worker Byzantine",
             command="byzantine 1 of state:busy slow",
             effect="{target} runs its tasks slowly, and is removed from the pool. "
             "The coordinator ejects it, unless a scale-down removes it first. "
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
-        ),
-        FaultToTry(
-            title="Overload the pool",
-            command="spike x10 for 40s",
-            effect="The pool cannot keep up, so the coordinator sheds low-priority tasks.",
-            causes="shed > {start.shed + 100}",
-        ),
-    ),
-    charts=(LINE_CHART,),
-    selected_agent="w-1",
-)
+        )
+    if params.loop == "open" and params.arrival_rate:  # in a closed loop, the users wait instead of adding load
+        yield _overload(params, len(names_of(sim, "worker")))
+
+
+def _overload(params: ScalingParams, workers: int) -> FaultToTry:
+    """Return a spike that exceeds the capacity of the largest pool."""
+    is_fixed = params.policy == "fixed"
+    capacity = (workers if is_fixed else params.max_workers) * params.service_rate * params.spread
+    factor = min(max(10, math.ceil(2 * capacity / params.arrival_rate)), MAX_SPIKE_FACTOR)
+    duration = max(40, math.ceil(4 * params.startup))  # the coordinator sheds only once the pool has grown
+    if is_fixed or not params.shed:
+        effect, causes = "the queue grows", "queue > {start.queue + 100}"
+    else:
+        effect, causes = "the coordinator sheds low-priority tasks", "shed > {start.shed + 100}"
+    return FaultToTry(
+        title="Overload the pool",
+        command=f"spike x{factor} for {duration}s",
+        effect=f"The pool cannot keep up, so {effect}.",
+        causes=causes,
+        timeout=duration,
+    )

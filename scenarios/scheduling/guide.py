@@ -1,7 +1,13 @@
 """The guide to the scheduling scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import BAR_CHART, GANTT_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
+
+MAX_EXTRA_TASKS = 1000
 
 GUIDE = Guide(
     summary=(
@@ -16,25 +22,30 @@ GUIDE = Guide(
         "worker's cost and the ready tasks. Work stealing lists its latest steals instead of the costs, and the "
         "assignment workload compares run times."
     ),
-    faults=(
-        FaultToTry(
-            title="Crash a worker",
-            command="crash w-2",
-            effect="The scheduler declares w-2 dead, and reassigns any task that it had.",
-            causes="worker-dead about w-2",
-        ),
-        FaultToTry(
-            title="Add a straggler",
-            command="byzantine w-2 straggler",
-            effect="The scheduler suspends w-2 for being slow.",
-            causes="worker-slow about w-2",
-        ),
-        FaultToTry(
-            title="Overload the workers",
-            command="submit 20",
-            effect="The workers cannot keep up, and deadlines are missed.",
-            causes="submitted and finished-late 10 times",
-        ),
-    ),
     charts=(GANTT_CHART, BAR_CHART),
 )
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    workers = names_of(sim, "worker")
+    if len(workers) > 1:
+        yield FaultToTry(
+            title="Crash a worker",
+            command=f"crash {workers[1]}",
+            effect=f"The scheduler declares {workers[1]} dead, and reassigns any task that it had.",
+            causes=f"worker-dead about {workers[1]}",
+        )
+        yield FaultToTry(
+            title="Add a straggler",
+            command=f"byzantine {workers[1]} straggler",
+            effect=f"The scheduler suspends {workers[1]} for being slow.",
+            causes=f"worker-slow about {workers[1]}",
+        )
+    if workers:
+        yield FaultToTry(
+            title="Overload the workers",
+            command=f"submit {min(5 * len(workers), MAX_EXTRA_TASKS)}",
+            effect="The workers cannot keep up, and deadlines are missed.",
+            causes="submitted and finished-late 10 times",
+        )

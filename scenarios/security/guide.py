@@ -1,6 +1,10 @@
 """The guide to the security scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of, nth_name
 
 GUIDE = Guide(
     summary=(
@@ -26,24 +30,30 @@ GUIDE = Guide(
         "·": "a decision without a request; with `mode=mpc`, a share that is missing",
         "!": "the request was forged, or went beyond its sender's role",
     },
-    faults=(
-        FaultToTry(
-            title="Skew a worker's clock",
-            command="skew w-1 +60s",
-            effect="w-1 considers every task expired, and denies it.",
-            stops="w-1 allowed",
-        ),
-        FaultToTry(
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    worker = nth_name(sim, "worker", 1)
+    if not worker:
+        return
+    yield FaultToTry(
+        title="Skew a worker's clock",
+        command=f"skew {worker} +60s",
+        effect=f"{worker} considers every task expired, and denies it.",
+        stops=f"{worker} allowed",
+    )
+    if sim.params.signatures and "c-1" in names_of(sim, "client"):  # the attack always takes this client's key
+        yield FaultToTry(
             title="Steal a key",
             command="attack stolen-key",
             effect="The adversary steals the key of c-1, and the authority revokes it.",
             causes="key-stolen about c-1 and revoked about c-1",
-        ),
-        FaultToTry(
-            title="Rewrite an audit log",
-            command="tamper w-1",
-            effect="The auditor raises an alarm. The log does not match its signed tree head.",
-            causes="alarm",
-        ),
-    ),
-)
+        )
+    yield FaultToTry(
+        title="Rewrite an audit log",
+        command=f"tamper {worker}",
+        effect="The auditor raises an alarm. The log does not match its signed tree head.",
+        causes="alarm",
+    )

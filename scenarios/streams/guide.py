@@ -1,6 +1,10 @@
 """The guide to the streams scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -26,26 +30,35 @@ GUIDE = Guide(
         "▅ ▁ ░": "in the timeline: a consumer is busy, idle, or rebalancing",
         "▽ ✕": "in the timeline: it was evicted, or is down; dots continue its row",
     },
-    faults=(
-        FaultToTry(
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    consumers, brokers = names_of(sim, "consumer"), names_of(sim, "broker")
+    if len(consumers) > 1:
+        consumer = consumers[0]
+        yield FaultToTry(
             title="Crash a consumer",
-            command="crash c-01",
+            command=f"crash {consumer}",
             effect=(
-                "After {params.session_timeout} s without c-01, the group rebalances. Others take over its partitions."
+                f"After {{params.session_timeout}} s without {consumer}, the group rebalances. "
+                "Others take over its partitions."
             ),
-            causes="evicted about c-01 and rebalanced and partitions_moved > {start.partitions_moved}",
-        ),
-        FaultToTry(
+            causes=f"evicted about {consumer} and rebalanced and partitions_moved > {{start.partitions_moved}}",
+        )
+    if len(brokers) > 1 and sim.params.replication > 1:
+        yield FaultToTry(
             title="Crash a broker",
-            command="crash b-1",
-            effect="The partitions of b-1 get new leaders. Writes wait until the controller elects an in-sync replica.",
+            command=f"crash {brokers[0]}",
+            effect=f"The partitions of {brokers[0]} get new leaders. "
+            "Writes wait until the controller elects an in-sync replica.",
             causes="fenced and leader-elected",
-        ),
-        FaultToTry(
+        )
+    if sim.params.acks != "0":  # without acks, the record can be lost during a failover
+        yield FaultToTry(
             title="Send a poison record",
             command="poison",
             effect="The record fails three times, and goes to the topic `dead-letters`.",
             causes="dead-lettered",
-        ),
-    ),
-)
+        )

@@ -1,7 +1,11 @@
 """The guide to the voting scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.chart_guides import BAR_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -24,26 +28,33 @@ GUIDE = Guide(
         "◇ ✓ ○": "in the sequence diagram: a poll opens, is decided, or lapses",
         "!": "in the sequence diagram: strategic voters agree on a ballot",
     },
-    faults=(
-        FaultToTry(
+    charts=(BAR_CHART, SEQUENCE_DIAGRAM),
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params, voters = sim.params, names_of(sim, "voter")
+    if not names_of(sim, "chair"):
+        return
+    survivors = min(params.quorum_of(len(voters)) - 1, (len(voters) - 1) // 2)
+    if survivors >= 0 and not params.weights:
+        yield FaultToTry(
             title="Crash most voters",
-            command="crash v-1,v-2,v-3,v-4",
+            command=f"crash {','.join(voters[: len(voters) - survivors])}",
             effect="The next polls miss their quorum, and decide nothing.",
             causes="lapsed 2 times",
             stops="winner != none",
-        ),
-        FaultToTry(
-            title="Crash the chair",
-            command="crash chair",
-            effect="No poll opens or closes until the chair restarts.",
-            stops="opened or decided",
-        ),
-        FaultToTry(
-            title="Rig the count",
-            command="byzantine chair rigs",
-            effect="The chair declares a loser, which violates `right-winner`.",
-            causes="right-winner broken",
-        ),
-    ),
-    charts=(BAR_CHART, SEQUENCE_DIAGRAM),
-)
+        )
+    yield FaultToTry(
+        title="Crash the chair",
+        command="crash chair",
+        effect="No poll opens or closes until the chair restarts.",
+        stops="opened or decided",
+    )
+    yield FaultToTry(
+        title="Rig the count",
+        command="byzantine chair rigs",
+        effect="The chair declares a loser, which violates `right-winner`.",
+        causes="right-winner broken",
+    )

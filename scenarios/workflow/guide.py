@@ -1,6 +1,10 @@
 """The guide to the workflow scenario."""
 
+from collections.abc import Iterator
+
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
     summary=(
@@ -30,14 +34,22 @@ GUIDE = Guide(
         ),
         "✓ ✗": "a state that ends the execution with success, or with failure",
     },
-    faults=(
-        FaultToTry(
+)
+
+
+def faults(sim: Simulation) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    workers = names_of(sim, "worker")
+    if len(workers) > 1:
+        first, second = workers[:2]
+        yield FaultToTry(
             title="Crash two workers",
-            command="crash w-1,w-2",
+            command=f"crash {first},{second}",
             effect="After three missed heartbeats, a dead worker's task is queued again.",
-            causes="worker-lost about w-[1-2]",
-        ),
-        FaultToTry(
+            causes=f"worker-lost about {first} or worker-lost about {second}",
+        )
+    if names_of(sim, "orchestrator"):
+        yield FaultToTry(
             title="Crash the orchestrator",
             command="crash orch",
             effect="No execution advances.",
@@ -49,8 +61,9 @@ GUIDE = Guide(
                 "Timers keep their due times.",
                 causes="recovered and state-entered",
             ),
-        ),
-        FaultToTry(
+        )
+    if names_of(sim, "service"):
+        yield FaultToTry(
             title="Crash the service",
             command="crash service",
             effect="Workers repeat their calls, and no effect is applied.",
@@ -61,6 +74,4 @@ GUIDE = Guide(
                 effect="The calls succeed, and tasks complete again.",
                 causes="effect-applied and task-completed",
             ),
-        ),
-    ),
-)
+        )

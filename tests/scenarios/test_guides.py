@@ -28,7 +28,7 @@ from engine.base.viewdata.chart_guides import EVERY_CHART, VIOLATION
 from engine.base.viewdata.main_view import Lifelines
 from engine.views.badges import active_faults
 from engine.views.framing import Framer
-from scenarios.guides import declared_guide, demo_runs
+from scenarios.guides import declared_faults, declared_guide, demo_runs
 from scenarios.launch import read_script
 from scenarios.presets import with_preset
 from scenarios.registry import BUILT_IN, find, names
@@ -58,7 +58,7 @@ def explained_symbols(guide, part):
 
 def frames(kind, seed):
     """Yield the runs of the demo at several moments of each fault to try."""
-    for fault in declared_guide(kind).faults:
+    for fault in declared_faults(kind):
         runs = demo_runs(kind, seed)
         advance(kind, runs, WARM_UP_S)
         yield from runs
@@ -86,15 +86,15 @@ def effects_of(name):
     """Return the effect of each step, with the values of the demo's parameters."""
     kind = find(name)
     params = demo_runs(kind, seed=0)[0].params
-    return [with_parameters(step.effect, params) for fault in declared_guide(kind).faults for step in fault.steps()]
+    return [with_parameters(step.effect, params) for fault in declared_faults(kind) for step in fault.steps()]
 
 
 @pytest.mark.parametrize("name", names())
 def test_a_guide_is_complete(name):
     guide = declared_guide(find(name))
     assert guide.summary and guide.main_view and (guide.symbols or guide.charts)
-    assert len(guide.faults) == 3, "list three FaultToTry in the guide"
-    assert all(step.causes or step.stops for fault in guide.faults for step in fault.steps()), (
+    assert len(declared_faults(find(name))) == 3, "list three FaultToTry in the guide"
+    assert all(step.causes or step.stops for fault in declared_faults(find(name)) for step in fault.steps()), (
         "give each step `causes` or `stops`"
     )
 
@@ -117,7 +117,7 @@ def test_each_action_id_in_a_guide_exists(name):
 
 @pytest.mark.parametrize("name", names())
 def test_each_title_and_the_first_sentence_of_each_effect_fit_in_80_columns(name):
-    steps = [step for fault in declared_guide(find(name)).faults for step in fault.steps()]
+    steps = [step for fault in declared_faults(find(name)) for step in fault.steps()]
     sentences = [effect.replace("`", "").split(". ")[0].removesuffix(".") for effect in effects_of(name)]
     assert [step.title for step in steps if len(f" N {step.title} ") > 80 * 0.35] == []
     assert [sentence for sentence in sentences if len(f" ✓ Seen: {sentence}. ") > 80] == []
@@ -155,7 +155,7 @@ def check_faults_in_order(name, seed, preset="demo", *, pauses=True):
     kind, rng = find(name), random.Random(seed)
     driver = start_session(Session(name, with_preset(kind, preset, {}), seed, paused=True), Clock())
     sims = [history.sim for history in driver.runs.histories]
-    walkthrough = Walkthrough(driver, declared_guide(kind).faults)
+    walkthrough = Walkthrough(driver)
 
     def wait(seconds):
         driver.go_to_time(driver.sim.now + virtual_duration(kind, seconds))

@@ -45,7 +45,7 @@ from engine.simulation import Simulation
 from engine.tools.hunt.survey import joins_empty_role
 from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
 from engine.views.framing import Framer
-from scenarios.guides import declared_guide
+from scenarios.guides import declared_faults
 from scenarios.launch import launch
 
 MAX_EVENTS = 4_000  # Per run.
@@ -187,7 +187,7 @@ def check_guide(subject: Subject) -> Problem | None:
 
 
 def _guide_faults(subject: Subject) -> Sequence[FaultToTry]:
-    return declared_guide(subject.kind).faults
+    return declared_faults(subject.kind)
 
 
 def check_displays(subject: Subject) -> Problem | None:

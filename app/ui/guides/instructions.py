@@ -13,8 +13,11 @@ _LINK_FIELDS = {"latency": "latency", "loss": "loss", "duplicate": "duplication"
 """The label of the field in the Link faults dialog, by command."""
 
 
-def instruction(command: str, kind: type[Scenario]) -> str:
-    """Return a sentence in a guide's markup for each line of `command`, which says how to give it in `kind`."""
+def instruction(command: str, kind: type[Scenario], *, has_work: bool = False) -> str:
+    """Return a sentence in a guide's markup for each line of `command`, which says how to give it in `kind`.
+
+    If the run always `has_work`, leave out the lines that only add some.
+    """
     lines = command.splitlines()
     own_names = {spec.name for spec in kind.commands}
     own_lines = [line for line in lines if line.partition(" ")[0] in own_names]
@@ -22,6 +25,8 @@ def instruction(command: str, kind: type[Scenario]) -> str:
     for line, repeats in groupby(lines):
         sentence, count = _line_instruction(line, kind), len(list(repeats))
         if line in own_lines and own_lines != lines:  # see `FaultToTry.command`
+            if has_work:
+                continue
             sentence = f"To see the effect sooner, add work now: press {{command}} and type `{line}`."
         sentences.append(sentence if count == 1 else f"{sentence.removesuffix('.')}, {count} times.")
     return " ".join(sentences)

@@ -9,7 +9,7 @@ from typing import Literal
 from app.runs.live.runs import Runs
 from app.runs.rewinding.history import run_safely
 from app.ui.guides.effects import POLLS_PER_S, STEP_S, virtual_duration, watch_conditions
-from engine.base.duration import NEVER
+from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
 from engine.declarations.exceptions import SCENARIO_ERRORS
@@ -36,6 +36,7 @@ class EffectTrial:
         self.now = self._start = self._quiet_since = runs.history.sim.now
         """The virtual time (µs) that the copies have reached. It stays at the moment of the verdict."""
         self._kind = kind = type(runs.scenario)
+        self._timeout = max(virtual_duration(kind, TIMEOUT_S), step.timeout * SECOND)
         self._verdict: Verdict = "waiting" if step.causes or step.stops else "untested"
         self._copies = [history.copy_at_position().sim for history in runs.histories if self._verdict == "waiting"]
         self._causes = watch_conditions(kind, self._copies, step.causes)
@@ -88,7 +89,7 @@ class EffectTrial:
         has_stopped = not self._stops or self.now - self._quiet_since >= virtual_duration(self._kind, QUIET_S)
         if has_stopped and not self._causes:
             return "finished" if self._stops and self._has_finished else "seen"  # an idle run stops without a fault
-        if self.now - self._start < virtual_duration(self._kind, TIMEOUT_S):
+        if self.now - self._start < self._timeout:
             return "waiting"
         if self._has_finished:
             return "finished"

@@ -23,7 +23,9 @@ from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
+from scenarios.guides import suggested_faults
 from scenarios.launch import read_script
+from scenarios.registry import REAL_TIME_SCENARIOS
 
 SKIP_AHEAD = "Skip ahead"
 
@@ -34,7 +36,7 @@ class _Turn(NamedTuple):
     inputs: tuple[list[Input], ...]  # of each side, including those of this turn
     events: tuple[int, ...]  # the number of events of each side
     now: int  # µs
-    started: int  # the number of faults that have been started or skipped
+    started: str  # the title of the fault that it started or skipped, if any
     step: FaultToTry | None = None
     trial: EffectTrial | None = None
     is_repair: bool = False
@@ -42,15 +44,14 @@ class _Turn(NamedTuple):
 
 
 class Walkthrough:
-    """The progress through `faults` in the runs of `driver`.
+    """The progress through the suggested faults in the runs of `driver`.
 
     It follows from the commands before the current position, so it is right after a rewind and on every branch.
     A command of the user's own ends the current fault, and the next offer is the repair of whatever is active.
     That includes the faults of a script or an experiment.
     """
 
-    def __init__(self, driver: Driver, faults: Sequence[FaultToTry]) -> None:
-        self.faults = faults
+    def __init__(self, driver: Driver) -> None:
         self._driver = driver
         self._runs = driver.runs
         self._kind = type(driver.runs.scenario)
@@ -58,6 +59,11 @@ class Walkthrough:
         self._turns: list[_Turn] = []
 
     # State
+
+    @property
+    def faults(self) -> Sequence[FaultToTry]:
+        """The faults that apply at the current position. A command such as `switch` or `leave` can change them."""
+        return () if self._kind.name in REAL_TIME_SCENARIOS else suggested_faults(self._kind, self._sims)
 
     @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:
@@ -105,16 +111,21 @@ class Walkthrough:
     def _inputs(self) -> tuple[list[Input], ...]:
         return tuple([history.branch.given[: history.applied_input_count] for history in self._runs.histories])
 
-    def _started(self) -> int:
-        return max([turn.started for turn in self._past_turns()], default=0)
+    def _next_fault(self) -> FaultToTry | None:
+        """Return the first fault that has been neither started nor skipped. Several may have the same title."""
+        started = [turn.started for turn in self._past_turns()]
+        for fault in self.faults:
+            if fault.title not in started:
+                return fault
+            started.remove(fault.title)
+        return None
 
     def _next_step_of_fault(self) -> FaultToTry | None:
         turn = self._current_turn()
         return turn.step.then if turn and turn.step else None
 
     def _next_action(self) -> FaultToTry | Repair | None:
-        started = self._started()
-        return self._next_step_of_fault() or self._repair() or next(iter(self.faults[started:]), None)
+        return self._next_step_of_fault() or self._repair() or self._next_fault()
 
     def _repair(self) -> Repair | None:
         """Return the repair of the faults that were injected since the last repair, and are still active."""
@@ -131,7 +142,7 @@ class Walkthrough:
     def advance(self, selected: str = "") -> None:
         """Do what `offer` says. `selected` is the name of the selected agent.
 
-        Raises CommandError if the run refuses a step, as it may with other parameters. That fault is then skipped.
+        Raises CommandError if the run refuses a step. That fault is then skipped.
         """
         turn, action = self._current_turn(), self._next_action()
         if turn and turn.trial and self.is_waiting:
@@ -140,7 +151,7 @@ class Walkthrough:
             try:
                 self._apply("\n".join(action.commands))
             finally:
-                self._record(self._started(), is_repair=True)
+                self._record("", is_repair=True)
         elif action is not None:
             self._run_step(action, selected)
 
@@ -151,7 +162,7 @@ class Walkthrough:
         return max(trial.now, self._driver.sim.now) if trial.follow(NEVER, lambda: clock() < end) else None
 
     def _run_step(self, step: FaultToTry, selected: str) -> None:
-        started = self._started() + (self._next_step_of_fault() is None)
+        started = "" if self._next_step_of_fault() else step.title
         lines, target, trial = step.command.splitlines() or [""], "", None
         try:
             for number, line in enumerate(lines, 1):
@@ -189,7 +200,7 @@ class Walkthrough:
 
     def _record(
         self,
-        started: int,
+        started: str,
         step: FaultToTry | None = None,
         trial: EffectTrial | None = None,
         *,

@@ -6,6 +6,7 @@ as `{why}`, stands for the user's key.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
 
 from msgspec import Struct
@@ -38,6 +39,7 @@ class FaultToTry(Struct, frozen=True):
         stops: A condition that keeps becoming true without the command, and not with it. The syntax is that of
             `causes`.
         then: The next step, such as a heal.
+        timeout: The virtual seconds for which `N` waits for a slow effect. It always waits for 60 s on the screen.
     """
 
     title: str
@@ -46,11 +48,14 @@ class FaultToTry(Struct, frozen=True):
     causes: str = ""
     stops: str = ""
     then: FaultToTry | None = None
+    timeout: float = 0.0
 
     def __post_init__(self) -> None:
         _require_texts(self, "title", "command", "effect", "causes", "stops")
         if not isinstance(self.then, FaultToTry | None):
             raise ScenarioError("FaultToTry.then must be another FaultToTry")
+        if not isinstance(self.timeout, int | float) or not 0 <= self.timeout < math.inf:
+            raise ScenarioError("FaultToTry.timeout must be a finite number of seconds, 0 or more")
 
     def steps(self) -> Iterator[FaultToTry]:
         """Yield this step and those that follow it."""

@@ -19,7 +19,7 @@ from engine.declarations.misbehaviour import describe_with_role
 from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from scenarios.guides import guide_of
+from scenarios.guides import declared_guide, guide_of, suggested_faults
 from scenarios.presets import DEMO
 from scenarios.registry import REAL_TIME_SCENARIOS
 
@@ -53,7 +53,7 @@ def guide_sections(topic: Topic) -> list[HelpSection]:
     return [
         HelpSection("Scenario", kind.title, _paragraphs(guide.summary)),
         HelpSection("Main view", "Reading the main view", list(_main_view_blocks(guide, topic.runs))),
-        HelpSection("Faults", "Faults to try", list(_fault_blocks(guide, topic))),
+        HelpSection("Faults", "Faults to try", list(_fault_blocks(topic))),
         HelpSection("Metrics", "Metrics", list(_metric_blocks(topic))),
     ]
 
@@ -111,13 +111,14 @@ def _drawn_charts(runs: Sequence[Simulation]) -> list[ChartGuide]:
     return [part.guide for part in parts if part.guide]
 
 
-def _fault_blocks(guide: Guide, topic: Topic) -> Iterator[Block]:
+def _fault_blocks(topic: Topic) -> Iterator[Block]:
     if topic.kind.name not in REAL_TIME_SCENARIOS:
         yield Paragraph(
             "On the live screen, {next-fault} runs these faults in turn, and repairs each before the next. The last "
             "line says what to watch. You can also inject them yourself:"
         )
-    for fault in guide.faults:
+    faults = suggested_faults(topic.kind, topic.runs)
+    for fault in faults:
         yield Heading(fault.title)
         params = topic.runs[0].params
         steps = [
@@ -128,10 +129,10 @@ def _fault_blocks(guide: Guide, topic: Topic) -> Iterator[Block]:
         )
     preset = (
         "These effects are those of the `demo` preset, which the menu runs."
-        if DEMO in declared_by(topic.kind).presets
+        if declared_guide(topic.kind).faults and DEMO in declared_by(topic.kind).presets
         else ""
     )
-    if guide.faults:
+    if faults:
         select = "To select an agent, click it, or press {agents} and use the arrow keys."
         yield Paragraph(f"{topic.notice} {select} {preset}", is_remark=True)
 

@@ -17,8 +17,6 @@ from app.ui.screens.live.panes import LivePanes
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.errors import CommandError
-from scenarios.guides import guide_of
-from scenarios.registry import REAL_TIME_SCENARIOS
 from widgets.kit.glyphs import NO, YES
 from widgets.kit.text import cells
 
@@ -44,8 +42,9 @@ class SuggestionController:
         self._driver = run.driver
         self._panes = panes
         self._selection = selection
-        faults = () if run.scenario.name in REAL_TIME_SCENARIOS else guide_of(type(run.scenario)).faults
-        self.walkthrough = Walkthrough(run.driver, faults)
+        self.walkthrough = Walkthrough(run.driver)
+        faults = self.walkthrough.faults
+        self._has_faults = bool(faults)
         self._name = shlex.quote(run.session.scenario)
         self._is_caption_dismissed = False
         titles = [SKIP_AHEAD, *[step.title for fault in faults for step in fault.steps()]]
@@ -54,7 +53,7 @@ class SuggestionController:
     @property
     def is_enabled(self) -> bool:
         """Whether the run has suggested faults, and can take them."""
-        return bool(self.walkthrough.faults) and self._host.tutorial is None and not self._driver.runs.refusal
+        return self._has_faults and self._host.tutorial is None and not self._driver.runs.refusal
 
     def advance(self) -> None:
         """Run the next fault or repair, or skip ahead to the effect of the last one."""
@@ -62,7 +61,7 @@ class SuggestionController:
             return
         if self._host.tutorial:
             self._host.refuse(f"A tutorial is running. Press {self._key('tour.leave')} to leave it first.")
-        elif not self.walkthrough.faults:
+        elif not self._has_faults:
             self._host.inform("This run has no suggested faults.")
         elif not self.walkthrough.offer:
             self._host.inform(f"No suggested fault is left. Press {self._key('over')} to reset the run.")
@@ -72,7 +71,7 @@ class SuggestionController:
             try:
                 self.walkthrough.advance(self._selection.agent_name)
             except CommandError as error:
-                advice = f"\nThis fault is written for the demo (swarmscope play {self._name})."
+                advice = f"\nThis may need the demo's parameters (swarmscope play {self._name})."
                 self._host.refuse(error.message + ("" if self._run.is_demo else advice))
             self._host.draw(everything=True)
 
@@ -124,7 +123,7 @@ class SuggestionController:
         if verdict == "finished":
             return f"The run had finished; try the demo (swarmscope play {self._name})."
         if verdict == "missed" and not self._run.is_demo:
-            return f"This fault is written for the demo (swarmscope play {self._name})."
+            return f"This may need the demo's parameters (swarmscope play {self._name})."
         return ""
 
     def _key(self, action_id: str) -> str:

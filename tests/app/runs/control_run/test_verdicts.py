@@ -14,7 +14,6 @@ from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.declarations.work import work_of
-from scenarios.guides import guide_of
 from swarmscope import Agent, Role, Scenario, command
 from tests.app.runs.control_run.support import history_of, verdicts_of
 
@@ -237,7 +236,7 @@ def follow_suggested_faults(name, seed):
     """Press N until no fault is left. Wait for each effect, and for 15 s on the screen after each repair."""
     driver = Driver(history_of(name, seed, "", 0), paused=True, clock=lambda: 0.0)
     sim = driver.sim
-    walkthrough = Walkthrough(driver, guide_of(type(sim.scenario)).faults)
+    walkthrough = Walkthrough(driver)
 
     def play(seconds):
         driver.history.seek_step(now=sim.now + round(seconds * sim.scenario.default_speed * SECOND))

@@ -17,6 +17,7 @@ CRASH = FaultToTry("Crash", "crash", "The agent stops.")
         (lambda: Guide(symbols=["♛"]), "must map each symbol to its meaning"),
         (lambda: Guide(summary=("One.", "Two.")), "Guide.summary must be a string, not tuple"),
         (lambda: FaultToTry("Crash", "crash", "", then="heal"), "must be another FaultToTry"),
+        (lambda: FaultToTry("Crash", "crash", "", timeout="5s"), "must be a finite number of seconds"),
     ],
 )
 def test_the_error_names_the_field(declare, message):

@@ -13,7 +13,6 @@ from app.ui.guides.walkthrough import Walkthrough
 from app.ui.settings.settings import read_settings
 from engine.base.duration import SECOND
 from engine.runtime.observers.active_faults import built_in_faults
-from scenarios.guides import guide_of
 from scenarios.launch import read_script
 from scenarios.registry import find
 from swarmscope import FaultToTry, Guide
@@ -35,7 +34,7 @@ async def test_an_effect_has_the_value_of_a_parameter_in_this_run():
 def test_a_member_is_dead_in_every_view_when_that_is_seen(seed):
     kind = find("membership")
     driver = start_session(Session("membership", kind.presets["demo"], seed, paused=True), Clock())
-    walkthrough = Walkthrough(driver, guide_of(kind).faults)
+    walkthrough = Walkthrough(driver)
     driver.go_to_time(20 * SECOND)
     walkthrough.advance()
     walkthrough.advance()
@@ -57,7 +56,7 @@ def test_the_offer_is_the_repair_of_the_faults_of_a_script(name, script, repair)
     kind = find(name)
     session = Session(name, kind.presets["demo"], 1, script=tuple(read_script(script, kind)), paused=True)
     driver = start_session(session, Clock())
-    walkthrough = Walkthrough(driver, guide_of(kind).faults)
+    walkthrough = Walkthrough(driver)
     first = walkthrough.faults[0].title
     assert walkthrough.offer == first
     driver.go_to_time(3 * SECOND)
@@ -157,7 +156,7 @@ async def test_a_refused_fault_is_skipped_and_a_missing_effect_is_reported(monke
         await press(pilot, "N")
         assert toasts(screen.app)[0].startswith("Skipped “Crash a stranger”") and offer(screen) == "N Freeze an agent"
         await press(pilot, "N", "N")
-        assert footer(screen).startswith("✗ Not seen: This fault is written for the demo (swarmscope play gossip).")
+        assert footer(screen).startswith("✗ Not seen: This may need the demo's parameters (swarmscope play gossip).")
         assert "Expected: a-02 crashes. Press w." in footer(screen) and offer(screen) == "N Thaw a-01"
 
 
@@ -204,7 +203,7 @@ async def test_a_run_that_has_finished_says_so_and_names_the_demo():
 def test_one_skip_reaches_the_effect_on_a_slow_machine_and_keeps_the_run_playing(paused):
     ticks = itertools.count()
     driver = start_session(Session("pbft", PBFT["params"], 1, paused=paused), lambda: next(ticks) / 10)
-    walkthrough = Walkthrough(driver, guide_of(find("pbft")).faults)
+    walkthrough = Walkthrough(driver)
     walkthrough.advance()
     walkthrough.advance()
     assert driver.is_seeking
