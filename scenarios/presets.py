@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from engine.base.errors import ParameterError, ScenarioError, abbreviate
+from engine.base.errors import ParameterError, ScenarioError, SwarmscopeError, abbreviate
 from engine.declarations.authoring.overrides import declared_by
 
 if TYPE_CHECKING:
@@ -34,7 +34,29 @@ def with_preset(kind: type[Scenario], preset: str | None, params: Mapping[str, A
     known = presets_of(kind)
     if not isinstance(preset, str) or preset not in known:
         raise ParameterError(f"{kind.name} has no preset {preset!r:.60}; available presets: {', '.join(known)}")
-    return {**known[preset], **params}
+    return with_changes(kind, known[preset], params)
+
+
+def with_changes(kind: type[Scenario], base: Mapping[str, Any], changes: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the parameter values `base`, overridden by `changes`. The result may be invalid.
+
+    If the scenario rejects a value of `base` and can derive it from the changes, that value is left out. For example,
+    three stated costs replace a preset's six contractors.
+    """
+    merged = {**base, **changes}
+    if not (base and changes):
+        return merged
+    from engine.declarations.params import named_values, read_params  # imported late, so that the menu opens sooner
+    from engine.runtime.topology.placement import count_agents
+
+    try:
+        params = read_params(kind.Params, merged)
+        values, derived = named_values(params), named_values(declared_by(params).with_derived_defaults(changes.keys()))
+    except SwarmscopeError:  # The run reports it.
+        return merged
+    kept = {name: value for name, value in merged.items() if name in changes or values.get(name) == derived.get(name)}
+    is_conflict = len(kept) < len(merged) and count_agents(kind, merged) is None
+    return kept if is_conflict else merged
 
 
 def find_experiment(kind: type[Scenario], name: str, *, must_be_tutorial: bool = False) -> Experiment:

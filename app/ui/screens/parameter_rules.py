@@ -12,6 +12,7 @@ from engine.base.errors import SwarmscopeError
 from engine.declarations.ignored_params import ignored_names
 from engine.declarations.params import NetworkParams, ParamSpec, read_params, read_value, specs
 from engine.runtime.topology.placement import overridden_params, size_parameters
+from scenarios.presets import with_changes
 
 if TYPE_CHECKING:
     from engine.declarations.scenario import Scenario
@@ -35,7 +36,7 @@ class FormParameters:
 
     def values(self, texts: Mapping[str, str]) -> dict[str, Any]:
         """Return the parameters, without the seed, after the user has typed `texts`. They may be invalid."""
-        return {**self._params, **{name: text for name, text in texts.items() if name != SEED.name}}
+        return with_changes(self.kind, self._params, {name: text for name, text in texts.items() if name != SEED.name})
 
     def without_effect(self, texts: Mapping[str, str]) -> set[str] | None:
         """Return the parameters that have no effect after the user has typed `texts`, or None if a value is invalid."""

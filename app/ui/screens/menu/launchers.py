@@ -13,7 +13,7 @@ from app.program import PROGRAM
 from app.runs.live.session import Session, experiment_session, play_command
 from engine.declarations.authoring.overrides import declared_by
 from scenarios.inputs.access import listed_scenarios
-from scenarios.presets import DEMO, with_preset
+from scenarios.presets import DEMO, with_changes, with_preset
 from scenarios.registry import SCENARIOS, find
 
 if TYPE_CHECKING:
@@ -79,7 +79,9 @@ class Launcher(ABC):
 
     def params(self, overrides: Overrides) -> dict[str, Any]:
         """Return the default parameter values with `overrides` applied."""
-        return {**self.default_params(), **overrides.params}
+        if not overrides.params:  # a saved run is listed without loading its scenario
+            return dict(self.default_params())
+        return with_changes(self.kind, self.default_params(), overrides.params)
 
     def seed(self, overrides: Overrides) -> int | None:
         """Return the seed of the run, or None for a random one."""
