@@ -44,6 +44,7 @@ class ActionEntry(NamedTuple):
     shows_key: bool = True  # False if the key of `action` does less, or acts on another agent
     ignores: tuple[str, ...] = ()  # the agents, amounts and words of the search that it does not use
     command: str = ""  # the command that it runs at once, if any
+    parameter: str = ""  # the parameter that it sets to the value of the search, if any
 
 
 def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:

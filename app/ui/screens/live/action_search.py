@@ -14,6 +14,9 @@ from engine.base.commands.selection import example_names_hint
 from engine.base.commands.values import quote
 from engine.base.errors import abbreviate
 
+_ASSIGNMENT = re.compile(r"\s*(\w+)\s*=")
+_WHAT_IF = re.compile(r"\s*what(?:\s+happens)?[\s-]*if\b\s*", re.IGNORECASE)
+
 
 class ActionSearch:
     """Finds the entries for what the user types.
@@ -51,11 +54,23 @@ class ActionSearch:
     def find(self, text: str) -> list[ActionEntry]:
         """Return the entries for the search `text`, the best first. Each `ignores` the words that it does not match.
 
-        If the entries that match cannot use an agent or a value of the search, the only entry says so.
+        If the entries that match cannot use an agent or a value of the search, the only entry says so. A question that
+        starts with "what if" finds what the rest of it asks for, and then the comparison with a variation.
         """
+        question = _WHAT_IF.match(text)
+        if question is None:
+            return self._find(text)
+        change = text[question.end() :].rstrip("? ")
+        found = self._find(change) if has_search_words(change) else []
+        vary = [entry for entry in self._entries_for(Query()) if entry.action == BY_ID["same"]]
+        return [*[entry for entry in found if entry.action != BY_ID["same"]], *vary]
+
+    def _find(self, text: str) -> list[ActionEntry]:
         query = self._reader.read(text)
         matches = self._matches(query, text)
         found = [entry._replace(ignores=unmatched_words(entry, query.text)) for entry in _usable(matches, query)]
+        if assignment := _ASSIGNMENT.match(text):  # so that "agents=5" does not crash five agents
+            found.sort(key=lambda entry: entry.parameter != assignment[1].lower())
         if typed := self._typed(query):
             same = [entry for entry in found if entry.command == typed.command]
             first = same[0]._replace(ignores=()) if same else typed

@@ -69,6 +69,7 @@ def parameter_entries(
             keywords=_keywords_of(spec, is_size=spec.name in parameters.size_names[:1]),
             has_effect=has_effect,
             ignores=query.unused(amounts=[value]),
+            parameter=spec.name if value else "",
         )
         for choice in spec.choices:
             if choice != spec.default:

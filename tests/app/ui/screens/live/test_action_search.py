@@ -178,3 +178,12 @@ def test_a_count_or_share_draws_only_live_agents(wish, count):
     kind, verb, who, _ = demo.effect_of(first)
     assert (kind, verb, first.ignores) == (FORM, wish.split()[0], ())
     assert [demo.sim.lifecycle.is_up(demo.sim.ids[name]) for name in who.split(",")] == [True] * count
+
+
+@pytest.mark.parametrize(
+    ("text", "first"),
+    [("What if?", "Vary"), ("what happens if I crash a-02?", "Crash a-02"), ("what if agents=5", "Set agents: 5")],
+)
+def test_a_what_if_question_finds_its_change_and_the_comparison(text, first):
+    found = demo_list("gossip")[1].find(text)
+    assert (found[0].title, found[0].ignores, found[-1].title) == (first, (), "Vary")
