@@ -30,6 +30,7 @@ class BranchesFramer(RunsFramer):
         self.names = branches.names
         self._branches = branches
         self._differing_columns: list[int] = []
+        self._differing_metrics: set[str] = set()
         self.show(shown)
 
     @property
@@ -57,6 +58,10 @@ class BranchesFramer(RunsFramer):
         """Return the main views of both branches, with the same axes."""
         left, right = super().main_views(chosen, whole=whole)
         return _with_axes_of(left, right), _with_axes_of(right, left)
+
+    def _compared_parts(self, view: StageView) -> tuple[MainViewPart, ...]:
+        """Return the first part, which the title names and both branches have, and the other comparable ones."""
+        return *view.parts[:1], *[part for part in view.parts[1:] if part.is_comparable]
 
     def agents(self) -> AgentsView:
         """Return the agents of both branches, with the ids of the selected one and the differences marked."""
@@ -95,7 +100,7 @@ class BranchesFramer(RunsFramer):
         return replace(self._other_framer.inspect(agent), run=self.labels[1 - self.shown])
 
     def metrics(self) -> tuple[MetricView, ...]:
-        """Return one row per metric, with the series of both branches on the same time axis."""
+        """Return one row per metric, with the series of both branches on the same time axis. Differences come first."""
         left, right = self.sims
         counterparts = {view.name: view for view in right.declared.metric_views(right)}
         now = max(left.now, right.now)
@@ -114,7 +119,16 @@ class BranchesFramer(RunsFramer):
                     rival_series=_resample_series(counterpart.series, points, right.now, now),
                 )
             shown.append(view)
-        return tuple(shown)
+        return self._with_differences_first(shown)
+
+    def _with_differences_first(self, rows: Sequence[MetricView]) -> tuple[MetricView, ...]:
+        """Return `rows` with those that differ first, and not secondary. While the runs play, no row moves back."""
+        if not self.is_playing:
+            self._differing_metrics.clear()
+        self._differing_metrics.update([row.name for row in rows if row.rival not in ("", row.value)])
+        differing = sorted([row for row in rows if row.name in self._differing_metrics], key=attrgetter("secondary"))
+        equal = [row for row in rows if row.name not in self._differing_metrics]
+        return *[replace(row, secondary=False) for row in differing], *equal
 
     def event_lines(self) -> tuple[NarrationLine, ...]:
         """Return the event lines of both branches, merged by time, with the divergence point.

@@ -7,7 +7,7 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
-from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.main_view import MainViewPart, StageView
 from engine.base.viewdata.panes import (
     AgentsView,
     Column,
@@ -166,8 +166,19 @@ class RunsFramer(Framer):
         return tuple(
             map(_view_with_label, views, self.headings)
             if whole
-            else map(_comparable_view, views, self.headings, chosen)
+            else map(self._comparable_view, views, self.headings, chosen)
         )
+
+    def _comparable_view(self, view: StageView, label: str, chosen: str) -> StageView:
+        """Return the compared parts of `view`, and the details of the item `chosen`."""
+        parts = self._compared_parts(view)
+        if chosen and view.parts[-1].is_text:
+            parts = (*parts, view.parts[-1])
+        return replace(view, title=f"{label}: {view.title}", parts=parts, wide=True)
+
+    def _compared_parts(self, view: StageView) -> tuple[MainViewPart, ...]:
+        """Return the parts of `view` that can be compared with another protocol's, or else its first part."""
+        return tuple([part for part in view.parts if part.is_comparable]) or view.parts[:1]
 
     def trace_back(self, key: str, index: int, find: Find) -> None:
         """Trace the selection in the selected run, and the agent of the same name in the others."""
@@ -286,11 +297,3 @@ def _view_with_label(view: StageView, label: str) -> StageView:
     """Return the whole `view` under `label`, in an order in which the runs line up."""
     parts = (view.parts[0], *view.parts[0].align_followers(view.parts[1:])) if view.parts else ()
     return StageView(f"{label}: {view.title}", parts, zoomed_parts=view.zoomed_parts)
-
-
-def _comparable_view(view: StageView, label: str, chosen: str) -> StageView:
-    """Return the comparable parts of `view`, or else its first part, and the details of the item `chosen`."""
-    parts = tuple([part for part in view.parts if part.is_comparable]) or view.parts[:1]
-    if chosen and view.parts[-1].is_text:
-        parts = (*parts, view.parts[-1])
-    return replace(view, title=f"{label}: {view.title}", parts=parts, wide=True)

@@ -317,10 +317,11 @@ def test_each_metric_is_one_row_with_both_values_and_both_series(selected: int) 
     views = BranchesFramer(pair.runs, selected).frame(["metrics"]).metrics
     assert views is not None
     left, right = (side.sim.scenario.metric_views(side.sim) for side in pair.runs.sides)
-    assert [view.name for view in views] == [view.name for view in left]
-    assert [(view.value, view.rival) for view in views] == [
-        (one.value, other.value) for one, other in zip(left, right, strict=True)
-    ]
+    assert sorted([(view.name, view.value, view.rival) for view in views]) == sorted(
+        [(one.name, one.value, other.value) for one, other in zip(left, right, strict=True)]
+    )
+    are_equal = [view.value == view.rival for view in views]
+    assert are_equal == sorted(are_equal)
     assert all(len(view.series) == len(view.rival_series) for view in views)
     assert any(view.value != view.rival for view in views)
 
@@ -330,7 +331,7 @@ def test_a_series_stops_at_the_end_of_its_branch() -> None:
     _, pair = compared()
     pair.go_to_end()
     framer = BranchesFramer(pair.runs)
-    course = next(view for view in framer.metrics() if view.series)
+    course = next(view for view in framer.metrics() if view.name == "coverage")
     known = [not math.isnan(value) for value in course.rival_series]
     assert known == sorted(known, reverse=True)
     assert sum(known) / len(known) == pytest.approx(SECOND_END / FIRST_END, abs=1.5 / len(known))
