@@ -17,6 +17,7 @@ import styles
 from app.base.reports.glyphs import PLAIN
 from app.base.reports.plaintext import print_error
 from app.base.storage import state
+from app.base.system.platforms import is_terminal
 from app.program import EXIT_INTERNAL_ERROR, INTERNAL_ERROR_MESSAGE
 from app.runs.live.session import Session, ViewingOptions
 from app.ui.base_app import BaseApp
@@ -27,6 +28,7 @@ from app.ui.settings.loader import SettingsLoader
 from app.ui.settings.settings import Settings
 from app.ui.settings.themes import DEFAULT_THEME, builtin_themes, extra_colours, textual_themes
 from engine.base.errors import SwarmscopeError
+from engine.base.printable import clean
 from engine.declarations.authoring.overrides import declared_by
 from scenarios.registry import find
 
@@ -36,6 +38,7 @@ if TYPE_CHECKING:
     from app.runs.live.autosave import Autosave
     from app.runs.live.driver import Clock, Driver
     from app.ui.screens.export_progress import Exports
+    from app.ui.screens.live.lifecycle import LifecycleController
     from app.ui.screens.live.screen import LiveScreen
 
 STYLES = Path(styles.__file__).parent
@@ -72,6 +75,7 @@ class SwarmscopeApp(BaseApp):
         self.command_history: list[str] = []
         self.site = ""
         self.left_run: LiveScreen | None = None
+        self.last_simulated_run: LifecycleController | None = None
         self.state_warnings: list[str] = []
         """Problems with state files. Each is shown once, and printed when the application exits."""
         self.exit_messages: list[str] = []
@@ -181,6 +185,8 @@ class SwarmscopeApp(BaseApp):
         if (left := self._take_left_run()) is not None:
             left.remove()
         self.add_recent_run(session, live.run.scenario.title, session.file)
+        if live.lifecycle.is_simulated:
+            self.last_simulated_run = live.lifecycle
         shown = self.screen.session if isinstance(self.screen, LiveScreen) else None
         if isinstance(self.screen, LiveScreen):
             if session.scenario == self.screen.session.scenario and session.tutorial == self.screen.session.tutorial:
@@ -349,7 +355,22 @@ def run_app(session: Session | None = None, viewing: ViewingOptions | None = Non
     if app.errors or app.return_code == TEXTUAL_CRASH_STATUS:
         print(f"{app.errors.format()}\nswarmscope: {INTERNAL_ERROR_MESSAGE}", file=sys.stderr)
         return EXIT_INTERNAL_ERROR
+    print_repeat_command(app)
     return app.return_code or 0
+
+
+def print_repeat_command(app: SwarmscopeApp) -> None:
+    """Print the command that repeats the last simulated run of `app`, if standard error is a terminal."""
+    if app.last_simulated_run is None or not is_terminal(sys.stderr):
+        return
+    try:
+        command = app.last_simulated_run.repeat_command()
+    except (SwarmscopeError, OSError) as error:
+        print_error(f"no command repeats the last run, because it cannot be saved: {error}")
+        return
+    with suppress(OSError):  # The terminal may have closed.
+        # Not `print_text`, which replaces the characters of a path in a terminal with plain glyphs.
+        print(f"To repeat the last run:\n    {clean(command)}", file=sys.stderr)
 
 
 def _check_run(session: Session) -> None:

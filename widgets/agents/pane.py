@@ -6,6 +6,7 @@ from typing import ClassVar
 
 from textual.message import Message
 
+from engine.base.duration import NEVER, format_duration
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentsView
 from widgets.agents.grid import AgentGrid
@@ -130,6 +131,9 @@ class AgentsPane(Pane):
         has_titles = self._body is self._table and self._table.header
         if not has_titles and (sides := side_legend(self._view.sides)):
             self.set_corner(f"{sides[0]} · {counts[0]}", *sides)
+        elif window := self._view.message_window:
+            period = "so far" if window == NEVER else f"in the last {format_duration(window)}"
+            self.set_corner(f"messages sent and received {period} · {counts[0]}", f"messages {period}", *counts)
         else:
             self.set_corner(*counts)
         self.filter_summary = f"/{self._filter}  {total - self.match_count} of {total} hidden" if self._filter else ""

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from textual import events
 from textual.message import Message
 
+from engine.base.plural import plural
 from engine.base.tone import Health
 from engine.base.viewdata.panes import StatusView
 from widgets.kit.drawing import Drawing
@@ -18,8 +19,21 @@ from widgets.kit.text import Line, clean, clip, format_count, format_seconds, li
 NAME = "Swarmscope"
 FAILED = HEALTH[Health.FAILED]
 MAX_NAME_WIDTH = 20  # cells for the name of a failed agent or a violated invariant
+MAX_VALUE_WIDTH = 24  # cells for the value of a parameter
+SIZE, TOPOLOGY = "agents", "topology"  # the parameters that the description of a run repeats
 MAX_SPEED = "max speed"  # the start of the only pace at which the header counts the events
-OPTIONAL_FIELDS = ("topology", "program", "gaps", "agents", "events", "names", "words", "seed")
+OPTIONAL_FIELDS = (
+    "topology",
+    "program",
+    "gaps",
+    "agents",
+    "events",
+    "names",
+    "words",
+    "seed",
+    "time label",
+    "parameters",
+)
 """The fields that a narrow header leaves out, in that order."""
 
 
@@ -28,7 +42,7 @@ class HeaderState(NamedTuple):
 
     `replay_mark` is one word for how a replay departs from its recording, such as "differs".
     `end_label` says that real programs have ended. Without a `pace`, it replaces the mark of a paused run.
-    `preset` names the preset that is needed, with the seed, to repeat the run.
+    `preset` names the preset on which the parameters are based, and `changes` has the values that differ from it.
     """
 
     view: StatusView
@@ -38,6 +52,7 @@ class HeaderState(NamedTuple):
     replay_mark: str = ""
     end_label: str = ""
     preset: str = ""
+    changes: Mapping[str, str] = {}
 
 
 class HeaderBar(Drawing):
@@ -65,9 +80,10 @@ class HeaderBar(Drawing):
         replay_mark: str = "",
         end_label: str = "",
         preset: str = "",
+        changes: Mapping[str, str] | None = None,
     ) -> None:
         """Draw this status."""
-        state = HeaderState(view, pace, paused, failed, replay_mark, end_label, preset)
+        state = HeaderState(view, pace, paused, failed, replay_mark, end_label, preset, changes or {})
         if state != self._state:
             self._state = state
             self._line = None
@@ -100,16 +116,28 @@ class HeaderBar(Drawing):
 
 def compose_header(state: HeaderState, width: int) -> Line:
     """Return the header with as many fields as fit in `width` cells."""
-    for dropped in range(len(OPTIONAL_FIELDS) + 1):
-        included = OPTIONAL_FIELDS[dropped:]
-        run, progress = _run_fields(state, included), _progress_fields(state, included)
+    for included, max_changes in _layouts(len(state.changes)):
+        run, progress = _run_fields(state, included, max_changes), _progress_fields(state, included)
         if line_cells(run) + line_cells(progress) < width:
             return [*run, *progress]
     name = clip(f" {clean(state.view.scenario)}", max(0, width - line_cells(progress)))
     return [(name, "title"), *progress]
 
 
-def _run_fields(state: HeaderState, included: Sequence[str]) -> Line:
+def _layouts(changes: int) -> Iterator[tuple[Sequence[str], int]]:
+    """Yield the optional fields to include and the number of `changes` to name, the preferred layout first.
+
+    The first change outranks the seed. The others do not, and are counted if they do not fit.
+    """
+    shrinking = [OPTIONAL_FIELDS[dropped:] for dropped in range(len(OPTIONAL_FIELDS) + 1)]
+    narrow = OPTIONAL_FIELDS.index("names")
+    yield from [(included, changes) for included in shrinking[:narrow]]
+    yield from [(shrinking[narrow], named) for named in range(changes, 1, -1)]
+    yield from [(included, 1) for included in shrinking[narrow:] if "parameters" in included]
+    yield from [(included, 0) for included in shrinking]
+
+
+def _run_fields(state: HeaderState, included: Sequence[str], max_changes: int) -> Line:
     """Return the fields that identify the run."""
     view = state.view
     line: Line = [(f" {NAME} ", "dim")] if "program" in included else []
@@ -118,9 +146,24 @@ def _run_fields(state: HeaderState, included: Sequence[str]) -> Line:
     if "topology" not in included:
         about = about[:1] if "agents" in included else []
     line += [(f" · {part}", "dim") for part in about]
+    if "parameters" in included:
+        if state.preset:
+            line.append((f" · {clean(state.preset)}", "dim"))
+        for change in _describe_changes(state.changes, about, max_changes):
+            line += [(" · ", "dim"), (change, "plain")]
     if "seed" in included:
-        line += [(f" · {part}", "dim") for part in (state.preset, f"seed {view.seed}") if part]
+        line.append((f" · seed {view.seed}", "dim"))
     return line
+
+
+def _describe_changes(changes: Mapping[str, str], about: Sequence[str], limit: int) -> list[str]:
+    """Return up to `limit` changes as `name=value`, and the number of the others. Omit those that `about` states."""
+    repeated = {SIZE: f"{changes.get(SIZE)} agents", TOPOLOGY: changes.get(TOPOLOGY)}
+    names = sorted([name for name in changes if repeated.get(name) not in about], key=lambda name: name in repeated)
+    texts = [f"{name}={clip(clean(changes[name]), MAX_VALUE_WIDTH)}" for name in names[:limit]]
+    if hidden := len(names) - len(texts):
+        texts.append(f"+{hidden} more" if texts else plural(hidden, "change"))
+    return texts
 
 
 def _progress_fields(state: HeaderState, included: Sequence[str]) -> Line:
@@ -130,7 +173,7 @@ def _progress_fields(state: HeaderState, included: Sequence[str]) -> Line:
     if state.replay_mark:
         subject = "recording " if "names" in included else ""
         fields.append([(f"{DIFFERS} {subject}{state.replay_mark.upper()}", "warn!")])
-    fields.append([("time ", "dim"), (f"{format_seconds(view.now)}s", "plain")])
+    fields.append([("time " if "time label" in included else "", "dim"), (f"{format_seconds(view.now)}s", "plain")])
     if "events" in included and state.pace.startswith(MAX_SPEED):
         fields.append([(format_count(view.events), "plain"), (" events", "dim")])
     if state.end_label:

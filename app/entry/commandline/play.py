@@ -75,8 +75,6 @@ def create_session(
     defaults_to_demo: bool = True,
 ) -> Session:
     """Return the session that the options describe. Raises UsageError or SwarmscopeError."""
-    from msgspec.structs import replace
-
     from app.runs.exercises.lookup import names_exercise
     from app.runs.live.session import Session, experiment_session
     from engine.runtime.topology.placement import scenario_params
@@ -96,10 +94,9 @@ def create_session(
     )
     if script is not None and seed is None:
         seed = 0  # as in `run`, so that a script gives everyone the same run
-    is_definition = is_definition_file(scenario)
     if would_be_demo and seed is None:
         preset = DEMO
-        if is_definition:  # its generated errors go where a Retry or a Catch handles them
+        if is_definition_file(scenario):  # its generated errors go where a Retry or a Catch handles them
             settings = (_DEFINITION_DEMO_SETTING,)
     scenario, settings = expand_definition(scenario, settings)
     scenario_class = find(scenario)
@@ -123,21 +120,25 @@ def create_session(
             speed = speed or find_experiment(scenario_class, experiment).speed or None
         session = Session(scenario, values, seed, tuple(commands or ()), speed, paused, experiment or "")
     scenario_params(scenario_class, session.params)
-    if would_be_demo and preset is None and (is_definition or _has_own_demo(scenario_class)):
-        options = f"--preset {DEMO}" + (f" -p {_DEFINITION_DEMO_SETTING}" if is_definition else "")
-        session = replace(session, notice=f"This run has the default parameters. For the demo, add {options}.")
     return session
 
 
-def _has_own_demo(kind: type[Scenario]) -> bool:
-    """Return whether the demo of `kind` differs from its default parameters."""
+def _demo_hint(session: Session, kind: type[Scenario], *, is_definition: bool) -> str:
+    """Return the advice to add `--preset demo` to the options of `session`, or "" if that would change nothing."""
+    from app.runs.live.changed_params import find_changed_params
     from engine.declarations.params import read_params
-    from scenarios.presets import DEMO, presets_of
+    from scenarios.presets import DEMO, with_preset
 
+    params = read_params(kind.Params, session.params)
     try:
-        return bool(read_params(kind.Params, presets_of(kind)[DEMO]) != read_params(kind.Params, {}))
+        with_demo = read_params(kind.Params, with_preset(kind, DEMO, session.params))
     except SwarmscopeError:  # An invalid demo must not prevent a run that does not use it.
-        return False
+        return ""
+    if with_demo == params or find_changed_params(kind, params).preset:  # The header would contradict the hint.
+        return ""
+    needs_setting = is_definition and _DEFINITION_DEMO_SETTING.partition("=")[0] not in session.params
+    setting = f" -p {_DEFINITION_DEMO_SETTING}" if needs_setting else ""
+    return f"This run is not the demo. For the demo, add --preset {DEMO}{setting}."
 
 
 @click.command()
@@ -185,6 +186,8 @@ def play(
         ).play()
         return 0
     require_terminal("play")
+    if run_options["preset"] is None and not session.experiment:
+        session = replace(session, hint=_demo_hint(session, scenario_class, is_definition=is_definition_file(scenario)))
     if until is not None:
         pause = read_script(f"stop when time >= {format_duration(until)}", scenario_class)
         session = replace(session, script=(*pause, *session.script))

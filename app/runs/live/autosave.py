@@ -56,6 +56,11 @@ class Autosave:
         is_reloaded = replay is not None and replay.reloaded_at is not None
         return is_reloaded or _count_changes(self._driver.history) != self._initial_changes
 
+    @property
+    def recorded_file(self) -> str:
+        """The file in which the run was recorded, in any folder, or "" if that file does not have the whole run."""
+        return self._recording.file if self._recording.is_complete else ""
+
     def start_if_changed(self) -> None:
         """Call `start` once the user has given a command or made a branch, so that a killed process loses neither."""
         if not self._has_tried_to_start and self.is_changed:
@@ -101,11 +106,17 @@ class Autosave:
             if driver.clock() - self._opened_at < MIN_WATCH_TIME_S:
                 forget_run(session)
                 return
+        self.save_now()
+
+    def save_now(self) -> str:
+        """Finish the run's recording, or write one, and return its file. Raises FileError or RecordingError."""
+        driver, recording = self._driver, self._recording
         if not recording.is_active:  # it was never started, or a write error has stopped it
             self._start_recording()
         recording.end()
         summary = _summarize_run(driver.history, self._label)
-        remember_run(session, self.title, recording.file, _describe_result(driver), summary)
+        remember_run(self._session, self.title, recording.file, _describe_result(driver), summary)
+        return recording.file
 
     def reopen(self) -> str:
         """Continue to save a run that was closed, in the same file if it has one.

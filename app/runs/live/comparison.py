@@ -143,6 +143,8 @@ class TwoBranches(Runs):
     """
 
     refusal = REFUSED
+    warnings: tuple[str, ...] = ()
+    """The warnings about the parameter in which the sides differ, for example that it has no effect."""
 
     def __init__(self, left: History, right: History, clock: Callable[[], float]) -> None:
         self.sides = left, right

@@ -31,6 +31,7 @@ class LiveRecording:
         )
         self._recorder: Recorder | None = None
         self._closed_digest: bytes | None = None  # of `file` when its recording stopped
+        self._is_finished = False
         self._has_had_internal_error = False
         self.file = ""
         """The file of the latest recording, or "" if none was started."""
@@ -39,6 +40,14 @@ class LiveRecording:
     @property
     def is_active(self) -> bool:
         return self._recorder is not None
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the recording has ended without a write error, and its file has not changed since."""
+        return not self.is_active and self._is_finished and self._is_file_unchanged()
+
+    def _is_file_unchanged(self) -> bool:
+        return self._closed_digest is not None and self._closed_digest == _content_digest(self.file)
 
     def unused_file_name(self, folder: str = "") -> str:
         """Return a name in `folder` for a new recording of this run."""
@@ -63,7 +72,7 @@ class LiveRecording:
         """
         if not self.file or self.is_active:
             return True
-        if self._closed_digest is None or self._closed_digest != _content_digest(self.file):
+        if not self._is_file_unchanged():
             return False
         self._try_write(self._replace_file)
         return True
@@ -109,7 +118,7 @@ class LiveRecording:
         recorder = self._recorder
         self._recorder = None
         if recorder is not None:
-            self._try_write(recorder.finish)
+            self._is_finished = self._try_write(recorder.finish)
             self._remember_closed_file(recorder)
 
     def _remember_closed_file(self, recorder: Recorder) -> None:
@@ -120,6 +129,7 @@ class LiveRecording:
         try:
             write()
         except FileError as error:
+            self._is_finished = False
             self._on_error(str(error))
             return False
         return True

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from app.runs.live.session import Replay, Session
 from app.runs.recordings.check import CheckedRecording, Progress, ignore_progress, prepare
+from app.runs.recordings.format import split_branch_suffix
 from app.runs.recordings.loader import is_branch_implied, open_own
 from app.runs.recordings.recording import Recording
 from app.runs.recordings.replay import go_to, start_all_replays
@@ -22,7 +23,8 @@ def open_replay_session(file: str, scenario: str | None = None) -> Session:
 
 def replay_session(recording: Recording, branch: int, name: str = "") -> Session:
     """Return a session that plays `branch` of `recording`. `name` is the one under which the user opened it."""
-    replay = Replay(recording, branch, is_branch_implied=bool(name) and is_branch_implied(name, recording))
+    is_implied = bool(name) and is_branch_implied(name, recording)
+    replay = Replay(recording, branch, is_branch_implied=is_implied, file=split_branch_suffix(name)[0])
     return Session(recording.scenario, recording.params, recording.seed, replay=replay)
 
 

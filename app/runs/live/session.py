@@ -39,6 +39,8 @@ class Replay(Struct, frozen=True):
     """Whether those commands were given in a run that was not a replay. A reset then discards them."""
     is_branch_implied: bool = False
     """Whether the recording has several branches and the user named none. The screen then says which one it shows."""
+    file: str = ""
+    """The file from which the recording was read, without a branch number. A link has none."""
 
 
 class ViewingOptions(Struct, frozen=True):
@@ -113,6 +115,8 @@ class Session(Struct, frozen=True):
     """The program that the user has named, if the agents are real programs in virtual time."""
     notice: str = ""
     """A notification to show when the run opens."""
+    hint: str = ""
+    """A sentence that the status line shows until the first key, unless it has a fault to report."""
 
     @property
     def differences(self) -> ReplayReport | None:

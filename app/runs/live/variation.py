@@ -15,7 +15,9 @@ from app.runs.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import brief_duration
 from engine.base.errors import abbreviate
+from engine.declarations.scenario import Scenario
 from scenarios.launch import launch, read_script
+from scenarios.presets import with_changes
 
 ORIGINAL, VARIATION = "original", "variation"
 MAX_LABEL_LENGTH = 24  # characters of the label that names the change
@@ -64,15 +66,16 @@ class Variation(NamedTuple):
     label: str
 
 
-def vary_parameter(session: Session, commands: Sequence[TimedCommand], name: str, value: str) -> Variation:
-    """Return the variation with the parameter `name`, or the seed, set to `value`."""
+def vary_parameter(
+    kind: type[Scenario], session: Session, commands: Sequence[TimedCommand], name: str, value: str
+) -> Variation:
+    """Return the variation with the seed, or the parameter `name` of the scenario `kind`, set to `value`."""
     before = _standalone_session(session, [command.timed for command in commands])
     after = _standalone_session(session, [command.scheduled_by_time for command in commands])
     if name == "seed":
         return Variation(before, replace(after, seed=int(value)), f"seed {value}")
-    return Variation(
-        before, replace(after, params={**after.params, name: value}), abbreviate(f"{name}={value}", MAX_LABEL_LENGTH)
-    )
+    params = with_changes(kind, after.params, {name: value})
+    return Variation(before, replace(after, params=params), abbreviate(f"{name}={value}", MAX_LABEL_LENGTH))
 
 
 def vary_command(
@@ -108,6 +111,8 @@ class TwoVariations(TwoBranches):
         self._known = known  # the number of events that the original run had reached
         super().__init__(left, right, clock)
         self.labels, self.names = (ORIGINAL, f"{VARIATION} ({label})"), (ORIGINAL, VARIATION)
+        known_warnings = left.sim.parameter_warnings
+        self.warnings = tuple([text for text in right.sim.parameter_warnings if text not in known_warnings])
 
     @property
     def search_limit(self) -> int:

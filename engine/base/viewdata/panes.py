@@ -83,6 +83,7 @@ class AgentsView(Struct, frozen=True):
     sides: Mapping[int, str] = {}  # by agent id: the label of its side of a partition
     marks: Mapping[int, str] = {}  # by agent id: glyphs for degraded links and clock skew
     colours_agents: bool = False  # whether the main view uses the agents' colours
+    message_window: int = 0  # the µs that the counts of messages cover; NEVER for the whole run, and 0 without counts
 
 
 class Item(Struct, frozen=True):

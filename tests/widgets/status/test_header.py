@@ -56,3 +56,20 @@ def test_the_mark_of_a_replay_fits_beside_a_violation(width):
     state = HeaderState(make.status(broken=1), "4×", True, ("a-01",), "differs")
     text = "".join(text for text, _ in compose_header(state, width))
     assert "DIFFERS" in text and "VIOLATED" in text and len(text) <= width
+
+
+@pytest.mark.parametrize(
+    ("width", "changes", "text"),
+    [
+        (140, {"k": "1", "mode": "push"}, "40 agents · small world · demo · k=1 · mode=push · seed 7 "),
+        (140, {"agents": "40"}, "40 agents · small world · demo · seed 7 "),
+        (80, {"agents": "40"}, "gossip · demo · agents=40 · seed 7 "),
+        (80, {"authentication": "none"}, "gossip · demo · authentication=none "),
+        (80, {"agents": "40", "mode": "push", "k": "1"}, "gossip · demo · mode=push · +2 more "),
+        (80, {"definition": "x" * 500}, "gossip · demo · 1 change · seed 7 "),
+    ],
+)
+def test_the_header_names_or_counts_every_change(width, changes, text):
+    state = HeaderState(make.status(), "4×", True, (), preset="demo", changes=changes)
+    line = "".join(text for text, _ in compose_header(state, width))
+    assert text in line and cells(line) < width

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from msgspec.structs import replace
 from textual.actions import SkipAction
 
@@ -36,7 +38,7 @@ class CompareScreen(MultiRunScreen):
 
     def __init__(self, driver: Driver, branches: TwoBranches, session: Session, selected: int = 0) -> None:
         self.branches = branches
-        session = replace(session, tutorial="")  # a tutorial stays with its own run
+        session = replace(session, tutorial="", hint="")  # both stay with their own run
         framer = ControlFramer(branches) if isinstance(branches, RunAndControl) else BranchesFramer(branches, selected)
         super().__init__(driver, session, framer)
 
@@ -61,6 +63,11 @@ class CompareScreen(MultiRunScreen):
         for pane, legends in ((agents, [both]), (metrics, [f"{SERIES} {left} · {RIVAL} {right}", both])):
             headings = [f"{pane.PANE_TITLE}: {legend}" for legend in legends]
             pane.heading = first_fitting(headings, pane.heading_width, pane.PANE_TITLE)
+
+    @property
+    def input_warnings(self) -> Sequence[str]:
+        """The warnings about the change alone. The live screen has shown the others."""
+        return self.branches.warnings
 
     @property
     def unavailable_actions(self) -> frozenset[str]:

@@ -17,7 +17,7 @@ from app.ui.screens.live.playback import NO_EARLIER_KEY_EVENT, PlaybackControlle
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.why import WhyScreen
-from engine.base.duration import format_duration
+from engine.base.duration import brief_duration, format_duration
 from engine.base.viewdata.panes import Headline
 from engine.runtime.trace.trace import TraceEvent
 from engine.views.causal_chains import causal_chain
@@ -65,11 +65,19 @@ class ComparePlaybackController(PlaybackController):
         return self._run.history
 
     def status_line(self, headline: Headline) -> Headline:
-        """Return the divergence point, at several lengths. A stall or an error in the run's `headline` comes first."""
+        """Return the divergence point, at several lengths. A stall or an error in the run's `headline` comes first.
+
+        While the runs are equal, return the warning about the change, if there is one.
+        """
         if headline.rank >= STALLED:
             return headline
+        shared, warnings = self._branches.shared_prefix, self._branches.warnings
+        if shared.is_open and warnings:
+            return Headline(
+                (f"No divergence up to {brief_duration(shared.compared)} · {warnings[0]}", warnings[0]), "warn", rank=0
+            )
         widths = range(self._host.app.size.width - 3, MIN_DIVERGENCE_CELLS, -4)
-        texts = [self._branches.shared_prefix.describe_in_one_line(self._branches.names, width) for width in widths]
+        texts = [shared.describe_in_one_line(self._branches.names, width) for width in widths]
         return Headline(tuple(dict.fromkeys(texts)) or ("",), "accent", rank=0)
 
     def toggle_pause(self) -> None:

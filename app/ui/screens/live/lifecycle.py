@@ -12,6 +12,7 @@ from app.base.system.platforms import IS_BROWSER
 from app.runs.live.autosave import Autosave
 from app.runs.live.edited_file import EditedFile, load_if_edited
 from app.runs.live.recording import LiveRecording
+from app.runs.live.repeat import repeat_command
 from app.runs.live.session import Session
 from app.ui.screens.downloads import send_download
 from app.ui.screens.interfaces import app_services
@@ -60,6 +61,10 @@ class LifecycleController:
 
     def _replay_command(self, file: str) -> str:
         return f"swarmscope replay {shell_quote(file)}"
+
+    def repeat_command(self) -> str:
+        """Return the shell command that repeats the closed run. Raises SwarmscopeError if it cannot be saved."""
+        return repeat_command(self._run.driver.runs, self._run.session, self.autosave)
 
     def save_after_error(self) -> str:
         """Make sure that the run is recorded after an internal error. Return the file, unless the user chose it."""
@@ -137,7 +142,9 @@ class LifecycleController:
 
     def _session_at_speed(self) -> Session:
         speed = self._run.driver.speed
-        return replace(self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True, notice="")
+        return replace(
+            self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True, notice="", hint=""
+        )
 
     def reload(self) -> None:
         """Repeat the run up to this moment with the edited scenario file, and report the verdicts that changed."""

@@ -27,9 +27,12 @@ from app.ui.screens.live.redraw_schedule import STATUS, due_parts
 from app.ui.screens.live.replay_notice import replay_notice
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
+from engine.base.duration import NEVER
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import Frame, Headline, MetricView, StatusView
 from engine.views.events import with_older_key_events
+from engine.views.headline import BROKEN, FAILED, STALLED
+from engine.views.messages.counts import with_message_counts
 from widgets.kit.drawing import Drawing
 from widgets.messages.traffic.trails import Pace
 
@@ -76,6 +79,7 @@ class FrameRenderer:
         self._has_shown_main_view = False
         self._visible_parts: set[str] = set()
         self._status: StatusView | None = None
+        self._hint = run.session.hint
         self.headline = Headline(("",), rank=0)
         """The content of the status line."""
         messages = panes.messages
@@ -126,6 +130,12 @@ class FrameRenderer:
             self._host.draw_selection()
         if self._host.tutorial:
             self._host.tutorial.draw()
+
+    def dismiss_hint(self) -> None:
+        """Give the status line back to the run, if it still has the session's hint."""
+        if self._hint:
+            self._hint = ""
+            self._host.draw(everything=True)
 
     def _choose_parts(self, *, everything: bool, is_behind_dialog: bool) -> set[str]:
         """Return the visible parts to redraw. When a part appears, all are redrawn, so that they show one moment."""
@@ -178,6 +188,8 @@ class FrameRenderer:
         if frame.events is not None and not run.is_side_by_side:
             lines = with_older_key_events(frame.events, run.sim.trace, run.driver.history.branch.key_events)
             frame = replace(frame, events=lines)
+        if frame.agents is not None and self._layout.is_zoomed and not (run.is_side_by_side or run.has_real_programs):
+            frame = replace(frame, agents=with_message_counts(run.sim, frame.agents))
         return self._control.add_to(frame), errors
 
     def _show_status(self, status: StatusView, error: BaseException | None) -> None:
@@ -192,8 +204,10 @@ class FrameRenderer:
                 is_paused = driver.is_waiting or (driver.paused and not driver.is_seeking)
                 report = self._run.session.differences
                 mark = "" if report is None else report.mark
-                failed, preset = self._failed_agents(), self._run.preset
-                panes.header.show(status, driver.speed_label, is_paused, failed, mark, driver.end_label, preset)
+                failed, preset, changes = self._failed_agents(), self._run.preset, self._run.changes
+                panes.header.show(
+                    status, driver.speed_label, is_paused, failed, mark, driver.end_label, preset, changes
+                )
         panes.status_line.show_faults(status.faults)
         panes.status_line.show_replay(replay_notice(self._host, self._run))
 
@@ -209,10 +223,17 @@ class FrameRenderer:
     def _show_status_line(self, headline: Headline) -> None:
         self.headline = headline = self._playback.status_line(headline)
         suggested = BY_ID.get(headline.answer)
-        if suggested is not None and suggested in self._actions:
+        if self._hint and not self._reports_fault(headline):
+            self._panes.status_line.show(Headline((self._hint,), "accent", rank=0))
+        elif suggested is not None and suggested in self._actions:
             self._panes.status_line.show(headline, displayed_key(self._host.app, suggested), suggested.label)
         else:
             self._panes.status_line.show(headline)
+
+    def _reports_fault(self, headline: Headline) -> bool:
+        """Return whether the status line is needed for a fault, the recovery from one, a stall or an error."""
+        spans = [span for sim in self._run.sims for span in sim.fault_log.spans.between(0, NEVER)]
+        return headline.rank in (STALLED, FAILED, BROKEN) or any(not span.is_setup for span in spans)
 
     def _show_main_views(self, view: StageView) -> None:
         sim = self._run.sim

@@ -193,6 +193,11 @@ class LiveScreen(SizedScreen):
         return self.run.sim
 
     @property
+    def input_warnings(self) -> Sequence[str]:
+        """The warnings to show when the screen opens."""
+        return self.driver.sim.parameter_warnings
+
+    @property
     def unavailable_actions(self) -> frozenset[str]:
         """The ids of the actions that would have no effect now."""
         return unavailable_actions(
@@ -223,8 +228,8 @@ class LiveScreen(SizedScreen):
         self.pane_layout.arrange()
         self.draw(everything=True)  # before focusing, because the main view can change the layout
         self.focus_default()
-        if warnings := self.driver.sim.parameter_warnings:
-            self.notify("\n".join(warnings), title="Input warnings", severity="warning", markup=False)
+        if warnings := self.input_warnings:
+            self.notify("\n".join(warnings), title="Input warnings", severity="warning", timeout=15, markup=False)
         self.driver.on_fault = self.alerts.report_fatal_error
         self.start_driver()
 
@@ -242,6 +247,8 @@ class LiveScreen(SizedScreen):
     def on_screen_suspend(self) -> None:
         """Remove the notifications, which refer to this screen, when another one covers it."""
         self.app.clear_notifications()
+        if self.driver.is_waiting:  # the driver draws nothing when one dialog replaces another
+            self.draw()
 
     def on_unmount(self) -> None:
         self.lifecycle.close()
@@ -312,6 +319,7 @@ class LiveScreen(SizedScreen):
         self.driver.yield_to_input()
 
     def intercept_key(self) -> bool:
+        self.renderer.dismiss_hint()
         return self.playback.cancel_search()
 
     def after_action(self, action: str) -> None:

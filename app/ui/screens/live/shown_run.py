@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 from functools import cached_property
+from pathlib import PurePath
 
+from app.runs.live.changed_params import ChangedParams, find_changed_params
 from app.runs.live.driver import Driver
 from app.runs.live.session import Session
 from app.runs.rewinding.history import History
+from app.ui.screens.fields import format_value
 from engine.base.errors import SwarmscopeError
-from engine.declarations.params import read_params
+from engine.declarations.params import all_file_parameters, named_values, read_params
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.presets import DEMO, presets_of
+from scenarios.registry import REAL_TIME_SCENARIOS
 
 
 class ShownRun:
@@ -48,6 +52,18 @@ class ShownRun:
         """The scenario. A side-by-side scenario has the commands and Byzantine faults of all its sides."""
         return self.driver.runs.scenario
 
+    @property
+    def has_real_programs(self) -> bool:
+        """Whether the agents are real programs, or a recording of them."""
+        return self.scenario.name in REAL_TIME_SCENARIOS
+
+    @cached_property
+    def _changed_params(self) -> ChangedParams:
+        scenario = self.scenario
+        if self.has_real_programs:  # Their parameters name private servers.
+            return ChangedParams("", {})
+        return find_changed_params(type(scenario), getattr(scenario, "_requested_params", scenario.params))
+
     @cached_property
     def is_demo(self) -> bool:
         """Whether the parameters have the values of the demo, however they are written."""
@@ -57,10 +73,38 @@ class ShownRun:
         except SwarmscopeError:  # `check` reports an invalid preset
             return False
 
-    @cached_property
+    @property
     def preset(self) -> str:
-        """`demo` if repeating the run needs `--preset demo`, or else an empty string."""
-        return DEMO if presets_of(type(self.scenario))[DEMO] and self.is_demo else ""
+        """The preset on which the parameters are based, or "". A tutorial that changes its preset names none."""
+        preset, changes = self._changed_params
+        return "" if self.session.tutorial and changes else preset
+
+    @property
+    def changes(self) -> dict[str, str]:
+        """The parameters that differ from the preset or the defaults, as text. A switched one reads `old→new`.
+
+        A tutorial introduces its parameters itself.
+        """
+        if self.session.tutorial:
+            return {}
+        sim = self.driver.sim
+        if self.is_side_by_side or sim.current_params is sim.params:
+            return self._initial_changes
+        before = named_values(sim.params)
+        switched = {
+            name: f"{format_value(before[name])}→{format_value(value)}"
+            for name, value in named_values(sim.current_params).items()
+            if value != before[name]
+        }
+        return self._initial_changes | switched
+
+    @cached_property
+    def _initial_changes(self) -> dict[str, str]:
+        files = all_file_parameters(self.scenario.params)
+        return {
+            name: PurePath(value).name if name in files else format_value(value)
+            for name, value in self._changed_params.changes.items()
+        }
 
     def agent_name(self, agent: int) -> str:
         return self.sim.names[agent]

@@ -27,7 +27,8 @@ def compare_with_parameter(live: LiveScreen, name: str, value: str) -> None:
     if _can_vary(live):
         restore = live.playback.pause_for_mode()
         try:
-            _compare(live, restore, vary_parameter(live.session, timed_commands(live.driver.history), name, value))
+            kind, commands = type(live.run.scenario), timed_commands(live.driver.history)
+            _compare(live, restore, vary_parameter(kind, live.session, commands, name, value))
         except SwarmscopeError as error:
             restore()
             live.refuse(str(error))

@@ -348,3 +348,11 @@ def test_the_arms_of_a_line_are_read_from_its_name() -> None:
     assert box_arm_thicknesses("DOWN HEAVY AND HORIZONTAL LIGHT") == {"DOWN": 3, "LEFT": 1, "RIGHT": 1}
     assert box_arm_thicknesses("LIGHT LEFT AND HEAVY RIGHT") == {"LEFT": 1, "RIGHT": 3}
     assert box_arm_thicknesses("VERTICAL SINGLE AND RIGHT DOUBLE") == {"UP": 1, "DOWN": 1, "RIGHT": 3}
+
+
+@pytest.mark.integration
+def test_the_header_of_a_picture_names_the_preset_and_the_change(run_cli, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    run_cli("run gossip --preset demo -p mode=push --until 1 --record run.swarm")
+    run_cli("export run.swarm --to svg --out run.svg")
+    assert "· demo · mode=push · seed 0" in " ".join(words_of(tmp_path / "run.svg").split())

@@ -15,7 +15,8 @@ from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import ParameterError
 from scenarios.launch import launch
-from tests.support.app import Clock, live, open_live_screen, press, screen_text
+from scenarios.registry import find
+from tests.support.app import Clock, choose_action, live, open_live_screen, press, screen_text, settle, toasts
 
 pytestmark = pytest.mark.integration
 
@@ -48,7 +49,7 @@ def test_the_first_side_reproduces_the_original_run_exactly() -> None:
     driver = played()
     done = timed_commands(driver.history)
     assert [str(one).split(" ", 2)[2] for one in done] == ["crash a-03", "crash a-05", "restart a-03", "crash a-02"]
-    first, second = digests(driver, vary_parameter(SESSION, done, "loss", "0.5"))
+    first, second = digests(driver, vary_parameter(find("gossip"), SESSION, done, "loss", "0.5"))
     assert first == driver.sim.digest != second
 
 
@@ -81,7 +82,7 @@ def test_a_command_can_be_moved_or_added() -> None:
 def test_an_invalid_variation_is_refused() -> None:
     driver = played()
     with pytest.raises(ParameterError, match="loss must be 0 to 1"):
-        start_variation(driver, vary_parameter(SESSION, timed_commands(driver.history), "loss", "7"))
+        start_variation(driver, vary_parameter(find("gossip"), SESSION, timed_commands(driver.history), "loss", "7"))
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
@@ -151,7 +152,39 @@ def test_a_cancel_does_not_remove_the_later_commands_of_a_variation() -> None:
     for text in ("at 9s crash a-02", "cancel", "crash a-05"):
         driver.apply(command(text))
         driver.step()
-    _, both = start_variation(driver, vary_parameter(SESSION, timed_commands(driver.history), "seed", "8"))
+    _, both = start_variation(
+        driver, vary_parameter(find("gossip"), SESSION, timed_commands(driver.history), "seed", "8")
+    )
     for history in both.histories:
         history.go_to_time(10 * SECOND)
         assert [line.split()[-1] for line in history.sim.commands] == ["a-05"]
+
+
+async def compared(scenario, name, value):
+    """Return the text of the comparison of a demo at 5s with its variation, and the notifications."""
+    async with open_live_screen(find(scenario).presets["demo"], scenario=scenario) as (screen, pilot):
+        screen.driver.history.advance(5 * SECOND, NEVER)
+        pilot.app.show_parameter_variation(screen, name, value)
+        await settle(pilot)
+        return screen_text(pilot.app), toasts(pilot.app)
+
+
+async def test_the_metrics_that_differ_come_first():
+    text, _ = await compared("auction", "rule", "first-price")
+    assert text.index("mean price") < text.index("tasks done")
+
+
+async def test_each_side_shows_the_part_that_its_title_names():
+    text, _ = await compared("pbft", "f", "2")
+    assert " ■■■ " in text and " ■■■■■ " in text
+
+
+async def test_a_change_without_an_effect_says_why():
+    text, [warning] = await compared("gossip", "k", "1")
+    assert "it needs protocol=rumour" in warning and warning in text.splitlines()[1]
+
+
+async def test_the_search_finds_the_form_under_what_if():
+    async with open_live_screen() as (_, pilot):
+        await choose_action(pilot, "what if")
+        assert isinstance(pilot.app.screen, VaryDialog)

@@ -101,7 +101,7 @@ def test_a_variation_keeps_the_steps_that_have_not_run():
     session = raft_session()
     driver = start_session(session)
     driver.history.advance(NEVER, 30)
-    varied = vary_parameter(session, timed_commands(driver.history), "keys", "5")
+    varied = vary_parameter(type(driver.sim.scenario), session, timed_commands(driver.history), "keys", "5")
     _, both = start_variation(driver, varied)
     assert end_of(both.sides[0]) == end_of(driver.history)
 

@@ -205,4 +205,4 @@ async def test_the_header_names_the_demo_and_shows_a_new_speed_at_once(changes):
     async with open_live_screen({**find("gossip").presets["demo"], **changes}) as (_, pilot):
         await choose_action(pilot, "speed 100")
         header = screen_text(pilot.app).splitlines()[0]
-        assert "100×" in header and ("demo · seed 7" in header) == (not changes)
+        assert "100×" in header and f"{changes.get('agents', 16)} agents · mesh · demo · seed 7" in header

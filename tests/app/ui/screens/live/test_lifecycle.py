@@ -2,31 +2,42 @@
 
 import pytest
 
-from app.entry.commandline.play import create_session
-from app.ui.application import SwarmscopeApp
-from app.ui.settings.settings import Settings
-from tests.support.app import Clock, live, open_application, open_live_screen, press, screen_text, toasts
+from app.ui.application import print_repeat_command
+from scenarios.launch import read_script
+from scenarios.registry import find
+from tests.support.app import live, open_live_screen, play_to, press, screen_text, toasts
 
-NOT_THE_DEMO = "This run has the default parameters. For the demo, add --preset demo."
-
-
-def session_of(scenario, **options):
-    unset = dict.fromkeys(("preset", "seed", "speed", "script", "experiment", "tutorial"))
-    return create_session(scenario, **{**unset, "settings": (), "paused": True, "read_only": False, **options})
-
-
-@pytest.mark.parametrize("options", [{}, {"seed": 3, "preset": "demo"}, {"seed": 3, "settings": ("agents=6",)}])
-def test_other_options_than_a_seed_alone_give_no_notice(options):
-    assert session_of("gossip", **options).notice == ""
+HINT = "For the demo, add --preset demo."
 
 
 @pytest.mark.integration
-async def test_a_seed_alone_says_once_that_the_run_is_not_the_demo():
-    app = SwarmscopeApp(session_of("gossip", seed=3), clock=Clock(), settings=Settings())
-    async with open_application(app) as pilot:
-        assert (live(app).session.params, toasts(app)) == ({}, [NOT_THE_DEMO])
-        await press(pilot, "R")
-        assert toasts(app) == []
+async def test_the_hint_stays_until_the_first_key():
+    async with open_live_screen(hint=HINT) as (screen, pilot):
+        await play_to(screen, pilot, 30, everything=True)
+        assert HINT in screen_text(pilot.app)
+        for key in ("down", "R"):
+            await press(pilot, key)
+            assert HINT not in screen_text(pilot.app)
+
+
+@pytest.mark.integration
+async def test_the_hint_gives_way_to_a_fault():
+    script = tuple(read_script("at 1s crash a-02", find("gossip")))
+    async with open_live_screen(hint=HINT, script=script) as (screen, pilot):
+        assert HINT in screen_text(pilot.app)
+        await play_to(screen, pilot, 2, everything=True)
+        assert HINT not in screen_text(pilot.app)
+
+
+@pytest.mark.integration
+async def test_the_command_for_the_last_run_is_printed_only_to_a_terminal(capsys, monkeypatch):
+    async with open_live_screen({"agents": 6}) as (_, pilot):
+        await press(pilot, "ctrl+r", "m")
+    print_repeat_command(pilot.app)
+    assert capsys.readouterr() == ("", "")
+    monkeypatch.setattr("app.ui.application.is_terminal", lambda stream: True)
+    print_repeat_command(pilot.app)
+    assert capsys.readouterr() == ("", "To repeat the last run:\n    swarmscope play gossip --seed 1 -p agents=6\n")
 
 
 @pytest.mark.integration

@@ -6,7 +6,7 @@ import pytest
 
 from app.runs.live.driver import FRAME
 from engine.base.duration import SECOND
-from tests.support.app import Clock, open_live_screen, press, settle
+from tests.support.app import Clock, open_live_screen, press, settle, write
 
 pytestmark = pytest.mark.integration
 
@@ -47,3 +47,13 @@ async def test_a_run_plays_behind_the_inspector_but_waits_for_its_help():
         assert pilot.app.screen is not screen and not screen.driver.is_waiting
         await press(pilot, "?")
         assert screen.driver.is_waiting
+
+
+async def test_the_header_says_paused_behind_a_form_that_the_list_has_opened():
+    clock = Clock()
+    async with open_live_screen(clock=clock, paused=False) as (screen, pilot):
+        await press(pilot, "i")
+        await play(screen, pilot, clock, 0)
+        await write(pilot, "go to a time")
+        await press(pilot, "enter")
+        assert screen.driver.is_waiting and "PAUSED" in screen.panes.header.draw_line(0).text
