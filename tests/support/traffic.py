@@ -4,6 +4,7 @@ import re
 from itertools import takewhile
 from typing import NamedTuple
 
+from engine.base.duration import NEVER
 from engine.base.tone import Health
 from engine.base.viewdata.panes import NetworkNode, NetworkView
 from engine.base.viewdata.passages import DeliveryFaults, Passage
@@ -19,7 +20,7 @@ MS = 1_000
 DEFAULT_SPEED = object()  # None is max speed
 _ROW = re.compile(
     r"((?P<roles>\S.*? → .+?)  +|(?P<arrow>[→←]) )?(?P<label>.+?) +(?P<history>(new *)?[·×▁-▇]*)"
-    r" +(?P<amount>[\d.]+(k?/[sh])?|none|stopped)( +(?P<share>\S+ (lost|held)))?"
+    r" +(?P<amount>[\d.]+(k?/[sh])?|stopped)( +(?P<share>\S+ (lost|held)))?"
 )
 
 
@@ -44,7 +45,7 @@ def network(*messages, agents=8, now=1_000, down=(), sides=None, changed_at=0, *
         moving=tuple(one for one in messages if not one.index),
         founders=agents,
         lanes=lanes_of(messages),
-        faults=DeliveryFaults(changed_at * MS, down=frozenset(down)),
+        faults=DeliveryFaults(changed_at * MS, changed_at * MS or NEVER, down=frozenset(down)),
         **fields,
     )
 
@@ -82,6 +83,8 @@ def table_rows(lines):
             rows.append(RowText(tuple(roles), match["label"], match["history"], match["amount"], match["share"] or ""))
         elif re.fullmatch("[a-z …]+ [→⇄] [a-z …]+", line):
             heading = re.split(" [→⇄] ", line)
+        elif line.startswith("among "):
+            heading = [line.removeprefix("among ")] * 2
         elif line.split() != ["delivered", "sent"]:
             break
     return rows
@@ -89,7 +92,7 @@ def table_rows(lines):
 
 def lane_rows(lines):
     """Return the rows of single lanes."""
-    return [row for row in table_rows(lines) if not re.search(r"^total$|\d+ (other|type)", row.label)]
+    return [row for row in table_rows(lines) if not re.search(r"^total$|\d+ (other|rarer|type)", row.label)]
 
 
 def loss_sentence(lines):

@@ -88,8 +88,8 @@ class Composition:
             return causes[-height:] or [NO_MESSAGES]
         window = after_stops(lanes, RateWindow.of(view, playback.speed, is_playing=playback.is_playing))
         rows = [LaneRow(lane, read_lane(lane, window)) for lane in lanes]
-        lit_since = None if self._is_still or pace.is_too_fast else view.now - pace.glow // 2
-        table = self._table = LaneTable(view, rows, window, (width, height - 1), lit_since)
+        light_time = None if self._is_still or pace.is_too_fast else pace.glow // 2
+        table = self._table = LaneTable(view, rows, window, (width, height - 1), light_time)
         self.captions = _captions(window, table.total if height - 1 < TOTAL_MIN_HEIGHT else None)
         sentence = [line] if height > 1 and (line := loss_line(view, table.total, width)) else []
         has_list = height >= _ALWAYS_LIST_HEIGHT or not playback.is_playing  # a step always shows its message
@@ -165,22 +165,15 @@ def _captions(window: RateWindow, total: Reading | None) -> tuple[str, ...]:
     """Return the ways to name the window, with the `total` if it is given, the longest first."""
     if total is not None and total.has_stopped:
         return ("all stopped",)
-    amount = "" if total is None else window.format_amount(len(total.counted))
-    if not window.has_rates:  # its length changes in every frame, but its start stays still
-        start = f"{round(window.start / SECOND, 2):.10g}s"
-        if total is None:
-            return f"count since t={start}", f"since t={start}", "count"
-        return f"{amount} since {start}", f"{amount} sent"
-    length = format_duration(window.length)
+    if window.has_rates:
+        span = f"last {format_duration(window.length)}"
+    else:  # its length changes in every frame, but its start stays still
+        span = f"since t={round(window.start / SECOND, 2):.10g}s"
     if total is None:
-        return f"sent in the last {length}", f"last {length}"
-    return (
-        f"total {amount}, last {length}",
-        f"{amount}, last {length}",
-        f"{amount} over {length}",
-        f"{amount} ({length})",
-        amount,
-    )
+        return (span,)
+    amount = window.format_amount(len(total.counted))
+    brief = [f"{amount} {span}"] if window.has_rates else []  # a count has no unit to explain it
+    return f"total {amount}, {span}", *brief, f"total {amount}"
 
 
 def _list_title(

@@ -14,7 +14,6 @@ from widgets.messages.traffic.readings import Reading, combine
 
 _MAIN_STEPS = 6  # the first lanes of a protocol, which never give their rows to headings
 _RARE_MESSAGES = 3  # a new minor type with so few messages displaces no other
-_NEARLY = 0.8  # of the highest rate; lanes with similar rates must not take turns in a row
 _LARGE_SHARE = 1 / 3
 
 
@@ -83,9 +82,8 @@ def _height_of(rows: Sequence[LaneRow], *, has_headings: bool) -> int:
 def _ranked(rows: Sequence[LaneRow], height: int) -> list[int]:
     """Return the indexes of the rows, best first.
 
-    The first lanes keep half of the rows. The other rows go to the busiest lane, and to those that a fault has
-    changed: steps that appeared, one that stopped, and a lane with a large share of the losses. If headings leave
-    too few rows, a first lane without messages gives way to the busiest.
+    The busiest lane comes first, and the first lanes keep half of the rows. The other rows go to those that a fault
+    has changed: steps that appeared, one that stopped, and a lane with a large share of the losses.
     """
     ranked = sorted(range(len(rows)), key=lambda index: _rank(rows[index]))
     steps = [index for index in ranked if not rows[index].lane.is_background]
@@ -95,10 +93,10 @@ def _ranked(rows: Sequence[LaneRow], height: int) -> list[int]:
     many = _LARGE_SHARE * sum([len(row.reading.missed) for row in rows])
     losing = [index for index in ranked if len(rows[index].reading.missed) > many][:1]
     counts = [len(row.reading.counted) for row in rows]
-    busy = max([_NEARLY * max(counts), *[counts[index] for index in kept]])
-    busiest = [index for index in ranked if counts[index] > busy][:1]
+    most = max(counts)
+    busiest = [index for index in ranked if counts[index] == most > 0][:1]
     active = [index for index in kept if counts[index] or rows[index].reading.has_stopped]
-    return list(dict.fromkeys([*appeared[:1], *active, *stopped, *busiest, *kept, *losing, *appeared, *ranked]))
+    return list(dict.fromkeys([*busiest, *appeared[:1], *active, *stopped, *kept, *losing, *appeared, *ranked]))
 
 
 def _is_rare(lane: Lane) -> bool:

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from engine.base.duration import NEVER
 from engine.base.plural import plural
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Passage
@@ -24,7 +25,7 @@ from widgets.messages.traffic.lane_choice import (
     under_headings,
 )
 from widgets.messages.traffic.readings import MIN_FOR_SHARE, Reading, combine, format_share, outcome_ink
-from widgets.messages.traffic.window import BARS, RateWindow
+from widgets.messages.traffic.window import BARS, RateWindow, between
 
 ARROW = " → "
 TOTAL_MIN_HEIGHT = 7
@@ -53,7 +54,7 @@ class _Columns(NamedTuple):
 class LaneTable:
     """The rows of one frame, in `width` cells. The style is chosen for `height` rows.
 
-    A lane is lit if a message is in flight, or ended after `lit_since` (µs). None lights no lane.
+    A message lights its lane while it is in flight, and for `light_time` (µs) afterwards. None lights no lane.
     """
 
     def __init__(
@@ -62,11 +63,11 @@ class LaneTable:
         lanes: Sequence[LaneRow],
         window: RateWindow,
         size: tuple[int, int],
-        lit_since: int | None,
+        light_time: int | None,
     ) -> None:
         self._width, height = size
         self._window = window
-        self._lit_since = lit_since
+        self._now, self._light_time = view.now, light_time
         self._colours_kinds = view.colours_kinds
         self._columns = _plan_columns([row.lane for row in lanes], self._width)
         self._has_total = height >= TOTAL_MIN_HEIGHT
@@ -74,7 +75,8 @@ class LaneTable:
         is_two_way = any(row.lane.senders != row.lane.receivers for row in lanes)
         has_room = not is_two_way or self._columns.label >= _DIRECTION_WIDTH + _MIN_LABEL_WIDTH
         self._has_headings = (
-            not self._columns.route
+            _has_several_roles([row.lane for row in lanes])
+            and not self._columns.route
             and has_room
             and has_room_for_headings(lanes, height - self._has_total - self._has_titles)
         )
@@ -100,7 +102,7 @@ class LaneTable:
                 numbers = self._numbers(reading, top, is_lit=self._is_lit(lane))
                 lines.append([*self._label(lane, group[0].lane.senders), *numbers])
         if hidden:
-            lines.append(self._others_line(hidden, "other" if shown else "type"))
+            lines.append(self._others_line(hidden, shown))
         return lines[:height]
 
     def message_at(self, y: int) -> Passage | None:
@@ -109,7 +111,12 @@ class LaneTable:
         return None if lane is None else lane.moving[0] if lane.moving else lane.ended[-1]
 
     def _is_lit(self, lane: Lane) -> bool:
-        return self._lit_since is not None and (bool(lane.moving) or lane.ended[-1].due > self._lit_since)
+        """Return whether messages light the lane, and no fewer than just before. A busy lane therefore pulses."""
+        if self._light_time is None:
+            return False
+        before = self._now - self._light_time
+        messages = [*between(lane.ended, before - self._light_time + 1, NEVER), *lane.moving]
+        return sum([one.due > before for one in messages]) >= max(1, sum([one.sent <= before for one in messages]))
 
     def _label(self, lane: Lane, first_role: str) -> Line:
         """Return the label after the lane's roles, or after its direction as seen from the heading's `first_role`."""
@@ -135,21 +142,11 @@ class LaneTable:
         label = fit("total", self._columns.route + self._columns.label)
         return [(label, "title"), *self._numbers(self.total, max(self.total.delivered), is_lit=False)]
 
-    def _others_line(self, hidden: Sequence[LaneRow], noun: str) -> Line:
+    def _others_line(self, hidden: Sequence[LaneRow], shown: Sequence[LaneRow]) -> Line:
         """Return the row that the `hidden` lanes share. It has no history, which would dwarf those of single lanes."""
         columns, reading = self._columns, combine([row.reading for row in hidden])
         width = columns.route + columns.label + 1 + BARS * columns.bar - self._overlap(reading)
-        types = merge_routes(hidden)
-        count = plural(len(types), noun)
-        options = [f"{count}: {', '.join([clean(row.lane.label) for row in types])}"]
-        active = [clean(row.lane.label) for row in types if row.reading.counted]
-        if len(active) == 1 < len(types):
-            options += [f"{active[0]} + {plural(len(types) - 1, 'other')}"]
-        elif len(active) > 1 and not reading.has_stopped:
-            highest = self._window.format_amount(max([len(row.reading.counted) for row in types]))
-            options += [f"{count} (each ≤ {highest})", f"{count} (each ≤{highest})", f"{count}, each ≤{highest}"]
-        text = first_fitting(options, width, count)
-        return [(fit(text, width), "dim"), *self._rate_and_share(reading)]
+        return [(fit(_others_label(hidden, shown, width), width), "dim"), *self._rate_and_share(reading)]
 
     def _numbers(self, reading: Reading, top: int, *, is_lit: bool) -> Line:
         """Return the history, the rate and the share."""
@@ -164,14 +161,33 @@ class LaneTable:
     def _rate_and_share(self, reading: Reading) -> Line:
         if reading.has_stopped:
             return [(_STOPPED, "warn")]
-        if not reading.counted:
-            return [("none".rjust(_AMOUNT_WIDTH), "dim")]
-        line: Line = [(self._window.format_amount(len(reading.counted)).rjust(_AMOUNT_WIDTH), "plain")]
+        amount = self._window.format_amount(len(reading.counted))
+        line: Line = [(amount.rjust(_AMOUNT_WIDTH), "plain" if reading.counted else "dim")]
         if reading.missed and self._columns.share and len(reading.counted) >= MIN_FOR_SHARE:
             outcome, missed = reading.main_outcome()
             share = f"{format_share(len(missed), len(reading.counted))} {outcome}"
             line.append((share.rjust(self._columns.share), outcome_ink(outcome)))
         return line
+
+
+def _has_several_roles(lanes: Sequence[Lane]) -> bool:
+    return len({role for lane in lanes for role in (lane.senders, lane.receivers)}) > 1
+
+
+def _others_label(hidden: Sequence[LaneRow], shown: Sequence[LaneRow], width: int) -> str:
+    """Count the `hidden` types. Their sum may exceed the rate of the busiest row, so say if each of them is rarer."""
+    types = merge_routes(hidden)
+    names = ", ".join([clean(row.lane.label) for row in types])
+    busiest = max(shown, key=lambda row: len(row.reading.counted), default=None)
+    bare = plural(len(types), "type")
+    if busiest is None:
+        return first_fitting([f"{bare}: {names}"], width, bare)
+    if all(len(row.reading.counted) < len(busiest.reading.counted) for row in types):
+        count = plural(len(types), "rarer type")
+        explained = [f"{bare} rarer than {clean(busiest.lane.label)}"]
+    else:
+        count, explained = plural(len(types), "other type"), []
+    return first_fitting([f"{count}: {names}", *explained, count], width, bare)
 
 
 def _plan_columns(lanes: Sequence[Lane], width: int) -> _Columns:
@@ -182,7 +198,7 @@ def _plan_columns(lanes: Sequence[Lane], width: int) -> _Columns:
     share = _SHARE_WIDTH if room - _SHARE_WIDTH >= _DIRECTION_WIDTH + _MIN_LABEL_WIDTH else 0
     room -= share
     route = 0
-    if width >= ROUTES_MIN_WIDTH:
+    if width >= ROUTES_MIN_WIDTH and _has_several_roles(lanes):
         longest = max([cells(clean(lane.senders + ARROW + lane.receivers)) for lane in lanes])
         route = min(longest + 2, room - _MIN_LABEL_WIDTH)
     label = min(room - route, _MAX_LABEL_WIDTH)
@@ -205,6 +221,8 @@ def _roles(lane: Lane, width: int) -> tuple[str, str]:
 
 def _heading(lanes: Sequence[Lane], width: int) -> Line:
     """Return the roles of lanes that share them, in the direction of the first lane."""
+    if not _has_several_roles(lanes):
+        return [(clip(f"among {clean(lanes[0].senders)}", width), "dim")]
     arrow = ARROW if all(lane.senders == lanes[0].senders for lane in lanes) else " ⇄ "
     return [(arrow.join(_roles(lanes[0], width)), "dim")]
 

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from itertools import chain
 from typing import NamedTuple
 
+from engine.base.duration import NEVER
 from engine.base.viewdata.passages import DROPPED, Lane, Passage
 from widgets.messages.traffic.window import BARS, RateWindow, between
 
@@ -92,16 +93,17 @@ def combine(readings: Sequence[Reading]) -> Reading:
 
 
 def _has_stopped(lane: Lane, window: RateWindow) -> bool:
-    """Return whether the lane fell silent soon after a fault or repair, for longer than its earlier gaps explain.
+    """Return whether the lane fell silent during a fault, for longer than its earlier gaps explain.
 
-    A minor type, such as a registration, is sent only when it is needed, so its silence is normal.
+    A minor type, such as a registration, is sent only when it is needed, so its silence is normal. So is that of a
+    type that only the faults have brought about.
     """
-    if lane.moving or lane.is_minor or not window.changed_at:
+    if lane.moving or lane.is_minor or not window.changed_at or window.disturbed_at == NEVER:
         return False
     last, bar = lane.ended[-1].due, window.bar
     silent_bars = (window.tick - last) // bar
     follows_change = window.disturbed_at - MIN_SILENT_BARS * bar <= last <= window.changed_at + RECENT_BARS * bar
-    if silent_bars < MIN_SILENT_BARS or not follows_change:
+    if silent_bars < MIN_SILENT_BARS or not follows_change or _was_silent_before(lane, window, window.disturbed_at):
         return False
     known_bars = min(BARS, max(0, last - window.retained_from) // bar + 1)
     active_bars = len({(last - one.due) // bar for one in between(lane.ended, last + 1 - known_bars * bar, last + 1)})
@@ -110,13 +112,23 @@ def _has_stopped(lane: Lane, window: RateWindow) -> bool:
 
 
 def _is_new(lane: Lane, window: RateWindow) -> bool:
-    """Return whether the lane has had messages since the last fault or repair, but none for some time before it."""
-    changed_at = window.changed_at
-    known_bars = (changed_at - window.retained_from) // window.bar
-    if known_bars < (BARS if window.retained_from else MIN_SILENT_BARS):
+    """Return whether the lane has appeared during a fault, since the last change. One that has resumed is not new."""
+    if window.disturbed_at == NEVER or _messages_before(lane, window, window.disturbed_at):
         return False
-    before = between(lane.ended, changed_at - BARS * window.bar, changed_at)
-    return not before and bool(between(lane.ended, changed_at, window.end))
+    changed_at = window.changed_at
+    return _was_silent_before(lane, window, changed_at) and bool(between(lane.ended, changed_at, window.end))
+
+
+def _was_silent_before(lane: Lane, window: RateWindow, time: int) -> bool:
+    """Return whether the lane is known to have had no message for some bars before `time` (µs)."""
+    known_bars = (time - window.retained_from) // window.bar
+    return known_bars >= (BARS if window.retained_from else MIN_SILENT_BARS) and not _messages_before(
+        lane, window, time
+    )
+
+
+def _messages_before(lane: Lane, window: RateWindow, time: int) -> Sequence[Passage]:
+    return between(lane.ended, time - BARS * window.bar, time)
 
 
 def format_share(part: int, total: int) -> str:

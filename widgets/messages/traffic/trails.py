@@ -6,7 +6,6 @@ for `GLOW_S` of real time, so that a hop of one or two frames is still seen, and
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import NamedTuple
 
 from engine.base.duration import SECOND
@@ -56,12 +55,3 @@ def trail_of(message: Passage, now: int, glow: int, loss_position: float = LOSS_
     progress = 1.0 if message.index or age > flight else age / max(1, flight)
     has_stopped = bool(message.index) or (end < 1 and progress >= end)
     return Trail(message, end * age / (flight + glow), min(end, progress), has_stopped)
-
-
-def trails_of(messages: Iterable[Passage], now: int, glow: int, loss_position: float = LOSS_POSITION) -> list[Trail]:
-    """Return the trails of those `messages` that have not faded."""
-    return [
-        trail
-        for message in messages
-        if message.due + glow > now and (trail := trail_of(message, now, glow, loss_position))
-    ]

@@ -12,7 +12,7 @@ from itertools import pairwise
 from operator import attrgetter
 from typing import NamedTuple
 
-from engine.base.duration import SECOND
+from engine.base.duration import NEVER, SECOND
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Passage
 
@@ -33,7 +33,7 @@ class RateWindow(NamedTuple):
     tick: int  # the end of the last bar
     bar: int  # the length of a bar: a real second, but no less than at the default speed
     changed_at: int  # the last fault or repair; messages that were sent before it do not count
-    disturbed_at: int  # the start of the oldest active fault, or else the last repair
+    disturbed_at: int  # the start of the oldest active fault; NEVER if there is none, or if the run has recovered
     retained_from: int  # older messages are unknown
     is_truncated: bool  # whether the run is so busy that hardly a bar is retained
 
@@ -49,7 +49,7 @@ class RateWindow(NamedTuple):
         oldest = first_whole_bar if retained_from and not is_truncated else retained_from
         start = max(changed_at, oldest, tick - BARS * bar)
         end = tick if tick > start else view.now + 1
-        disturbed_at = min(changed_at, view.faults.active_since)
+        disturbed_at = NEVER if view.faults.has_recovered else view.faults.active_since
         return cls(start, end, tick, bar, changed_at, disturbed_at, retained_from, is_truncated)
 
     @property

@@ -1,6 +1,7 @@
 """The rows of the table follow the protocol, name the right roles, and stay still."""
 
 import re
+from itertools import groupby
 
 import pytest
 from msgspec.structs import replace
@@ -28,27 +29,27 @@ def test_two_roles_share_a_heading_above_the_steps_of_the_protocol():
     watch(sim, 8)
     lines = drawn_lines(Framer(sim).network(), (39, 9))
     assert lines[1] == "managers ⇄ contractors"
-    assert [line[:9].strip() for line in lines[2:8]] == [
+    assert [line[:9].strip() for line in lines[2:7]] == [
         "→ cfp",
         "← propose",
         "→ accept",
         "← result",
         "→ payment",
-        "8 others",
     ]
+    assert lines[7].startswith("8 types rarer than cfp")
 
 
 def test_a_lane_is_lit_while_a_message_travels():
     def bar_ink(now, **options):
         view = network(message(1, 0, 1), now=now)
-        return Composition(view, 41, 9, **options).lines(view, None, Playback())[2][-2][1]
+        return Composition(view, 41, 9, **options).lines(view, None, Playback())[1][-2][1]
 
     assert [bar_ink(20), bar_ink(900), bar_ink(20, is_still=True)] == ["accent", "accent~30", "accent~30"]
 
 
 def test_the_columns_stay_when_losses_start():
     healthy, lossy = [
-        drawn_lines(network(*broadcast(1, 0, range(1, 5)), message(5, 0, 1, fate=fate)), (41, 9))[2]
+        drawn_lines(network(*broadcast(1, 0, range(1, 5)), message(5, 0, 1, fate=fate)), (41, 9))[1]
         for fate in ("arrived", "lost")
     ]
     assert lossy == f"{healthy} 20% lost"
@@ -58,16 +59,16 @@ def test_the_columns_stay_when_losses_start():
 @pytest.mark.parametrize(("colours_kinds", "ink"), [(True, "accent"), (False, "plain")])
 def test_a_label_has_a_colour_only_as_the_key_to_a_diagram(now, colours_kinds, ink):
     view = network(message(1, 0, 1), now=now, colours_kinds=colours_kinds)
-    assert Composition(view, *SMALL).lines(view, None, Playback())[1][0] == ("inv".ljust(11), ink)
+    assert Composition(view, *SMALL).lines(view, None, Playback())[0][0] == ("inv".ljust(11), ink)
 
 
 def test_a_low_table_has_one_row_for_the_other_lanes_and_its_total_in_the_title():
     view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(("ask", "bid", "pay"))], now=2_000)
     rows = table_rows(drawn_lines(view, (28, 3)))
-    assert [(row.label, row.amount) for row in rows] == [("ask", "0.5/s"), ("2 others: bid, pay", "1.0/s")]
+    assert [(row.label, row.amount) for row in rows] == [("ask", "0.5/s"), ("2 other types", "1.0/s")]
     composition = Composition(view, 28, 3)
     composition.lines(view, None, Playback())
-    assert composition.captions[0] == "total 1.5/s, last 2s"
+    assert composition.captions == ("total 1.5/s, last 2s", "1.5/s last 2s", "total 1.5/s")
 
 
 def test_a_filter_keeps_the_lanes_of_the_matching_agents():
@@ -77,7 +78,7 @@ def test_a_filter_keeps_the_lanes_of_the_matching_agents():
 
 def test_wide_characters_keep_the_columns_straight():
     view = network(message(1, 0, 1, "投票"), message(2, 2, 3), now=20)
-    assert len({cells(line) for line in drawn_lines(view, SMALL)[1:3]}) == 1
+    assert len({cells(line) for line in drawn_lines(view, SMALL)[:2]}) == 1
 
 
 @pytest.mark.parametrize(("name", "text"), [("auction", "cfp (call for bids)"), ("pow", "inv (announcement)")])
@@ -105,7 +106,7 @@ def test_the_busiest_type_gets_a_row_and_the_others_have_an_upper_bound():
     kinds = ["ask", "bid", "call", "decline", "expire", "ping", "ping", *["vote"] * 6]
     view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(kinds)], now=2_000)
     rows = table_rows(drawn_lines(view, (40, 6)))
-    assert [(row.label, row.amount) for row in rows[-2:]] == [("vote", "3.0/s"), ("3 others (each ≤ 1.0/s)", "2.0/s")]
+    assert [(row.label, row.amount) for row in rows[-2:]] == [("vote", "3.0/s"), ("3 types rarer than vote", "2.0/s")]
 
 
 def test_a_lane_that_loses_messages_gets_a_row_if_no_other_shows_the_loss():
@@ -131,6 +132,7 @@ def test_headings_are_true_and_words_are_whole_in_every_demo(name):
             lines = drawn_lines(view, size)
             texts = lane_rows(lines)
             assert texts and max(map(cells, lines)) <= size[0] and not re.search("✕[^ ]", " ".join(lines))
+            assert not any(re.fullmatch(r"(.+) → \1", line) for line in lines), lines
             for text in texts:
                 routes = {
                     (one.source, one.target)
@@ -161,3 +163,23 @@ def test_a_lane_without_messages_does_not_hide_the_busiest():
         has_headings=True,
     )
     assert [row.lane.label for row in shown] == ["ask", "vote"]
+
+
+@pytest.mark.parametrize("height", [3, 4, 5])
+def test_the_busiest_type_has_a_row_however_small_its_lead(height):
+    kinds = [*["ask"] * 9, "bid", "call", "decline", "expire", *["vote"] * 10]
+    view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(kinds)], now=2_000)
+    rows = table_rows(drawn_lines(view, (28, height)))
+    assert [row.label for row in rows[-2:]] == ["vote", f"{8 - height} rarer types"]
+
+
+@pytest.mark.integration
+def test_the_light_of_a_busy_lane_changes_several_times_a_second():
+    sim = demo("gossip", 84)
+    framer, frames = Framer(sim), []
+    watch(sim, 4)
+    for _ in range(40):
+        watch(sim, 0.05)
+        view = framer.network()
+        frames.append(Composition(view, 41, 9).lines(view, None, Playback(is_playing=True)))
+    assert len(list(groupby(frames))) >= 6

@@ -43,7 +43,7 @@ def test_the_list_says_who_sent_what_to_whom_and_what_became_of_it():
 def test_old_messages_are_dim_and_the_title_gives_their_age():
     def draw(now):
         view = network(message(1, 4, 6), now=now)
-        title, row = Composition(view, *SIZE, is_still=True).lines(view, 4, Playback(lists_selected=True))[3:5]
+        title, row = Composition(view, *SIZE, is_still=True).lines(view, 4, Playback(lists_selected=True))[2:4]
         return texts([title])[0].strip("─ "), {ink for text, ink in row if text}
 
     assert draw(1_000) == ("messages of miner-5", {"plain", "dim", "chosen!"})
@@ -53,8 +53,8 @@ def test_old_messages_are_dim_and_the_title_gives_their_age():
 def test_only_a_list_without_a_title_prefers_other_messages_to_heartbeats():
     view = network(message(1, 0, 1, "vote"), *[message(at, at, 0, "beat", at=20 * at) for at in range(2, 8)])
     view = replace(view, lanes=(replace(view.lanes[0], is_background=True), view.lanes[1]))
-    assert still_lines(view, (41, 5))[-2:] == ["miner-1 → miner-2 vote", "miner-8 → miner-1 beat"]
-    assert listed(view, (41, 6))[1:] == ["miner-7 → miner-1 beat", "miner-8 → miner-1 beat"]
+    assert still_lines(view, (41, 4))[-2:] == ["miner-1 → miner-2 vote", "miner-8 → miner-1 beat"]
+    assert listed(view, (41, 5))[1:] == ["miner-7 → miner-1 beat", "miner-8 → miner-1 beat"]
 
 
 @pytest.mark.parametrize(
@@ -119,7 +119,7 @@ def test_a_step_names_its_message_at_every_size(name):
 async def test_the_list_has_all_agents_until_the_user_selects_one():
     async with demo_screen("gossip", 1, (120, 40)) as (screen, pilot):
         await play_to(screen, pilot, 4, everything=True)
-        assert "latest messages" in screen_text(pilot.app) and "sent in the last 4s" in screen_text(pilot.app)
+        assert "latest messages" in screen_text(pilot.app) and "─ last 4s" in screen_text(pilot.app)
         await press(pilot, "down")
         assert f"messages of {screen.selection.agent_name}" in screen_text(pilot.app)
 

@@ -7,7 +7,7 @@ import pytest
 from msgspec.structs import replace
 
 from app.base.reports.glyphs import to_ascii
-from engine.base.duration import SECOND
+from engine.base.duration import NEVER, SECOND
 from engine.base.streams import Stream
 from engine.base.viewdata.passages import DeliveryFaults
 from engine.declarations.labels import label_of
@@ -56,7 +56,7 @@ def test_time_that_is_not_retained_is_blank_and_does_not_lower_the_rate():
     assert (total.history, total.amount) == ("▇▇▇▇", "4.0/s")
 
 
-@pytest.mark.parametrize(("last_second", "total"), [(16, "none"), (10, "stopped")])
+@pytest.mark.parametrize(("last_second", "total"), [(16, "0"), (10, "stopped")])
 def test_the_empty_window_of_a_second_fault_does_not_stop_the_total(last_second, total):
     view = network(*steady(range(10), "commit"), *steady(range(last_second), "ping"), now=16_000)
     view = replace(view, faults=DeliveryFaults(changed_at=16 * SECOND, active_since=10 * SECOND))
@@ -65,7 +65,7 @@ def test_the_empty_window_of_a_second_fault_does_not_stop_the_total(last_second,
 
 def test_a_short_window_gives_counts():
     amounts = [rows(*steady(range(now)), now=1_000 * now, changed_at=5_000)[0].amount for now in (5, 6, 7)]
-    assert amounts == ["none", "4", "4.0/s"]
+    assert amounts == ["0", "4", "4.0/s"]
 
 
 @pytest.mark.parametrize("size", [SMALL, MEDIUM])
@@ -78,7 +78,7 @@ def test_a_lane_is_seen_to_stop_or_appear_after_a_fault(size):
 
 @pytest.mark.parametrize("messages", [steady(range(4)), steady(range(10))[::16]], ids=["ended earlier", "rare"])
 def test_a_silence_that_the_fault_does_not_explain_is_no_stop(messages):
-    assert rows(*messages, now=15_000, changed_at=10_000)[1].amount == "none"
+    assert rows(*messages, now=15_000, changed_at=10_000)[1].amount == "0/s"
 
 
 @pytest.mark.integration
@@ -104,7 +104,7 @@ def check_against_trace(sim, view, changed_at):
         if sum(other.label == row.label for other in drawn) > 1 or drawn[0].amount == "stopped":
             continue
         own = [one for one in events if row.label.partition(" (")[0] in ("total", label_of(one.message))]
-        rate = 0 if row.amount in ("none", "stopped") else float(row.amount[:-2]) / (3600 if "h" in row.amount else 1)
+        rate = 0 if row.amount == "stopped" else float(row.amount[:-2]) / (3600 if "h" in row.amount else 1)
         assert rate == pytest.approx(len(own) / seconds, abs=0.501 if rate >= 10 else 0.051), "\n".join(lines)
         percent = int(row.share.replace("all", "100").strip("<% lost") or 0)
         assert len(own) < 5 or percent == pytest.approx(100 * sum(one in lost for one in own) / max(1, len(own)), abs=1)
@@ -148,7 +148,7 @@ def test_the_table_of_a_playing_run_changes_once_a_second():
 
 
 @pytest.mark.parametrize(
-    ("changed_at", "is_minor", "amount"), [(38_000, False, "stopped"), (38_000, True, "none"), (5_000, False, "none")]
+    ("changed_at", "is_minor", "amount"), [(38_000, False, "stopped"), (38_000, True, "0/s"), (5_000, False, "0/s")]
 )
 def test_only_a_main_type_stops_and_only_soon_after_a_fault(changed_at, is_minor, amount):
     view = network(*steady(range(30, 40)), now=52_000, changed_at=changed_at)
@@ -160,3 +160,11 @@ def test_only_a_main_type_stops_and_only_soon_after_a_fault(changed_at, is_minor
 def test_all_rates_have_one_unit(speed, amounts):
     messages = [*steady(range(5), "a"), *steady(range(1), "b", 1)]
     assert [row.amount for row in rows(*messages, now=10_000 * speed, default_speed=speed)[1:]] == amounts
+
+
+@pytest.mark.parametrize("active_since", [NEVER, 10 * SECOND], ids=["all repaired", "one fault remains"])
+def test_a_repair_marks_neither_the_normal_traffic_nor_the_end_of_the_retries(active_since):
+    messages = [*steady(range(10), "commit"), *steady(range(11, 25), "retry"), *steady(range(25, 30), "commit")]
+    view = replace(network(*messages, now=30_000), faults=DeliveryFaults(25 * SECOND, active_since))
+    _, commit, retry = table_rows(drawn_lines(view, MEDIUM))
+    assert (commit.history, retry.amount) == ("·····▇▇▇▇▇", "0/s")
