@@ -57,7 +57,7 @@ class ChainFork(NamedTuple):
 
 
 class Work(Struct, frozen=True):
-    """The work of a run at one moment, as in "24 requests committed, 2 unfinished".
+    """The work of a run at one moment, as in "24 requests committed, 2 requests unfinished".
 
     The status line reports a stall when work waits and none is completed. To say what counts as work, give a liveness
     invariant a function that measures it. The function is called often, so it must be fast.
@@ -94,6 +94,8 @@ class Work(Struct, frozen=True):
             Metrics charts it after a fault.
         is_broadcast: Whether the work is the delivery of each update to every agent. What only a dead agent lacks is
             then no lag. `waiting` must count only what running agents lack.
+        spread_time: For a broadcast, the name of the distribution in `sim.meters` that has the seconds that each update
+            took to reach every agent. If it is given, the chart of a fault compares it in place of `delay`.
     """
 
     noun: str
@@ -107,6 +109,7 @@ class Work(Struct, frozen=True):
     why_missed: str = ""
     fork_length: int | None = None
     is_broadcast: bool = False
+    spread_time: str = ""
 
     def __post_init__(self) -> None:
         if not isinstance(self.done, int) or not isinstance(self.waiting, int | None):

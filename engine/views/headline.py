@@ -16,7 +16,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.countdown_text import has_bar
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.declarations.labels import label_of
-from engine.declarations.work import work_of
+from engine.declarations.work import Work, work_of
 from engine.runtime.event_loop import IDLE
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants, unsettled_invariant
@@ -179,7 +179,7 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
         work = stall.work
         duration = format_stall_duration(stall.duration)
         brief = f"Stalled: no {work.noun} {work.verb} for {duration}"
-        full = f"{brief}, {work.waiting:,} unfinished" if work.waiting else brief
+        full = brief + _unfinished(work)
         shortest = f"Stalled for {duration}"
         invariant = stuck.invariant if stuck else next(iter(unmet_invariants(sim)), "")
         if invariant and not causes:
@@ -200,6 +200,11 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
     answer = "heal" if sim.network.cuts else "cause" if invariant else ""
     index = stuck.event if stuck else sim.events if invariant else 0
     yield Headline(texts, "bad", STALLED, answer, index, invariant)
+
+
+def _unfinished(work: Work) -> str:
+    """Return a suffix with the units that are queued or in progress. A broadcast has no such units."""
+    return f", {plural(work.waiting, work.noun)} unfinished" if work.waiting and not work.is_broadcast else ""
 
 
 def format_stall_duration(duration: int) -> str:
@@ -258,8 +263,7 @@ def _fallback_headline(sim: Simulation, since: int, latest: NarrationLine | None
     A line from before `since` (µs) has its time. If work has been completed since then, the totals replace it.
     """
     if latest is not None and latest.time < since <= sim.series.work.done_at and (work := work_of(sim)):
-        unfinished = f", {work.waiting:,} unfinished" if work.waiting else ""  # queued or in progress
-        return Headline((f"{work.describe(work.done)} so far{unfinished}",), "dim", QUIET)
+        return Headline((f"{work.describe(work.done)} so far{_unfinished(work)}",), "dim", QUIET)
     if latest is not None:
         text = f"at {latest.time / SECOND:,.1f}s · {latest.text}" if latest.time < since else latest.text
         return Headline((text,), "dim", QUIET, index=latest.index)

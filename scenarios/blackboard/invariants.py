@@ -33,7 +33,8 @@ def measure_work(sim: Simulation) -> Work:
         Harm("entry", "posted by a Byzantine source", count("Byzantine entries")),
         Harm("entry", "retracted", retracted),
     )
-    return Work("entry", "posted", count("entries") - retracted, waiting, LONGEST_EXPONENTIAL * sim.params.work, harms)
+    gap = LONGEST_EXPONENTIAL * sim.params.work
+    return Work("entry", "posted and kept", count("entries") - retracted, waiting, gap, harms)
 
 
 class BlackboardInvariants(Scenario):

@@ -28,7 +28,7 @@ def measure_work(sim: Simulation) -> Work:
     done = sum([count for one in replicas_of(sim) for origin, count in one.clock.items() if origin != one.id])
     waiting = count_missing([replica.clock for replica in sim.alive(Replica)])
     harms = (Harm("update", "lost", sim.meters.value("lost")),)
-    return Work("delivery", "made", done, waiting, 4 * sim.params.interval, harms, is_broadcast=True)
+    return Work("update", "received", done, waiting, 4 * sim.params.interval, harms, is_broadcast=True)
 
 
 class CrdtInvariants(Scenario):

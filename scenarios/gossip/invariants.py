@@ -26,13 +26,21 @@ def measure_work(sim: Simulation) -> Work:
 
     Rumour mongering may leave agents uninformed, so they wait only while a rumour spreads.
     """
-    params, informed = sim.params, propagation.count_informed(sim)
+    params, informed = sim.params, propagation.count_current(sim)
     is_spreading = informed and (params.protocol == "anti-entropy" or cluster.is_spreading(sim))
     waiting = cluster.live_count(sim) - informed if is_spreading else 0
     falsified = sim.meters.value("falsified deliveries")
-    done, harms = sim.meters.value("deliveries") - falsified, (Harm("delivery", "falsified", falsified, is_fraud=True),)
-    gap = LONGEST_EXPONENTIAL * params.interval
-    return Work("delivery", "made", done, waiting, gap, harms, why_missed="agents skipped a version", is_broadcast=True)
+    return Work(
+        "update",
+        "received",
+        done=sim.meters.value("deliveries") - falsified,
+        waiting=waiting,
+        longest_gap=LONGEST_EXPONENTIAL * params.interval,
+        harms=(Harm("false update", "received", falsified, is_fraud=True),),
+        why_missed="agents skipped a version",
+        is_broadcast=True,
+        spread_time="time to all",
+    )
 
 
 class GossipInvariants(Scenario):

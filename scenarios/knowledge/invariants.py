@@ -30,7 +30,7 @@ def measure_work(sim: Simulation) -> Work:
     done = sum([count for peer in peers for source, count in peer.replica.versions.items() if source != peer.id])
     waiting = count_missing([peer.replica.versions for peer in sim.alive(Peer)])
     gap = LONGEST_EXPONENTIAL * sim.params.interval
-    return Work("delivery", "made", done, waiting, gap, is_broadcast=True)
+    return Work("statement", "received", done, waiting, gap, is_broadcast=True)
 
 
 class KnowledgeInvariants(Scenario):

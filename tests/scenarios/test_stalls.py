@@ -112,21 +112,21 @@ def test_a_system_without_work_is_not_stalled(name, script, params):
             "pbft",
             "at 2s crash r0\nat 2s byzantine r1 silent",
             14,
-            r"no request answered for 1[12] s, 2 unfinished · No quorum: 2 of 4 replicas sending, 3 needed",
+            r"no request answered for 1[12] s, 2 requests unfinished · No quorum: 2 of 4 replicas sending, 3 needed",
         ),
         (
             "pbft",
             "at 2s byzantine r1,r2 liar",
             20,
-            r"no request answered for [\d.]+ s, 2 unfinished · 2 replicas faulty; PBFT tolerates 1",
+            r"no request answered for [\d.]+ s, 2 requests unfinished · 2 replicas faulty; PBFT tolerates 1",
         ),
         (
             "auction",
             "at 10s crash c-*",
             60,
-            r"no task completed for 5[01] s, 30 unfinished · m-1 can reach no contractor",
+            r"no task completed for 5[01] s, 30 tasks unfinished · m-1 can reach no contractor",
         ),
-        ("scaling", "at 25s partition coordinator | *", 43, r"no task completed for 1[78] s, \d+ unfinished.*"),
+        ("scaling", "at 25s partition coordinator | *", 43, r"no task completed for 1[78] s, \d+ tasks unfinished.*"),
     ],
 )
 def test_the_status_line_gives_the_duration_the_unfinished_work_and_the_cause(name, script, until, expected):

@@ -20,7 +20,7 @@ from widgets.metrics.recovery import MIN_RECOVERY_HEIGHT, MIN_RECOVERY_WIDTH, Re
 from widgets.metrics.table import MetricTable
 
 TABLE, CHARTS = VIEWS = ("table", "charts")
-FAULT = "fault"  # a third view, while there is a recovery to show
+FAULT = "fault"  # a third view, while there is a recovery to show; the run's state replaces its name
 MAX_MAIN_METRICS = 6
 ROOMY_WIDTH, ROOMY_HEIGHT = 60, 12  # from this size on, charts are the default if the main metrics all fit
 
@@ -62,7 +62,7 @@ class MetricsPane(Pane):
         self.charts = MetricCharts()
         self.table = MetricTable()
         self.detail = MetricDetail()
-        self.recovery = RecoveryChart()
+        self.recovery = RecoveryChart(focus_key=str(number or ""))
         self.charts.display = self.detail.display = self.recovery.display = False
         self.prefers_charts = False
         self.zoom_key = "z"  # for the hint that a zoomed pane shows more
@@ -187,7 +187,8 @@ class MetricsPane(Pane):
             wanted = self.recovery
         elif not is_table:
             wanted = self.detail if self.zoomed else self.charts
-        self.set_views((*VIEWS, FAULT) if self._has_recovery else VIEWS, self.shown_view)
+        state = self._recovery_view.state if self._recovery_view else None
+        self.set_views((*VIEWS, FAULT) if self._has_recovery else VIEWS, self.shown_view, {FAULT: state or FAULT})
         if wanted is before:
             return
         focused = self.has_focus_within

@@ -11,19 +11,22 @@ from engine.base.tone import Tone
 from engine.base.viewdata.recovery import ComparedValue, RecoveryView
 from widgets.kit.area import Area
 from widgets.kit.cached_drawing import CachedDrawing
+from widgets.kit.clickable import hint_line
 from widgets.kit.palette import text_ink
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit, wrap
+from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit, fit_line, line_cells, wrap
 
 MIN_RECOVERY_WIDTH, MIN_RECOVERY_HEIGHT = 20, 4  # a sentence, two lines of chart and the time axis
+LABEL_ROWS = 2  # of a chart, one for each run
 MIN_CHART_HEIGHT = 3  # before the sentence gets a second line, and before the title is drawn
-ROOMY_CHART_HEIGHT = 6  # before the values follow
+MIN_HEIGHT_WITH_HINT_ROW = 8  # a lower pane names the keys wherever there is room
+ROOMY_CHART_HEIGHT = 5  # before the values follow
 MAX_VALUES = 4
 MIN_SCALE = 4  # units of work, so that a single one does not fill the chart
 OWN_LABEL, GAP_LABEL = "this run", "gap"
-DONE_TONE: Tone = "accent"
+OWN_TONE: Tone = "accent"
 GAP_TONE: Tone = "warn"
-DONE_FADE_PERCENT, GAP_FADE_PERCENT = 16, 46  # some themes have one colour for both tones
+OWN_FADE_PERCENT, GAP_FADE_PERCENT = 16, 46  # some themes have one colour for both tones
 GAP_GLYPH, GAP_INK = "▒", f"{GAP_TONE}~{GAP_FADE_PERCENT}/{GAP_TONE}~{GAP_FADE_PERCENT}"
 FAULT_GLYPH, FAULT_INK = "━", "bad/bad~66"
 _SPACE_BEFORE_UNIT = re.compile(r"(?<=\d) (?=s\b)")
@@ -31,10 +34,11 @@ _FIXED_SPACE = "\ue000"  # stands for that space while `wrap` runs, which also b
 
 
 class RecoveryChart(CachedDrawing, can_focus=True):
-    """Draws a `RecoveryView`."""
+    """Draws a `RecoveryView`, and the keys that lead to the table. `focus_key` focuses the pane."""
 
-    def __init__(self) -> None:
+    def __init__(self, focus_key: str) -> None:
         super().__init__()
+        self._table_hints = f"Press `{focus_key}`, then `v`, for the table", f"`{focus_key}` `v` Table"
         self.view: RecoveryView | None = None
 
     def show(self, view: RecoveryView | None) -> None:
@@ -47,36 +51,54 @@ class RecoveryChart(CachedDrawing, can_focus=True):
         """Return the lines of the view, indented by one cell."""
         if self.view is None or width < MIN_RECOVERY_WIDTH or height < MIN_RECOVERY_HEIGHT:
             return []
-        return [[(" ", "plain"), *line] for line in draw_recovery(self.view, width - 2, height)]
+        hints = list(map(hint_line, self._table_hints)) if self.shows_keys else []
+        has_hint_row = bool(hints) and height >= MIN_HEIGHT_WITH_HINT_ROW
+        lines = draw_recovery(self.view, width - 2, height - has_hint_row)
+        lines += [[] for _ in range(height - len(lines))]
+        return [[(" ", "plain"), *line] for line in _with_hint(lines, hints, width - 2)]
+
+
+def _with_hint(lines: list[Line], hints: list[Line], width: int) -> list[Line]:
+    """Return `lines` with the first of the `hints` that fits at the right end of the lowest line with room."""
+    for y, line in reversed(list(enumerate(lines))):
+        used = cells("".join([text for text, _ in line]).rstrip())
+        if hint := first_fitting(hints, width - used - len("  "), []):
+            return [*lines[:y], [*fit_line(line, width - line_cells(hint)), *hint], *lines[y + 1 :]]
+    return lines
 
 
 def draw_recovery(view: RecoveryView, width: int, height: int) -> list[Line]:
     """Return the sentence, the title, the chart, its time axis and the values, as far as they fit.
 
-    The parts keep their places while their texts change.
+    The parts keep their places while their texts change, unless the shortest sentence needs another line.
     """
     spare = height - 2 - MIN_CHART_HEIGHT
-    sentence_height, title_height = 1 + (spare >= 1), int(spare >= 2)
-    room = height - sentence_height - title_height - 1
+    sentence, title_height = _sentence_lines(view.sentences, width, 1 + (spare >= 1)), int(spare >= 2)
+    room = max(LABEL_ROWS, height - len(sentence) - title_height - 1)
     values_height = min(1 + MAX_VALUES, room - ROOMY_CHART_HEIGHT) if view.values is not None else 0
     values_height = values_height if values_height > 1 else 0
     ink = "title" if view.tone == "plain" else f"{text_ink(view.tone)}!"
-    lines: list[Line] = [[(text, ink)] for text in _sentence_lines(view.sentences, width, sentence_height)]
+    lines: list[Line] = [[(text, ink)] for text in sentence]
     titles = list(map(clean, view.titles))
     has_dated_title = title_height and any(cells(title) <= width for title in titles[:-1])
     if title_height:
         lines.append([(first_fitting(titles, width, clip(titles[-1], width)), "dim")])
-    lines += _draw_chart(view, width, room - values_height, view.end_label if has_dated_title else view.span_label)
-    return lines + _draw_values(view, width)[:values_height]
+    own_label = OWN_LABEL if title_height else clip(clean(view.unit), width // 2)
+    time_label = view.end_label if has_dated_title else view.span_label
+    lines += _draw_chart(view, width, room - values_height, own_label, time_label)
+    return (lines + _draw_values(view, width)[:values_height])[:height]
 
 
 def _sentence_lines(texts: Sequence[str], width: int, height: int) -> list[str]:
-    """Return the longest of `texts` that fits in `height` lines, broken between its clauses if possible."""
+    """Return the longest of `texts` that fits in `height` lines, broken between its clauses if possible.
+
+    If none fits, return the last on more lines, since a cut could separate a number from its noun.
+    """
     for text in map(clean, texts):
         for lines in (_wrap_clauses(text, width), _wrap_words(text, width)):
             if len(lines) <= height and max(map(cells, lines)) <= width:
                 return lines + [""] * (height - len(lines))
-    return [clip(clean(texts[-1]), width)] + [""] * (height - 1)
+    return _wrap_words(clean(texts[-1]), width)
 
 
 def _wrap_words(text: str, width: int) -> list[str]:
@@ -95,24 +117,30 @@ def _wrap_clauses(text: str, width: int) -> list[str]:
     return lines
 
 
-def _draw_chart(view: RecoveryView, width: int, height: int, time_label: str) -> list[Line]:
-    """Return `height` lines of chart with the last values at the right, and the time axis."""
-    ends = [(round(view.own[-1]), OWN_LABEL, f"{GAP_TONE if view.is_backlog else DONE_TONE}!")]
+def _draw_chart(view: RecoveryView, width: int, height: int, own_label: str, time_label: str) -> list[Line]:
+    """Return `height` lines of chart with the last values at the right, and the time axis.
+
+    One colour always stands for this run, and the other only for the work that it lacks.
+    """
+    ends = [(round(view.own[-1]), own_label, f"{OWN_TONE}!")]
     if view.normal:
         ends.append((round(view.normal[-1]), view.normal_label, "title"))
     sign = "" if view.is_backlog else "+"  # the work counts from the fault, unlike the totals in other panes
     digits = max([2, *[len(f"{value:{sign},}") for value, _, _ in ends]])
-    columns = max(1, width - 2 - digits - max([len(label) for _, label, _ in ends]))
+    columns = max(1, width - 2 - digits - max([cells(label) for _, label, _ in ends]))
     plot = Sheet(columns, height)
     high = max(MIN_SCALE, *view.own, *view.normal)
     area = Area(plot, 0, 0, high)
-    lower, upper = (view.normal, view.own) if view.is_backlog else (view.own, view.normal)
-    if has_gap := any(map(gt, upper, lower)):
-        area.fill(upper, GAP_TONE, fade=GAP_FADE_PERCENT)
+    filled = view.own
+    if has_gap := not view.is_backlog and any(map(gt, view.normal, view.own)):
+        area.fill(view.normal, GAP_TONE, fade=GAP_FADE_PERCENT)
         area.hatch(GAP_GLYPH)
         least = high / (8 * height)  # a cell has one colour, and the gap matters more than the line at zero
-        lower = tuple([nan if low < least <= up - low else low for low, up in zip(lower, upper, strict=True)])
-    area.fill(lower, "dim" if view.is_backlog else DONE_TONE, fade=DONE_FADE_PERCENT)
+        pairs = zip(view.own, view.normal, strict=True)
+        filled = tuple([nan if own < least <= normal - own else own for own, normal in pairs])
+    area.fill(filled, OWN_TONE, fade=OWN_FADE_PERCENT)
+    if view.is_backlog:
+        area.line(view.normal)
 
     sheet = Sheet(width, height + 1)
     sheet.paste(plot, 0, 0)
@@ -120,9 +148,9 @@ def _draw_chart(view: RecoveryView, width: int, height: int, time_label: str) ->
     for index, (value, label, ink) in enumerate(sorted(ends, key=lambda end: -end[0])):
         y = min(max(y + 1, area.row_of(value)), height - len(ends) + index)
         sheet.put(columns + 1, y, f"{value:>{sign}{digits},}", ink)
-        sheet.put(columns + 2 + digits, y, label, "dim")
+        sheet.put_text(columns + 2 + digits, y, label, "dim")
     free_rows = [y for y in range(height) if sheet.is_free(columns + 1, y, digits)]
-    if has_gap and free_rows and not view.is_backlog:  # a backlog has the colour of its label
+    if has_gap and free_rows:
         sheet.put(columns + digits, free_rows[-1], GAP_GLYPH, GAP_INK)
         sheet.put(columns + 2 + digits, free_rows[-1], GAP_LABEL, "dim")
     _draw_axis(sheet, view, columns)

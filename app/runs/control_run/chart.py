@@ -35,11 +35,13 @@ def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
         own = _sample(readings, lambda one: one.own.done - base.own.done)
         is_gap_luck = snapshot.luck and recovery.sign not in (HarmSign.STOPPED, HarmSign.LAGGING)
         normal = () if is_gap_luck else _sample(readings, lambda one: one.normal.done - base.normal.done)
+    unit = work.noun if own[-1] == 1 else plural_noun(work.noun)
     return RecoveryView(
         start=base.time,
         sentences=describe_recovery(snapshot),
         tone=snapshot.tone,
         titles=(*[f"{subject} {span}" for span in _time_labels(snapshot)], subject),
+        unit="fork length" if snapshot.charts_fork else unit,
         own=own,
         normal=normal,
         normal_label=NO_FAULT if snapshot.faults.is_first else f"{WITHOUT} it",
@@ -51,6 +53,7 @@ def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
         if recovery.is_final
         else f"from {format_time(base.time)}s",
         values=None if snapshot.luck else tuple(_compare(snapshot)),
+        state=snapshot.state,
     )
 
 
@@ -120,10 +123,11 @@ def _compare(snapshot: RecoverySnapshot) -> Iterator[ComparedValue]:
         own, normal = reading.harms_since(base, (noun, verb))
         if own or normal:
             yield ComparedValue(f"{plural_noun(noun)} {verb}", f"{own:,}", f"{normal:,}", (noun, verb) in told)
-    if reading.backlog > 0 and not recovery.has_extra_load:  # a fault that stops the arrivals would seem to help
+    has_more_waiting = reading.backlog > 0  # a fault that stops the arrivals would seem to help
+    if has_more_waiting and not (recovery.has_extra_load or snapshot.work.is_broadcast):
         own, normal = reading.own.waiting, max(0, reading.normal.waiting)
-        label = "unfinished at end" if recovery.is_final else "unfinished now"
+        label = f"{plural_noun(snapshot.work.noun)} unfinished"
         yield ComparedValue(label, f"{own:,}", f"{normal:,}", own >= max(2 * normal, normal + MIN_BACKLOG))
     if delays := snapshot.mean_delays:
         own_text, normal_text = (f"{format_metric(delay)}s" for delay in delays)
-        yield ComparedValue("mean delay", own_text, normal_text, delays[0] > MIN_DELAY_RATIO * delays[1])
+        yield ComparedValue(snapshot.delay_name, own_text, normal_text, delays[0] > MIN_DELAY_RATIO * delays[1])

@@ -52,6 +52,7 @@ class ControlRuns:
         self._log = history.sim.fault_log
         self._runs: dict[_Key, ControlRun] = {}  # the least recently used first
         self._control_totals: dict[_Key, dict[SharedMoment, RunTotals | str]] = {}  # or why there are none
+        self._control_violations: dict[_Key, dict[str, int]] = {}  # the time (µs) of each, by invariant
         self._final: dict[_Key, list[Verdict]] = {}  # of the periods that have ended
         self._trackers: dict[_Key, RecoveryTracker] = {}
         self._failed_at: dict[_Key, int] = {}  # the earliest time (µs) at which a control is known to have a problem
@@ -149,13 +150,14 @@ class ControlRuns:
                 return None
             if (normal := work_of(control.history.sim)) is None:
                 return None
+            self._record_violations(control)
             reading = PairedReading(sim.now, point_of(sim, work), point_of(control.history.sim, normal))
             is_last = self._ends_here or self._is_run_over()
             states.append((tracker.advance if is_last else tracker.preview)(states, reading, faults))
         if len(states) == 1:
             return None
         shown = states[states[-1].stop_index] if states[-1].is_final else states[-1]
-        return self._snapshot_of(faults, states, shown, work, end)
+        return self._snapshot_of(faults, states, shown, work)
 
     def milestones(self, faults: ComparedFaults) -> list[RecoverySnapshot]:
         """Return the known moments at which a chart of `faults` has stopped or was cut short, oldest first."""
@@ -163,19 +165,34 @@ class ControlRuns:
         if tracker is None or work is None:
             return []
         states = [state for time, state in tracker.milestones if time < end]
-        snapshots = [self._snapshot_of(faults, (), state, work, state.reading.time) for state in states]
+        snapshots = [self._snapshot_of(faults, (), state, work) for state in states]
         is_cut_short = faults.first.events != self.compared[-1].first.events or self._ends_here or self._is_run_over()
         last = self.snapshot(faults) if is_cut_short else None
         return snapshots if last is None or last.recovery in states else [*snapshots, last]
 
     def _snapshot_of(
-        self, faults: ComparedFaults, states: Sequence[Recovery], shown: Recovery, work: Work, time: int
+        self, faults: ComparedFaults, states: Sequence[Recovery], shown: Recovery, work: Work
     ) -> RecoverySnapshot:
-        """Return the snapshot of the state `shown`, with the violations up to `time` (µs)."""
-        sim, end = self.sim, shown.reading.time
-        violations = {name: one.time for name, one in sim.invariant_checker.broken.items() if one.time <= time}
-        down = tuple(map(sim.name_of, faults.absent_at(end)))
-        return RecoverySnapshot(faults, states, shown, work, violations, down, sim.meters.step, self._luck)
+        """Return the snapshot of the state `shown`, with the violations up to the last of the `states`, if any."""
+        sim, last = self.sim, states[-1] if states else shown
+        violations = self._own_violations(faults, shown.base.time, last.reading.time)
+        down = tuple(map(sim.name_of, faults.absent_at(shown.reading.time)))
+        is_later = last.is_over and any(one.time > last.reading.time for one in sim.invariant_checker.broken.values())
+        return RecoverySnapshot(faults, states, shown, work, violations, down, sim.meters.step, self._luck, is_later)
+
+    def _own_violations(self, faults: ComparedFaults, start: int, end: int) -> dict[str, int]:
+        """Return the violations from `start` to `end` (µs) that follow a fault, and that the control lacks."""
+        first_event = min([span.start.event for span in faults.between(start, end)], default=faults.first.events + 1)
+        in_control = self._control_violations.get(self._key(faults.first), {})
+        return {
+            name: one.time
+            for name, one in self.sim.invariant_checker.broken.items()
+            if start <= one.time <= end < in_control.get(name, NEVER) and one.index >= first_event
+        }
+
+    def _record_violations(self, control: ControlRun) -> None:
+        known = self._control_violations.setdefault(self._key(control.period), {})
+        known.update({name: one.time for name, one in control.history.sim.invariant_checker.broken.items()})
 
     @cached_property
     def _luck(self) -> str:
@@ -314,6 +331,7 @@ class ControlRuns:
         if control.problem:
             self._failed_at[self._key(period)] = stop
             return True
+        self._record_violations(control)
         control_trail = control.history.sim.fault_log.trail
         while (time := tracker.next_time) < stop and len(tracker.states) <= MAX_STEPS:
             reading = PairedReading(time, log.trail.at(time) or tracker.first, control_trail.at(time) or tracker.first)

@@ -78,6 +78,8 @@ class Recovery(Struct, frozen=True):
         lacks_agents: Whether the faults keep an agent down, or have made one leave.
         worst: The largest gap.
         most_waiting: The most units that have waited.
+        longest_pause: The longest time since the run's last completion that a reading has had.
+        normal_pause: The same for the control.
         normal_fork: The control's longest fork.
         pace_from: The time from which the pace is judged. An outage or a lag before it is over.
         stop_index: The index of the state at which the chart stopped; 0 while it moves.
@@ -100,6 +102,8 @@ class Recovery(Struct, frozen=True):
     lacks_agents: bool = False
     worst: int = 0
     most_waiting: int = 0
+    longest_pause: int = 0
+    normal_pause: int = 0
     normal_fork: int = 0
     pace_from: int = 0
     stop_index: int = 0
@@ -179,7 +183,8 @@ class RecoveryTracker:
         The counts are those of `reading`. Only an outage can end in it, since the next reading is certain to agree.
         """
         last = _continued(earlier, faults, reading.time)
-        return replace(_with_reading(last, reading._replace(time=self._time_of(len(earlier)))), reading=reading)
+        state = _with_reading(last, reading._replace(time=self._time_of(len(earlier))))
+        return replace(state, reading=reading, longest_pause=last.longest_pause, normal_pause=last.normal_pause)
 
     def advance(self, earlier: list[Recovery], reading: PairedReading, faults: ComparedFaults) -> Recovery:
         """Return the state at `reading`, which follows the `earlier` ones."""
@@ -335,6 +340,8 @@ def _with_reading(last: Recovery, reading: PairedReading) -> Recovery:
         pauses=last.pauses.after(last.reading, reading),
         worst=max(last.worst, reading.gap - last.base.gap),
         most_waiting=max(last.most_waiting, reading.own.waiting),
+        longest_pause=max(last.longest_pause, reading.time - reading.own.completed_at),
+        normal_pause=max(last.normal_pause, reading.time - reading.normal.completed_at),
         normal_fork=max(last.normal_fork, reading.normal.fork),
     )
     if last.sign is not HarmSign.STOPPED or reading.own.done <= last.reading.own.done:

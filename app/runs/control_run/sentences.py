@@ -1,6 +1,7 @@
 """The sentence about a recovery, for Metrics, the status line, Events and `analyze`.
 
 It is a list of clauses, the worst effect first. A shorter form abbreviates them, and then drops the last ones.
+A number never loses its noun, nor the control's value that it is compared with.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ from app.runs.control_run.faults import count_faults, name_faults
 from app.runs.control_run.harm import MIN_BACKLOG, MIN_FORK, RelativePace
 from app.runs.control_run.recovery import NOTICEABLE, STRICT_DEVIATIONS, WEAK_DEVIATIONS, HarmSign
 from app.runs.control_run.snapshot import RecoverySnapshot
-from app.runs.control_run.verdicts import is_beyond_chance
+from app.runs.control_run.verdicts import MIN_DELAY_RATIO, describe_difference, is_beyond_chance
 from engine.base.duration import NEVER, SECOND
 from engine.base.plural import abbreviate_list, plural, plural_noun
 from engine.base.viewdata.formatting import format_metric
@@ -22,6 +23,7 @@ from engine.views.headline import format_stall_duration
 Texts = tuple[str, ...]
 """A sentence or a clause without a full stop at several lengths, the longest first. An empty text omits a clause."""
 
+DOUBT = ", perhaps by chance"
 LENGTHS = 3  # the most that a clause has
 TOLD_PAUSE_SHARE = 1 / 3  # of `Work.longest_gap`; a longer pause in mining is told as a fact
 MIN_TOLD_DELAY_RATIO = 2
@@ -84,7 +86,7 @@ def _clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
     if snapshot.luck or snapshot.charts_fork:
         yield from _chain_clauses(snapshot)
     else:
-        yield from _fork_clauses(snapshot)
+        yield from list(_fork_clauses(snapshot)) or _short_fork(snapshot)
         yield from _work_clauses(snapshot)
 
 
@@ -97,14 +99,19 @@ def _violation(snapshot: RecoverySnapshot) -> Texts:
 def _harm(snapshot: RecoverySnapshot, harm: Harm) -> Texts:
     _, normal = snapshot.recovery.reading.harms_since(snapshot.recovery.base, (harm.noun, harm.verb))
     count = f"{plural(harm.count, harm.noun)} {harm.verb}"
-    whole = f"{count} instead of {normal:,}" if normal else count
-    return whole, whole, count
+    return (_instead_of(count, normal) if normal else count,)
+
+
+def _instead_of(own: str, normal: int) -> str:
+    return f"{own} instead of {normal:,}"
 
 
 def _pause(snapshot: RecoverySnapshot) -> Texts:
-    work, pause = snapshot.work, format_stall_duration(snapshot.time - snapshot.recovery.reading.own.completed_at)
-    whole = f"no {work.noun} {work.verb} for {pause}"
-    return whole, whole, f"no {work.noun} for {pause}" if snapshot.luck else f"none {work.verb} for {pause}"
+    return (_no_work_for(snapshot, snapshot.time - snapshot.recovery.reading.own.completed_at),)
+
+
+def _no_work_for(snapshot: RecoverySnapshot, duration: int) -> str:
+    return f"no {snapshot.work.noun} {snapshot.work.verb} for {format_stall_duration(duration)}"
 
 
 # Work
@@ -122,17 +129,20 @@ def _work_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
         yield from _harmless_clauses(snapshot)
     else:
         yield from _recovered_clauses(snapshot)
+    if recovery.sign is not None and snapshot.work.spread_time:
+        yield from _longer_delay(snapshot)
 
 
 def _harmed_clauses(snapshot: RecoverySnapshot, amount: Texts) -> Iterator[Texts]:
     recovery, work = snapshot.recovery, snapshot.work
     has_gap = recovery.gap > 0 and not recovery.has_extra_load
     if work.is_broadcast and recovery.reading.own.waiting > 0:
-        yield "some agents stay out of date", "some agents stay out of date", "lagging"
         if has_gap:
             yield amount
+        yield ("some agents stay out of date",)
     elif has_gap and recovery.pace in (RelativePace.SLOWER, RelativePace.LESS_LOADED) and not work.is_broadcast:
-        yield ("lagging",) if recovery.pace is RelativePace.SLOWER else ("the load has fallen", "less load")
+        if recovery.pace is RelativePace.LESS_LOADED:
+            yield ("the load has fallen",)
         yield amount
         yield from _earlier_outage(snapshot)
     elif recovery.outages.count and snapshot.faults.has_fault_between(recovery.outages.end, snapshot.time):
@@ -163,19 +173,15 @@ def _recovered_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
     end = format_moment(recovery.ended)
     yield from _outages(snapshot)
     if recovery.has_extra_load:
-        yield (
-            f"backlog peaked at {plural(recovery.most_waiting, noun)}",
-            f"backlog peaked at {recovery.most_waiting:,}",
-            "",
-        )
+        yield (f"backlog peaked at {plural(recovery.most_waiting, noun)}",)
         if recovery.reading.backlog <= 0 or (recovery.has_caught_up and recovery.reading.backlog < MIN_BACKLOG):
-            yield f"drained by {end}", f"drained by {end}", "backlog drained"
+            yield (f"drained by {end}",)
         else:
             yield _backlog(snapshot)
     elif recovery.has_caught_up and recovery.worst > 0 and recovery.gap < NOTICEABLE:
         if not recovery.outages.count:
             yield _worst_gap(snapshot)
-        yield f"caught up at {end}", f"caught up at {end}", "caught up" if recovery.gap <= 0 else f"level at {end}"
+        yield (f"caught up at {end}",)
     else:
         if snapshot.work.is_broadcast and recovery.reading.own.waiting == 0:
             yield "all live agents up to date again", "up to date again", ""
@@ -186,12 +192,14 @@ def _recovered_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
 
 
 def _longer_delay(snapshot: RecoverySnapshot) -> Iterator[Texts]:
+    """Yield the mean delay if it is clearly longer. Updates spread independently, so several need a smaller excess."""
     recovery, delays = snapshot.recovery, snapshot.mean_delays
     done, _ = recovery.reading.done_since(recovery.base)
-    if delays and done >= NOTICEABLE and delays[0] > MIN_TOLD_DELAY_RATIO * delays[1]:
+    samples = recovery.reading.own.delay_count - recovery.base.own.delay_count
+    ratio = MIN_DELAY_RATIO if snapshot.work.spread_time and samples > 1 else MIN_TOLD_DELAY_RATIO
+    if delays and done >= NOTICEABLE and delays[0] > ratio * delays[1]:
         own, normal = map(format_metric, delays)
-        whole = f"mean delay {own}s instead of {normal}s"
-        yield whole, whole, f"mean delay {own}s"
+        yield (f"{snapshot.delay_name} {own}s instead of {normal}s",)
 
 
 def _outages(snapshot: RecoverySnapshot) -> Iterator[Texts]:
@@ -211,8 +219,8 @@ def _earlier_outage(snapshot: RecoverySnapshot) -> Iterator[Texts]:
 
 
 def _worst_gap(snapshot: RecoverySnapshot) -> Texts:
-    worst = snapshot.recovery.worst
-    return f"was up to {plural(worst, snapshot.work.noun)} behind", f"was up to {worst:,} behind"
+    worst = describe_difference(snapshot.work, snapshot.recovery.worst, is_owed=True)
+    return (f"at worst {worst}",)
 
 
 def _gap(snapshot: RecoverySnapshot) -> Texts:
@@ -220,16 +228,15 @@ def _gap(snapshot: RecoverySnapshot) -> Texts:
     recovery, work = snapshot.recovery, snapshot.work
     gap, span = recovery.gap, _counted_span(snapshot)
     if gap == 0:
-        whole, span = f"no difference in {plural_noun(work.noun)} {work.verb}", span or " so far"
-        return whole + span, f"no gap{span}", "no gap" if recovery.is_final else "no gap yet"
+        nouns, span = plural_noun(work.noun), span or " so far"
+        return f"no difference in {nouns} {work.verb}{span}", f"no gap in {nouns}{span}"
     is_delayed = recovery.is_harmed and recovery.pace is not RelativePace.LESS_LOADED and not snapshot.harms
     is_owed = (is_delayed or recovery.reading.backlog >= gap) and not work.why_missed
-    word = "ahead" if gap < 0 else "behind" if is_owed else "fewer"
-    count = f"{plural(abs(gap), work.noun)} {word}"
+    count = describe_difference(work, gap, is_owed=is_owed)
     is_explained_otherwise = work.is_broadcast and (snapshot.down or recovery.reading.own.waiting)
     has_reason = gap > 0 and work.why_missed and not (recovery.is_harmed or is_explained_otherwise)
     reason = f": {work.why_missed}" if has_reason and recovery.reading.backlog <= 0 else ""
-    return f"{count}{span}{reason}", f"{count}{span or reason}", f"{abs(gap):,} {word}{span}"
+    return count + span + reason, count + span
 
 
 def _counted_span(snapshot: RecoverySnapshot) -> str:
@@ -245,8 +252,7 @@ def _backlog(snapshot: RecoverySnapshot) -> Texts:
     reading = snapshot.recovery.reading
     own, normal = max(0, reading.own.waiting), max(0, reading.normal.waiting)
     then = f" at {format_moment(snapshot.time)}" if snapshot.recovery.is_final else ""
-    whole = f"{plural(own, snapshot.work.noun)} unfinished instead of {normal:,}{then}"
-    return whole, whole, f"{own:,} unfinished{then}"
+    return (_instead_of(f"{plural(own, snapshot.work.noun)} unfinished", normal) + then,)
 
 
 def _absent(snapshot: RecoverySnapshot) -> Iterator[Texts]:
@@ -266,36 +272,54 @@ def _absent(snapshot: RecoverySnapshot) -> Iterator[Texts]:
 
 
 def _chain_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
-    """Yield the forks and the growth of the chain. The one that the chart draws comes first."""
+    """Yield the past outages, the forks and the growth of the chain. A fork that chance explains hides neither."""
     recovery, work = snapshot.recovery, snapshot.work
     own, normal = recovery.reading.done_since(recovery.base)
-    span, forks = _counted_span(snapshot), list(_fork_clauses(snapshot))
+    forks, short_fork = list(_fork_clauses(snapshot)), list(_short_fork(snapshot))
+    outages = [] if recovery.sign is HarmSign.STOPPED else list(_outages(snapshot)) or list(_long_pause(snapshot))
+    yield from outages
     if recovery.sign in (HarmSign.STOPPED, HarmSign.LAGGING):
-        brief = f"{plural(own, work.noun)} instead of {normal:,}"
-        yield f"{brief}{span}", f"{brief}{span}", brief
-        if recovery.reading.own.fork:
-            yield _current_fork(snapshot)
+        if own < normal or not (forks or outages):
+            yield (_compared_growth(snapshot),)
+        yield from forks or short_fork
         return
     yield from forks
-    if snapshot.charts_fork and not forks:
-        yield (f"no fork at {format_moment(snapshot.time)}" if recovery.is_final else "no fork now",)
-    if not forks or (is_beyond_chance(normal, own, STRICT_DEVIATIONS) and not snapshot.is_partitioned):
-        yield _growth(snapshot)
+    is_certain = is_beyond_chance(normal, own, STRICT_DEVIATIONS)
+    if forks:
+        if is_certain and not snapshot.is_partitioned:
+            yield (_compared_growth(snapshot),)
+    elif is_beyond_chance(normal, own, WEAK_DEVIATIONS):
+        yield (_compared_growth(snapshot) + ("" if is_certain else DOUBT),)
+        if short_fork:
+            yield _current_fork(snapshot)
+    else:
+        yield from short_fork or _normal_growth(snapshot)
     is_long_pause = snapshot.time - recovery.reading.own.completed_at > TOLD_PAUSE_SHARE * work.longest_gap * SECOND > 0
-    if is_long_pause and (own or forks) and not recovery.is_final:
+    if is_long_pause and (own or forks) and not (recovery.is_final or recovery.reading.own.fork):
         yield _pause(snapshot)
 
 
-def _growth(snapshot: RecoverySnapshot) -> Texts:
-    """Return the blocks during the chart, and the control's if it has many more."""
+def _long_pause(snapshot: RecoverySnapshot) -> Iterator[Texts]:
+    """Yield the longest pause of a chain that has lagged, if it is far longer than the control's."""
+    recovery = snapshot.recovery
+    if recovery.sign is HarmSign.LAGGING and recovery.longest_pause > MIN_TOLD_DELAY_RATIO * recovery.normal_pause:
+        has_ended = snapshot.time - recovery.reading.own.completed_at < recovery.longest_pause
+        yield (f"earlier, {_no_work_for(snapshot, recovery.longest_pause)}",) if has_ended else _pause(snapshot)
+
+
+def _compared_growth(snapshot: RecoverySnapshot) -> str:
+    own, normal = snapshot.recovery.reading.done_since(snapshot.recovery.base)
+    return _instead_of(plural(own, f"new {snapshot.work.noun}"), normal) + _counted_span(snapshot)
+
+
+def _normal_growth(snapshot: RecoverySnapshot) -> Iterator[Texts]:
+    """Yield the state of a chain that has no fork, and about as many new blocks as the control's."""
     recovery, work = snapshot.recovery, snapshot.work
-    own, normal = recovery.reading.done_since(recovery.base)
-    if is_beyond_chance(normal, own, WEAK_DEVIATIONS):
-        doubt = "" if is_beyond_chance(normal, own, STRICT_DEVIATIONS) else ", perhaps by chance"
-        rest = f" instead of {normal:,}{_counted_span(snapshot)}{doubt}"
-    else:
-        rest = f" in {format_stall_duration(snapshot.time + 1 - recovery.base.time)}"
-    return work.describe(own) + rest, plural(own, f"new {work.noun}") + rest
+    if snapshot.charts_fork:
+        yield (f"no fork at {format_moment(snapshot.time)}" if recovery.is_final else "no fork now",)
+    own, _ = recovery.reading.done_since(recovery.base)
+    span = f" in {format_stall_duration(snapshot.time + 1 - recovery.base.time)}"
+    yield work.describe(own) + span, plural(own, f"new {work.noun}") + span
 
 
 def _fork_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
@@ -311,12 +335,15 @@ def _fork_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
     elif fork is not None and fork.end is not None:
         duration = f"forked for {format_span(fork.end - fork.start)}"
         yield duration, duration, ""
-        yield (f"a reorg reverted {plural(fork.reverted, 'block')} at {format_moment(round(fork.end, -5))}",)
+        yield (f"reorgs reverted up to {plural(fork.reverted, 'block')}",)
         yield _current_fork(snapshot, "now a ") if length else ("one chain again", "one chain again", "")
-    elif length:
-        yield _current_fork(snapshot)
-        if snapshot.work.fork_length is not None:
-            yield "such forks also occur by chance", "perhaps by chance"
+
+
+def _short_fork(snapshot: RecoverySnapshot) -> Iterator[Texts]:
+    """Yield the current fork, if there is one, for a run in which no fault explains it."""
+    if snapshot.recovery.reading.own.fork:
+        (fork,) = _current_fork(snapshot)
+        yield (fork if snapshot.work.fork_length is None else fork + DOUBT,)
 
 
 def _current_fork(snapshot: RecoverySnapshot, prefix: str = "") -> Texts:

@@ -6,12 +6,15 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from app.runs.control_run.faults import ComparedFaults, count_faults
-from app.runs.control_run.recovery import NOTICEABLE, HarmSign, Recovery
+from app.runs.control_run.recovery import NOTICEABLE, WEAK_DEVIATIONS, HarmSign, Recovery
+from app.runs.control_run.verdicts import is_beyond_chance
 from engine.base.duration import SECOND
 from engine.base.tone import Tone
+from engine.base.viewdata.recovery import RunState
 from engine.declarations.work import ChainFork, Harm, Work
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.observers.work_trail import HarmKind
 
 
 class RecoverySnapshot(NamedTuple):
@@ -25,13 +28,15 @@ class RecoverySnapshot(NamedTuple):
     work: Work
     """The run's work at the present."""
     violations: Mapping[str, int]
-    """The time (µs) at which each safety invariant was violated, oldest first."""
+    """The time (µs) of each violation since the start of the chart that the control lacks, oldest first."""
     down: tuple[str, ...]
     """The names of the agents that the faults keep down at the end of the chart."""
     step: int
     """The time (µs) between two readings."""
     luck: str = ""
     """A random process that exceeds most gaps; empty if there is none."""
+    has_later_violation: bool = False
+    """Whether an invariant was violated after the control had ended, so that the cause is unknown."""
 
     @property
     def time(self) -> int:
@@ -55,8 +60,10 @@ class RecoverySnapshot(NamedTuple):
 
     @property
     def is_outdated(self) -> bool:
-        """Whether the chart has stopped, and the run has fallen further behind since."""
+        """Whether the chart has stopped, and the run has fallen further behind or violated an invariant since."""
         recovery = self.recovery
+        if self.has_later_violation:
+            return True
         if not recovery.is_final or self.luck or self.work.is_broadcast:  # where the gap changes without harm
             return False
         return any(later.gap - recovery.gap >= NOTICEABLE for later in self.states[recovery.stop_index :])
@@ -74,8 +81,21 @@ class RecoverySnapshot(NamedTuple):
         return [
             Harm(harm.noun, harm.verb, reading.harms_since(base, (harm.noun, harm.verb))[0], harm.is_fraud)
             for harm in self.work.harms
-            if reading.has_more_harm(base, (harm.noun, harm.verb)) or (harm.noun, harm.verb) in self.recovery.failures
+            if self._exceeds_control((harm.noun, harm.verb))
         ]
+
+    def _exceeds_control(self, kind: HarmKind) -> bool:
+        """Return whether the run has more of a harm. One that has exceeded chance before needs a smaller excess."""
+        recovery = self.recovery
+        own, normal = recovery.reading.harms_since(recovery.base, kind)
+        is_failing = recovery.is_harmed and recovery.sign is HarmSign.FAILING
+        remains = own > normal if is_failing else is_beyond_chance(own, normal, WEAK_DEVIATIONS)
+        return recovery.reading.has_more_harm(recovery.base, kind) or (kind in recovery.failures and remains)
+
+    @property
+    def delay_name(self) -> str:
+        """The name of what `mean_delays` measures."""
+        return "mean time to spread" if self.work.spread_time else "mean delay"
 
     @property
     def mean_delays(self) -> tuple[float, float] | None:
@@ -117,8 +137,30 @@ class RecoverySnapshot(NamedTuple):
         return self.recovery.sign is not None or self.resolved_fork is not None or bool(self.harms)
 
     @property
+    def is_harmed(self) -> bool:
+        """Whether the latest harm lasts. Where luck keeps a lag in doubt, a run that is not behind has none."""
+        recovery = self.recovery
+        return recovery.is_harmed and not (self.luck and recovery.sign is HarmSign.LAGGING and recovery.gap <= 0)
+
+    @property
+    def state(self) -> RunState | None:
+        """The state of the run; None while it is unclear, since harm takes time to show."""
+        recovery = self.recovery
+        if recovery.sign is HarmSign.STOPPED:
+            return "stalled"
+        if self.is_harmed or self.violations or any(harm.is_fraud for harm in self.harms):
+            return "degraded"
+        if self.is_outdated or recovery.is_harmed:
+            return None
+        if self.has_had_effect:
+            has_ended = recovery.sign is not None or self.resolved_fork is not None
+            is_lasting = recovery.has_caught_up or self.faults.are_repaired_at(self.time)
+            return "recovered" if recovery.is_final or (has_ended and is_lasting) else None
+        return "on pace" if recovery.is_final and recovery.gap < NOTICEABLE else None
+
+    @property
     def tone(self) -> Tone:
         """`bad` after a violation and while work has stopped, and `warn` while any other harm lasts."""
         if self.violations or self.recovery.sign is HarmSign.STOPPED:
             return "bad"
-        return "warn" if self.recovery.is_harmed else "plain"
+        return "warn" if self.is_harmed else "plain"

@@ -13,6 +13,7 @@ from typing import Literal, NamedTuple
 from engine.base.duration import NEVER, SECOND
 from engine.base.plural import plural, plural_noun
 from engine.base.viewdata.formatting import format_metric
+from engine.declarations.work import Work
 from engine.runtime.observers.fault_log import Assessment, FaultPeriod
 from engine.runtime.observers.totals import RunTotals
 
@@ -231,7 +232,19 @@ def _exceptions(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
 
 def _less_work(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
     if run.work and control.work and (count := control.work.done - run.work.done) > 0:
-        yield Effect("less work", "", f"{plural(count, run.work.noun)} fewer", count)
+        yield Effect("less work", "", describe_difference(run.work, count), count)
+
+
+def describe_difference(work: Work, gap: int, *, is_owed: bool = False) -> str:
+    """Name the units that the run lacks, or has in excess if `gap` is negative. It can make up for what `is_owed`.
+
+    A broadcast counts an update once for each agent, so its count needs the verb.
+    """
+    if work.is_broadcast:
+        word = "more" if gap < 0 else "fewer"
+        return f"{plural(abs(gap), f'{word} {work.noun}')} {work.verb}"
+    word = "ahead" if gap < 0 else "behind" if is_owed else "fewer"
+    return f"{plural(abs(gap), work.noun)} {word}"
 
 
 def _backlog(run: RunTotals, control: RunTotals) -> Iterator[Effect]:

@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 from msgspec import Struct
 
 from engine.base.tone import Tone
+
+RunState = Literal["stalled", "degraded", "recovered", "on pace"]
+"""The state of a run after a fault. At 80 columns, the title bar of Metrics has nine cells for it."""
 
 
 class ComparedValue(Struct, frozen=True):
@@ -26,6 +31,7 @@ class RecoveryView(Struct, frozen=True):
         sentences: The worst effect of the faults, with its number.
         tone: The colour of the sentence.
         titles: What the chart counts, and over which time.
+        unit: The noun of the run's last value, for a chart that has no room for a title.
         own: The run's values at equal intervals. The last one is exact.
         normal: The same for the run without the fault; empty if luck exceeds the difference.
         normal_label: The name of that run.
@@ -35,12 +41,14 @@ class RecoveryView(Struct, frozen=True):
         end_label: `now`, or the time at which the comparison ended.
         span_label: The time that the chart covers. It replaces `end_label` if the title has no room for that time.
         values: The harms and the delay since `start`, and the waiting work. None if they are not compared.
+        state: The word for the title bar; None while the state is unclear.
     """
 
     start: int
     sentences: tuple[str, ...]
     tone: Tone
     titles: tuple[str, ...]
+    unit: str
     own: tuple[float, ...]
     normal: tuple[float, ...]
     normal_label: str
@@ -50,3 +58,4 @@ class RecoveryView(Struct, frozen=True):
     end_label: str
     span_label: str
     values: tuple[ComparedValue, ...] | None = None
+    state: RunState | None = None

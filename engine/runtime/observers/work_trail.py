@@ -34,7 +34,7 @@ class WorkPoint(NamedTuple):
     fork: int
     """The length of the current fork. It is 1 if the scenario does not measure it, and 0 if there is no fork."""
     delay_total: int
-    """The sum of the distribution `Work.delay`, in µs."""
+    """The sum of the distribution `Work.spread_time` or `Work.delay`, in µs."""
     delay_count: int
 
 
@@ -81,7 +81,7 @@ class WorkTrail:
 
 def point_of(sim: Simulation, work: Work) -> WorkPoint:
     """Return `work`, which is that of `sim` now, in the form of a trail."""
-    delays = sim.meters.distributions.get(work.delay)
+    delays = sim.meters.distributions.get(work.spread_time or work.delay)
     is_forked = any(fork.end is None for fork in work.forks)
     return WorkPoint(
         harms={(harm.noun, harm.verb): harm.count for harm in work.harms if harm.count and harm.origins is None},

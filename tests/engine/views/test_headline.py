@@ -162,7 +162,7 @@ def test_an_old_violation_keeps_its_time_and_gives_way_to_a_later_fault_or_a_sta
     later = demo_headline("gossip", 2, FALSIFIED + "at 50s partition a-0[1-8] | *", 62)
     assert later.texts[0].startswith("Partitioned: ") and later.answer == "heal"
     stalled = demo_headline("gossip", 2, "at 7s byzantine a-05 liar\nat 13s loss 100%", 50)
-    assert stalled.texts[0].startswith("Stalled: no delivery made for ")
+    assert stalled.texts[0].startswith("Stalled: no update received for ")
 
 
 @pytest.mark.integration

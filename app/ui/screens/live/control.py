@@ -69,6 +69,9 @@ class ControlRunController:
             rows = with_current_control(frame.metrics, controls, heading, self._run.framer.quoted_metrics)
             has_stopped = self._snapshot is not None and self._snapshot.recovery.sign is HarmSign.STOPPED
             frame = replace(frame, metrics=without_compared_delays(rows) if has_stopped else rows)
+        if frame.network is not None and self._snapshot is not None and self._snapshot.state == "recovered":
+            faults = replace(frame.network.faults, has_recovered=True)
+            frame = replace(frame, network=replace(frame.network, faults=faults))
         if frame.events is not None:
             lines = merge(frame.events, cost_lines(controls), key=attrgetter("time"))
             frame = replace(frame, events=tuple(lines))

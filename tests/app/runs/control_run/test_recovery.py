@@ -9,7 +9,7 @@ from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.base.plural import plural
+from engine.base.plural import plural, plural_noun
 from engine.declarations.work import work_of
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
@@ -18,10 +18,13 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.fault_answers import Demo
 from tests.support.fault_sequences import DEMOS, Step, fault_sequence, play_sequence
+from tests.support.traffic import texts
 from widgets.main_view.kinds.chain.forks import find_fork
+from widgets.metrics.recovery import draw_recovery
 
 SIDE_BY_SIDE = ("delegation", "finality")
 ALL_DEMOS = [item.name for item in CATALOG if item.name not in SIDE_BY_SIDE]
+CHART_SIZES = [(18, 4), (22, 5), (22, 6), (22, 8), (30, 6), (41, 9), (70, 14)]
 LATE_WINDOWS = 8  # after the last command
 
 
@@ -53,14 +56,27 @@ def check_counts(snapshot, own, normal):
         ends = (own[end].waiting or 0, normal[end].waiting or 0) if view.is_backlog else (own_done, normal_done)
     assert (view.own[-1], *view.normal[-1:]) == ends[: 1 + bool(view.normal)]
     for text in view.sentences:
-        for count, word in re.findall(r"(?:^|; |now )([\d,]+) (?:\w+ )?(behind|fewer|ahead)", text):
-            assert count == f"{(normal_done - own_done) * (-1 if word == 'ahead' else 1):,}", text
+        for count, word in re.findall(r"(?:^|; |now )([\d,]+) (?:\w+ )?(behind|fewer|ahead|more)", text):
+            assert count == f"{(normal_done - own_done) * (-1 if word in ('ahead', 'more') else 1):,}", text
         assert own_done == normal_done or not re.search("[Nn]o (gap|difference)", text)
         for count in re.findall(r"([\d,]+) (?:\w+ )?unfinished", text):
             assert count == f"{own[end].waiting or 0:,}", text
         for before, harm in zip(own[view.start].harms, own[end].harms, strict=True):
             if harm.origins is None and re.search(rf"\d {harm.noun[:-1]}\w+ {harm.verb}", text):
                 assert f"{plural(harm.count - before.count, harm.noun)} {harm.verb}" in text
+
+
+def check_nouns(snapshot):
+    """Check that each count has its noun in every form of the sentence, and that every size draws a whole form."""
+    view, work = recovery_view(snapshot), snapshot.work
+    nouns = [work.noun, *[harm.noun for harm in work.harms], "s", "agent", "invariant"]
+    any_noun = "|".join([*nouns, *map(plural_noun, nouns)])
+    for text in view.sentences:
+        for count in re.finditer(r"(?<!instead of )(?<!and )(?<!\S)[\d,]+(?![\w.,])", text):
+            assert re.match(rf" (new |fewer |more )?({any_noun})\b", text[count.end() :]), text
+    for size in CHART_SIZES:
+        drawn = "".join(texts(draw_recovery(view, *size))).replace(" ", "")
+        assert any(drawn.startswith(text.replace(" ", "")) for text in view.sentences), (size, drawn)
 
 
 def check_tree(demo):
@@ -103,6 +119,7 @@ def play(name, seed, steps=None):
                 name, seed, [one for one in steps if round(one.seconds * SECOND) < start], times
             )
         check_counts(snapshot, own, normal[start])
+        check_nouns(snapshot)
 
     time, snapshot = random.choice(list(seen.items()))
     demo.go_to(time / SECOND)

@@ -1,7 +1,7 @@
 """The sentence and the chart in chosen cases. `test_recovery.py` plays random ones."""
 
 import re
-from itertools import pairwise
+from itertools import groupby, pairwise
 
 import pytest
 
@@ -13,7 +13,9 @@ from app.runs.control_run.sentences import describe_beside_badges, describe_reco
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.views.framing import Framer
-from swarmscope import Agent, Role, Scenario
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
+from swarmscope import Agent, Role, Scenario, Work, liveness, safety
 from tests.app.runs.control_run.support import history_of
 
 pytestmark = pytest.mark.integration
@@ -186,7 +188,7 @@ def test_a_fork_is_told_with_the_depth_of_its_reorg(seed, heal):
     deepest = max(reorg.depth for node in run.sim.agents for reorg in node.reorgs if reorg.time >= heal * SECOND)
     assert forked.startswith("Fork of")
     assert ("without the partition" in forked) == (heal > 100)
-    assert f"a reorg reverted {deepest} block" in joined
+    assert f"reorgs reverted up to {deepest} block" in joined
 
 
 def test_a_fork_that_chance_explains_is_no_cost():
@@ -197,7 +199,7 @@ def test_a_fork_that_chance_explains_is_no_cost():
 
 def test_blocks_are_charted_if_they_are_fewer_than_chance_explains():
     chart = Run("pow", 9710, "at 45s crash miner-[1-7]").chart(250)
-    assert (chart.own[-1], chart.normal[-1], chart.sentences[0]) == (11, 31, "11 blocks instead of 31")
+    assert (chart.own[-1], chart.normal[-1], chart.sentences[0]) == (11, 31, "11 new blocks instead of 31")
 
 
 def test_a_scenario_that_measures_no_work_has_no_snapshot():
@@ -207,3 +209,80 @@ def test_a_scenario_that_measures_no_work_has_no_snapshot():
     run = Run(Plant, 1, "at 1s crash m1; at 3s restart m1", {})
     assert run.snapshot(3) is None
     assert fault_costs(run.history)[0]["recovery"] is None
+
+
+@pytest.mark.parametrize("earlier", ["at 12s byzantine a-05 honest", "at 12s byzantine a-05 honest; at 9s crash a-16"])
+def test_a_fault_is_not_blamed_for_an_earlier_violation(earlier):
+    run = Run("gossip", 2, f"at 7s byzantine a-05 liar; {earlier}; at 70s partition a-0[1-8] | *")
+    assert "violated" in run.sentence(11)
+    assert re.match(r"\d+ fewer updates received since t=70s", run.sentence(85))
+    assert "violated" not in fault_costs(run.history)[-1]["recovery"]["text"]
+
+
+def test_a_fault_is_not_blamed_for_a_violation_that_the_control_has_too():
+    class Ticker(Agent):
+        def on_start(self):
+            self.ctx.set_timer("tick", SECOND)
+
+        def on_timer(self, name):
+            self.on_start()
+
+    class Doomed(Scenario):
+        name, title, roles = "doomed", "Doomed", (Role("m{}", Ticker, 2),)
+
+        @safety
+        def early(self, sim):
+            return "too late" if sim.seconds >= 3 else None
+
+        @liveness(work=lambda sim: Work("tick", "counted", int(sim.seconds), 0))
+        def ticks(self, sim):
+            return None
+
+    run = Run(Doomed, 1, "at 1s crash m1", {})
+    for seconds in (3.5, 20, 6):
+        assert not run.snapshot(seconds).violations
+        assert list(run.sim.invariant_checker.broken) == ["early"]
+
+
+def test_a_harm_of_which_the_control_has_more_is_not_reported():
+    script = "at 10.3s partition naked,rows,columns | *; at 15s crash board; at 24s heal; at 27s restart board"
+    chart = Run("blackboard", 12108, script).chart(52)
+    (retracted,) = [row for row in chart.values if row.label == "entries retracted"]
+    assert int(retracted.own) < int(retracted.normal) and not retracted.is_much_worse
+    assert "retracted" not in chart.sentences[0]
+
+
+def test_gossip_reports_a_clearly_longer_time_to_spread():
+    def mean_time(script):
+        runs = [history_of("gossip", 659101, script, seconds, params) for seconds in (4.83, 15)]
+        before, after = [run.sim.meters.distributions["time to all"] for run in runs]
+        return (after.total - before.total) / (after.count - before.count)
+
+    params, loss = with_preset(find("gossip"), DEMO, {"fanout": 3}), "at 4.83s loss 30%"
+    sentence = Run("gossip", 659101, loss, params).sentence(17)
+    assert sentence.startswith(f"Mean time to spread {mean_time(loss):.2f}s instead of {mean_time(''):.2f}s")
+    assert "spread" not in Run("gossip", 659101, "at 4.83s skew a-01 +1ms", params).sentence(17)
+
+
+def test_a_chain_that_has_resumed_reports_its_pause_and_its_reorgs():
+    chart = Run("hybrid", 1, "at 50s partition miner-1,miner-2,v1,v2 | *; at 130s heal").chart(190)
+    assert re.match(r"Earlier, no block finalized for [89]\d s; .*reorgs reverted up to 10 blocks", chart.sentences[0])
+    assert chart.own[-1] > chart.normal[-1] and (chart.tone, chart.state) == ("plain", None)
+
+
+def test_a_short_fork_does_not_hide_the_missing_blocks():
+    chart = Run("pow", 12212, "at 52.31s loss 50%; at 133.25s loss 0%").chart(156.7)
+    assert all(text.startswith("7 new blocks instead of 18") for text in chart.sentences)
+
+
+@pytest.mark.parametrize(
+    ("script", "states"),
+    [
+        ("at 3s crash r1,r2; at 7s restart *", [None, "stalled", "degraded", "recovered"]),
+        ("at 3s crash r3", [None, "on pace"]),
+        ("at 3s byzantine r0,r1 colluder", [None, "degraded"]),
+    ],
+)
+def test_the_state_follows_the_run(script, states):
+    run = Run("pbft", 1, script)
+    assert [state for state, _ in groupby(run.snapshot(3.01 + step / 4).state for step in range(48))] == states

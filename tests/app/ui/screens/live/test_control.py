@@ -140,9 +140,21 @@ async def test_the_chart_and_the_status_line_give_the_gap_between_the_two_runs(s
             own, normal = (committed(seconds, commands) - committed(2) for commands in (outage, ""))
             assert chart_ends(frame) == {"this run": own, "no fault": normal}
             assert "▒" in "".join(frame.metrics)
-            status = [] if size == NARROW and seconds == 4 else frame.status_line[:1]  # the countdown takes its room
-            for text in (*status, " ".join(frame.metrics)):
-                assert re.search(rf"\b{normal - own} (requests? )?behind", re.sub(r"[│\s]+", " ", text)), text
+            status, metrics = frame.status_line[0], re.sub(r"[│\s]+", " ", " ".join(frame.metrics))
+            gap = f" {normal - own} requests behind"
+            worst = "No request answered for 2.0 s" if seconds == 4 else gap
+            assert worst in metrics and (gap in metrics or size == NARROW)
+            assert worst in status or (size == NARROW and seconds == 4)  # the countdown takes its room
+            assert ("stalled" if seconds == 4 else "degraded") in frame.metrics[0]
+            assert ("4 v Table" if size == NARROW else "Press 4, then v, for the table") in metrics
+
+
+async def test_messages_has_no_mark_once_the_run_has_recovered_from_a_fault_that_stays():
+    async with demo_screen("pbft", 1, (200, 55), script=script("at 3s crash r0")) as (screen, pilot):
+        for seconds, state in ((5.4, "degraded"), (6, "recovered")):
+            frame = await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
+            assert state in frame.metrics[0]
+            assert ("new·" in screen_text(pilot.app)) == (state == "degraded")
 
 
 async def test_the_chart_stays_with_the_focus_and_v_reaches_the_other_views():
@@ -175,7 +187,7 @@ async def test_a_zoomed_chart_lists_the_harms_the_waiting_work_and_the_delay():
         text = screen_text(pilot.app)
         own, normal = work_of(screen.sim), work_of(screen.control.controls.current.history.sim)
         assert re.search(r"in this chart +this run +no fault", text)
-        assert re.search(rf"unfinished now +{own.waiting} +{normal.waiting} ", text)
+        assert re.search(rf"tasks unfinished +{own.waiting} +{normal.waiting} ", text)
         assert re.search(r"leases lost +\d+ +\d+", text)
         assert "mean delay" in text
 
