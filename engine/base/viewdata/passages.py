@@ -95,7 +95,7 @@ class DeliveryFaults(Struct, frozen=True):
     frozen: frozenset[int] = frozenset()
     lossy_links: frozenset[tuple[int, int]] = frozenset()  # (sender, receiver) of those with their own loss rate
     is_network_lossy: bool = False  # whether the other links lose messages
-    has_recovered: bool = False  # whether the control run has shown that the harm of the faults is over
+    has_recovered: bool = False  # whether the control run has shown that the faults no longer do harm
 
 
 class Cause(Struct, frozen=True):

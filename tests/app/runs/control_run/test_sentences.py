@@ -230,7 +230,7 @@ def test_a_fault_is_not_blamed_for_a_violation_that_the_control_has_too():
     class Doomed(Scenario):
         name, title, roles = "doomed", "Doomed", (Role("m{}", Ticker, 2),)
 
-        @safety
+        @safety()
         def early(self, sim):
             return "too late" if sim.seconds >= 3 else None
 
@@ -280,7 +280,7 @@ def test_a_short_fork_does_not_hide_the_missing_blocks():
     [
         ("at 3s crash r1,r2; at 7s restart *", [None, "stalled", "degraded", "recovered"]),
         ("at 3s crash r3", [None, "on pace"]),
-        ("at 3s byzantine r0,r1 colluder", [None, "degraded"]),
+        ("at 3s byzantine r0,r1 colluder", [None, "degraded", "stalled"]),
     ],
 )
 def test_the_state_follows_the_run(script, states):

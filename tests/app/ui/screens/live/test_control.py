@@ -17,6 +17,7 @@ from app.ui.screens.live.compare import CompareScreen
 from app.ui.settings.settings import Settings
 from engine.base.commands.grammar import parse_script
 from engine.base.duration import SECOND
+from engine.base.plural import plural
 from engine.declarations.work import work_of
 from scenarios.launch import read_script
 from scenarios.registry import find
@@ -141,7 +142,7 @@ async def test_the_chart_and_the_status_line_give_the_gap_between_the_two_runs(s
             assert chart_ends(frame) == {"this run": own, "no fault": normal}
             assert "▒" in "".join(frame.metrics)
             status, metrics = frame.status_line[0], re.sub(r"[│\s]+", " ", " ".join(frame.metrics))
-            gap = f" {normal - own} requests behind"
+            gap = f" {plural(normal - own, 'request')} behind"
             worst = "No request answered for 2.0 s" if seconds == 4 else gap
             assert worst in metrics and (gap in metrics or size == NARROW)
             assert worst in status or (size == NARROW and seconds == 4)  # the countdown takes its room
