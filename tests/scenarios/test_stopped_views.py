@@ -1,4 +1,4 @@
-"""What the views show in place of the work of a crashed or frozen agent, compared with the run."""
+"""Compares the views of a crashed or frozen agent with the state of the run."""
 
 import pytest
 
