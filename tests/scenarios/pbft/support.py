@@ -12,15 +12,29 @@ from msgspec.structs import fields, replace
 
 from engine.base.commands.vocabulary import EditMessage
 from engine.base.errors import CommandError
+from engine.declarations.misbehaviour import world_of
 from engine.protocols.ledger import ADDRESS_DIGITS, transfer
-from engine.protocols.replicated import Request, digest_of
+from engine.protocols.replicated import Request, Snapshot, digest_of
 from engine.protocols.wellformed import is_well_formed
 from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.pbft import cluster
-from scenarios.pbft.messages import Commit, NewView, Prepare, PrePrepare, Reply, ViewChange
+from scenarios.pbft.messages import (
+    Checkpoint,
+    Commit,
+    Committed,
+    NewView,
+    Prepare,
+    PrePrepare,
+    PrePrepared,
+    Reply,
+    ViewChange,
+)
 from scenarios.pbft.replica import Replica
-from tests.support.handlers import receive, started_run
+from tests.support.handlers import (
+    receive,
+    started_run,
+)
 
 RECOVERY_COMMANDS = ("heal", "thaw *", "restart *", "loss 0%", "reorder 0%", "duplicate 0%", "slow * 1x")
 
@@ -147,7 +161,7 @@ def commit_batch(backup: Replica, proposal: PrePrepare) -> list[Any]:
     vote = proposal.view, proposal.seq, proposal.digest
     prepares = [Prepare(*vote, other) for other in backup.others if other != proposal.replica]
     messages = [proposal, *prepares, *[Commit(*vote, other) for other in backup.others]]
-    return [sent for message in messages for sent in receive(backup, message.replica, message)]
+    return receive_all(backup, *messages)
 
 
 def view_change(replica: int, view: int = 1) -> ViewChange:
@@ -158,3 +172,42 @@ def view_change(replica: int, view: int = 1) -> ViewChange:
 def new_view(view: int = 1) -> NewView:
     """Return the new-view that follows from three empty logs."""
     return NewView(view, tuple([view_change(replica, view) for replica in (0, 1, 2)]), (), view % 4)
+
+
+def new_view_with(proposal: PrePrepare, view: int = 1) -> NewView:
+    """Return the new-view that carries over `proposal`, which prepared at three replicas with sequence number 1."""
+    log = {"prepared": (proposal,), "pre_prepared": (PrePrepared(1, proposal.view, proposal.digest),)}
+    changes = tuple([change.but(**log) for change in new_view(view).changes])
+    return NewView(view, changes, (proposal.but(view=view, replica=view % 4),), view % 4)
+
+
+def receive_all(agent: Any, *messages: Any) -> list[Any]:
+    """Pass each message to `agent` from its author, and return what `agent` sends."""
+    return [sent for message in messages for sent in receive(agent, message.author, message)]
+
+
+def backup_after(batches: int, **params: Any) -> Any:
+    """Return replica 2 after it has executed `batches` batches in view 0."""
+    backup = idle_agent(2, **params)
+    for seq in range(1, batches + 1):
+        commit_batch(backup, pre_prepare(seq))
+    return backup
+
+
+def snapshot_at(seq: int) -> Snapshot:
+    return backup_after(seq, checkpoint_interval=1).snapshots[seq]
+
+
+def report_checkpoint(replica: Replica, snapshot: Snapshot) -> list[Any]:
+    """Pass `replica` the checkpoint messages of f+1 others, and return what it sends."""
+    return receive_all(replica, *[Checkpoint(snapshot.seq, snapshot.digest(), other) for other in replica.others[:2]])
+
+
+def claim_batch(replica: Replica, seq: int) -> list[Any]:
+    """Pass `replica` the claims of f+1 others that `pre_prepare(seq)` committed, and return what it sends."""
+    return receive_all(replica, *[Committed(seq, 0, (request(seq),), other) for other in replica.others[:2]])
+
+
+def rejections(agent: Any) -> int:
+    """Return the number of messages that were rejected as invalid in the run of `agent`."""
+    return world_of(agent).meters.value("rejected")

@@ -33,3 +33,9 @@ def test_diverging_chains_keep_their_own_blocks():
 def test_replicas_share_the_blocks_of_full_pages():
     one, other = pickle.loads(pickle.dumps([chain_of(1, 3 * PAGE_BLOCKS), chain_of(1, 3 * PAGE_BLOCKS + 2, view=1)]))
     assert one[PAGE_BLOCKS].block is other[PAGE_BLOCKS].block
+
+
+def test_chains_that_start_at_different_blocks_share_pages():
+    whole = chain_of(1, 3 * PAGE_BLOCKS)
+    one, other = pickle.loads(pickle.dumps([whole, ExecutedChain(whole[5:])]))
+    assert one[PAGE_BLOCKS].block is other[PAGE_BLOCKS - 5].block

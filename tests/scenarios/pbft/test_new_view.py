@@ -187,3 +187,64 @@ def test_a_replica_whose_log_starts_later_does_not_vouch_for_a_batch() -> None:
     claim, ahead = (10, 0, BATCHES[0]), change(3, [], [], 10, (StoredCheckpoint(10, STATE),))
     changes = [change(0, [claim], []), change(1, [], [claim]), change(2, [(10, 1, BATCHES[1])], []), ahead]
     assert decide_new_view(changes, settings(1)) is None
+
+
+def test_the_latest_of_several_certified_checkpoints_is_selected_and_earlier_batches_are_not() -> None:
+    stored = (StoredCheckpoint(10, STATE), StoredCheckpoint(20, STATE))
+    changes = [change(0, [(20, 0, BATCHES[0])], [], 10, stored), change(1, [], [], 10, stored), change(2, [], [])]
+    assert decide_new_view(changes, settings(1)) == NewViewDecision(20, STATE, ())
+
+
+def test_every_prepared_batch_after_the_checkpoint_is_carried_over() -> None:
+    claims = [(11, 0, BATCHES[0]), (12, 0, BATCHES[1])]
+    changes = [change(replica, claims, [], 10, (StoredCheckpoint(10, STATE),)) for replica in range(3)]
+    assert decide_new_view(changes, settings(1)) == NewViewDecision(10, STATE, (BATCHES[0], BATCHES[1]))
+
+
+def test_of_two_eligible_batches_the_one_of_the_later_view_is_selected() -> None:
+    old, new = (1, 1, BATCHES[0]), (1, 2, BATCHES[1])
+    changes = [change(0, [old], []), change(1, [new], []), change(2, [], [old, new]), change(3, [], [])]
+    assert decide_new_view(changes, settings(1)).batches == (BATCHES[1],)
+
+
+def test_the_same_batch_in_a_later_view_does_not_vouch_for_a_candidate() -> None:
+    changes = [change(0, [(1, 1, BATCHES[0])], []), change(1, [(1, 2, BATCHES[0])], []), change(2, [], [])]
+    assert decide_new_view(changes, settings(1)) is None
+
+
+def test_a_replica_whose_checkpoint_covers_a_number_does_not_vouch_for_a_null_request() -> None:
+    ahead = change(3, [], [], 10, (StoredCheckpoint(10, STATE),))
+    changes = [change(0, [(10, 0, BATCHES[0])], []), change(1, [], []), change(2, [], []), ahead]
+    assert decide_new_view(changes, settings(1)) is None
+
+
+CONSISTENT = change(
+    0, [(11, 5, BATCHES[0]), (12, 5, BATCHES[1])], [], 10, (StoredCheckpoint(10, STATE), StoredCheckpoint(20, STATE))
+)
+C, P, Q = CONSISTENT.checkpoints, CONSISTENT.prepared, CONSISTENT.pre_prepared
+INCONSISTENT = {
+    "C starts before the stable checkpoint": change(0, [], [], 20, C),
+    "C has a number between checkpoints": CONSISTENT.but(checkpoints=(*C, StoredCheckpoint(25, STATE))),
+    "C repeats a checkpoint": CONSISTENT.but(checkpoints=(*C, C[1])),
+    "P is out of order": CONSISTENT.but(prepared=P[::-1]),
+    "Q is out of order": CONSISTENT.but(pre_prepared=Q[::-1]),
+    "Q repeats an entry": CONSISTENT.but(pre_prepared=(*Q, Q[1])),
+    "Q lacks an entry of P": CONSISTENT.but(pre_prepared=Q[:1]),
+    "P names a backup": CONSISTENT.but(prepared=(P[0], P[1].but(replica=2))),
+    "P has an authenticator": CONSISTENT.but(prepared=(P[0].but(auth=bytes(32)),)),
+    "P has a wrong digest": CONSISTENT.but(prepared=(P[0].but(batch=BATCHES[2]),)),
+    "P has an oversized batch": change(0, [(1, 0, BATCHES[0] + BATCHES[1])], []),
+}
+
+
+@pytest.mark.parametrize("defect", INCONSISTENT)
+def test_a_view_change_that_no_correct_replica_sends_is_inconsistent(defect: str) -> None:
+    assert is_consistent(CONSISTENT, settings(1))
+    assert not is_consistent(INCONSISTENT[defect], settings(1))
+
+
+@pytest.mark.parametrize(("interval", "size", "is_valid"), [(10, 40, True), (10, 41, False), (0, 2049, True)])
+def test_q_is_bounded_only_with_checkpoints(interval: int, size: int, is_valid: bool, monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pbft.new_view.MAX_Q_LOG_SIZES", 2)
+    accepted = [(seq, 0, ()) for seq in range(1, size + 1)]
+    assert is_consistent(change(0, [], accepted), settings(1, interval)) == is_valid

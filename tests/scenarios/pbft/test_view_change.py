@@ -4,12 +4,37 @@ from __future__ import annotations
 
 import pytest
 
+from engine.base.duration import SECOND
 from engine.protocols.replicated import digest_of
 from scenarios.pbft import messages as m
+from scenarios.pbft import notes
 from scenarios.pbft.new_view import is_consistent
-from scenarios.pbft.replica import MAX_EARLY_PRE_PREPARES
-from tests.scenarios.pbft.support import CLIENT, commit_batch, idle_agent, new_view, pre_prepare, request, view_change
-from tests.support.handlers import expire, receive, types_of
+from scenarios.pbft.replica import (
+    MAX_EARLY_PRE_PREPARES,
+    MAX_TIMEOUT_DOUBLINGS,
+)
+from tests.scenarios.pbft.support import (
+    CLIENT,
+    backup_after,
+    claim_batch,
+    commit_batch,
+    idle_agent,
+    new_view,
+    new_view_with,
+    pre_prepare,
+    receive_all,
+    request,
+    view_change,
+)
+from tests.support.handlers import (
+    expire,
+    notes_of,
+    receive,
+    restarted,
+    set_time,
+    timer_delay,
+    types_of,
+)
 
 
 def test_the_timeout_doubles_with_each_failed_view_change() -> None:
@@ -162,3 +187,114 @@ def test_a_new_view_does_not_reopen_a_sequence_number_below_the_stable_checkpoin
     changes = tuple([view_change(other).but(**log) for other in (0, 1, 2)])
     assert receive(backup, 1, m.NewView(1, changes, (pre_prepare(view=1),), 1)) == []
     assert (backup.view, backup.last_stable, backup.log) == (1, 1, {})
+
+
+def test_a_new_view_gives_pending_requests_a_whole_timeout() -> None:
+    backup = idle_agent(3, timeout=1)
+    receive_all(backup, request())
+    set_time(backup, 100)
+    receive_all(backup, new_view())
+    assert (timer_delay(backup, "progress"), timer_delay(backup, "retry")) == (SECOND, SECOND // 2)
+
+
+def test_a_new_view_without_work_stops_all_timers() -> None:
+    backup = idle_agent(3)
+    receive_all(backup, view_change(0), view_change(2))
+    assert set(backup.ctx.timers) == {"new view", "retry"}
+    receive_all(backup, new_view())
+    assert not backup.ctx.timers
+
+
+def test_a_new_primary_does_not_wait_for_its_own_new_view() -> None:
+    primary = idle_agent(1)
+    assert types_of(receive_all(primary, view_change(0), view_change(2))) == [m.ViewChange] * 3 + [m.NewView] * 3
+    assert not primary.ctx.timers
+
+
+def test_the_new_view_timer_runs_from_the_quorum_and_again_after_a_restart() -> None:
+    backup = idle_agent(3, timeout=1)
+    receive_all(backup, view_change(0), view_change(2))
+    backup = restarted(backup)
+    set_time(backup, 100)
+    receive_all(backup, view_change(1))
+    assert timer_delay(backup, "new view") == SECOND - 100
+
+
+def test_the_timeout_stops_doubling_at_a_limit() -> None:
+    backup = idle_agent(3, timeout=1)
+    for view in range(1, 4 * (MAX_TIMEOUT_DOUBLINGS + 2), 4):
+        receive_all(backup, view_change(0, view), view_change(2, view))
+    assert timer_delay(backup, "new view") == SECOND * 2**MAX_TIMEOUT_DOUBLINGS
+
+
+def test_catching_up_during_a_view_change_does_not_reset_the_timeout() -> None:
+    backup = idle_agent(3, timeout=1)
+    receive_all(backup, view_change(0), view_change(1))
+    claim_batch(backup, 1)
+    receive_all(backup, view_change(0, 2), view_change(1, 2))
+    assert timer_delay(backup, "new view") == 2 * SECOND
+
+
+def test_a_view_change_reports_whether_it_follows_others_or_a_timeout() -> None:
+    backup = idle_agent(3)
+    receive_all(backup, view_change(0), view_change(1))
+    expire(backup, "new view")
+    assert notes_of(backup, notes.WantsView) == [notes.WantsView(1, 0, True), notes.WantsView(2, 1, False)]
+
+
+def test_a_replicas_first_view_change_for_a_view_stands_and_a_late_one_is_dropped() -> None:
+    primary = idle_agent(1)
+    second = view_change(0).but(checkpoints=(m.StoredCheckpoint(10, bytes(32)),))
+    assert receive_all(primary, view_change(0), second, view_change(2))[-1] == new_view()
+    receive_all(primary, view_change(3))
+    assert not primary.view_changes
+
+
+def test_a_new_view_contains_only_view_changes_for_its_view() -> None:
+    primary = idle_agent(1)
+    assert m.NewView not in types_of(receive_all(primary, view_change(3, 2), view_change(0)))
+    assert receive_all(primary, view_change(2)) == [new_view()] * 3
+
+
+def test_a_new_primary_waits_for_more_view_changes_if_a_quorum_does_not_decide() -> None:
+    primary = idle_agent(1)
+    assert m.NewView not in types_of(receive_all(primary, new_view_with(pre_prepare()).changes[0], view_change(2)))
+    assert types_of(receive_all(primary, view_change(3))) == [m.NewView] * 3
+
+
+def test_a_new_primary_proposes_a_carried_over_request_once_and_continues_after_it() -> None:
+    primary, carried = idle_agent(1), new_view_with(pre_prepare())
+    assert receive_all(primary, carried.changes[0], carried.changes[2])[-1].pre_prepares == carried.pre_prepares
+    assert receive_all(primary, request(1), request(2)) == [pre_prepare(2, view=1)] * 3
+
+
+def test_a_restarted_primary_proposes_a_request_that_was_assigned_only_in_an_earlier_view() -> None:
+    primary = idle_agent(1)
+    receive_all(primary, pre_prepare())
+    primary = restarted(primary)
+    receive_all(primary, view_change(0), view_change(2))
+    assert receive_all(restarted(primary), request()) == [pre_prepare(view=1)] * 3
+
+
+def test_a_backup_votes_again_for_an_executed_batch_that_a_new_view_carries_over() -> None:
+    backup = backup_after(1)
+    assert receive_all(backup, new_view_with(pre_prepare())) == [m.Prepare(1, 1, pre_prepare().digest, 2)] * 3
+    assert "retry" in backup.ctx.timers
+    assert expire(backup, "retry") == [m.Status(1, False, 0, 1, 0, 2)] * 3
+
+
+@pytest.mark.parametrize(
+    "extra",
+    [view_change(CLIENT), view_change(3).but(stable=10), view_change(2), view_change(3, 2)],
+    ids=["of a client", "inconsistent", "repeated", "another view"],
+)
+def test_one_invalid_view_change_beyond_the_quorum_invalidates_a_new_view(extra: m.ViewChange) -> None:
+    backup = idle_agent(3)
+    receive_all(backup, new_view().but(changes=(*new_view().changes, extra)))
+    assert backup.view == 0
+
+
+def test_a_new_view_forgets_sequence_numbers_that_it_does_not_carry_over() -> None:
+    backup = idle_agent(3)
+    receive_all(backup, m.Prepare(0, 5, bytes(32), 1), m.Prepare(0, 5, bytes(32), 2), new_view())
+    assert not backup.ctx.timers
