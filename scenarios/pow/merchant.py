@@ -38,6 +38,7 @@ class Merchant(Struct):
     sales: Recent[str, Sale] = field(default_factory=lambda: Recent(MAX_SALES))  # paid but not yet shipped
     shipped: Recent[str, Sale] = field(default_factory=lambda: Recent(MAX_SALES))
     losses: int = 0  # shipped orders whose payment was double-spent
+    _has_reverted_payment: bool = False  # of a shipped order; any later block can include or replace it
 
     def accept_order(self, node: FullNode, order: Order) -> None:
         """Start watching for the order's payment, which may be in a block already."""
@@ -47,10 +48,11 @@ class Merchant(Struct):
 
     def tip_changed(self, node: FullNode, change: TipChange) -> None:
         """Update sales: find new payments, ship confirmed ones, and detect double spends."""
-        if self.sales or self.orders or (self.shipped and change.undone):
+        may_lose_payment = self._has_reverted_payment or (self.shipped and change.undone)
+        if self.sales or self.orders or may_lose_payment:
             self._find_payments(change.applied)
             self._ship_orders(node)
-            if change.undone:
+            if may_lose_payment:
                 self._detect_losses(node)
 
     def confirming_heights(self, node: FullNode) -> list[int]:
@@ -82,11 +84,14 @@ class Merchant(Struct):
                 node.ctx.note(notes.Shipped(payment_id[:4], depth))
 
     def _detect_losses(self, node: FullNode) -> None:
+        self._has_reverted_payment = False
         for payment_id, sale in list(self.shipped.items()):
             if self._is_double_spent(node, sale):
                 del self.shipped[payment_id]
                 self.losses += 1
                 node.ctx.note(notes.Defrauded(self.losses, payment_id[:4]))
+            elif not node.tree.is_active_id(sale.block, sale.height):
+                self._has_reverted_payment = True
 
     def _is_double_spent(self, node: FullNode, sale: Sale) -> bool:
         """Return whether a conflicting transfer has used the payment's nonce on the active chain."""

@@ -4,9 +4,21 @@ from __future__ import annotations
 
 import pytest
 
+from scenarios.pow import notes
 from scenarios.pow.messages import Order
-from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, payment_to, receive_blocks
-from tests.support.handlers import receive, restarted
+from tests.scenarios.pow.support import (
+    PEER,
+    branch_on,
+    child_of,
+    idle_miner,
+    payment_to,
+    receive_blocks,
+)
+from tests.support.handlers import (
+    notes_of,
+    receive,
+    restarted,
+)
 
 
 def paid_merchant():
@@ -53,3 +65,39 @@ def test_a_payment_that_is_replaced_before_shipping_cancels_the_sale_without_a_l
     rival = child_of(node, node.tree.root, payment_to(node, amount=6), miner=2)
     receive_blocks(node, rival, *branch_on(node, rival, 2))
     assert not node.merchant.sales and not node.merchant.shipped and node.merchant.losses == 0
+
+
+@pytest.mark.parametrize(("amount", "losses"), [(5, 0), (6, 1)], ids=["mined again", "replaced"])
+def test_a_block_after_the_reorg_decides_whether_a_reverted_payment_is_lost(amount: int, losses: int) -> None:
+    node = paid_merchant()
+    receive_blocks(node, child_of(node, node.tree.tip), *branch_on(node, node.tree.root, 4))
+    decisive = child_of(node, node.tree.tip, payment_to(node, amount))
+    receive_blocks(node, decisive)
+    assert node.merchant.losses == losses
+    receive_blocks(node, child_of(node, decisive), *branch_on(node, decisive, 2, miner=2))  # an unrelated reorg
+    assert (node.merchant.losses, len(notes_of(node, notes.Shipped))) == (losses, 1)
+
+
+def test_an_order_ships_whether_it_precedes_or_follows_its_payment_and_each_loss_counts() -> None:
+    node = idle_miner(confirmations=1)
+    early, late = payment_to(node), payment_to(node, nonce=1)
+    receive(node, PEER, Order(early.id))
+    receive_blocks(node, child_of(node, node.tree.tip, early, late))
+    assert list(node.merchant.shipped) == [early.id]
+    receive(node, PEER, Order(late.id))
+    rival = child_of(node, node.tree.root, payment_to(node, 6), payment_to(node, 6, nonce=1))
+    receive_blocks(node, rival, child_of(node, rival))
+    assert node.merchant.losses == 2
+
+
+def test_a_reverted_payment_does_not_delay_pruning() -> None:
+    node = paid_merchant()
+    receive_blocks(node, *branch_on(node, node.tree.root, 3))
+    assert node.settled_height() == 3
+
+
+def test_pruning_keeps_a_shipped_order_while_its_block_is_retained() -> None:
+    node = paid_merchant()
+    receive_blocks(node, child_of(node, node.tree.tip))
+    node.prune(node.tree.block_at(1))
+    assert node.merchant.shipped
