@@ -149,3 +149,9 @@ def test_a_reply_without_a_valid_mac_is_rejected() -> None:
     client.submit(request().transfer.to, 1)
     answer(client)
     assert (client.completed, rejections(client)) == (0, 2)
+
+
+def test_replicas_that_lag_do_not_keep_a_client_from_the_new_view() -> None:
+    client = idle_agent(CLIENT)
+    receive_all(client, *[m.Reply(view, 1, CLIENT, replica, "paid") for replica, view in enumerate((0, 0, 1, 1))])
+    assert client.view == 1

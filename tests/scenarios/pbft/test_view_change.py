@@ -298,3 +298,28 @@ def test_a_new_view_forgets_sequence_numbers_that_it_does_not_carry_over() -> No
     backup = idle_agent(3)
     receive_all(backup, m.Prepare(0, 5, bytes(32), 1), m.Prepare(0, 5, bytes(32), 2), new_view())
     assert not backup.ctx.timers
+
+
+def test_the_first_replica_is_the_primary_again_after_the_last() -> None:
+    assert m.NewView in types_of(receive_all(idle_agent(0), view_change(1, 4), view_change(2, 4)))
+
+
+def test_a_replica_that_awaits_a_view_ignores_the_new_view_of_an_earlier_one() -> None:
+    backup = idle_agent(3)
+    receive_all(backup, view_change(0, 2), view_change(1, 2), new_view(1))
+    assert (backup.view, backup.view_pending) == (2, True)
+
+
+def test_a_carried_over_batch_keeps_its_number_after_a_checkpoint() -> None:
+    proposal = pre_prepare(11)
+    log = (m.StoredCheckpoint(10, bytes(32)),), (proposal,), (m.PrePrepared(11, 0, proposal.digest),)
+    sent = receive_all(idle_agent(1), *[m.ViewChange(1, 10, *log, other) for other in (0, 2)])
+    assert sent[-1].pre_prepares == (pre_prepare(11, view=1),)
+
+
+def test_a_carried_over_batch_with_requests_out_of_order_assigns_them_all() -> None:
+    batch = (request(2), request(1))
+    first, _, third = new_view_with(m.PrePrepare(0, 1, digest_of(batch), batch, 0)).changes
+    primary = idle_agent(1, batch=2)
+    receive_all(primary, first, third)
+    assert primary.pending_requests and not primary.unassigned

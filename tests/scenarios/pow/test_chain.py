@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
+from engine.base.duration import SECOND
 from engine.protocols.ledger import Ledger, Transfer, account_of, transfer
 from engine.protocols.mempool import Mempool
 from engine.protocols.signing import secret_key
@@ -30,6 +31,7 @@ from scenarios.pow.chain import (
     merkle_root_of,
     sampled_nonce,
     search_nonces,
+    success_probability,
     target_for_bits,
     validate_block,
 )
@@ -319,3 +321,66 @@ def test_a_block_that_was_mined_with_invalid_contents_is_rejected(height: int, r
     contents = height, 0, reward_to, ()
     header = mined(REAL, first(REAL), root=merkle_root_of(*contents)).header
     assert validate_block(REAL, first(REAL), Block(header, *contents)) == reason
+
+
+# --- limits of the consensus rules --------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("target", "compact"), [(1, 0x01010000), (0xFFFF, 0x02FFFF00), (0x123457, 0x03123457), (0x12345700, 0x04123457)]
+)
+def test_a_compact_target_is_its_length_and_its_first_three_bytes(target: int, compact: int) -> None:
+    assert (encode_target(target), decode_target(compact)) == (compact, target)
+
+
+def test_a_target_stays_between_one_and_half_of_all_hashes() -> None:
+    hardest = encode_target(1)
+    assert adjusted_target(hardest, 1, 4) == hardest and expected_hashes(hardest) == HASH_SPACE // 2
+    assert success_probability(target_for_bits(0)) == 0.5
+
+
+@pytest.mark.parametrize(
+    ("minus_one", "retarget", "factors"), [(False, 2, [1, 1, 1, 1]), (True, 2, [1, 2, 2, 4]), (True, 0, [1, 1, 1, 1])]
+)
+def test_timing_one_interval_too_few_raises_the_difficulty_of_punctual_blocks(
+    minus_one: bool, retarget: int, factors: list[int]
+) -> None:
+    rules = replace(SAMPLED, target=target_for_bits(4), retarget=retarget, minus_one=minus_one)
+    record = first(rules)
+    for factor in factors:
+        record = accepted(rules, record)
+        assert expected_hashes(record.next_target) == 16 * factor
+
+
+def test_minus_one_times_a_period_from_its_first_block() -> None:
+    rules = replace(SAMPLED, minus_one=True)
+    record = first(rules)
+    for seconds in (100, 110, 130):
+        record = accepted(rules, record, time=seconds * SECOND)
+    assert record.next_target == rules.target
+
+
+def test_the_genesis_block_has_no_miner_and_starts_all_counts_at_zero() -> None:
+    root = first(SAMPLED)
+    assert (root.body.height, root.body.miner, root.body.header.time) == (0, -1, 0)
+    record = accepted(SAMPLED, accepted(SAMPLED, root, (pays(1, 0),), time=1), (pays(1, 1), pays(1, 2)))
+    assert (record.transfers, record.work) == (3, 2 * expected_hashes(SAMPLED.target))
+
+
+def test_transfers_add_to_the_size_of_a_block() -> None:
+    empty, full = (mined(SAMPLED, first(SAMPLED), transfers) for transfers in ((), (pays(1, 0),)))
+    assert full.size - pays(1, 0).size == empty.size > len(encode_header(empty.header))
+
+
+def test_a_search_tries_exactly_the_given_nonces() -> None:
+    header = mined(REAL, first(REAL)).header
+    assert search_nonces(header, 0, header.nonce) is None
+    assert search_nonces(header, header.nonce, 1) == header.nonce > 0
+
+
+def test_a_snapshot_takes_back_the_rewards_and_a_failed_extension_changes_nothing() -> None:
+    block_tree = tree()
+    block_tree.switch_tip(tip := grown(block_tree, block_tree.tip))
+    overdraft = grown(block_tree, tip, pays(2 * INITIAL_BALANCE, 0))
+    assert block_tree.switch_tip(overdraft).invalid == overdraft and block_tree.tip == tip
+    assert block_tree.snapshot().ledger.balance(ANNA) == INITIAL_BALANCE

@@ -3,12 +3,29 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
+from engine.base.duration import SECOND
+from engine.declarations.misbehaviour import world_of
 from scenarios.pow.headers import DOWNLOAD_WINDOW
 from scenarios.pow.messages import MAX_HEADERS, GetData, GetHeaders, Headers, Inv
 from scenarios.pow.requests import MAX_ATTEMPTS
-from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, receive_blocks
-from tests.support.handlers import expire, receive, set_time, timer_delay, types_of
+from tests.scenarios.pow.support import (
+    PEER,
+    branch_on,
+    child_of,
+    idle_miner,
+    receive_blocks,
+)
+from tests.support.handlers import (
+    expire,
+    receive,
+    restarted,
+    sent_during,
+    set_time,
+    timer_delay,
+    types_of,
+)
 
 
 def headers_of(records: list) -> Headers:
@@ -86,3 +103,130 @@ def test_a_peer_with_too_many_announcements_does_not_block_other_peers(monkeypat
     first, second = bytes(32), bytes([1]) * 32
     assert receive(node, PEER, Inv((first, second))) == [GetData((first,))]
     assert receive(node, 2, Inv((second,))) == [GetData((second,))]
+
+
+def test_a_block_that_no_peer_sends_is_abandoned_with_its_descendants() -> None:
+    node = idle_miner()
+    first, second = branch_on(node, node.tree.tip, 2)
+    receive_blocks(node, second)
+    for peer in (PEER, 2):
+        receive(node, peer, headers_of([first, second]))
+    for _ in range(MAX_ATTEMPTS):
+        assert node.downloader.pending_headers
+        set_time(node, node.ctx.true_time + node.downloader.timeout)
+        expire(node, "retry")
+    assert not node.downloader.pending_headers and "retry" not in node.ctx.timers
+
+
+def test_a_header_remembers_a_limited_number_of_distinct_senders(monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.MAX_HEADER_SENDERS", 2)
+    node = idle_miner()
+    records = branch_on(node, node.tree.tip, 2)
+    for peer in (PEER, PEER, 2, 3):
+        receive(node, peer, headers_of(records))
+    assert [pending.peers for pending in node.downloader.pending_headers.values()] == [[PEER, 2]] * 2
+
+
+def test_a_header_request_names_the_best_pending_header_and_no_private_block() -> None:
+    node = idle_miner()
+    *pending, _, orphan = branch_on(node, node.tree.tip, 4)
+    world_of(node).apply(f"byzantine {node.name} selfish")
+    expire(node, "find")
+    receive(node, PEER, headers_of(pending))
+    assert receive_blocks(node, orphan) == [GetHeaders((pending[-1].id, node.tree.root.id))]
+
+
+def test_a_full_reply_of_known_headers_is_continued(monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.MAX_HEADERS", 1)
+    node = idle_miner()
+    records = branch_on(node, node.tree.tip, 2)
+    receive_blocks(node, *records)
+    (request,) = receive(restarted(node), PEER, headers_of(records[:1]))
+    assert request.locator[0] == records[0].id
+
+
+@pytest.mark.parametrize("defect", ["proof of work", "future"])
+def test_a_reply_counts_only_up_to_its_first_invalid_header(defect: str, monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.MAX_HEADERS", 3)
+    node = idle_miner()
+    first, second = branch_on(node, node.tree.tip, 2)
+    future = child_of(node, first, time=13 * node.rules.interval)
+    invalid = future.body.header if defect == "future" else replace(second.body.header, nonce=0)
+    assert receive(node, PEER, Headers((first.body.header, invalid, second.body.header))) == [GetData((first.id,))]
+
+
+def test_a_node_that_fetches_lighter_branches_downloads_one() -> None:
+    node = idle_miner()
+    node.fetches_lighter = True
+    rival = child_of(node, node.tree.tip, miner=2)
+    receive_blocks(node, child_of(node, node.tree.tip))
+    assert receive(node, PEER, headers_of([rival])) == [GetData((rival.id,))]
+
+
+@pytest.mark.parametrize("arrived", [0, 1], ids=["in order", "orphan"])
+def test_each_arriving_block_moves_the_download_window(arrived: int, monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.DOWNLOAD_WINDOW", 2)
+    node = idle_miner()
+    records = branch_on(node, node.tree.tip, 4)
+    receive(node, PEER, headers_of(records))
+    assert receive_blocks(node, records[arrived]) == [GetData((records[2].id,))]
+
+
+@pytest.mark.parametrize(("orphans", "requests"), [(1, 2), (2, 1), (3, 1)])
+def test_the_window_shrinks_to_one_block_as_the_orphans_fill_their_table(
+    orphans: int, requests: int, monkeypatch
+) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.MAX_ORPHANS", 3)
+    node = idle_miner()
+    records = branch_on(node, node.tree.tip, 6)
+    receive_blocks(node, *records[-orphans:])
+    assert len(receive(node, PEER, headers_of(records[:3]))) == requests
+    receive(node, PEER, Inv((bytes(32),)))
+    assert expire(node, "retry") == [] and len(node.orphans) == orphans
+
+
+@pytest.mark.parametrize(("limit", "kept"), [(3, 1), (4, 3)])
+def test_distant_orphans_are_discarded_if_a_full_table_stops_the_download(limit: int, kept: int, monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.MAX_ORPHANS", limit)
+    monkeypatch.setattr("scenarios.pow.headers.DOWNLOAD_WINDOW", 2)
+    node = idle_miner()
+    first, *orphans = branch_on(node, node.tree.tip, 4)
+    receive(node, PEER, Inv((bytes(32),)))
+    receive_blocks(node, *orphans)
+    assert len(receive(node, PEER, headers_of([first, *orphans]))) == (kept == 1)
+    assert list(node.orphans) == [record.id for record in orphans[:kept]]
+
+
+def test_a_block_that_came_too_early_is_requested_at_the_next_retry() -> None:
+    node = idle_miner()
+    record = child_of(node, node.tree.tip, time=12 * node.rules.interval)
+    receive(node, PEER, headers_of([record]))
+    world_of(node).apply(f"skew {node.name} -1s")
+    receive_blocks(node, record)
+    assert expire(node, "retry") == [GetData((record.id,))]
+
+
+@pytest.mark.parametrize(("latency", "seconds"), [(0.01, 1), (2, 16)])
+def test_the_retry_timer_allows_for_latency_and_later_requests_do_not_restart_it(latency: float, seconds: int) -> None:
+    node = idle_miner(latency=latency)
+    receive(node, PEER, Inv((bytes(32),)))
+    set_time(node, 100)
+    receive(node, PEER, Inv((bytes([1]) * 32,)))
+    assert timer_delay(node, "retry") == seconds * SECOND - 100
+
+
+def test_a_node_without_peers_stops_asking_for_headers() -> None:
+    node = idle_miner()
+    receive_blocks(node, branch_on(node, node.tree.tip, 2)[-1])
+    node.eclipse_victims = (0, 2, 3)
+    assert expire(node, "retry") == [] and "retry" not in node.ctx.timers
+    set_time(node, 1)
+    assert sent_during(node, node.on_restart) == []
+
+
+def test_the_announcement_of_an_orphan_asks_for_headers_again() -> None:
+    node = idle_miner()
+    _, orphan = branch_on(node, node.tree.tip, 2)
+    receive_blocks(node, orphan)
+    receive(node, PEER, Headers(()))
+    assert types_of(receive(node, 2, Inv((orphan.id,)))) == [GetHeaders]

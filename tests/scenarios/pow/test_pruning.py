@@ -5,15 +5,28 @@ from types import SimpleNamespace
 
 import pytest
 
+from engine.base.duration import SECOND
 from engine.declarations.misbehaviour import world_of
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.pow import cluster
 from scenarios.pow.messages import Order
 from scenarios.pow.pruning import _common_height, _cut_points
-from tests.scenarios.pow.support import PEER, child_of, idle_miner, payment_to, receive_blocks
+from tests.scenarios.pow.support import (
+    PEER,
+    child_of,
+    idle_miner,
+    mine_blocks,
+    payment_to,
+    quiet_run,
+    receive_blocks,
+)
 from tests.support.demos import assert_safe
-from tests.support.handlers import receive
+from tests.support.handlers import (
+    expire,
+    receive,
+    set_time,
+)
 
 each_chain = pytest.mark.parametrize("name", ["pow", "hybrid"])
 
@@ -144,3 +157,45 @@ def test_the_common_height_ends_below_a_fork_or_a_payment_that_is_not_confirmed(
     assert _common_height([node, other]) == 2
     receive(node, PEER, Order(payment.id))
     assert _common_height([node, other]) == 1
+
+
+@pytest.mark.parametrize(
+    ("retain", "confirmations", "roots"),
+    [(0, 1, [0] * 5), (2, 1, [0, 0, 0, 0, 2, 3]), (1, 3, [0, 0, 0, 0, 0, 2]), (9, 1, [0] * 12 + [3, 3, 5])],
+)
+def test_nodes_keep_the_retained_and_the_confirming_blocks_below_the_common_one(retain, confirmations, roots):
+    sim = quiet_run(retain=retain, confirmations=confirmations)
+    for root in roots:
+        mine_blocks(sim, 1)
+        assert {tree.root.height for tree in trees(sim)} == {root}
+    assert min(height for _, height in sim.agents[0].mined_blocks.values()) == max(1, roots[-1])
+    assert cluster.mined_count(sim, sim.agents[0]) == len(roots)
+
+
+@pytest.mark.parametrize(("age", "root"), [(SECOND - 1, 0), (SECOND, 3)])
+def test_blocks_are_kept_for_one_message_delay(age, root):
+    sim = quiet_run(retain=1, confirmations=1, latency=1)
+    node, *others = sim.agents
+    for _ in range(4):
+        expire(node, "find")
+        for other in others:
+            receive_blocks(other, node.tree.tip)
+    set_time(node, age)
+    expire(node, "find")
+    assert node.tree.root.height == root
+
+
+def test_a_subclass_can_forbid_a_root(monkeypatch):
+    monkeypatch.setattr("scenarios.pow.pruning.PowPruning.can_be_root", lambda self, sim, record: record.height == 2)
+    sim = quiet_run(retain=1, confirmations=1)
+    mine_blocks(sim, *[1] * 6)
+    assert trees(sim)[0].root.height == 2
+
+
+def test_a_node_that_joins_after_pruning_catches_up_from_the_root():
+    sim = quiet_run(retain=1, confirmations=1)
+    mine_blocks(sim, *[1] * 4)
+    sim.apply("join")
+    sim.run(until=sim.seconds + 0.01)
+    old, *_, new = trees(sim)
+    assert (new.root.height, new.tip, new.ledger.digest()) == (2, old.tip, old.ledger.digest())

@@ -10,14 +10,38 @@ from msgspec.structs import replace
 from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.pow import notes
-from scenarios.pow.chain import Block, BlockRecord, Header, block_id_of, merkle_root_of, sampled_nonce, validate_block
+from scenarios.pow import chain, notes
+from scenarios.pow.chain import (
+    Block,
+    BlockRecord,
+    Header,
+    block_id_of,
+    merkle_root_of,
+    sampled_nonce,
+    short_id,
+    validate_block,
+)
 from scenarios.pow.cluster import miners
 from scenarios.pow.headers import MAX_ORPHANS, PendingHeaders
 from scenarios.pow.messages import GetData, GetHeaders, Headers, Inv, NotFound
 from scenarios.pow.miner import Miner
-from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, payment_to, quiet_run, receive_blocks
-from tests.support.handlers import expire, notes_of, receive, sent_during, set_time
+from tests.scenarios.pow.support import (
+    PEER,
+    branch_on,
+    child_of,
+    idle_miner,
+    payment_to,
+    quiet_run,
+    receive_blocks,
+)
+from tests.support.handlers import (
+    expire,
+    notes_of,
+    receive,
+    sent_during,
+    set_time,
+    types_of,
+)
 
 # --- pending headers --------------------------------------------------------------------------------
 
@@ -250,3 +274,72 @@ def test_a_node_without_peers_sends_no_tip_and_requests_no_replacement_block() -
     record = child_of(node, node.tree.tip)
     assert receive(node, 1, replace(record.body, miner=1)) == []
     assert record.id in node.mutated_blocks
+
+
+def test_each_requested_block_is_sent_once_and_the_others_are_not_found() -> None:
+    node = idle_miner()
+    record = child_of(node, node.tree.tip)
+    receive_blocks(node, record)
+    assert receive(node, PEER, GetData((record.id, record.id))) == [record.body]
+    missing = (node.tree.root.id, bytes(32))
+    assert receive(node, PEER, GetData(missing)) == [NotFound(missing)]
+
+
+def test_a_block_that_loses_a_tie_is_set_aside_once() -> None:
+    node = idle_miner()
+    first, rival = (child_of(node, node.tree.tip, miner=miner) for miner in (PEER, 2))
+    receive_blocks(node, first, rival, child_of(node, first, payment_to(node, 10**7)))
+    set_time(node, 100)
+    assert receive_blocks(node, rival) == sent_during(node, node.follow_best_chain) == []
+    assert notes_of(node, notes.Aside) == [notes.Aside(short_id(rival.id), 1)]
+    assert node.arrivals[rival.id] == 0 and not node.reorgs
+
+
+def test_orphans_are_connected_when_their_own_parent_arrives() -> None:
+    node = idle_miner()
+    first, second, _, fourth = branch_on(node, node.tree.tip, 4)
+    receive_blocks(node, fourth, second)
+    receive(node, PEER, Headers(()))
+    assert GetHeaders not in types_of(receive_blocks(node, first))
+    assert (node.tree.tip, list(node.orphans)) == (second, [fourth.id])
+
+
+def test_only_the_latest_reorgs_are_remembered(monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pow.relay.RECENT_REORGS", 2)
+    node = idle_miner()
+    for miner in range(4):
+        receive_blocks(node, *branch_on(node, node.tree.root, miner + 1, miner))
+    assert [reorg.depth for reorg in node.reorgs] == [2, 3]
+
+
+def test_a_block_with_an_invalid_header_is_rejected_with_its_orphans() -> None:
+    node = idle_miner()
+    invalid = child_of(node, replace(node.tree.tip, next_target=chain.target_for_bits(1)))
+    receive_blocks(node, child_of(node, invalid), invalid)
+    assert list(node.invalid_blocks) == [invalid.id] and not node.orphans
+
+
+def test_a_branch_with_an_overdraft_is_not_relayed_and_each_block_has_its_reason() -> None:
+    node = idle_miner()
+    invalid = child_of(node, node.tree.tip, payment_to(node, 10**7))
+    receive_blocks(node, child_of(node, node.tree.tip))
+    assert receive_blocks(node, invalid, child_of(node, invalid)) == []
+    assert ["builds on" in reason for _, reason in node.invalid_blocks.values()] == [False, True]
+    assert receive(node, PEER, Headers((invalid.body.header,))) == []
+
+
+def test_a_mutated_block_with_an_invalid_header_is_not_requested() -> None:
+    node = idle_miner()
+    block = child_of(node, node.tree.tip).body
+    assert receive(node, PEER, replace(block, header=replace(block.header, root=bytes(32)))) == []
+    assert len(node.mutated_blocks) == 1
+
+
+def test_following_the_best_chain_announces_and_extends_the_best_public_block() -> None:
+    node = idle_miner(topology="mesh", retarget=1)
+    public, private = branch_on(node, node.tree.tip, 2)
+    for record in (public, private):
+        node.store_block(record)
+    node.hidden = [private.id]
+    assert sent_during(node, node.follow_best_chain) == [(peer, Inv((public.id,))) for peer in (0, 2, 3)]
+    assert node.search.target == public.next_target

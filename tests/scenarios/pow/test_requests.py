@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pickle
+
 from scenarios.pow.requests import MAX_ANNOUNCERS, MAX_ATTEMPTS, MAX_ITEMS_PER_PEER, Requests
 
 
@@ -49,3 +51,21 @@ def test_announcements_are_limited_per_peer_until_items_are_forgotten() -> None:
     for peer in range(100):
         requests.add_announcement("another", peer)
     assert len(requests.items["another"].announcers) == MAX_ANNOUNCERS
+
+
+def test_a_repeated_announcement_earns_no_second_request() -> None:
+    requests: Requests[str] = Requests()
+    for _ in range(2):
+        requests.add_announcement("a", 0)
+    assert requests.next_peer("a", 10, any_peer) == 0
+    assert list(requests.items_to_request(9)) == [] and list(requests.items_to_request(10)) == ["a"]
+    assert requests.next_peer("a", 20, any_peer) is None
+    assert not requests.mark_failed("a", 0) and requests.next_peer("a", 20, any_peer) is None, "it was dropped"
+
+
+def test_a_refused_item_is_due_at_once_even_after_a_checkpoint() -> None:
+    requests: Requests[str] = Requests()
+    requests.add_announcement("a", 1)
+    requests.next_peer("a", 10, any_peer)
+    requests.mark_failed("a", 1)
+    assert list(pickle.loads(pickle.dumps(requests)).items_to_request(0)) == ["a"]

@@ -4,9 +4,23 @@ from __future__ import annotations
 
 import pytest
 
+from scenarios.pow import notes
 from scenarios.pow.messages import GetData, Inv
-from tests.scenarios.pow.support import PEER, child_of, idle_miner, payment_to, receive_blocks
-from tests.support.handlers import receive, sent_during, set_time
+from tests.scenarios.pow.support import (
+    PEER,
+    child_of,
+    idle_miner,
+    payment_to,
+    receive_blocks,
+)
+from tests.support.handlers import (
+    expire,
+    notes_of,
+    receive,
+    sent_during,
+    set_time,
+    types_of,
+)
 
 
 def test_a_transfer_is_relayed_once_and_not_to_its_sender() -> None:
@@ -49,3 +63,37 @@ def test_a_transfer_request_goes_to_the_next_announcer_after_the_timeout() -> No
     assert [len(receive(node, peer, Inv(transfers=ids))) for peer in (PEER, 2)] == [1, 0]
     set_time(node, node.downloader.timeout)
     assert sent_during(node, node.transfer_relay.retry_requests, node) == [(2, GetData(transfers=ids))]
+
+
+def test_a_pending_transfer_is_sent_once_and_an_unknown_one_gets_no_reply() -> None:
+    node = idle_miner()
+    payment = payment_to(node)
+    receive(node, PEER, payment)
+    assert receive(node, 2, GetData(transfers=(payment.id, payment.id, payment_to(node, 6).id))) == [payment]
+
+
+def test_a_transfer_that_has_arrived_is_neither_requested_again_nor_refused_as_a_duplicate() -> None:
+    node = idle_miner()
+    payment = payment_to(node)
+    for message in (Inv(transfers=(payment.id,)), payment):
+        for peer in (PEER, 2):
+            receive(node, peer, message)
+    set_time(node, node.downloader.timeout)
+    assert types_of(expire(node, "sync")) == [Inv] and not notes_of(node, notes.RefusedTransfer)
+
+
+def test_the_sync_timer_repeats_only_overdue_transfer_requests() -> None:
+    node = idle_miner()
+    for peer in (PEER, 2):
+        receive(node, peer, Inv(transfers=(payment_to(node).id,)))
+    for delay, sent in ((-1, [Inv]), (0, [GetData, Inv])):
+        set_time(node, node.downloader.timeout + delay)
+        assert types_of(expire(node, "sync")) == sent
+
+
+def test_a_reverted_transfer_no_longer_counts_as_confirmed() -> None:
+    node = idle_miner()
+    payment, rival = payment_to(node), child_of(node, node.tree.tip, payment_to(node, 6))
+    receive_blocks(node, child_of(node, node.tree.tip, payment), rival, child_of(node, rival))
+    assert receive(node, PEER, Inv(transfers=(payment.id,))) == [GetData(transfers=(payment.id,))]
+    assert not node.wallet.outbox, "only the payer resends it"

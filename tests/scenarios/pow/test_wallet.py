@@ -2,11 +2,24 @@
 
 from __future__ import annotations
 
+import pytest
+
+from engine.base.duration import SECOND
 from scenarios.pow.chain import INITIAL_BALANCE
 from scenarios.pow.messages import Inv
-from scenarios.pow.wallet import MAX_OUTBOX_SIZE
-from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, receive_blocks
-from tests.support.handlers import expire
+from scenarios.pow.wallet import MAX_OUTBOX_SIZE, MAX_RANDOM_AMOUNT, MAX_RANDOM_FEE
+from tests.scenarios.pow.support import (
+    PEER,
+    branch_on,
+    child_of,
+    idle_miner,
+    receive_blocks,
+)
+from tests.support.handlers import (
+    expire,
+    restarted,
+    timer_delay,
+)
 
 
 def test_a_payment_leaves_the_outbox_with_a_block_and_returns_with_a_reorg() -> None:
@@ -34,3 +47,37 @@ def test_the_outbox_is_bounded_and_its_oldest_payments_are_resent() -> None:
     assert len(node.wallet.outbox) == MAX_OUTBOX_SIZE
     tip, *resent = expire(node, "sync")
     assert (tip, [transfer.nonce for transfer in resent]) == (Inv((node.tree.tip.id,)), [0, 1, 2, 3])
+
+
+def test_the_nodes_share_the_rate_of_small_random_payments(monkeypatch) -> None:
+    payments, delays = [], []
+    monkeypatch.setattr("scenarios.pow.wallet.Wallet.pay", lambda self, node, *payment: payments.append(payment))
+    node = idle_miner(transactions=2)
+    for _ in range(300):
+        delays.append(timer_delay(node, "pay"))
+        expire(node, "pay")
+    assert sum(delays) / len(delays) == pytest.approx(2 * SECOND, rel=0.15)
+    assert [len(set(values)) for values in zip(*payments, strict=True)] == [3, MAX_RANDOM_AMOUNT, MAX_RANDOM_FEE]
+
+
+def test_a_payment_skips_the_nonces_of_the_chain_and_of_refused_payments() -> None:
+    node = idle_miner()
+    receive_blocks(node, child_of(node, node.tree.tip, node.sign_transfer(node.address, 1, 1, 0)))
+    assert [node.wallet.pay(node, node.address, 2 * INITIAL_BALANCE, 1).nonce for _ in range(2)] == [1, 2]
+    assert dict(node.wallet.signed_at_height) == {1: 1, 2: 1}
+
+
+def test_a_restart_returns_the_valid_payments_to_the_mempool() -> None:
+    node = idle_miner()
+    valid, _ = [node.wallet.pay(node, node.address, amount, 1) for amount in (1, 2 * INITIAL_BALANCE)]
+    assert list(restarted(node).mempool.waiting) == [valid.id]
+
+
+def test_a_payment_enters_the_mempool_once_its_nonce_is_near_enough(monkeypatch) -> None:
+    for module in ("engine.protocols.mempool", "scenarios.pow.wallet"):
+        monkeypatch.setattr(f"{module}.MAX_NONCE_GAP", 1)
+    node = idle_miner()
+    payments = [node.wallet.pay(node, node.address, 1, 1) for _ in range(5)]
+    receive_blocks(node, child_of(node, node.tree.tip, *payments[:2]))
+    expire(node, "sync")
+    assert list(node.mempool.waiting.values()) == payments[2:4]

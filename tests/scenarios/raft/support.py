@@ -1,4 +1,4 @@
-"""A Raft cluster without a simulation. The test delivers or drops each message and advances each clock."""
+"""Helpers that test one server directly, and a cluster in which the test delivers each message and moves each clock."""
 
 from __future__ import annotations
 
@@ -9,11 +9,18 @@ from engine.base.duration import MILLISECOND
 from engine.base.streams import Stream
 from engine.protocols.log import Entry, Log
 from engine.protocols.store import Command
+from scenarios.raft import messages as m
 from scenarios.raft.membership import Membership
 from scenarios.raft.messages import Snapshot
 from scenarios.raft.params import RaftParams
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY, Ask
+from tests.support.handlers import (
+    expire,
+    receive,
+    set_time,
+    started_run,
+)
 
 TIMEOUT = 150 * MILLISECOND  # the minimum election timeout; the maximum is twice that
 
@@ -143,3 +150,65 @@ class Cluster:
         log.append(*[Entry(term, f"{term}.{place}") for place, term in enumerate(terms, log.last + 1)])
         self[server].term = terms[-1]
         self[server].voted_for = NOBODY
+
+
+# --- direct tests of one server -------------------------------------------------------------------
+
+CLIENT = 5
+VOTERS = (0, 1, 2)
+"""The default configuration. Servers 3 and 4 exist, but are not members."""
+
+
+def new_follower(voters: tuple[int, ...] = VOTERS, **params: Any) -> Any:
+    """Return server 0 at time 0, in term 0 and with an empty log."""
+    server = started_run("raft", rate=0, clients=1, **params).agents[0]
+    server.snapshot = Snapshot(members=Membership(voters))
+    server.on_start()
+    return server
+
+
+def new_leader(voters: tuple[int, ...] = VOTERS, **params: Any) -> Any:
+    """Return server 0 as the leader of term 1, after all followers have acknowledged its no-op entry."""
+    server = new_follower(voters, **params)
+    win_election(server)
+    acknowledge(server, *voters[1:])
+    return server
+
+
+def wait(server: Server, duration: int) -> None:
+    """Let `duration` µs pass, without any timer expiring."""
+    set_time(server, server.ctx.true_time + duration)
+
+
+def time_out(server: Server) -> list[Any]:
+    """Let the longest election timeout pass, and return what `server` sends."""
+    wait(server, 2 * TIMEOUT)
+    return expire(server, "election")
+
+
+def win_election(server: Server) -> list[Any]:
+    """Make `server` the leader of the next term, and return what it sends as the leader."""
+    time_out(server)
+    return [sent for voter in server.members.voters[1:] for sent in receive(server, voter, m.Vote(server.term, True))]
+
+
+def acknowledge(leader: Server, *followers: int, index: int | None = None) -> list[Any]:
+    """Make `followers` acknowledge the log up to `index` (default: all of it), and return what `leader` sends."""
+    response = m.Appended(leader.term, True, leader.log.last if index is None else index, leader.ctx.steady)
+    return [sent for follower in followers for sent in receive(leader, follower, response)]
+
+
+def append(follower: Server, *payloads: Any, term: int = 1, commit: int = 0, sent: int = 0) -> list[Any]:
+    """Make server 1, as the leader of `term`, add entries to the log of `follower`. Return the response."""
+    log, entries = follower.log, tuple([Entry(term, payload) for payload in payloads])
+    return receive(follower, 1, m.AppendEntries(term, log.last, log.term_at(log.last), entries, commit, sent))
+
+
+def write(server: Server, *serials: int) -> list[Any]:
+    """Ask `server` to write each serial number to the key x, and return what it sends."""
+    requests = [Ask(Command(CLIENT, serial, "write", "x", serial)) for serial in serials]
+    return [sent for request in requests for sent in receive(server, CLIENT, request)]
+
+
+def read(server: Server) -> list[Any]:
+    return receive(server, CLIENT, Ask(Command(CLIENT, 99, "read", "x")))

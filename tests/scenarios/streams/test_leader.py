@@ -194,3 +194,17 @@ def test_a_follower_that_the_controller_considers_dead_does_not_rejoin() -> None
     announce(broker, (LEADER,), live=(LEADER,))
     fetch(broker, FOLLOWER, 0)
     assert tick(broker) is None
+
+
+@pytest.mark.parametrize("follower", [FOLLOWER, OTHER_FOLLOWER])
+def test_no_follower_commits_a_batch_alone(follower: int) -> None:
+    broker = new_leader()
+    produce(broker, 1)
+    assert fetch(broker, follower, 1) == []
+
+
+def test_a_follower_of_an_idle_partition_stays_in_sync() -> None:
+    broker = new_leader((LEADER, FOLLOWER))
+    for _ in range(SESSION_TICKS + 1):
+        fetch(broker, FOLLOWER, 0)
+        assert tick(broker) is None
