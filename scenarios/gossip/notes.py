@@ -224,6 +224,7 @@ class AllHaveVersion(Note):
     version: int
     after: str
     event_text = "All live agents have version {version} or later of update {key} after {after}."
+    key_event = "◉ all have {key} v{version} or later"
     tone = "good"
 
 

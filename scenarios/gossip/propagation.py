@@ -140,7 +140,7 @@ def follow_newest_version(sim: Simulation) -> None:
 def _stays_tracked(sim: Simulation, tracked: Tracked) -> bool:
     """Return whether to keep tracking an update after a new version of f1 is published.
 
-    An earlier version of f1 stays only while it is on its way to all agents. Otherwise the receipts of later versions
+    An earlier version of f1 stays only while it can still reach all agents. Otherwise the receipts of later versions
     would hide a partition, or the residue of a rumour.
     """
     if tracked.version.key != PERIODIC_KEY:

@@ -13,9 +13,10 @@ from engine.simulation import Simulation
 from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
+from engine.views.stopped import stopped_label
 from scenarios.pbft import waiting
 from scenarios.pbft.client import Client
-from scenarios.pbft.cluster import current_view, rejections_of, replicas, stopped_label, votes_at_primary
+from scenarios.pbft.cluster import current_view, rejections_of, replicas, votes_at_primary
 from scenarios.pbft.replica import Replica
 
 NO_QUORUM_RANK = 55
@@ -81,8 +82,8 @@ def _view_change_headline(sim: Simulation, changing: list[Replica]) -> Headline:
     primary = sim.names[view % sim.params.replicas]
     full = f"{brief} have reached the next primary {primary}"
     if stopped := stopped_label(sim, view % sim.params.replicas):
-        full = f"View change to {view}: the next primary {primary} is {stopped}"
-        brief = f"Next primary {primary} is {stopped}"
+        full = f"View change to {view}: the next primary {primary} is {stopped.text}"
+        brief = f"Next primary {primary} is {stopped.text}"
     elif view % sim.params.replicas in waiting.silent_replicas(sim):
         full = brief = f"Next primary {primary} is silent"
     return Headline(status_texts(full, waiting.next_timeout(sim), brief), "warn", VIEW_CHANGE_RANK)
@@ -98,5 +99,5 @@ def _late_request_headline(sim: Simulation, late: list[Client]) -> Headline:
     primary = current_view(sim) % sim.params.replicas
     cause = f"No reply to {abbreviate_list([client.name for client in late])}"
     if stopped := stopped_label(sim, primary):
-        cause = f"Primary {sim.names[primary]} is {stopped}"
+        cause = f"Primary {sim.names[primary]} is {stopped.text}"
     return Headline(status_texts(cause, waiting.next_timeout(sim)), "warn", LATE_REQUEST_RANK)

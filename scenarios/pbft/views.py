@@ -17,7 +17,7 @@ from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.parts.replicated import LABEL_DIGITS, chain_view
 from engine.views.rows import row_of
-from engine.views.stopped import running, stopped_state
+from engine.views.stopped import running, stopped_label
 from scenarios.pbft import cluster, votes
 from scenarios.pbft.client import Client
 from scenarios.pbft.notes import Answered
@@ -162,14 +162,14 @@ def _untagged_diagram(sim: Simulation) -> SpaceTime:
     primary = view % len(replicas)
     lane_labels: dict[int, tuple[str, Tone, bool]] = {}
     for client in clients:
-        if stopped := stopped_state(sim, client.id):
-            lane_labels[client.id] = cluster.stopped_label(sim, client.id), stopped.tone, False
+        if stopped := stopped_label(sim, client.id):
+            lane_labels[client.id] = stopped.text, stopped.tone, False
         elif client.pending and sim.now - client.sent_at > client.params.timeout_us:
             lane_labels[client.id] = "waiting", "warn", False
     for replica in replicas:
         is_primary = replica.id == primary
-        if stopped := stopped_state(sim, replica.id):
-            lane_labels[replica.id] = cluster.stopped_label(sim, replica.id), stopped.tone, is_primary
+        if stopped := stopped_label(sim, replica.id):
+            lane_labels[replica.id] = stopped.text, stopped.tone, is_primary
         elif replica.view_pending:
             lane_labels[replica.id] = f"→ view {replica.view}", "warn", is_primary
         else:

@@ -10,6 +10,7 @@ from engine.protocols.quorums import Votes, highest_reached_by_quorum
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
 from engine.views.parts.replicated import execution_at
+from engine.views.stopped import stopped_label
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft.log import Slot
 from scenarios.pbft.replica import Replica
@@ -69,8 +70,8 @@ def _shown_sequence_numbers(sim: Simulation) -> tuple[range, int]:
 
 def _status(sim: Simulation, replica: Replica, view: int) -> str:
     """Return the note beside a replica's row; empty while it takes part in the current `view`."""
-    if stopped := cluster.stopped_label(sim, replica.id):
-        return stopped
+    if stopped := stopped_label(sim, replica.id):
+        return stopped.text
     if replica.view_pending and replica.mode == "silent":
         return f"→ view {replica.view}, silent"
     if replica.view_pending:
@@ -106,8 +107,8 @@ def _view_change_banner(sim: Simulation, view: int) -> str:
     votes = cluster.votes_at_primary(sim, target)
     quorum = sim.params.quorum
     primary = sim.names[target % sim.params.replicas]
-    if stopped := cluster.stopped_label(sim, target % sim.params.replicas):
-        return f"view {view} → {target}: its primary {primary} is {stopped}"
+    if stopped := stopped_label(sim, target % sim.params.replicas):
+        return f"view {view} → {target}: its primary {primary} is {stopped.text}"
     if target % sim.params.replicas in waiting.silent_replicas(sim):
         return f"view {view} → {target}: its primary {primary} is silent"
     if votes >= quorum and stall_of(sim):

@@ -31,7 +31,7 @@ from engine.simulation import Simulation
 from engine.views.faults import side_labels
 from engine.views.memoize import memoize
 from engine.views.rows import row_of
-from engine.views.stopped import stopped_state
+from engine.views.stopped import stopped_label
 from scenarios.pow import cluster, theory
 from scenarios.pow.chain import short_id
 from scenarios.pow.faults import DoubleSpender, Selfish
@@ -42,6 +42,7 @@ from scenarios.pow.sides import with_sides
 MAIN_VIEW_HEIGHT = (14, 22)  # three branches and the hash power; also the chart
 MAX_SHOWN_BLOCKS = 1_500
 SHOWN_REORGS = 8
+MERGED_REORG_INTERVALS = 4  # a reorg names the nodes that have left the same tip within this many block intervals
 CDF_BLOCKS = 500  # recent blocks in the distribution of block intervals
 CDF_RANGE_INTERVALS = 5  # the width of its x axis, in mean intervals
 
@@ -302,8 +303,8 @@ def _stopped_by_state(sim: Simulation, agents: list[int]) -> dict[str, list[int]
     """Return those of `agents` that are not running, under the words `down` and `frozen`."""
     stopped: dict[str, list[int]] = {}
     for agent in agents:
-        if not sim.lifecycle.is_up(agent):
-            stopped.setdefault("frozen" if sim.lifecycle.is_frozen(agent) else "down", []).append(agent)
+        if label := stopped_label(sim, agent):
+            stopped.setdefault(label.text, []).append(agent)
     return stopped
 
 
@@ -328,14 +329,15 @@ def _recent_reorgs(sim: Simulation) -> list[Reorganisation]:
     merged = []
     for left, entries in by_old_tip.items():
         time, depth, joined, _ = max(entries)
-        agents = tuple([agent for _, _, _, agent in entries])
+        since = time - MERGED_REORG_INTERVALS * sim.params.interval * SECOND
+        agents = tuple([agent for at, _, _, agent in entries if at >= since])
         merged.append(Reorganisation(time, left, joined, depth, agents, len(times) - bisect_right(times, time)))
     return sorted(merged, key=lambda reorg: (reorg.time, reorg.left))
 
 
 def _attack_summary(sim: Simulation, node: Miner) -> str:
     """Describe the private blocks of `node` and when it will publish them."""
-    if stopped := stopped_state(sim, node.id):
+    if stopped := stopped_label(sim, node.id):
         return f"{node.name} ({stopped.text}) has {plural(len(node.hidden), 'private block')}"
     if node.public_tip is None:
         return f"{node.name} withholds {plural(len(node.hidden), 'block')}"

@@ -105,7 +105,7 @@ def test_rules_name_existing_parameters_values_and_commands(name):
     known = {spec.name: spec for spec in specs(kind.Params)}
     for rule in kind.Params.ignored_params:
         assert {*rule.names, *rule.when, *rule.unless} <= known.keys()
-        assert set(rule.commands) <= {"byzantine", "join", *(command.name for command in kind.commands)}
+        assert set(rule.commands) <= {"byzantine", "join", "upgrade", *(command.name for command in kind.commands)}
         for parameter, values in (*rule.when.items(), *rule.unless.items()):
             assert not known[parameter].choices or set(values) <= set(known[parameter].choices)
 

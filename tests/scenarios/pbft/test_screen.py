@@ -1,4 +1,4 @@
-"""What the screen shows of larger groups, of stopped agents, and of batches that cannot fill."""
+"""The screen of a PBFT run with a larger group, stopped agents, or batches that cannot fill."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.support.demos import demo, recorded_demo
 @pytest.mark.integration
 @pytest.mark.parametrize(("f", "clients"), [(2, 2), (3, 2), (1, 3), (1, 7)])
 async def test_a_larger_run_keeps_all_votes_and_a_lane_for_each_agent(f, clients):
-    async with open_live_screen(scenario="pbft", params={"f": f, "clients": clients}, size=(120, 40)) as (screen, pilot):
+    async with open_live_screen({"f": f, "clients": clients}, scenario="pbft", size=(120, 40)) as (screen, pilot):
         await play_to(screen, pilot, 6, everything=True)
         text = screen_text(pilot.app)
     assert len(re.findall(r"^│ r\d+ [♛ ]+[■□·]", text, re.MULTILINE)) == 3 * f + 1
@@ -40,7 +40,7 @@ def test_a_stopped_agent_neither_waits_nor_changes_the_view(command, word):
     assert grid.banner.endswith(f"r1 is {word}")
     assert f"r1 is {word}" in next(headlines(sim)).texts[0]
     assert {lane.note for lane in views.sequence_diagram(sim).lanes if lane.name in ("r1", "c-1")} == {word}
-    assert not [row for row in views.latency_bars(sim).rows if row.grows and row.label.startswith("c-1")]
+    assert not [row for row in views.latency_bars(sim).rows if row.grows and row.name.startswith("c-1")]
 
 
 @pytest.mark.integration

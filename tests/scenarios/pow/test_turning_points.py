@@ -6,6 +6,7 @@ import math
 
 import pytest
 
+from scenarios.pow import views
 from scenarios.pow.chain import short_id
 from tests.support.demos import recorded_demo
 from tests.support.narration import narrated_steps
@@ -42,6 +43,13 @@ def test_every_block_and_every_reorg_is_reported(seed, script):
             old[:] = new
         assert not blocks and not reorgs
     assert (sim.metrics()["reorgs"], sim.metrics()["max_reorg_depth"]) == (len(depths), max(depths))
+
+
+def test_the_block_tree_does_not_name_a_miner_that_made_the_same_reorg_long_before():
+    [sim] = recorded_demo("pow", *RUNS[0])
+    sim.run(until=101)
+    after_heal = [node.id for node in sim.agents if node.reorgs and node.reorgs[-1].time > 89_871_000]
+    assert list(views.block_tree(sim).reorganisations[-1].agents) == after_heal == [0, 1, 2, 3]
 
 
 def check_block(sim, finder, line):
