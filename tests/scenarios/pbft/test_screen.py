@@ -10,6 +10,7 @@ from scenarios.pbft import views
 from scenarios.pbft.headlines import headlines
 from tests.support.app import open_live_screen, play_to, screen_text
 from tests.support.demos import demo, recorded_demo
+from widgets.main_view.layout import compose
 
 
 @pytest.mark.integration
@@ -20,6 +21,13 @@ async def test_a_larger_run_keeps_all_votes_and_a_lane_for_each_agent(f, clients
         text = screen_text(pilot.app)
     assert len(re.findall(r"^│ r\d+ [♛ ]+[■□·]", text, re.MULTILINE)) == 3 * f + 1
     assert len(re.findall(r" (?:r|c-)\d+ +[┈─●▶✓]", text)) == 3 * f + 1 + clients
+
+
+def test_the_rows_of_one_side_of_a_comparison_keep_the_quorum_and_the_phases():
+    sim = demo("pbft", f=2)
+    sim.run(until=0.5)
+    text = "".join([text for line in compose((views.vote_matrix(sim),), 118, 8).lines for text, _ in line])
+    assert "quorum 5 of 7" in text and "pre-prepare" in text and "3 more" in text
 
 
 def test_the_main_metrics_have_labels_that_fit_beside_those_of_the_control_run():

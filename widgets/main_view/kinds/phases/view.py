@@ -48,6 +48,7 @@ _BRIEF_NOTE_WIDTH = 8
 _NOTE_AND_TIMER_WIDTH = _BRIEF_NOTE_WIDTH + 1 + countdown.FULL_WIDTH
 _MIN_WIDTH_FOR_NOTE_AND_TIMER = 66
 _MAX_HEADER_ROWS = 5  # with the banner, so that the rows keep their spacing when it appears
+_MIN_HEIGHT_FOR_FULL_HEADER = 7
 _UNLIMITED_WIDTH = 100_000
 
 
@@ -209,7 +210,7 @@ def _plan_grid(grid: PhaseGrid, width: int, height: int) -> _Plan:
 
 
 def _choose_header(grid: PhaseGrid, width: int, height: int) -> _Header:
-    """Choose the header lines. Drop the legend, the title and the phases if all replicas then fit."""
+    """Choose the header lines. Drop the legend and the title if all replicas then fit, and in a low grid the phases."""
     banner = bool(grid.banner or grid.wait)
     has_requests = bool(grid.requests)
     has_phases = has_requests and bool(grid.phases)
@@ -218,12 +219,13 @@ def _choose_header(grid: PhaseGrid, width: int, height: int) -> _Header:
         _Header(banner, True, needs_legend_line, has_requests, has_phases),
         _Header(banner, True, False, has_requests, has_phases),
         _Header(banner, False, False, has_requests, has_phases),
-        _Header(banner, False, False, has_requests, False),
     ]
+    if height < _MIN_HEIGHT_FOR_FULL_HEADER:
+        options.append(_Header(banner, False, False, has_requests, False))
     for header in options:
         if sum(header) + len(grid.rows) <= height:
             return header
-    if height >= 7:
+    if height >= _MIN_HEIGHT_FOR_FULL_HEADER:
         return options[0 if height >= 10 else 1]
     return _Header(banner and height > 1, False, False, has_requests and height > 2, has_phases and height > 4)
 
