@@ -83,6 +83,7 @@ from engine.base.viewdata.main_view import (
     PoolWorker,
     Reorganisation,
     RingKey,
+    RingMember,
     RingNode,
     RuleRow,
     Share,

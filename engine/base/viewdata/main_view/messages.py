@@ -165,12 +165,20 @@ class Hearing(Struct, frozen=True):
 
 
 class RingMember(Struct, frozen=True):
-    """An agent in the ring beside a propagation curve."""
+    """An agent in the ring beside a propagation curve.
+
+    Attributes:
+        agent: The agent's id.
+        name: The name that is shown.
+        down: Whether the agent is down.
+        group: The side of a partition that the agent is on.
+        frozen: Whether the agent is frozen.
+    """
 
     agent: int
     name: str
     down: bool = False
-    group: int = 0  # the side of a partition that the agent is on
+    group: int = 0
     frozen: bool = False
 
 
