@@ -11,6 +11,7 @@ import sys
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
 from functools import cache, lru_cache, partialmethod
 from numbers import Real
+from pathlib import Path
 from types import MemberDescriptorType
 from typing import Any
 
@@ -205,8 +206,19 @@ def is_computed(definition: object) -> bool:
 
 
 def is_built_in(module: str) -> bool:
-    """Return whether the module with this name is part of Swarmscope."""
-    return module.partition(".")[0] in ("app", "engine", "scenarios", "swarmscope", "widgets")
+    """Return whether the module with this name is part of Swarmscope, and not a user's own `app` or the like."""
+    package = module.partition(".")[0]
+    if package not in ("app", "engine", "scenarios", "widgets"):
+        return package == "swarmscope"
+    loaded = sys.modules.get(package)
+    return loaded is None or _is_beside_engine(getattr(loaded, "__file__", None))
+
+
+@cache
+def _is_beside_engine(file: str | None) -> bool:
+    """Return whether `file` is the `__init__` of a package in the same folder as `engine`."""
+    path, own = Path(file or ""), Path(sys.modules["engine"].__file__ or "")
+    return path.stem == own.stem and path.parent.parent.resolve() == own.parent.parent.resolve()
 
 
 def is_users_module(module: str) -> bool:

@@ -1,6 +1,8 @@
 """Each usual slip in a decorator or a hook either works, or gives an error or a warning."""
 
 import inspect
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -422,3 +424,13 @@ def test_a_hook_that_handles_a_message_class_of_its_name_gets_no_warning(write):
 def test_getattr_with_a_literal_name_uses_only_that_attribute(write, name, is_used):
     path = write(f"max_byzantin = {{'source': 1}} / def unused(self): return getattr(self, {name})")
     assert ("did you mean max_byzantine?" not in message(path)) == is_used
+
+
+@pytest.mark.integration
+def test_a_module_with_the_name_of_one_of_our_packages_is_checked_too(write, tmp_path):
+    source = write(agent="def on_wirte(self, sender, write): pass").read_text("utf-8")
+    names = "Agent, Message, Misbehaviour, Note, Role, Scenario"  # `*` has names from Swarmscope's own `app`
+    (tmp_path / "app.py").write_text(source.replace("import *", f"import {names}"), "utf-8")
+    program = "import app, swarmscope; print(*swarmscope.simulate(app.Copy).warnings)"
+    result = subprocess.run([sys.executable, "-c", program], cwd=tmp_path, capture_output=True, text=True, check=True)
+    assert "on_wirte" in result.stdout
