@@ -22,6 +22,9 @@ MAX_DEPTH = 3
 MAX_ITEMS = 20  # of one collection
 _TIME_NAME = re.compile(r"time|until|expir|deadline|due|since|_at$|ends$")
 
+Place = tuple[str | int, ...]
+"""The names and tuple positions that lead to a value. The items of any other collection share a place."""
+
 
 class ClockValues:
     """The values that were derived from a clock, judged at the event at which each first appears."""
@@ -30,26 +33,45 @@ class ClockValues:
         self._verdicts: dict[int, bool] = {}
         self._recent: defaultdict[int, deque[int]] = defaultdict(lambda: deque(maxlen=MAX_RECENT))  # by agent
         self._by_name: defaultdict[str, set[int]] = defaultdict(set)
+        self._by_place: defaultdict[Place, set[int]] = defaultdict(set)
 
     def observe(self, agent: int, clocks: Iterable[int], received: Any, produced: Iterable[tuple[str, Any]]) -> None:
         """Judge the named values that `agent` has `produced` from the message `received` and its `clocks`."""
         recent = self._recent[agent]
-        bases = [*clocks, *recent, *[value for _, value in _integers("", received) if self._verdicts.get(value)]]
-        for name, value in (pair for one in produced for pair in _integers(*one)):
+        bases = [*clocks, *recent, *[value for *_, value in _integers("", received) if self._verdicts.get(value)]]
+        for name, place, value in (found for one in produced for found in _integers(*one)):
+            self._by_place[place].add(value)
             self._by_name[name].add(value)
             if value not in self._verdicts:
                 self._verdicts[value] = any(_is_derived(name, value, base) for base in bases)
                 if self._verdicts[value]:
                     recent.append(value)
 
+    def observe_replaced(self, attribute: str, old: Any) -> None:
+        """Note the `old` value of an attribute, which may be older than the observed events."""
+        for _, place, value in _integers(attribute, old):
+            self._by_place[place].add(value)
+
     def times(self) -> frozenset[int]:
-        """Return the derived values of the attributes and fields in which most values are derived."""
+        """Return the derived values of the attributes and fields in which most values are derived.
+
+        The other values in their places count too, so that an attribute has one format.
+        """
         found: set[int] = set()
         for values in self._by_name.values():
             derived = set(filter(self._verdicts.__getitem__, values))
             if 2 * len(derived) >= len(values):
                 found |= derived
-        return frozenset(found)
+        others: set[int] = set()
+        for place, values in self._by_place.items():
+            names = [step for step in place if isinstance(step, str) and step]
+            is_named_as_time = any(map(_TIME_NAME.search, names))
+            # A round time may equal an amount by chance.
+            known = [value for value in values & found if is_named_as_time or value % MIN_TIME]
+            if names and known:
+                latest = max(known) + MAX_DISTANCE
+                others.update([value for value in values if value <= latest])
+        return frozenset(found | others)
 
 
 def _is_derived(name: str, value: int, base: int) -> bool:
@@ -58,16 +80,25 @@ def _is_derived(name: str, value: int, base: int) -> bool:
     return is_related and bool(base % MILLISECOND or _TIME_NAME.search(name))
 
 
-def _integers(name: str, value: Any, depth: int = 0) -> Iterator[tuple[str, int]]:
-    """Yield the large integers within `value`, each with the name of the nearest attribute or field."""
+def _integers(name: str, value: Any, place: Place = ()) -> Iterator[tuple[str, Place, int]]:
+    """Yield the large integers within `value`, each with the name of the nearest attribute or field, and its place."""
+    place = place or (name,)
     if type(value) is int and value >= MIN_TIME:
-        yield name, value
-    if isinstance(value, SCALARS) or depth == MAX_DEPTH:
+        yield name, place, value
+    if isinstance(value, SCALARS) or len(place) > MAX_DEPTH:
         return
-    parts: Iterable[tuple[str, Any]] | None
+    for inner_name, step, inner in islice(_parts(name, value), MAX_ITEMS):
+        yield from _integers(inner_name, inner, (*place, step))
+
+
+def _parts(name: str, value: Any) -> Iterator[tuple[str, str | int, Any]]:
+    """Yield each part of the record or collection `value`, after its name and its step in a `Place`."""
     if isinstance(value, Mapping):
-        parts = ((key if isinstance(key, str) and _TIME_NAME.search(key) else name, one) for key, one in value.items())
-    elif (parts := record_fields(value)) is None:
-        parts = ((name, one) for one in ordered_items(value))
-    for inner_name, inner in islice(parts, MAX_ITEMS):
-        yield from _integers(inner_name, inner, depth + 1)
+        for key, one in value.items():
+            step = key if isinstance(key, str) else ""
+            yield step if _TIME_NAME.search(step) else name, step, one
+    elif (fields := record_fields(value)) is not None:
+        yield from ((field, field, one) for field, one in fields)
+    else:
+        for position, one in enumerate(ordered_items(value)):
+            yield name, position if isinstance(value, tuple) else "", one

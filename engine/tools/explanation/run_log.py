@@ -90,6 +90,8 @@ class RunLog:
             produced += [pair for note in self.notes_of(index) for pair in note.data.items()]
             received = self[index][MESSAGE] if self.is_message(index) else None
             values.observe(self[index][TARGET], clocks, received, produced)
+            for change in changes:
+                values.observe_replaced(change.attribute, change.before)
         return values.times()
 
     def _on_note(self, note: Noted) -> None:

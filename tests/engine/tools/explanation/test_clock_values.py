@@ -29,3 +29,18 @@ def test_a_time_may_be_derived_from_one_in_a_message():
     values.observe(0, [NOW], None, [("asked", NOW)])
     values.observe(1, [NOW + 17], ("grant", NOW), [("x", NOW + 8_000_000)])
     assert values.times() == {NOW, NOW + 8_000_000}
+
+
+def test_all_values_of_an_attribute_are_times_if_some_are():
+    values = ClockValues()
+    values.observe_replaced("until", 9_000_123)
+    values.observe(0, [3_441_000], None, [("until", 13_441_000)])
+    values.observe(1, [NOW], None, [("until", 14_001_000)])
+    assert values.times() == {9_000_123, 13_441_000, 14_001_000}
+
+
+def test_an_amount_beside_a_time_or_equal_to_a_round_one_makes_no_other_amount_a_time():
+    values = ClockValues()
+    values.observe(0, [NOW], None, [("bid", (50_000, NOW))])
+    values.observe(1, [1_000_000], None, [("deadline", 2_000_000), ("balance", [2_000_000, 70_000, 80_000])])
+    assert values.times() == {NOW, 2_000_000}
