@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from operator import itemgetter
 from typing import NamedTuple
 
 from engine.base.commands import vocabulary as c
+from engine.base.commands.values import MessagePattern
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NUMBER, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.execution.matching import pattern_of_message
 from engine.tools.hunt.event_faults import round_up
@@ -19,8 +19,9 @@ from engine.tools.hunt.trial import TrialResult, repair_commands, run_events
 MAX_MESSAGE_FAULTS = 12  # a steady fault that needs more messages is easier to read as it is
 EVENTS_PER_READ = 256  # far fewer than the trace keeps
 _MESSAGE_KINDS = IN_FLIGHT | {Kind.DROPPED, Kind.HELD}
-_ON_MESSAGE = re.compile(r"(drop|deliver|duplicate) (?![\d.]+%)")
-_MESSAGE_NUMBER = re.compile(r"(drop|duplicate) m\d+")
+_DROPS = (c.DropMessage, c.DropMatching)
+_DUPLICATES = (c.DuplicateMessage, c.DuplicateMatching)
+_DELIVERIES = (c.DeliverMessage, c.DeliverMatching)
 
 MessageFault = tuple[Fault, ...]
 """The commands that together affect one message."""
@@ -113,11 +114,12 @@ class MessageLog:
 
         An older message of that kind may still be in flight, so the second copy waits until the message is due.
         """
-        if not has_message_number(fault):
+        command = fault.command
+        if not isinstance(command, c.DropMessage | c.DuplicateMessage):
             return
-        verb, number = fault.text.split()
-        if event := next((event for event in self._messages if event[NUMBER] == int(number[1:])), None):
-            text = f"{verb} {pattern_of_message(self._sim, event)}"
+        if event := next((event for event in self._messages if event[NUMBER] == command.message), None):
+            by_kind = c.DropMatching if isinstance(command, c.DropMessage) else c.DuplicateMatching
+            text = str(by_kind(pattern_of_message(self._sim, event)))
             yield Fault(fault.at, text)
             yield Fault(event[TIME], text)
 
@@ -125,41 +127,41 @@ class MessageLog:
 class SteadyFault(NamedTuple):
     """A fault that affects messages at random, and the commands on single messages that can replace it."""
 
-    setting: re.Pattern[str]
-    """Matches the commands that start or end it."""
+    setting: type[c.Command]
+    """The command that starts or ends it."""
     replacements: Callable[[MessageLog], Iterator[list[MessageFault]]]
-    replaced: re.Pattern[str]
-    """Matches the commands whose effects `replacements` lists."""
+    replaced: tuple[type[c.Command], ...]
+    """The commands whose effects `replacements` lists."""
 
 
 STEADY_FAULTS = (
-    SteadyFault(re.compile(r"duplicate [\d.]+%"), MessageLog.duplicates, re.compile(r"duplicate |deliver (?!m\d+\b)")),
-    SteadyFault(re.compile(r"loss "), MessageLog.drops, re.compile(r"loss |drop ")),
+    SteadyFault(c.SetDuplicate, MessageLog.duplicates, (c.SetDuplicate, *_DUPLICATES, c.DeliverMatching)),
+    SteadyFault(c.SetLoss, MessageLog.drops, (c.SetLoss, *_DROPS)),
 )
 
 
 def is_on_message(fault: Fault) -> bool:
     """Return whether `fault` affects a single message."""
-    return _ON_MESSAGE.match(fault.text) is not None
+    return isinstance(fault.command, (*_DROPS, *_DUPLICATES, *_DELIVERIES))
 
 
 def has_lone_delivery(faults: Sequence[Fault]) -> bool:
     """Return whether a `deliver` by kind follows no `duplicate`, so that it delays a message and not its copy."""
-    copies: Counter[str] = Counter()
+    copies: Counter[MessagePattern] = Counter()
     for fault in faults:
-        verb, _, arguments = fault.text.partition(" ")
-        if verb == "duplicate":
-            copies[arguments] += 1
-        elif verb == "deliver" and " > " in arguments:
-            copies[arguments.rpartition(" in ")[0]] -= 1
-            if min(copies.values()) < 0:
-                return True
+        match fault.command:
+            case c.DuplicateMatching(pattern=pattern):
+                copies[pattern] += 1
+            case c.DeliverMatching(pattern=pattern):
+                copies[pattern] -= 1
+                if copies[pattern] < 0:
+                    return True
     return False
 
 
 def has_message_number(fault: Fault) -> bool:
     """Return whether `fault` drops or duplicates a message by its number."""
-    return _MESSAGE_NUMBER.fullmatch(fault.text) is not None
+    return isinstance(fault.command, c.DropMessage | c.DuplicateMessage)
 
 
 def fewest_faults(

@@ -10,7 +10,8 @@ from msgspec import Struct
 
 from engine.base.commands.grammar import parse
 from engine.base.commands.specs import CommandSpec
-from engine.base.commands.vocabulary import ScheduledCommand
+from engine.base.commands.vocabulary import Command, ScheduledCommand
+from engine.base.errors import CommandError
 from engine.declarations.scenario import Scenario
 
 
@@ -19,6 +20,11 @@ class Fault(Struct, frozen=True, order=True):
 
     at: int
     text: str
+
+    @property
+    def command(self) -> Command | None:
+        """The command as data, or None if it is a scenario's own."""
+        return _common_command(self.text)
 
 
 class Schedule(Struct, frozen=True):
@@ -52,6 +58,14 @@ class CorpusEntry(Struct, frozen=True):
 def as_command(scenario: type[Scenario], fault: Fault) -> ScheduledCommand:
     """Parse `fault` as a command of `scenario`. Raises CommandError if its text is invalid."""
     return ScheduledCommand(_parse_cached(fault.text, scenario.commands).command, at=fault.at)
+
+
+@lru_cache(maxsize=4096)
+def _common_command(text: str) -> Command | None:
+    try:
+        return _parse_cached(text, ()).command
+    except CommandError:
+        return None
 
 
 @lru_cache(maxsize=4096)

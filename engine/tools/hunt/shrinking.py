@@ -118,7 +118,7 @@ class Shrinker:
         """Shorten the outages, and name the messages and agents. That can make further faults unnecessary."""
         self._shorten_outages()
         for steady in STEADY_FAULTS:
-            if any(steady.setting.match(fault.text) for fault in self._faults):
+            if any(isinstance(fault.command, steady.setting) for fault in self._faults):
                 self._replace_steady_fault(steady)
         if self.best is not self._stage_start:
             self._drop_faults()
@@ -283,7 +283,7 @@ class Shrinker:
 
     def _replace_steady_fault(self, steady: SteadyFault) -> None:
         """Replace `steady` with the faults of the few messages that matter, if there are such."""
-        others = [fault for fault in self._faults if not steady.replaced.match(fault.text)]
+        others = [fault for fault in self._faults if not isinstance(fault.command, steady.replaced)]
         start = latest = self.best
 
         def with_message_faults(faults: Sequence[MessageFault]) -> Schedule:
