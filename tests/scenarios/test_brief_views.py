@@ -122,12 +122,14 @@ def check_interop(sim, lines):
     for task_stroke, task_head, mark, name, call_stroke, _, call_head, backend, work in [row.groups() for row in rows]:
         server = sim.agents[sim.ids[name]]
         orders = [one.order.number for one in client.workload.open.values() if one.agent == server.id]
+        orders = orders if sim.lifecycle.is_up(client.id) else []
         tasks = [] if mark else [task.order.number for task in server.store.active.values()]
         assert bool(mark) == sim.lifecycle.is_down(server.id)
         assert (task_stroke == "━", call_stroke == "━") == (bool(orders), bool(tasks))
         assert (task_head == "✗") == sim.network.blocks(client.id, server.id)
         assert (call_head == "✗") == sim.network.blocks(server.id, sim.ids[backend])
-        assert work.startswith(f"order {(tasks or orders)[0]}:" if tasks or orders else "down" if mark else "idle")
+        idle = next((f"{one} is down" for one in (name, backend) if sim.lifecycle.is_down(sim.ids[one])), "idle")
+        assert work.startswith(f"order {(tasks or orders)[0]}:" if tasks or orders else idle)
 
 
 def check_knowledge(sim, lines):
