@@ -65,6 +65,7 @@ def task_board(sim: Simulation) -> Board:
         if where and (stopped := stopped_label(sim, managers[0].id)):
             where += f" ({stopped.text})"
         title = f"Tasks{where}: {sim.current_params.rule}, {_bidding_policy(sim)} bids"
+        title += ", weighted by trust" if cluster.weights_bids(sim) else ""
         total = sum([len(item.tasks) + sum(item.discarded.values()) for item in managers])
         closed = total - len(open_)
     shown = sorted(open_[:SHOWN_TASKS] + ended[:SHOWN_ENDED], key=lambda item: -item[0])
@@ -142,7 +143,9 @@ def _record_row(sim: Simulation, manager: Manager, record: TaskRecord) -> BoardT
     stopped = stopped_note(sim, winner) if state == "awarded" else ""
     notes = [stopped]
     if winner >= 0:
-        notes.append(f"price {record.price:.2f}")
+        limit = "reserve" if sim.params.is_sale else "ceiling"
+        is_at_limit = record.price == manager.price_at_step(task, 0)
+        notes.append(f"{limit} price {record.price:.2f}" if is_at_limit else f"price {record.price:.2f}")
     elif state != "bidding":
         notes.append(record.why)
     if record.tries > 1:
@@ -174,7 +177,9 @@ def ranked_bids(sim: Simulation, manager: Manager, record: TaskRecord) -> tuple[
             status = "won"
         elif status == "open" and not rows and not record.step and manager.trust.get(bidder, 1.0) == 1.0:
             status = "best"
-        rows.append(BoardBid(bidder, sim.name_of(bidder), status, reasons.amount(bidder), reasons.adjustment(bidder)))
+        adjustment = reasons.adjustment(bidder)
+        text = f"bid {adjustment}" if adjustment else ""
+        rows.append(BoardBid(bidder, sim.name_of(bidder), status, reasons.amount(bidder), text))
     late = [BoardBid(bidder, sim.name_of(bidder), "late", amount, "too late") for bidder, amount in record.late.items()]
     refused = [
         BoardBid(bidder, sim.name_of(bidder), "refused", None, refusal.why)

@@ -64,10 +64,7 @@ def _record_lines(sim: Simulation, manager: Manager, record: TaskRecord) -> Iter
             yield f"stalled: {stopped}", "warn"
     for bid in ranked_bids(sim, manager, record):
         tone: Tone = "dim" if bid.status == "refused" else TONES.get(bid.status, "plain")
-        if bid.text and bid.status in ("won", "lost"):  # the text continues the amount
-            yield f"{_format_bid(bid)} {bid.text}; {bid.status}", tone
-        else:
-            yield f"{_format_bid(bid)} {bid.status}{': ' + bid.text if bid.text else ''}", tone
+        yield f"{_format_bid(bid)} {bid.status}{': ' + bid.text if bid.text else ''}", tone
 
 
 def _order_lines(sim: Simulation, order: Order) -> Iterator[Line]:

@@ -95,10 +95,7 @@ def timeline_heights(sim: Simulation) -> tuple[int, int, int]:
 
 def _uses_trust(sim: Simulation, round: Round | None) -> bool:
     """Return whether trust has weighted a bid of `round`, or may weight one of the next rounds."""
-    if round is not None and round.record.trust:
-        return True
-    trusts = [trust for manager in cluster.acting_managers(sim) for trust in manager.trust.values()]
-    return sim.current_params.rule != "english" and min(trusts, default=1.0) < 1.0
+    return bool(round and round.record.trust) or cluster.weights_bids(sim)
 
 
 def _note_width(sim: Simulation, round: Round | None) -> int:

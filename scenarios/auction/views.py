@@ -47,7 +47,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
             bids = is_up * len(agent.valid_bids())
             managers = cluster.acting_managers(sim)
             trust = min([_next_trust(manager, agent.id) for manager in managers], default=1.0)
-            barred = any(manager.ctx.steady < manager.barred.get(agent.id, 0) for manager in managers)
+            barred = any(agent.id in manager.barred for manager in managers)
             state = "barred" if barred else "idle"
             if bids:
                 state = "bidding"
@@ -60,8 +60,14 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         works = plural(len(names), "task") if len(names) > 1 else "".join(names)
         distrust = "" if trust >= 1.0 else f"{round(100 * trust, 1):g}%"
         cells = works, bids or "", agent.delivered_count, format_decimal(agent.profit, 2), distrust, ""
-    row = row_of(sim, agent, state, *cells, tone=TONES.get(state, "dim"), load=load)
-    return replace(row, is_first=isinstance(agent, Manager))
+    shown = "idle" if state == "barred" and not _is_barred(sim, agent.id) else state
+    row = row_of(sim, agent, shown, *cells, tone=TONES.get(shown, "dim"), load=load)
+    return replace(row, is_first=isinstance(agent, Manager), selector_state="" if shown == state else state)
+
+
+def _is_barred(sim: Simulation, contractor: int) -> bool:
+    """Return whether a manager has a bar on `contractor` that has not expired."""
+    return any(manager.ctx.steady < manager.barred.get(contractor, 0) for manager in cluster.acting_managers(sim))
 
 
 def _next_trust(manager: Manager, contractor: int) -> float:

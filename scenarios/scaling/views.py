@@ -36,7 +36,7 @@ from scenarios.scaling.messages import COORDINATOR, PRIORITY_NAMES
 from scenarios.scaling.notes import format_tenths
 from scenarios.scaling.records import WorkerRecord
 from scenarios.scaling.worker import Worker
-from scenarios.scaling.worker_status import suspicion_level, worker_status
+from scenarios.scaling.worker_status import running_status, suspicion_level, worker_status
 
 TASKS_PER_FULL_TILE = 4
 TIMELINE_WINDOW_US = 60 * SECOND
@@ -108,7 +108,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 
 def _worker_row(sim: Simulation, worker: Worker) -> AgentRow:
-    status = worker_status(sim, worker)
+    status = running_status(sim, worker)  # the engine replaces the state of a stopped worker
     load = float(worker.task is not None and sim.lifecycle.is_up(worker.id))  # unless its manager has a report
     busy = suspicion = pace = ""
     entry = cluster.find_record(sim, worker.id)

@@ -21,25 +21,32 @@ class WorkerStatus(NamedTuple):
 
 def worker_status(sim: Simulation, worker: Worker) -> WorkerStatus:
     """Return a worker's status, from its own state and its manager's record."""
+    if sim.lifecycle.is_up(worker.id):
+        return running_status(sim, worker)
     health = sim.health(worker.id)
     entry = cluster.find_record(sim, worker.id)
-    is_stopped = not sim.lifecycle.is_up(worker.id)
     if entry is None:
-        if is_stopped:
-            return WorkerStatus(health, "declared dead", "dim")
+        return WorkerStatus(health, "declared dead", "dim")
+    _, record = entry
+    if record.state == "starting":
+        return WorkerStatus(health, "did not start", "dim")
+    is_suspected = record.state == "suspected" or record.is_removed_suspect
+    return WorkerStatus(health, "suspected" if is_suspected else "undetected", "warn")
+
+
+def running_status(sim: Simulation, worker: Worker) -> WorkerStatus:
+    """Return the status that a worker has while it runs. The selector `state:` also uses it for a frozen worker."""
+    health = sim.health(worker.id)
+    entry = cluster.find_record(sim, worker.id)
+    if entry is None:
         return WorkerStatus(health, "starting" if worker.status == "starting" else "not in the pool", "dim")
     _, record = entry
     is_running = health in (Health.UP, Health.SLOW)
     if record.state == "starting":
-        if is_stopped:
-            return WorkerStatus(health, "did not start", "dim")
         text = f"starts in {format_tenths(worker.ready_at - sim.now)}" if worker.ready_at > sim.now else "starting"
         if worker.status == "ready" and sim.now > worker.ready_at + cluster.MAX_TRANSIT_US:
             text = "unregistered"
         return WorkerStatus(Health.STARTING if is_running else health, text, "dim")
-    if is_stopped:
-        is_suspected = record.state == "suspected" or record.is_removed_suspect
-        return WorkerStatus(health, "suspected" if is_suspected else "undetected", "warn")
     if record.state in ("draining", "leaving"):
         text = f"draining, {len(record.tasks)} left" if record.tasks else "terminating"
         return WorkerStatus(Health.DRAINING if is_running else health, text, "warn" if record.stalled else "dim")

@@ -424,3 +424,13 @@ def test_a_former_leader_shows_no_bids_for_an_award_that_its_successor_completed
     board = sim.scenario.stage(sim).zoomed_parts[1]
     assert board.title.startswith("Tasks at m-1")
     assert any(task.state == "done" and not task.bids for task in board.tasks if task.id <= "t-03")
+
+
+def test_a_contractor_is_no_longer_shown_as_barred_once_its_bar_has_expired() -> None:
+    sim = play(1, **DEMO | {"gap": 60})
+    manager = sim.agent(sim.ids["m-1"])
+    manager.trust[0], manager.barred[0] = 0.25, 2 * SECOND
+    assert Auction.agent_row(sim, sim.agents[0]).state == "barred"
+    sim.run(until=3)
+    row = Auction.agent_row(sim, sim.agents[0])
+    assert (row.state, row.selector_state) == ("idle", "barred") and "50%" in row.cells

@@ -78,6 +78,11 @@ def test_a_backlog_during_a_spike_names_the_load() -> None:
     assert status(backlog(script="at 0.1s spike x3 for 5s", arrival_rate=0.01)).startswith("3× load: 17 tasks queued")
 
 
+def test_a_script_selects_a_frozen_worker_by_its_last_state() -> None:
+    sim = backlog(script="at 0.4s freeze w-1\nat 0.45s crash state:busy")
+    assert sim.lifecycle.is_down(sim.ids["w-1"])
+
+
 def test_the_rate_limit_is_named_after_the_pool_has_grown_by_four() -> None:
     sim = backlog(3, policy="queue-length")
     assert status(sim).endswith("3/7 workers ready, 4 starting; the rate limit allows no more within 5s")
