@@ -16,7 +16,7 @@ from widgets.kit.text import Line, clean, fit, format_count, format_seconds, wra
 MARGIN_CELLS = 7  # of each row, for the glyph, the gaps and the scroll bar
 
 
-class Step(NamedTuple):
+class ListedStep(NamedTuple):
     """An entry of the list: the index and `time` (µs) of its `event`, its sentence, and a `detail` below that."""
 
     event: int
@@ -27,9 +27,11 @@ class Step(NamedTuple):
     detail: str = ""
 
 
-def event_step(event: TraceEvent, text: str, detail: str = "") -> Step:
+def event_step(event: TraceEvent, text: str, detail: str = "") -> ListedStep:
     """Return the step for `event`, with the glyph of its kind."""
-    return Step(event.index, event.time, event_glyph(event.kind), EVENT_TONE.get(event.kind, "plain"), text, detail)
+    return ListedStep(
+        event.index, event.time, event_glyph(event.kind), EVENT_TONE.get(event.kind, "plain"), text, detail
+    )
 
 
 class _Row(NamedTuple):
@@ -54,11 +56,11 @@ class CauseList(LineList, inherit_bindings=False):
 
     def __init__(self) -> None:
         super().__init__(header=1)
-        self.steps: Sequence[Step] = ()
+        self.steps: Sequence[ListedStep] = ()
         self._wrapped: list[_Row] = []
         self._relevant: Set[int] = frozenset()
 
-    def show(self, steps: Sequence[Step], position: int, relevant: Set[int] = frozenset()) -> None:
+    def show(self, steps: Sequence[ListedStep], position: int, relevant: Set[int] = frozenset()) -> None:
         """Show the `steps`, with the cursor on the one at `position`.
 
         The steps whose events are `relevant` are bold. By default, the last step is.

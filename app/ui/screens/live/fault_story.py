@@ -11,7 +11,7 @@ from typing import NamedTuple
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.sentences import summarize
 from app.runs.rewinding.history import History
-from app.ui.screens.live.cause_list import Step
+from app.ui.screens.live.cause_list import ListedStep
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.why import StoryScreen
 from engine.base.viewdata.panes import Headline, NarrationLine
@@ -59,7 +59,7 @@ def story_dialog(history: History, lines: Sequence[NarrationLine], subject: str,
     faults = list(dict.fromkeys([line.index for line in lines if line.role in ("fault", "ended")]))
     steps = []
     for (event, time, role), group in groupby(lines, attrgetter("index", "time", "role")):
-        own = [Step(event, time, mark_of(line.tone), line.tone, line.text) for line in group]
+        own = [ListedStep(event, time, mark_of(line.tone), line.tone, line.text) for line in group]
         if len(own) > MAX_LINES_OF_EVENT:
             own = [own[0]._replace(text=f"{own[0].text.removesuffix('.')} (and {format_count(len(own) - 1)} more).")]
         if role in ("fault", "ended") and event in faults[-MAX_REVISITED_FAULTS:]:

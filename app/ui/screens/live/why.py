@@ -14,7 +14,7 @@ from textual.screen import ModalScreen
 from textual.widgets import Static
 
 from app.ui.screens.dialog_keys import DialogKeys
-from app.ui.screens.live.cause_list import CauseList, Step, event_step
+from app.ui.screens.live.cause_list import CauseList, ListedStep, event_step
 from engine.base.viewdata.panes import SequenceArrow
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.trace.trace import TraceEvent
@@ -89,7 +89,7 @@ class EventListScreen(ModalScreen[int | None]):
         self._diagram.can_focus = False
         self._causes.focus()
 
-    def _show_events(self, steps: Sequence[Step], position: int, relevant: Set[int] = frozenset()) -> None:
+    def _show_events(self, steps: Sequence[ListedStep], position: int, relevant: Set[int] = frozenset()) -> None:
         """Show the events with their `steps`, and put the cursor on the one at `position`. See `CauseList.show`."""
         self._diagram.styles.height = len(self._events) + 1  # with its header
         self._diagram.show(sequence_of(self._sim, self._events))
@@ -179,7 +179,7 @@ class WhyScreen(EventListScreen):
 
     def _show(self, position: int) -> None:
         """Show the chain, with the cursor on the event at `position`."""
-        steps: list[Step] = []
+        steps: list[ListedStep] = []
         for event, item in zip(self._events, sequence_of(self._sim, self._events).items, strict=True):
             cause = describe_cause(
                 event,
@@ -210,7 +210,7 @@ class WhyScreen(EventListScreen):
 class StoryScreen(EventListScreen):
     """The `steps` since a fault, below the sentences of `context`. They are not a chain, so they have no diagram."""
 
-    def __init__(self, sim: Simulation, steps: Sequence[Step], subject: str, context: Sequence[str]) -> None:
+    def __init__(self, sim: Simulation, steps: Sequence[ListedStep], subject: str, context: Sequence[str]) -> None:
         super().__init__(sim, [], subject)
         self._steps = steps
         self._context_lines = context
