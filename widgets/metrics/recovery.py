@@ -38,7 +38,7 @@ class RecoveryChart(CachedDrawing, can_focus=True):
 
     def __init__(self, focus_key: str) -> None:
         super().__init__()
-        self._table_hints = f"Press `{focus_key}`, then `v`, for the table", f"`{focus_key}` `v` Table"
+        self._table_hints = f"Press `{focus_key}`, then `v`, for the table", f"Table: `{focus_key}` `v`"
         self.view: RecoveryView | None = None
 
     def show(self, view: RecoveryView | None) -> None:

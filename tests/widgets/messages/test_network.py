@@ -26,7 +26,7 @@ async def test_only_the_lines_that_change_are_repainted(monkeypatch):
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("size", "clicks"),
-    [(MEDIUM, [("▶", 9), ("▶", 11), ("miner-7", 11)]), (SMALL, [("inv", 2), ("block", 1), ("miner-7", 4)])],
+    [(MEDIUM, [("▶", 9), ("▶", 11), ("miner-7", 11)]), (SMALL, [("inv", 1), ("block", 0), ("miner-7", 3)])],
     ids=["picture", "lanes"],
 )
 async def test_a_click_on_a_trail_or_a_lane_reports_a_message_in_flight_or_a_link(size, clicks):
@@ -50,7 +50,7 @@ async def test_without_animations_the_view_has_no_trails_and_its_list_is_clickab
         await pilot.pause()
         assert "▶" not in "".join(screen(pane)) and not pane.positions
         for text in ("miner-3", "→", "inv"):
-            await pilot.click(NetworkPane, offset=(screen(pane)[5].index(text), 5))
+            await pilot.click(NetworkPane, offset=(screen(pane)[4].index(text), 4))
         assert [event.agent_id for event in posted(app, NetworkPane.AgentClicked)] == [2]
         assert [event.index for event in posted(app, NetworkPane.MessageOpened)] == [101, 101]
 

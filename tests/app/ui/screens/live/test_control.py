@@ -147,7 +147,7 @@ async def test_the_chart_and_the_status_line_give_the_gap_between_the_two_runs(s
             assert worst in metrics and (gap in metrics or size == NARROW)
             assert worst in status or (size == NARROW and seconds == 4)  # the countdown takes its room
             assert ("stalled" if seconds == 4 else "degraded") in frame.metrics[0]
-            assert ("4 v Table" if size == NARROW else "Press 4, then v, for the table") in metrics
+            assert ("Table: 4 v" if size == NARROW else "Press 4, then v, for the table") in metrics
 
 
 async def test_messages_has_no_mark_once_the_run_has_recovered_from_a_fault_that_stays():
