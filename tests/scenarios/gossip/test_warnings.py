@@ -72,3 +72,12 @@ def test_a_warning_is_reported_only_if_there_is_a_neighbour_to_warn() -> None:
         agent = sim.agents[0]
         agent.warn_neighbours(1)
         assert [note.sentence(agent.name, sim.name_of) for note in notes_of(agent, notes.Warned)] == expected
+
+
+@pytest.mark.parametrize(("ticks", "witnesses"), [(DISTRUST_TICKS - 1, (1, 2)), (DISTRUST_TICKS, (3, 5))])
+def test_warnings_about_a_distrusted_peer_count_only_after_the_distrust_has_expired(ticks, witnesses) -> None:
+    agent = new_agent()
+    for agent.ticks, witness in ((0, 1), (0, 2), (ticks, 3), (ticks, 5)):
+        receive(agent, witness, Warn(SILENT))
+    assert agent.warned_by == {SILENT: witnesses}
+    assert notes_of(agent, notes.Distrusts)[-1].silent
