@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import pytest
 
-from engine.base.duration import SECOND
+from engine.base.duration import MILLISECOND, SECOND
 from engine.declarations.misbehaviour import world_of
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from scenarios.auction import messages
+from scenarios.auction import messages, notes
 from scenarios.auction.contractor import Contractor
-from scenarios.auction.manager import Manager
+from scenarios.auction.manager import BEAT_TIMER, WATCH_TIMER, Manager
 from scenarios.auction.messages import ROUNDS_PER_TERM, Holding, Result, Takeover
 from scenarios.launch import launch
 from tests.scenarios.auction.support import MANAGER, announced_task, idle_agent, ids_of
-from tests.support.handlers import expire, receive, restarted, set_time, timer_delay, types_of
+from tests.support.handlers import expire, notes_of, receive, restarted, set_time, timer_delay, types_of
 
 TOGETHER = "at 4s crash m-1,s-1\nat 8s restart m-1,s-1"
 SKEWS = ("+0.01%", "-0.01%", "+1%", "-1%", "+50%", "-50%")
@@ -363,3 +363,144 @@ def test_a_new_leader_gives_its_partner_two_leases_to_answer() -> None:
     assert not standby.acting  # the grant answers a claim that was never sent
     receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at))
     assert standby.last_partner_ack == standby.ctx.steady
+
+
+def test_each_manager_starts_with_the_voters_and_timers_of_its_role() -> None:
+    leader = idle_agent("m-2", managers=2)
+    standby = world_of(leader).agents[leader.partner]
+    assert (leader.voters, standby.voters) == (ids_of(leader, "s-2", "w-1"), ids_of(leader, "m-2", "w-1"))
+    assert BEAT_TIMER in leader.ctx.timers and timer_delay(leader, WATCH_TIMER) == leader.election_timeout // 2
+    assert timer_delay(standby, WATCH_TIMER) == standby.election_timeout
+
+
+def test_a_leader_never_claims_a_term() -> None:
+    manager = idle_agent("m-1")
+    set_time(manager, 10 * SECOND)
+    assert expire(manager, WATCH_TIMER) == []
+
+
+def test_a_heartbeat_restarts_the_election_timeout() -> None:
+    standby = idle_agent("s-1")
+    set_time(standby, 1)
+    receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
+    set_time(standby, standby.election_timeout)
+    assert expire(standby, WATCH_TIMER) == [] and timer_delay(standby, WATCH_TIMER) == 1
+
+
+def test_each_claim_has_a_higher_term_and_a_new_random_timeout() -> None:
+    standby, timeouts = idle_agent("s-1"), []
+    standby.promised[0] = 4
+    set_time(standby, 10 * SECOND)
+    for term in range(5, 45):
+        assert expire(standby, WATCH_TIMER) == [messages.Claim(0, term, 10 * SECOND)] * 2
+        assert timer_delay(standby, WATCH_TIMER) == standby.election_timeout // 2
+        timeouts.append(standby.election_timeout / standby.leadership_lease)
+    assert 9 / 8 <= min(timeouts) < 1.2 and 1.3 < max(timeouts) < 11 / 8
+
+
+def test_a_manager_without_a_partner_leads_without_a_lease_and_adopts_a_higher_term() -> None:
+    sim = world_of(idle_agent("m-1"))
+    sim.apply("join manager")
+    sim.run(until=0)
+    manager = restarted(sim.agents[-1])
+    set_time(manager, 1000 * SECOND)
+    receive(manager, 0, messages.Later(manager.market, 3))
+    assert (manager.is_leader, manager.is_single, manager.term) == (True, True, 3)
+    assert expire(manager, BEAT_TIMER) == []
+
+
+def test_a_leader_that_steps_down_rejects_its_old_term_and_stays_stale() -> None:
+    manager = idle_agent("m-1")
+    set_time(manager, SECOND)
+    receive(manager, 0, messages.Later(0, 3))
+    assert manager.term == 3 and not manager.is_leader
+    assert receive(manager, manager.partner, messages.Heartbeat(0, 2, 0, SECOND)) == [messages.Later(0, 3)]
+    assert manager.requested_extension == 0
+    for _ in range(2):
+        assert receive(manager, manager.partner, messages.Heartbeat(0, 3, 0))[0].stale
+    assert len(notes_of(manager, notes.SteppedDown)) == 1
+
+
+def test_a_standby_ignores_the_replies_that_are_meant_for_a_leader() -> None:
+    standby = idle_agent("s-1")
+    set_time(standby, SECOND)
+    for message in (messages.HeartbeatAck(0, 1, SECOND), messages.Later(0, 2)):
+        receive(standby, MANAGER, message)
+    assert (standby.lease_expiry, standby.term) == (0, 1)
+
+
+@pytest.mark.parametrize(("delay", "term"), [(-1, 1), (0, 2)])
+def test_a_standby_grants_a_claim_after_a_lease_and_then_needs_a_full_copy(delay: int, term: int) -> None:
+    standby = idle_agent("s-1")
+    receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
+    set_time(standby, standby.leadership_lease + delay)
+    receive(standby, MANAGER, messages.Claim(0, 2))
+    assert (standby.term, standby.stale) == (term, term == 2)
+
+
+def test_a_grant_is_valid_for_the_extension_that_it_confirms() -> None:
+    standby = claiming_standby()
+    set_time(standby, standby.claimed_at + standby.leadership_lease + SECOND - 1)
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at, SECOND))
+    assert standby.is_leader
+
+
+@pytest.mark.parametrize(("hears_leader", "extension"), [(False, 6 * SECOND), (True, 0)])
+def test_two_late_grants_in_a_row_request_an_extension(hears_leader: bool, extension: int) -> None:
+    standby = claiming_standby()
+    timeout = standby.election_timeout
+    for _ in range(2):
+        sent = standby.ctx.steady
+        set_time(standby, sent + 3 * SECOND)
+        if hears_leader:
+            receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
+        receive(standby, MANAGER, messages.Grant(0, 2, sent))
+    assert standby.requested_extension == extension
+    assert standby.election_timeout == (timeout if hears_leader else 4 * timeout)
+
+
+def test_the_election_timeout_stays_long_while_a_confirmed_extension_may_be_in_use() -> None:
+    standby = idle_agent("s-1")
+    timeout = standby.election_timeout
+    for extension in (standby.leadership_lease, 0):
+        receive(standby, MANAGER, messages.Heartbeat(0, 1, 0, extension))
+    assert standby.election_timeout == 2 * timeout
+
+
+@pytest.mark.parametrize(
+    ("round_trips_ms", "confirmed", "requested_ms"),
+    [
+        ((1500, 1500), 0, 0),
+        ((1501, 1501), 0, 3002),
+        ((2500, 2500), SECOND, 0),
+        ((1501, 1500, 1501), 0, 0),
+        ((1501, 1501, 500), 0, 3002),
+        ((1501, 1501, 499), 0, 0),
+        ((50_000_000, 50_000_000), 0, 86_400_000),
+    ],
+)
+def test_an_ack_is_late_if_the_lease_of_the_previous_heartbeat_has_expired(round_trips_ms, confirmed, requested_ms):
+    manager = idle_agent("m-1")
+    for round_trip in round_trips_ms:
+        sent = manager.ctx.steady
+        set_time(manager, sent + round_trip * MILLISECOND)
+        receive(manager, manager.partner, messages.HeartbeatAck(0, 1, sent, extension=confirmed))
+    assert expire(manager, BEAT_TIMER)[0].extension == requested_ms * MILLISECOND
+
+
+@pytest.mark.parametrize(("window", "windows"), [(0.0, [5, 2]), (1.0, [1, 1])])
+def test_the_automatic_timeouts_follow_an_extension_and_its_end(window: float, windows: list[int]) -> None:
+    manager = idle_agent("m-1", window=window)
+    manager.replicator.copy_timeout = 6 * SECOND
+    for time, extension, bid_window, copy_timeout in zip((0, 60), (5, 0), windows, (6, 2), strict=True):
+        set_time(manager, time * SECOND)
+        receive(manager, manager.partner, messages.HeartbeatAck(0, 1, time * SECOND, extension=extension * SECOND))
+        assert (manager.bid_window, manager.replicator.copy_timeout) == (bid_window * SECOND, copy_timeout * SECOND)
+
+
+def test_a_heartbeat_without_an_extension_does_not_prolong_an_earlier_one() -> None:
+    witness = idle_agent("w-1")
+    for time, extension, honoured in ((20, SECOND, SECOND), (28, 0, SECOND), (29, 0, 0)):
+        set_time(witness, time * SECOND)
+        receive(witness, MANAGER, messages.Heartbeat(0, 1, 0, extension))
+        assert witness.current_extension == honoured

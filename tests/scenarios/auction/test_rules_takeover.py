@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from scenarios.auction import messages
+from scenarios.auction.records import TaskRecord
 from tests.scenarios.auction.support import MANAGER, TASK, idle_agent
 from tests.support.handlers import expire, receive, set_time, timer_delay, types_of
 
@@ -33,3 +34,14 @@ def test_an_adopted_task_is_done_only_if_the_partner_has_paid_for_it() -> None:
     unpaid = messages.Entry(TASK, "done", 1, 0, 0.5, 1.0)
     receive(leader, MANAGER, update_with(unpaid, unpaid.but(task=replace(TASK, id="y"), paid=True)))
     assert {name: record.state for name, record in leader.tasks.items()} == {"x": "waiting", "y": "done"}
+
+
+def test_a_new_leader_introduces_itself_and_holds_back_the_tasks_that_arrived_earlier() -> None:
+    standby = idle_agent("s-1", continuous=True, gap=10.0)
+    standby.stale, standby.tasks["x"] = True, TaskRecord(TASK, "done")
+    set_time(standby, standby.election_timeout)
+    expire(standby, ("watch", ""))
+    sent = receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at))
+    assert types_of(sent) == [messages.Heartbeat] * 2 + [messages.Takeover] * 2
+    assert {name: record.state for name, record in standby.tasks.items()} == {"x": "done", "t-01": "waiting"}
+    assert ("take orders", "") in standby.ctx.timers and not standby.stale

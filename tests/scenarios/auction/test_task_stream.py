@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from scenarios.auction import cluster, messages, notes, task_stream
 from scenarios.auction.params import AuctionParams
 from swarmscope import simulate
-from tests.support.handlers import agent_named, receive, set_time
+from tests.scenarios.auction.support import TASK, idle_agent
+from tests.support.handlers import agent_named, expire, receive, set_time
 
 PARAMS = AuctionParams(continuous=True)
 
@@ -87,3 +89,56 @@ def test_the_counters_of_old_tasks_are_discarded_and_the_totals_kept() -> None:
         manager.ctx.note(notes.Ended(f"t-{number:02}", "expired"))
     assert [name for name in sim.meters.counters if name.startswith("ended ")] == ["ended t-200"]
     assert sim.meters.value("tasks_expired") == task_stream.COMPACT_EVERY
+
+
+def test_tasks_arrive_at_random_moments_and_go_to_the_managers_in_turn_or_to_any_trader() -> None:
+    tasks = [task_stream.streamed_task(AuctionParams(managers=3, gap=1.0), 1, number) for number in range(1, 7)]
+    assert [task.market for task in tasks] == [0, 1, 2, 0, 1, 2]
+    assert len({task.released % SECOND for task in tasks}) == 6
+    trading = AuctionParams(mode="neighbours", contractors=3)
+    assert {task_stream.streamed_task(trading, 1, number).market for number in range(1, 20)} == {0, 1, 2}
+
+
+def test_a_task_is_kept_for_two_minutes_after_its_longest_possible_life() -> None:
+    params = AuctionParams(continuous=True, gap=1.0, window=2.0)
+    lifetime = 30 + 3 * 25 / 3 + 2 * 3 + 2 * 2  # the deadline, overdue work, two leases and two windows
+    end = round(1 + lifetime + 120) * SECOND
+    assert [task_stream.oldest_kept(params, time) for time in (0, end - 1, end)] == [1, 1, 2]
+
+
+def test_a_task_whose_name_has_no_number_is_never_discarded() -> None:
+    assert task_stream.discard_older(dict.fromkeys(["t-x", "t-1-1"]), 5) == {}
+
+
+def test_a_manager_accepts_only_its_own_tasks_and_skips_those_that_are_too_old() -> None:
+    sim = short_stream(0, managers=2, gap=50)
+    for name, numbers in (("m-1", [17, 19]), ("m-2", [18, 20])):
+        manager = agent_named(sim, name)
+        set_time(manager, 1000 * SECOND)
+        expire(manager, ("take orders", ""))
+        assert sorted(record.task.number for record in manager.tasks.values()) == numbers
+
+
+@pytest.mark.parametrize(("continuous", "kept"), [(True, 0), (False, 2)])
+def test_a_message_discards_old_tasks_only_in_an_endless_stream(continuous: bool, kept: int) -> None:
+    manager = idle_agent("m-1", continuous=continuous)
+    for name in ("t-01", "t-02"):
+        manager.accept_task(replace(TASK, id=name))
+        manager.postponed[name], manager.replicator.unreplicated[name] = None, 1
+    set_time(manager, 1000 * SECOND)
+    receive(manager, 0, messages.Later(0, 1))
+    assert len(manager.tasks) == len(manager.postponed) == len(manager.replicator.unreplicated) == kept
+    assert manager.discarded.get("bidding", 0) == 2 - kept
+
+
+def test_workers_keep_their_records_for_a_minute_longer_than_a_market() -> None:
+    contractor, trader = short_stream(0).agents[0], short_stream(0, mode="neighbours").agents[0]
+    records = contractor.open_bids, contractor.paid, contractor.delivered, trader.delivered
+    for record in records:
+        record["t-01"] = None
+    trader.transfer_replies = dict.fromkeys([(1, "t-01"), (1, "t-99")], (1, True))
+    for seconds, kept in ((240, 1), (250, 0)):
+        for worker in (contractor, trader):
+            set_time(worker, seconds * SECOND)
+            worker.compact()
+        assert [len(record) for record in records] == [kept] * 4 and list(trader.transfer_replies) == [(1, "t-99")]
