@@ -101,8 +101,10 @@ class FaultController:
         """Open the partition dialog with the agents `ticked` on one side, or else with the scenario's partition."""
         if self._host.refuse_if_read_only():
             return
-        sim = self._run.driver.sim  # every side has the agents of the first one
+        sim = self._run.driver.sim
         names = [sim.names[agent] for agent in sim.present()]
+        if any(name not in other.ids for other in self._run.sims for name in names):  # each side has its own agents
+            names = list(dict.fromkeys([one.names[agent] for one in self._run.sims for agent in one.present()]))
         if len(names) < 2:
             self._host.refuse("Cannot partition the network: only one agent is left.")
             return

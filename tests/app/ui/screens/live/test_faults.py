@@ -29,6 +29,14 @@ async def test_heal_says_how_many_partitions_it_healed():
         assert toasts(screen.app) == ["Healed 2 partitions."] and not screen.sim.network.cuts
 
 
+async def test_the_default_partition_includes_the_agents_that_only_one_side_has():
+    async with open_live_screen({}, scenario="delegation") as (screen, pilot):
+        await press(pilot, "p", "enter")
+        for sim in screen.run.sims:
+            [cut] = sim.network.cuts
+            assert set().union(*cut.parts) == set(sim.present())
+
+
 async def test_the_link_dialog_shows_the_current_values_and_resets_them():
     async with open_live_screen(size=NARROW) as (screen, pilot):
         screen.run_command("loss 80%")
