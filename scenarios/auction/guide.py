@@ -18,13 +18,15 @@ GUIDE = Guide(
         "of them leads."
     ),
     main_view=(
-        "The timeline has a row for each manager and each contractor; concurrent tasks get extra rows. The current "
-        "round is on the right: the task that the manager announced, each contractor's bid or refusal, and the "
-        "winner. A stated value or cost follows its bid. A task needs one skill, such as `paint`. "
-        "Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
-        "below the rows shows the timer that the market waits for. Zoom the view for the board, which lists tasks "
-        "with their bids, progress and remaining lease.\n\n"
-        "A contractor is `barred` after repeated failed awards: the manager ignores its bids for ten lease periods."
+        "The timeline has a row for each manager and each contractor. The current round of bidding is on the "
+        "right: each contractor's bid or refusal, and the winner. The manager's row says where the price comes "
+        "from. Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
+        "below the rows shows the time until the manager or its standby acts. Zoom the view for the board, which "
+        "lists tasks with their bids, progress and remaining lease.\n\n"
+        "Each failed award halves the manager's trust in the contractor. The manager divides each bid by that "
+        "trust, so at 50% a bid of 1.27 counts as 2.54. Below 30%, the contractor is `barred`: the manager ignores "
+        "its bids for ten lease periods. Under second price, a lone bidder gets the ceiling, which is the most "
+        "that the manager pays for the task."
     ),
     symbols={
         "◇ ↻": "a task is announced, or re-announced",
@@ -33,7 +35,8 @@ GUIDE = Guide(
         "▇": "on the board: the size of a bid, or the time left on a lease",
         "↯": "a lease expired",
         "↶": "a task was returned or abandoned",
-        "✕": "the agent is down; dots continue its row",
+        "✕ ◐": "the agent is down, or frozen; dots continue its row",
+        "÷ ×": "a bid or a price is weighted by the manager's trust in the bidder",
         "┊": "across the rows: the start and the end of a partition. A letter after each name is the agent's side",
         "☠": "after a name: the agent is Byzantine",
         "━ ╸ ─": "below the rows: the timer that the market waits for. `━` is the time left",
@@ -74,13 +77,12 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
     )
     cheats = contractors[:2]
     goods, duty = ("items", "pay") if params.is_sale else ("tasks", "deliver")
-    expiries = [f"awarded about {name} and lease-lost about {name}" for name in cheats]
     if params.continuous and len(cheats) == 2:
         effect = f"{' and '.join(cheats)} win {goods} and never {duty}, so their leases expire."
-        causes = "; ".join(expiries)
+        causes = "; ".join([f"awarded about {name} and lease-lost about {name}" for name in cheats])
     else:  # one cheat may win all remaining tasks
         effect = f"A cheat wins {goods} and does not {duty}, so its leases expire."
-        causes = " or ".join([f"({expiry})" for expiry in expiries])
+        causes = "lease-lost about health:byzantine"
     yield FaultToTry(
         title="Add a cheat" if len(cheats) == 1 else "Add two cheats",
         command="\n".join([f"byzantine {','.join(cheats)} defaulter", *4 * announce]),

@@ -21,7 +21,7 @@ GUIDE = Guide(
         "updates. {why} on a merge traces the event in which a replica first made it."
     ),
     symbols={
-        "≠": "a value that differs from the first replica's",
+        "≠": "a value that differs from the first running replica's",
         "→": "the rule that decided a merge",
         "▾ !": "a clock entry that is behind, and a merge with a conflict",
         "Ψ": "in the sequence diagram: a replica resolves a conflict",

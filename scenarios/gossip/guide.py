@@ -46,7 +46,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     params, agents = sim.params, names_of(sim, "gossiper")
     if len(agents) < 2:
         return
-    source, liar = agents[0], nth_name(sim, "gossiper", 5)
+    source, faulty = agents[0], nth_name(sim, "gossiper", 5)
     timeout = max(MIN_CYCLES, 2 * len(agents)) * params.interval  # on a ring, an update moves one agent at a time
     heal = FaultToTry(
         title="Heal",
@@ -83,8 +83,8 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     if len(agents) > 2:
         yield FaultToTry(
             title="Falsify updates",
-            command=f"byzantine {liar} liar",
-            effect=f"{liar} alters the text of updates, which violates `one-text-per-version`.",
+            command=f"byzantine {faulty} liar",
+            effect=f"{faulty} alters the text of updates, which violates `one-text-per-version`.",
             causes="one-text-per-version broken",
             timeout=timeout,
         )

@@ -51,10 +51,10 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect=f"{superior} detects the crash, and gives any tasks of {worker} to its siblings.",
             causes=f"{superior} member-lost about {worker}",
         )
-    if liar := nth_name(sim, "worker", 5):
+    if faulty := nth_name(sim, "worker", 5):
         yield FaultToTry(
             title="Return wrong results",
-            command=f"byzantine {liar} wrong-results",
+            command=f"byzantine {faulty} wrong-results",
             effect="The job's result is wrong, which violates `correct-result`.",
             causes="correct-result broken",
         )

@@ -6,7 +6,8 @@ from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
-from scenarios.interop.profiles import WITH_SESSION, profile_of
+from scenarios.interop.messages.mcp import WITH_SESSION
+from scenarios.interop.profiles import profile_of
 
 GUIDE = Guide(
     summary=(

@@ -47,7 +47,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect=f"Each key keeps {params.n - 1} of {params.n} replicas, so operations still succeed.",
             causes=f"{node} crashed and wrote 5 times and unavailable = {{start.unavailable}}",
         )
-    # If every node can serve every key, any `quorum` nodes are enough.
+    # With `quorum` survivors, some keys lack a quorum, unless every node can serve every key.
     survivors = quorum - 1 if params.sloppy or len(nodes) == params.n else quorum
     if crashed := nodes[: len(nodes) - survivors]:
         yield FaultToTry(

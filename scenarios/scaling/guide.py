@@ -24,9 +24,10 @@ GUIDE = Guide(
         "The first line compares the arrival rate with the capacity of the ready workers. The chart shows the queued "
         "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
         "workers. The axis counts tasks, and the numbers on the lines count workers.\n\n"
-        "Below the chart, each worker has a timeline. Per-worker routing and teams add a tile for each worker, and "
-        "the predictive policy adds its forecast. Without teams, adaptive routing shows its rules instead of the "
-        "tiles. With `spread`, each worker has its speed, such as `3×`."
+        "Below the chart, each worker has a timeline. Some parameters add a second picture. `policy=predictive` "
+        "plots the forecast number of workers against the number that the load required. `routing=adaptive` scores "
+        "the routing rules. The other per-worker routing rules, and `teams`, add a tile for each worker. With "
+        "`spread`, each worker's row gives its speed, such as `3×`."
     ),
     symbols={
         "▁▂▃▄▅▆▇█": "in the chart: queued tasks",

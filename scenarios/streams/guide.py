@@ -28,7 +28,7 @@ GUIDE = Guide(
         "♛ ✗": "when zoomed: the leader, and a replica outside the in-sync replicas (ISR)",
         "✕": "acknowledged records that the partition has lost; after a leader's name, it is down",
         "▅ ▁ ░": "in the timeline: a consumer is busy, idle, or rebalancing",
-        "▽ ✕": "in the timeline: it was evicted, or is down; dots continue its row",
+        "▽ ✕ ◐": "in the timeline: it was evicted, is down, or is frozen; dots continue its row",
     },
 )
 

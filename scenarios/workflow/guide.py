@@ -20,7 +20,7 @@ GUIDE = Guide(
     ),
     symbols={
         "●3": "execution e-3 has a task on a worker, or a vote in progress",
-        "○3 ◷3 ↻3": "it waits for a worker, for a timer or a callback, or for a retry",
+        "○3 ◷3 ↻3": "it waits for a worker; for a timer, a callback or a stopped agent; or for a retry",
         "×": "a count of executions whose numbers do not fit",
         "▶ ◀ ▲ ▼": "a transition",
         "┄ ┆": "a Catch transition",
