@@ -57,13 +57,19 @@ class Walkthrough:
         self._kind = type(driver.runs.scenario)
         self._sims = [history.sim for history in driver.runs.histories]
         self._turns: list[_Turn] = []
+        self._faults: Sequence[FaultToTry] = ()
+        self._faults_key: object = None  # finding the faults of a large run is too slow for every frame
 
     # State
 
     @property
     def faults(self) -> Sequence[FaultToTry]:
         """The faults that apply at the current position. A command such as `switch` or `leave` can change them."""
-        return () if self._kind.name in REAL_TIME_SCENARIOS else suggested_faults(self._kind, self._sims)
+        changes = [(len(sim.agents), sim.fault_log.spans.changes, sim.current_params) for sim in self._sims]
+        key = self._inputs(), changes
+        if key != self._faults_key and self._kind.name not in REAL_TIME_SCENARIOS:
+            self._faults_key, self._faults = key, suggested_faults(self._kind, self._sims)
+        return self._faults
 
     @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:
