@@ -36,7 +36,7 @@ GUIDE = Guide(
         "↯": "a lease expired",
         "↶": "a task was returned or abandoned",
         "✕ ◐": "the agent is down, or frozen; dots continue its row",
-        "÷ ×": "a bid or a price is weighted by the manager's trust in the bidder",
+        "÷ × =": "a bid or a price is weighted by the manager's trust in the bidder",
         "┊": "across the rows: the start and the end of a partition. A letter after each name is the agent's side",
         "☠": "after a name: the agent is Byzantine",
         "━ ╸ ─": "below the rows: the timer that the market waits for. `━` is the time left",

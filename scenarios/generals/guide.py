@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, TREE
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.simulation import Simulation
@@ -59,7 +60,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     )
     yield FaultToTry(
         title="Delay every message",
-        command="latency 1s",
+        command=f"latency {format_duration(max(SECOND, 2 * sim.params.round_length))}",
         effect="Orders miss their round, so the loyal lieutenants retreat.",
         stops="2 of * state:attacks",
     )

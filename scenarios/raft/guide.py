@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from engine.base.duration import MILLISECOND, SECOND, format_duration, parse_range
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.simulation import Simulation
@@ -55,9 +56,11 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         then=None if params.check_quorum else heal,  # with CheckQuorum, it steps down before the heal
     )
     if not params.prevote:  # PreVote keeps the term from rising
+        _, longest_timeout = parse_range(params.election_timeout)
         yield FaultToTry(
             title="Slow the network",
-            command="latency 400ms",
+            command=f"latency {format_duration(longest_timeout + 100 * MILLISECOND)}",
             effect="Elections time out before the votes arrive, so the term keeps rising.",
             causes="split_votes > {start.split_votes + 2}",
+            timeout=10 * longest_timeout / SECOND,
         )
