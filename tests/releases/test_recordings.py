@@ -51,7 +51,8 @@ def own_scenario(name):
     path = RELEASES / name
     if not path.stem.startswith("own-"):
         return None
-    stem = {"own-exhaustive": "tickets", "own-diary-lottery": "diary"}.get(path.stem, path.stem[4:])
+    others = {"own-exhaustive": "tickets", "own-diary-lottery": "diary", "own-bulletin-queue": "bulletin"}
+    stem = others.get(path.stem, path.stem[4:])
     return str(RELEASES / name.partition("/")[0] / "scenarios" / f"{stem}.py")
 
 
