@@ -118,10 +118,8 @@ def describe_cause(event: TraceEvent, find: Find, *, first: bool = False, messag
         return text
     if _is_root(event):
         text += ": start of the trace"
-        if event.kind == "timer" and event.cause:
-            setting = find(event.cause)
-            when = "" if setting is None else f" at {_format_seconds(setting.time)}"
-            text += f"; w continues at event {event.cause:,}, which set the timer{when}"
+        if event.kind == "timer" and event.cause and (setting := find(event.cause)):
+            text += f"; the timer was set at {_format_seconds(setting.time)}"
         elif event.kind == "start" and event.cause:
             text += f"; event {event.cause:,} added this agent"
         return text

@@ -10,7 +10,7 @@ from engine.base.duration import NEVER, brief_duration
 from engine.base.plural import abbreviate_list
 from engine.base.viewdata.panes import NarrationLine
 from engine.runtime.events import NOBODY
-from engine.runtime.observers.fault_kinds import AGENT_KINDS, FaultKind
+from engine.runtime.observers.fault_kinds import AGENT_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.views.memoize import memoize
@@ -86,8 +86,20 @@ def _describe_fault(sim: Simulation, spans: Sequence[FaultSpan]) -> str:
     if first.kind not in AGENT_KINDS:
         return str(first.start.command or first.noun)
     names = [sim.names[span.target] for span in spans if span.kind is first.kind]
-    modes = dict.fromkeys([span.value for span in spans if span.kind is FaultKind.BYZANTINE])
-    return f"{abbreviate_list(names)} {first.traits.adjective}" + (f" ({', '.join(modes)})" if modes else "")
+    values = dict.fromkeys(filter(None, [_describe_value(span) for span in spans if span.kind is first.kind]))
+    return f"{abbreviate_list(names)} {first.traits.adjective}" + (f" ({', '.join(values)})" if values else "")
+
+
+def _describe_value(span: FaultSpan) -> str:
+    """Return the behaviour or the size of an agent's fault, or an empty string if it has neither."""
+    match span.kind:
+        case FaultKind.BYZANTINE:
+            return str(span.value)
+        case FaultKind.SLOWDOWN:
+            return f"{span.value / NORMAL_SLOWNESS:g}×"
+        case FaultKind.SKEW:
+            return f"clock off by {brief_duration(abs(span.value))}"
+    return ""
 
 
 def describe_active_faults(sim: Simulation, event: int, time: int) -> list[str]:
@@ -111,7 +123,9 @@ def describe_faults_at(sim: Simulation, event: int, time: int) -> list[str]:
     for span in sorted(sim.fault_log.spans.between(0, time), key=attrgetter("end_time")):
         if _has_ended_by(span, event, time):
             ended.setdefault((span.start.event, span.kind, span.end_time), []).append(span)
-    sentences = describe_active_faults(sim, event, time) or ["No injected fault was active."]
+    sentences = describe_active_faults(sim, event, time) or [
+        f"No injected fault was active at t={brief_duration(time)}."
+    ]
     for spans in list(ended.values())[-MAX_EARLIER_FAULTS:]:
         start, end = brief_duration(spans[0].start.time), brief_duration(spans[0].end_time)
         period = f"at t={start}" if start == end else f"from t={start} to t={end}"

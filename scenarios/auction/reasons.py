@@ -114,7 +114,8 @@ class RoundReasons:
         elif record.rule == "english":
             win = "last remaining bidder"
         else:
-            win = f"its bid {self._bid_text(winner)} beat {rival_bid}"
+            looks_equal = round(self._weighted(winner), 2) == round(self._weighted(rival), 2)
+            win = f"its bid {self._bid_text(winner)} {'narrowly beat' if looks_equal else 'beat'} {rival_bid}"
             if record.rule == "second-price" and record.price == self._weighted(rival):
                 return f"{win}, which sets the price"
         return f"{win}; price = {self.price_source()}"

@@ -220,7 +220,7 @@ def _earlier_outage(snapshot: RecoverySnapshot) -> Iterator[Texts]:
 
 def _worst_gap(snapshot: RecoverySnapshot) -> Texts:
     worst = describe_difference(snapshot.work, snapshot.recovery.worst, is_owed=True)
-    return (f"at worst {worst}",)
+    return (f"earlier, up to {worst}",)
 
 
 def _gap(snapshot: RecoverySnapshot) -> Texts:

@@ -255,7 +255,7 @@ class CauseController:
     def explain(self, index: int, description: str = "", events: list[TraceEvent] | None = None) -> None:
         """Open the dialog with the causes of the event `index`: `events`, or by default its causal chain."""
         run = self._run
-        events = events or causal_chain(index, run.find_event)
+        events = events or self._chain_to(index)
         if not events:
             self._host.inform(
                 f"Cannot trace event {format_count(index)}: it is older than the trace."
@@ -267,6 +267,20 @@ class CauseController:
         description = description or ". ".join(narrate_event(run.sim, events[-1])) or f"event {format_count(index)}"
         dialog = WhyScreen(run.sim, events, run.find_event, description, self._host.export_trace)
         self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
+    def _chain_to(self, index: int) -> list[TraceEvent]:
+        """Return the causal chain of the event `index`.
+
+        A lone timer, such as that of a retry, follows the event that set it, if Events has a sentence for that.
+        """
+        find = self._run.find_event
+        events = causal_chain(index, find)
+        if len(events) == 1 and (timer := events[0]).kind == "timer" and timer.cause:
+            earlier = causal_chain(timer.cause, find)
+            is_periodic = any(event.summary == timer.summary for event in earlier[-1:])
+            if earlier and not is_periodic and narrate_event(self._run.sim, earlier[-1]):
+                return [*earlier, timer]
+        return events
 
     def _go_to_chosen_event(self, index: int | None) -> None:
         if index is not None:

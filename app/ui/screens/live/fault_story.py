@@ -65,7 +65,7 @@ def story_dialog(history: History, lines: Sequence[NarrationLine], subject: str,
         if role in ("fault", "ended") and event in faults[-MAX_REVISITED_FAULTS:]:
             own[-1] = own[-1]._replace(detail=_failure_after(history, event))
         steps += own
-    heading = f"What has happened since the {'first fault' if len(faults) > 1 else 'fault'}:"
+    heading = f"The main events since the {'first fault' if len(faults) > 1 else 'fault'}:"
     return StoryScreen(history.sim, steps, subject, [*context, heading])
 
 

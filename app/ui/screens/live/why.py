@@ -29,7 +29,7 @@ from widgets.messages.sequence import SequencePane
 from widgets.messages.sequence_layout import message_label
 
 MESSAGE_LABEL_CELLS = 64
-MAX_SENTENCES = 2  # about one event
+MAX_SENTENCES = 5  # about one event
 MAX_TITLE_ROWS = 3
 MIN_DIAGRAM_ROWS = 3
 BORDER_CELLS = 2

@@ -97,6 +97,12 @@ async def test_each_step_of_a_chain_has_its_sentence():
         assert any("timed out" in step.text for step in earlier) and "View 1 started" in last.text
 
 
+async def test_a_retry_follows_the_failure_that_set_its_timer():
+    async with demo_at("auction", 32885, "at 12.1s crash m-1", 26.9) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: "re-announces t-25" in line.text)
+        assert "No award for t-25" in dialog_text(pilot)
+
+
 async def test_the_status_line_has_an_answer_once_something_has_happened():
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "W")

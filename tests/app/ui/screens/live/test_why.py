@@ -58,14 +58,13 @@ def test_a_chain_goes_back_to_the_command_that_began_it() -> None:
     assert words[2].startswith("p-2 receives do ") and words[2].endswith(" from p-1, sent 1ms before")
 
 
-def test_a_timer_starts_a_chain_and_names_the_event_that_set_it() -> None:
+def test_a_timer_starts_a_chain_and_says_when_it_was_set() -> None:
     sim = relayed()
     found = causal_chain(sim.events, sim.trace.event)
     assert [event.kind for event in found] == ["timer"]
     setting = sim.events - 1
     assert describe_chain(found, sim) == [
-        f"timer “last” of p-3 expires: start of the trace; "
-        f"w continues at event {setting}, which set the timer at 0.003s"
+        "timer “last” of p-3 expires: start of the trace; the timer was set at 0.003s"
     ]
     assert found[0].cause == setting  # the user can continue the trace from there
     assert len(causal_chain(setting, sim.trace.event)) == 4
