@@ -20,9 +20,7 @@ UNSIGNED, SIGNED, SLASHABLE = range(len(LEGEND))
 
 def main_view(sim: Simulation) -> StageView:
     """Return the block tree, the signatures, and either the slashable validators or a chart of finality."""
-    canonical = canonical_node(sim)
-    followers = (one for one in (canonical, *nodes(sim)) if one.tree.tip.id == canonical.tree.tip.id)
-    node = next((one for one in followers if sim.lifecycle.is_up(one.id)), canonical)  # a stopped node misses votes
+    node = canonical_node(sim)
     assert isinstance(node, (GadgetNode, CommitteeNode))
     chain = replace(
         pow_views.block_tree(sim),

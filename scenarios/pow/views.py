@@ -8,6 +8,8 @@ from collections import defaultdict
 from collections.abc import Iterator
 from itertools import pairwise
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Health, Tone
@@ -82,10 +84,10 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the miner's row in the agents pane."""
     assert isinstance(agent, Miner)
     tip = agent.tree.tip
-    state, tone = _miner_state(sim, agent)
+    state, tone = _miner_state(agent, cluster.canonical_chain(sim))
     share = cluster.hash_power_shares(sim).get(agent.id, 0.0)
     revenue = cluster.revenue_share(sim, [agent.id])
-    return row_of(
+    row = row_of(
         sim,
         agent,
         state,
@@ -97,11 +99,11 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         len(agent.mempool) or "",
         tone=tone,
     )
+    return replace(row, selector_state=_miner_state(agent, cluster.chain_for_selectors(sim))[0])
 
 
-def _miner_state(sim: Simulation, agent: Miner) -> tuple[str, Tone]:
+def _miner_state(agent: Miner, canonical: cluster.CanonicalChain) -> tuple[str, Tone]:
     """Return the miner's state label and its tone."""
-    canonical = cluster.canonical_chain(sim)
     tip = agent.tree.tip
     if agent.eclipsed_by:
         return "eclipsed", "bad"
@@ -117,7 +119,7 @@ def _miner_state(sim: Simulation, agent: Miner) -> tuple[str, Tone]:
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     """Return the miner's tone in the network view, and a badge with the number of blocks that it lags."""
     assert isinstance(agent, Miner)
-    state, tone = _miner_state(sim, agent)
+    state, tone = _miner_state(agent, cluster.canonical_chain(sim))
     lag = cluster.canonical_chain(sim).tip.height - agent.tree.tip.height
     if lag <= 0 or state == "mining":
         return tone, ""

@@ -45,6 +45,7 @@ def texts_in(value):
 def activity_in_item(sim, item, agent, stopped_at):
     """Yield what shows `agent` at work in one struct of a view."""
     fields = asdict(item)
+    fields.pop("selector_state", None)  # no pane draws it
     is_own = agent.id in (fields.get("id"), fields.get("agent"))
     pattern = AT_WORK if is_own else rf"(?<![\w-]){re.escape(agent.name)}:? (is )?(\w+ and )?{AT_WORK}"
     yield from (text for text in texts_in(tuple(fields.values())) if re.search(pattern, text))
