@@ -5,12 +5,13 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
-from engine.base.duration import SECOND
+from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
-from scenarios.scaling.messages import NORMAL, Submit
-from tests.support.handlers import agent_named, receive, started_run
+from scenarios.scaling.messages import NORMAL, Result, Submit
+from scenarios.scaling.records import WorkerRecord
+from tests.support.handlers import agent_named, receive, set_time, started_run
 
 TARGETS = ("w-*", "2 of w-*", "1 of w-*", "coordinator", "30%", "1", "lead-1", "w-2", "worker")
 MODES = ("slow", "hoarder", "liar", "duplicator", "honest")
@@ -88,3 +89,25 @@ def busy_coordinator(tasks: int = 1, **params: Any) -> Any:
     for task in range(1, tasks + 1):
         receive(coordinator, *coordinator.ctx.peers("client"), submit(task))
     return coordinator
+
+
+def receive_at(agent: Any, ms: int, sender: int, message: Any) -> list[Any]:
+    """Pass `message` to `agent` at the time `ms`, and return the messages that it sends."""
+    set_time(agent, ms * MILLISECOND)
+    return receive(agent, sender, message)
+
+
+def submit_at(coordinator: Any, ms: int, *tasks: int) -> list[Any]:
+    """Submit `tasks` at the time `ms`, and return the messages that `coordinator` sends."""
+    (client,) = coordinator.ctx.peers("client")
+    return [sent for task in tasks for sent in receive_at(coordinator, ms, client, submit(task))]
+
+
+def result_of(task: int, worked_ms: int = 1000, waited_ms: int = 0) -> Result:
+    return Result(task, waited_ms * MILLISECOND, worked_ms * MILLISECOND)
+
+
+def single_worker(tasks: int, **params: Any) -> tuple[Any, WorkerRecord]:
+    """Return a coordinator that has assigned the tasks 1 to `tasks` to its only worker, and that worker's record."""
+    coordinator = busy_coordinator(tasks, **{"workers": 1, "policy": "fixed", "routing": "random", **params})
+    return coordinator, coordinator.records[1]

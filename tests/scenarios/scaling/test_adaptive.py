@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import pytest
 
+from scenarios.scaling import messages
 from scenarios.scaling.adaptive import MAX_REWARD, RULES, AdaptiveRouting
 from scenarios.scaling.messages import NORMAL
 from scenarios.scaling.records import Task
 from swarmscope import simulate
+from tests.scenarios.scaling.support import busy_coordinator, receive_at, result_of
+from tests.support.handlers import receive
 
 LOAD = {"policy": "fixed", "arrivals": "poisson", "workers": 8, "arrival_rate": 6.4, "horizon": 300}
 
@@ -54,3 +57,22 @@ def test_selecting_adaptive_routing_again_keeps_its_measurements() -> None:
     coordinator = simulate("scaling", {"routing": "adaptive"}, 1, 3).agents[0]
     coordinator.set_routing("adaptive")
     assert any(coordinator.adaptive.bandit.tries)
+
+
+def test_the_fastest_rule_is_chosen_once_every_rule_has_a_result() -> None:
+    router, tasks = AdaptiveRouting(), [Task(number, 8, 0, NORMAL, 0) for number in (4, 3, 2, 1, 0)]
+    for task, time in zip(tasks, (16, 0, 8, 32, 16), strict=True):
+        assert router.rule_for(task) == RULES[task.id]
+        router.record_result(task, time)
+    assert list(router.bandit.rewards) == [0.5, 0.25, 1.0, 8.0, 0.5]
+    assert router.rule_for(tasks[0]) == RULES[3]
+
+
+def test_the_reward_includes_the_wait_and_is_zero_for_a_reclaimed_task() -> None:
+    coordinator = busy_coordinator(2, routing="adaptive")
+    receive_at(coordinator, 4000, coordinator.open[1].worker, result_of(1, waited_ms=3000))
+    worker = coordinator.open[2].worker
+    receive(coordinator, worker, messages.Gone())
+    receive(coordinator, worker, result_of(2))
+    bandit = coordinator.adaptive.bandit
+    assert (list(bandit.tries), list(bandit.rewards)) == ([0, 1, 1, 0, 0], [0, 0.25, 0, 0, 0])

@@ -4,10 +4,19 @@ from __future__ import annotations
 
 import pytest
 
-from engine.base.duration import SECOND
+from engine.base.duration import MILLISECOND, SECOND
+from engine.base.errors import ScenarioError
 from scenarios.scaling import messages, notes
-from tests.scenarios.scaling.support import busy_coordinator, idle_agent, submit
-from tests.support.handlers import expire, notes_of, receive, restarted, set_time
+from tests.scenarios.scaling.support import (
+    busy_coordinator,
+    idle_agent,
+    receive_at,
+    result_of,
+    single_worker,
+    submit,
+    submit_at,
+)
+from tests.support.handlers import expire, notes_of, receive, restarted, set_time, timer_delay
 
 CHECK, LEASE = ("check_workers",), 6 * SECOND
 
@@ -141,3 +150,107 @@ def test_a_registration_replaces_the_session_the_speed_and_the_detector() -> Non
     receive(coordinator, 1, messages.Hello(1, 2000, 3))
     worker = coordinator.records[1]
     assert (worker.kind, worker.speed, worker.session, worker.detector.last) == (1, 2000, 3, 10)
+
+
+def test_workers_are_checked_twice_per_heartbeat_also_after_a_restart() -> None:
+    assert timer_delay(restarted(idle_agent("coordinator")), CHECK) == SECOND // 2
+
+
+def test_a_restart_keeps_a_suspicion_and_does_not_blame_the_other_workers_for_the_outage() -> None:
+    coordinator = busy_coordinator()
+    coordinator.start_worker()
+    check_at(coordinator, 5 * SECOND, alive=(1, 2))
+    receive(coordinator, 1, messages.Hello(0, 1000, 1))
+    set_time(coordinator, 60 * SECOND)
+    coordinator.on_restart()
+    expire(coordinator, CHECK)
+    assert [worker.state for worker in coordinator.records.values()] == ["ready", "ready", "suspected", "starting"]
+    assert list(coordinator.leases.held) == [1, 2, 3] and coordinator.open[1].sent == 60 * SECOND
+
+
+def test_a_new_timeout_detector_counts_from_the_switch() -> None:
+    coordinator = idle_agent("coordinator")
+    set_time(coordinator, SECOND)
+    coordinator.set_detector("timeout")
+    for delay, state in ((0, "ready"), (1, "suspected")):
+        check_at(coordinator, 4 * SECOND + delay)
+        assert coordinator.records[1].state == state
+
+
+def test_phi_forgets_an_old_gap_and_tolerates_some_delay_after_regular_heartbeats() -> None:
+    coordinator, worker = single_worker(0)
+    for second in range(5, 56):
+        receive_at(coordinator, 1000 * second, 1, messages.Heartbeat(0))
+    for ms, state in ((56_690, "ready"), (56_710, "suspected")):  # φ is 8 at 5.6 deviations of 1/8 s
+        check_at(coordinator, ms * MILLISECOND)
+        assert worker.state == state
+
+
+def test_the_grace_period_of_a_starting_worker_covers_a_slow_network() -> None:
+    coordinator = idle_agent("coordinator", latency=2.0)
+    coordinator.start_worker()
+    check_at(coordinator, 23 * SECOND)
+    assert [worker.state for worker in coordinator.records.values()] == ["starting"]
+
+
+def test_only_the_overdue_tasks_leave_the_plan_until_an_ejection_reclaims_all() -> None:
+    coordinator, worker = single_worker(10)
+    latest = 2 * SECOND + LEASE + coordinator.slack
+    check_at(coordinator, latest, alive=(1,))
+    assert (len(worker.tasks), len(worker.ends), worker.free_at, worker.stalled) == (9, 9, 10 * SECOND, True)
+    check_at(coordinator, latest + 1)
+    assert (len(worker.tasks), len(worker.ends), worker.free_at, worker.stalled) == (0, 0, latest + 1, False)
+
+
+def test_a_draining_worker_is_terminated_but_not_ejected_once_its_tasks_are_overdue() -> None:
+    coordinator, worker = single_worker(2)
+    coordinator.drain_worker(worker)
+    assert check_at(coordinator, SECOND + LEASE + coordinator.slack, alive=(1,)) == []
+    assert worker.free_at == 2 * SECOND
+    assert check_at(coordinator, 9 * SECOND) == [messages.Retire(0)] and not notes_of(coordinator, notes.Ejected)
+
+
+@pytest.mark.parametrize(("eject", "ejections"), [(4.0, 1), (0.0, 0)])
+def test_a_slow_worker_is_ejected_once_unless_ejection_is_disabled(eject: float, ejections: int) -> None:
+    coordinator, _ = single_worker(4, eject=eject)
+    for task in (1, 2, 3):
+        receive_at(coordinator, 8000 * task, 1, result_of(task, 8000))
+    assert len(notes_of(coordinator, notes.Ejected)) == ejections
+
+
+def test_workers_that_have_left_hold_no_lease_cost_nothing_and_get_no_task() -> None:
+    coordinator = idle_agent("coordinator", routing="round-robin")
+    for worker in (1, 2):
+        receive_at(coordinator, 1000, worker, messages.Gone())
+    submit_at(coordinator, 1000, 1)
+    assert (list(coordinator.leases.held), coordinator.open[1].worker) == ([3], 3)
+    assert coordinator.total_worker_time(5 * SECOND) == 7 * SECOND
+
+
+@pytest.mark.parametrize(("before", "after"), [("starting", "ready"), ("suspected", "ready"), ("draining", "leaving")])
+def test_a_registration_makes_a_worker_ready_unless_it_was_draining(before: str, after: str) -> None:
+    coordinator, worker = single_worker(1)
+    worker.state, worker.is_removed_suspect = before, before == "draining"
+    receive(coordinator, 1, messages.Hello(0, 1000, 1))
+    assert (worker.state, worker.is_removed_suspect) == (after, False)
+
+
+@pytest.mark.parametrize(("ms", "free_ms"), [(500, 1000), (1200, 1200)])
+def test_a_worker_that_registers_with_its_tasks_is_free_when_they_end_or_now(ms: int, free_ms: int) -> None:
+    coordinator, worker = single_worker(1)
+    receive_at(coordinator, ms, 1, messages.Hello(0, 1000, 1, afresh=False))
+    assert worker.free_at == free_ms * MILLISECOND
+
+
+def test_a_stranger_may_join_up_to_the_maximum_and_a_rejected_session_stays_rejected() -> None:
+    coordinator = idle_agent("coordinator", max_workers=3)
+    receive(coordinator, 4, messages.Hello(0, 1000, 5))
+    coordinator.sizer.max_size = 4
+    for session in (2, 5, 6):
+        receive(coordinator, 4, messages.Hello(0, 1000, session))
+        assert (4 in coordinator.records) == (session == 6)
+
+
+def test_an_unknown_timer_is_an_error() -> None:
+    with pytest.raises(ScenarioError, match="timer"):
+        expire(idle_agent("coordinator"), ("typo",))

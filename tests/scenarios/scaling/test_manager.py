@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from scenarios.scaling import messages
+from scenarios.scaling import messages, notes
 from swarmscope import simulate
-from tests.scenarios.scaling.support import busy_coordinator, idle_agent
-from tests.support.handlers import expire, receive
+from tests.scenarios.scaling.support import busy_coordinator, idle_agent, submit_at
+from tests.support.handlers import expire, notes_of, receive, restarted
 
 
 def states_of(coordinator) -> list[str]:
@@ -113,3 +113,39 @@ def test_the_desired_size_survives_a_crash_but_the_cap_does_not() -> None:
     sim.apply("crash is_capped:yes")
     sim.apply("restart desired:4")
     assert (sim.agents[0].desired, sim.agents[0].is_capped) == (4, False)
+
+
+@pytest.mark.parametrize("message", [messages.Heartbeat(0), messages.Hello(0, 1000, 1)])
+def test_scaling_down_after_a_restart_keeps_the_worker_that_has_been_heard(message: object) -> None:
+    coordinator = restarted(idle_agent("coordinator", policy="fixed"))
+    receive(coordinator, 3, message)
+    coordinator.sizer.desired = 1
+    expire(coordinator, ("scale",))
+    assert states_of(coordinator) == ["leaving", "leaving", "ready"] and not notes_of(coordinator, notes.SuspectRemoved)
+
+
+def test_a_surplus_starting_worker_is_terminated_without_draining() -> None:
+    coordinator = idle_agent("coordinator")
+    coordinator.start_worker()
+    assert expire(coordinator, ("scale",)) == [messages.Retire(0)] and not notes_of(coordinator, notes.Draining)
+
+
+def test_each_change_of_the_actual_or_the_desired_size_is_reported_once() -> None:
+    coordinator = busy_coordinator(2, policy="queue-length", target=1.0, stabilisation=0.0)
+    receive(coordinator, 1, messages.Hello(0, 1000, 1))
+    for worker in (3, 2):
+        receive(coordinator, worker, messages.Gone())
+        expire(coordinator, ("scale",))
+    sizes = [(note.size, note.wanted) for note in notes_of(coordinator, notes.Pool)]
+    assert sizes == [(3, 3), (2, 3), (2, 2), (1, 2), (2, 2)]
+
+
+@pytest.mark.parametrize("workers", [1, 2])
+def test_the_backlog_includes_tasks_that_wait_at_workers_and_shedding_is_reported_once(workers: int) -> None:
+    pool = {"workers": workers, "min_workers": 1, "max_workers": workers, "policy": "queue-length"}
+    coordinator = idle_agent("coordinator", routing="random", kinds=2, shed=1.0, **pool)
+    for tasks in ((), range(1, workers + 3), ()):
+        submit_at(coordinator, 0, *tasks)
+        expire(coordinator, ("scale",))
+    assert notes_of(coordinator, notes.Degraded) == [notes.Degraded(workers + 1, workers)]
+    assert not notes_of(coordinator, notes.Relieved)

@@ -151,3 +151,59 @@ def test_shares_differ_by_one_at_most() -> None:
     params = ScalingParams(teams=3)
     assert [params.manager_share_of_total(10, lead) for lead in (1, 2, 3)] == [4, 3, 3]
     assert [params.manager_share_of_total(2, lead) for lead in (1, 2, 3)] == [1, 1, 0]
+
+
+@pytest.mark.parametrize(
+    ("ready", "missing", "current", "metric", "target", "size"),
+    [
+        pytest.param(2, 2, 4, 40, 50, 4, id="assumed load never scales up"),
+        pytest.param(2, 1, 9, 100, 50, 9, id="high load with a missing report never scales down"),
+        pytest.param(8, 1, 2, 10, 50, 2, id="low load with a missing report never scales up"),
+        pytest.param(2, 0, 9, 100, 50, 4, id="complete reports always apply"),
+        pytest.param(9, 3, 12, 70, 50, 12, id="missing reports count for the tolerance"),
+        pytest.param(2, 2, 4, 0, 200, 2, id="a missing report counts as a target above 100%"),
+    ],
+)
+def test_missing_reports_only_damp_a_change(ready, missing, current, metric, target, size) -> None:
+    assert (
+        desired_size(ready, 0, Fraction(metric, 100), Fraction(target, 100), missing=missing, current=current) == size
+    )
+
+
+@pytest.mark.parametrize("sign", [1, -1], ids=["up", "down"])
+@pytest.mark.parametrize(
+    ("earlier", "now", "wanted", "expected"),
+    [
+        pytest.param(1, 105, 3, (1, 101, True), id="smaller step"),
+        pytest.param(-1, 105, 3, (0, 101, True), id="other direction"),
+        pytest.param(4, 105, 3, (3, 105, False), id="larger step"),
+        pytest.param(-1, 105, 0, (0, 105, False), id="no change"),
+        pytest.param(1, 111, 3, (3, 111, False), id="expired"),
+    ],
+)
+def test_the_latest_of_the_most_cautious_recommendations_applies(sign, earlier, now, wanted, expected) -> None:
+    stabiliser = Stabiliser(10, 50) if sign > 0 else Stabiliser(50, 10)
+    for time in (100, 101):
+        stabiliser.stabilise(time, 5, 5 + sign * earlier)
+    result = stabiliser.stabilise(now, 5, 5 + sign * wanted)
+    assert (sign * (result.size - 5), result.made_at, result.is_held) == expected
+
+
+@pytest.mark.parametrize(("low", "high", "wanted", "size"), [(20, 30, 30, 20), (1, 3, 1, 3)])
+def test_a_bound_overrides_the_rate_limit_which_then_never_reverses_the_change(low, high, wanted, size) -> None:
+    one_worker = (RatePolicy("pods", 1, SECOND),)
+    scaler = Autoscaler(ScalingBehaviour(up=one_worker, down=one_worker, down_window=0))
+    assert scaler.decide_size(0, 10, wanted, low, high) == size
+    assert scaler.decide_size(1, size, wanted, 1, 30) == size
+
+
+def test_an_autoscaler_keeps_only_the_history_that_can_still_apply() -> None:
+    scaler = Autoscaler(ScalingBehaviour(down_window=15 * SECOND))
+    for second, current in ((0, 1), (15, 2)):
+        scaler.decide_size(second * SECOND, current, 2, 1, 9)
+    assert (len(scaler.stabiliser.recommendations), len(scaler.limiter.changes)) == (1, 0)
+
+
+@pytest.mark.parametrize(("budget", "size"), [(5, 5), (0, 2)])
+def test_the_last_second_may_spend_all_of_the_budget(budget: int, size: int) -> None:
+    assert affordable_size(Fraction(budget), Fraction(1), Fraction(10), 2) == size

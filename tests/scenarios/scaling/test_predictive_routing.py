@@ -7,7 +7,7 @@ import pytest
 from engine.base.duration import SECOND
 from scenarios.scaling import notes
 from swarmscope import simulate
-from tests.scenarios.scaling.support import busy_coordinator, submit
+from tests.scenarios.scaling.support import busy_coordinator, idle_agent, submit, submit_at
 from tests.support.handlers import notes_of, receive, set_time
 
 
@@ -40,3 +40,15 @@ def test_latency_on_unequal_workers_is_lower_than_with_least_loaded(seed: int) -
 def test_a_worker_of_another_kind_gets_a_task_that_it_would_finish_first(mismatch: float, workers: list[int]) -> None:
     coordinator = busy_coordinator(3, routing="predictive", workers=2, kinds=2, mismatch=mismatch)
     assert [task.worker for task in coordinator.open.values()] == workers
+
+
+def test_a_task_is_assigned_even_if_every_worker_is_overdue() -> None:
+    coordinator = busy_coordinator(3, routing="predictive")
+    assert len(submit_at(coordinator, 3000, 4)) == 1
+
+
+def test_a_reported_prediction_counts_from_the_assignment() -> None:
+    coordinator = idle_agent("coordinator", routing="predictive", workers=2, spread=10)
+    submit_at(coordinator, 5000, 1, 2)
+    (note,) = notes_of(coordinator, notes.Predicted)
+    assert (note.finish_in, note.other_finish_in) == (SECOND // 2, SECOND)

@@ -1,4 +1,4 @@
-"""Crashes neither shrink a busy pool, nor make a scale-down remove the wrong workers."""
+"""How a sizer applies its policy and its limits, also after crashes."""
 
 from __future__ import annotations
 
@@ -6,14 +6,18 @@ from statistics import mean
 
 import pytest
 
+from engine.base.duration import SECOND
 from engine.base.streams import Stream
 from scenarios.scaling import messages, notes
 from scenarios.scaling.manager import Manager
+from scenarios.scaling.params import ScalingParams
+from scenarios.scaling.records import WorkerRecord
+from scenarios.scaling.sizing import PoolObservation, PoolSizer
 from scenarios.scaling.worker import Worker
 from swarmscope import simulate
-from tests.scenarios.scaling.support import busy_coordinator
+from tests.scenarios.scaling.support import busy_coordinator, idle_agent, submit_at
 from tests.support.demos import assert_safe
-from tests.support.handlers import notes_of, receive
+from tests.support.handlers import expire, notes_of, receive
 
 
 def test_a_saturated_pool_replaces_all_crashed_workers() -> None:
@@ -85,3 +89,143 @@ def test_every_decision_after_random_crashes_follows_both_rules(monkeypatch: pyt
     for outcomes in (shrank_while_busy, kept_a_suspect):
         assert len(outcomes) >= 5
         assert not any(outcomes)
+
+
+def sizer_of(size: int, **params) -> PoolSizer:
+    """Return a sizer at time 0. By default, it recommends one worker for each open task."""
+    sizer = PoolSizer(ScalingParams(**{"policy": "queue-length", "target": 1.0, **params}), 0, size)
+    sizer.start(0)
+    return sizer
+
+
+def decide_at(sizer: PoolSizer, second: int, tasks: int = 0, *, workers: tuple = (), spent: int = 0):
+    """Return the decision's note. Each of `workers` is a state, or the utilization of a ready worker in thousandths."""
+    states = [(one, None) if isinstance(one, str) else ("ready", one) for one in workers]
+    records = [WorkerRecord(0, "", state, None, 0, 1000, 0, busy=busy) for state, busy in states]
+    return sizer.decide(PoolObservation(second * SECOND, records, tasks, spent * SECOND), second * SECOND)
+
+
+def test_a_pool_starts_at_its_minimum_and_the_fixed_policy_keeps_its_size() -> None:
+    sizer = sizer_of(0)
+    sizer.set_policy("fixed", 0)
+    assert decide_at(sizer, 2, 9, workers=(1000,) * 9) is None and sizer.desired == 2
+
+
+@pytest.mark.parametrize(
+    ("policy", "tasks", "size"), [("target-utilisation", 0, 0), ("target-utilisation", 3, 1), ("queue-length", 3, 3)]
+)
+def test_only_an_open_task_activates_an_empty_pool(policy: str, tasks: int, size: int) -> None:
+    sizer = sizer_of(0, min_workers=0)
+    sizer.set_policy(policy, 0)
+    note = decide_at(sizer, 2, tasks)
+    assert sizer.desired == size and (note is None or "3 tasks" in note.why)
+
+
+def test_a_pool_grows_by_four_or_doubles_in_each_period_up_to_its_maximum() -> None:
+    sizer = sizer_of(2)
+    decisions = [decide_at(sizer, second, 99) for second in (1, 5, 6, 11)]
+    assert [note and note.why.partition(";")[0] for note in decisions] == [
+        "the rate limit is 6 (4 more than the 2 workers of 5s ago)",
+        None,
+        "the rate limit is 12 (twice the 6 workers of 5s ago)",
+        "the limit is 20",
+    ]
+    assert "window" not in decisions[0].why
+
+
+def test_each_change_and_the_start_of_each_hold_is_reported() -> None:
+    sizer = sizer_of(3)
+    steps = (
+        (1, 1, notes.Held, "3 was recommended within the last 10s"),
+        (2, 1, type(None), ""),
+        (3, 3, type(None), ""),
+        (4, 1, notes.Held, "3 was recommended"),
+        (5, 6, notes.Grows, "6 tasks"),
+        (6, 4, notes.Held, "6 was recommended"),
+        (15, 1, notes.Shrinks, "4 was recommended"),
+        (30, 1, notes.Shrinks, "the minimum is 2"),
+        (31, 0, type(None), ""),
+    )
+    decisions = [decide_at(sizer, second, tasks) for second, tasks, _, _ in steps]
+    for note, (_, _, kind, reason) in zip(decisions, steps, strict=True):
+        assert type(note) is kind and (note is None or note.why.startswith(reason))
+    assert [note.turn for note in decisions if isinstance(note, notes.Scaled)] == [True, True, False]
+
+
+def test_a_hold_of_the_last_worker_is_reported_again_after_each_interruption() -> None:
+    sizer = sizer_of(1, min_workers=0)
+    assert isinstance(decide_at(sizer, 1), notes.Held)
+    sizer.set_policy("queue-length", SECOND)
+    steps = ((2, 0), (3, 1), (4, 0), (20, 0), (21, 1), (22, 0))
+    assert [second for second, tasks in steps if isinstance(decide_at(sizer, second, tasks), notes.Held)] == [2, 4, 22]
+
+
+@pytest.mark.parametrize(
+    ("desired", "workers", "size"),
+    [
+        pytest.param(4, (100, 100, "starting", "ready"), 3, id="only a missing report counts as busy"),
+        pytest.param(8, (500, 500), 8, id="lost workers at the target"),
+        pytest.param(8, (100, 100), 1, id="lost workers below the target"),
+        pytest.param(8, (1000, 1000, "starting"), 8, id="lost workers above the target"),
+        pytest.param(11, (1000,) * 6, 12, id="lost workers do not damp a scale-up"),
+        pytest.param(2, (750, 751), 4, id="exact utilization"),
+    ],
+)
+def test_the_utilization_policy_treats_starting_silent_and_lost_workers_differently(desired, workers, size) -> None:
+    sizer = sizer_of(desired, policy="target-utilisation", target=0.5, min_workers=1)
+    decide_at(sizer, 20, workers=workers)
+    assert sizer.desired == size
+
+
+@pytest.mark.parametrize(("tasks", "size"), [(0, 12), (16, 13), (28, 16)])
+def test_the_predictive_policy_serves_the_forecast_and_clears_the_backlog_in_four_intervals(tasks, size) -> None:
+    sizer = sizer_of(12, policy="predictive", target=0.5)
+    for second in (20, 22):
+        for work in (1, 3) * 3:
+            sizer.record_arrival(work * SECOND)
+        decide_at(sizer, second, tasks)
+    assert sizer.desired == size and list(sizer.forecasts) == [(26 * SECOND, 12), (28 * SECOND, 12)]
+
+
+def test_the_predictive_policy_plans_for_the_peak_until_a_new_worker_is_ready() -> None:
+    coordinator = idle_agent("coordinator", policy="predictive", arrivals="poisson", target=1.0, interval=1.0)
+    for tasks in (range(1, 6), range(6, 12)):  # the level is 5.5 tasks/s, and grows by 1 in each of 4 steps
+        submit_at(coordinator, 0, *tasks)
+        expire(coordinator, ("scale",))
+    assert coordinator.sizer.forecasts[-1] == (4 * SECOND, 10)
+
+
+@pytest.mark.parametrize(("min_workers", "arrivals", "size"), [(0, 0, 0), (1, 0, 4), (0, 1, 50)])
+def test_an_idle_forecast_is_zero_only_if_the_pool_may_be_empty(min_workers: int, arrivals: int, size: int) -> None:
+    sizer = sizer_of(1, policy="predictive", min_workers=min_workers, service_rate=0.25, target=0.01)
+    for _ in range(arrivals):
+        sizer.record_arrival(SECOND)
+    decide_at(sizer, 2)
+    assert sizer.forecasts[-1][1] == size
+
+
+def test_only_the_predictive_policy_trains_the_forecast() -> None:
+    sizer = sizer_of(3)
+    decide_at(sizer, 2)
+    assert sizer.forecast.samples == 0
+
+
+@pytest.mark.parametrize(
+    ("arrivals", "trace", "season"), [("spike", "", 90), ("trace", "", 120), ("trace", "a.csv", 0), ("poisson", "", 0)]
+)
+def test_the_season_of_the_forecast_is_the_period_of_the_load(arrivals: str, trace: str, season: int) -> None:
+    assert sizer_of(3, arrivals=arrivals, trace=trace, interval=0.5).forecast.season == season
+
+
+@pytest.mark.parametrize(
+    ("min_workers", "second", "spent", "reason"),
+    [
+        (2, 80, 970, "the budget allows 5"),
+        (2, 80, 0, "the limit is 7"),
+        (2, 200, 0, "the budget expired"),
+        (0, 80, 1200, "open tasks keep 1 worker"),
+    ],
+)
+def test_the_budget_policy_spends_what_the_minimum_pool_does_not_need(min_workers, second, spent, reason) -> None:
+    sizer = sizer_of(4, policy="budget", target=0.5, min_workers=min_workers, max_workers=7)
+    assert decide_at(sizer, second, 9, workers=(1000,) * 4, spent=spent).why.startswith(reason)

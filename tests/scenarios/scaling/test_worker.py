@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.base.duration import SECOND
+from engine.base.duration import MILLISECOND, SECOND
 from engine.declarations.misbehaviour import world_of
 from scenarios.scaling import messages
 from scenarios.scaling.messages import COORDINATOR, NORMAL
@@ -84,3 +84,47 @@ def test_a_worker_runs_one_task_at_a_time_in_the_order_of_assignment() -> None:
     set_time(worker, SECOND)
     assert expire(worker, "done") == [messages.Result(7, 0, SECOND, worker.id)]
     assert list(worker.held) == [8]
+
+
+def test_only_a_gap_in_the_turns_starts_the_timeout_of_two_round_trips() -> None:
+    worker = idle_agent("w-1", latency=0.01)
+    receive(worker, COORDINATOR, assignment(7, 1))
+    assert "reorder timeout" not in worker.ctx.timers
+    receive(worker, COORDINATOR, assignment(8, 3))
+    assert timer_delay(worker, "reorder timeout") == 41 * MILLISECOND
+
+
+def test_results_and_utilization_count_from_the_receipt_of_a_task_and_the_end_of_the_start_up() -> None:
+    worker = idle_agent("w-1")
+    world_of(worker).run(until=0.001)
+    worker = restarted(worker)
+    assert worker.ready_at == 3001 * MILLISECOND
+    for turn in (1, 2, 3):
+        receive(worker, COORDINATOR, assignment(turn, turn))
+    sent = []
+    for ms, timer in ((3001, "ready"), (4001, "done"), (5001, "done"), (5501, "heartbeat")):
+        set_time(worker, ms * MILLISECOND)
+        sent += expire(worker, timer)
+    results = [messages.Result(task, (2 + task) * SECOND, SECOND, worker.id) for task in (1, 2)]
+    assert sent[1:] == [*results, messages.Heartbeat(1000)] and worker.done == 2
+
+
+def test_a_heartbeat_without_elapsed_time_reports_no_utilization() -> None:
+    worker = idle_agent("w-1")
+    receive(worker, COORDINATOR, assignment(7, 1))
+    set_time(worker, 1)
+    assert [expire(worker, "heartbeat")[0].busy for _ in range(2)] == [1000, 0]
+
+
+def test_the_shortest_task_takes_a_microsecond_even_on_a_fast_worker() -> None:
+    worker = idle_agent("w-3", spread=4.0)
+    receive(worker, COORDINATOR, assignment(7, 1).but(work=1))
+    assert timer_delay(worker, "done") == 1
+
+
+def test_a_worker_that_leaves_releases_its_stored_results() -> None:
+    worker = idle_agent("w-1")
+    receive(worker, COORDINATOR, assignment(7, 1))
+    expire(worker, "done")
+    receive(worker, COORDINATOR, messages.Retire(0))
+    assert 7 not in worker.finished
