@@ -7,7 +7,12 @@ from collections.abc import Sequence
 
 def plural(number: int, noun: str) -> str:
     """Format a count with its noun: `1 row`, `2,000 rows`, `2 entries`."""
-    return f"{number:,} {noun if number == 1 else plural_noun(noun)}"
+    return f"{number:,} {noun_for(number, noun)}"
+
+
+def noun_for(number: int, noun: str) -> str:
+    """Return `noun` in the form that agrees with `number`: `row` or `rows`."""
+    return noun if number == 1 else plural_noun(noun)
 
 
 def plural_noun(noun: str) -> str:

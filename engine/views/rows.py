@@ -16,11 +16,17 @@ if TYPE_CHECKING:
 
 
 def row_of(
-    sim: Simulation, agent: Agent, state: str, *cells: object, tone: Tone = "plain", load: float | None = None
+    sim: Simulation,
+    agent: Agent,
+    state: str,
+    *cells: object,
+    tone: Tone = "plain",
+    load: float | None = None,
+    category: str = "",
 ) -> AgentRow:
     """Return the row of `agent` with a short `state`, one cell per column of the scenario, and its `load` (0 to 1)."""
     texts = tuple([str(cell) for cell in cells])
-    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, texts, load, tone)
+    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, texts, load, tone, category=category)
 
 
 def plain_row(sim: Simulation, agent: Agent) -> AgentRow:

@@ -92,7 +92,7 @@ def without_activity(sim: Simulation, row: AgentRow) -> AgentRow:
         return row
     cleared = {index for index, column in enumerate(sim.scenario.columns) if column.is_activity}
     cells = tuple(["" if index in cleared else cell for index, cell in enumerate(row.cells)])
-    return replace(row, state=state.text, tone=state.tone, cells=cells, load=None)
+    return replace(row, state=state.text, tone=state.tone, cells=cells, load=None, category="")
 
 
 def with_stop_time(sim: Simulation, agent: int, details: Words) -> Words:

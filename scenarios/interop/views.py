@@ -8,7 +8,7 @@ from msgspec import json
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, noun_for, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
@@ -116,18 +116,19 @@ def message_detail(sim: Simulation, number: int) -> Words | None:
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the row of `agent`: its state, its protocols and its skills."""
-    state, tone = _state(agent)
+    state, category, tone = _state(agent)
     skills = ",".join(agent.skills) if isinstance(agent, RemoteAgent | Adapter) else ""
     version = agent.mcp_version if isinstance(agent, RemoteAgent) else ""
-    return row_of(sim, agent, state, _protocols(agent), skills, version, tone=tone)
+    return row_of(sim, agent, state, _protocols(agent), skills, version, tone=tone, category=category)
 
 
-def _state(agent: Agent) -> tuple[str, Tone]:
+def _state(agent: Agent) -> tuple[str, str, Tone]:
+    """Return the `state`, `category` and `tone` of the agent's row."""
     match agent:
         case Client() if agent.directory.pending:
-            return "discovering", "warn"
+            return "discovering", "", "warn"
         case RemoteAgent(tool_server=None) | Adapter(acp_server=None):
-            return "connecting", "warn"
+            return "connecting", "", "warn"
         case Client():
             count, noun = len(agent.workload.open), "order"
         case RemoteAgent() | Adapter():
@@ -137,7 +138,7 @@ def _state(agent: Agent) -> tuple[str, Tone]:
         case _:
             assert isinstance(agent, LegacyAgent)
             count, noun = len(agent.runs), "run"
-    return (plural(count, noun), "good") if count else ("idle", "dim")
+    return (plural(count, noun), noun_for(count, noun), "good") if count else ("idle", "", "dim")
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

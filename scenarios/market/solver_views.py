@@ -79,8 +79,10 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     state = "waiting"
     if agent.has_final_answer:
         state = "answered"
+    elif agent.is_open and agent.answers:
+        return row_of(sim, agent, f"round {len(agent.answers)}", "", "", category="round")
     elif agent.is_open:
-        state = f"round {len(agent.answers)}" if agent.answers else "thinking"
+        state = "thinking"
     return row_of(sim, agent, state, "", "")
 
 

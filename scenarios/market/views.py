@@ -116,15 +116,19 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     period = maker_of(sim).period
     if not isinstance(agent, Trader):
-        return row_of(sim, agent, f"period {period.number}" if period.is_open else "closed", "", "", tone="accent")
+        state, category = (f"period {period.number}", "period") if period.is_open else ("closed", "")
+        return row_of(sim, agent, state, "", "", tone="accent", category=category)
     goods = agent.account.goods
     order = period.book.side(agent.side).by_trader.get(agent.id)
-    state = "waiting"
+    state = category = "waiting"
     if goods:
-        state = f"{'bought' if goods > 0 else 'sold'} {abs(goods):,}"
+        category = "bought" if goods > 0 else "sold"
+        state = f"{category} {abs(goods):,}"
     elif order is not None:
-        state = f"{order.side} {order.price}"
-    return row_of(sim, agent, state, agent.limit, agent.account.cash, tone="good" if goods else "plain")
+        state, category = f"{order.side} {order.price}", order.side
+    return row_of(
+        sim, agent, state, agent.limit, agent.account.cash, tone="good" if goods else "plain", category=category
+    )
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

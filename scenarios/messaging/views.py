@@ -62,11 +62,12 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the agent's row in the Agents pane."""
     assert isinstance(agent, MessagingAgent)
     pending = len(agent.unacked)
-    state = ""
+    state = category = ""
     tone: Tone = "plain"
     if isinstance(agent, Broker):
         pending += len(agent.queue) + len(agent.assigned)
-        state = f"{len(agent.queue)} queued" if agent.queue else ""
+        if agent.queue:
+            state, category = f"{len(agent.queue)} queued", "queued"
     elif isinstance(agent, Endpoint) and agent.tasks:
         state = "busy"
         tone = "accent"
@@ -75,7 +76,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if agent.dead_letters:
         tone = "warn"
     cells = (agent.last_number, pending or "", len(agent.received), agent.dead_letters or "")
-    return row_of(sim, agent, state, *cells, tone=tone)
+    return row_of(sim, agent, state, *cells, tone=tone, category=category)
 
 
 def main_view(sim: Simulation) -> StageView:

@@ -94,7 +94,9 @@ def owner_row(sim: Simulation, owner: Owner) -> AgentRow:
     table, capacity = owner.table, sum(owner.capacity.values())
     free = sum(table.free.values())
     state = f"{len(table.queue)} queued" if table.queue else "free" if free == capacity else "in use"
-    return row_of(sim, owner, state, "", "", tone="dim" if free == capacity else "plain", load=1 - free / capacity)
+    category = "queued" if table.queue else state
+    tone: Tone = "dim" if free == capacity else "plain"
+    return row_of(sim, owner, state, "", "", tone=tone, load=1 - free / capacity, category=category)
 
 
 def main_view(sim: Simulation, configuration: Configuration) -> StageView:

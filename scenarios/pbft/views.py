@@ -75,31 +75,32 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if isinstance(agent, Client):
         return _client_row(sim, agent)
     assert isinstance(agent, Replica)
-    state, tone = _replica_state(agent)
+    category, tone = _replica_state(agent)
+    state = f"{category} {agent.view}" if category == "to view" else category
     view = f"→{agent.view}" if agent.view_pending else agent.view
     head = short_digest(agent.head)[:LABEL_DIGITS] if agent.last_executed else ""
     queue = len(agent.pending_requests) or ""
     cells = view, agent.last_executed, agent.last_stable, len(agent.log), queue, head, "", ""
-    return row_of(sim, agent, state, *cells, tone=tone)
+    return row_of(sim, agent, state, *cells, tone=tone, category=category)
 
 
 def _client_row(sim: Simulation, client: Client) -> AgentRow:
-    state = "idle"
+    state = category = "idle"
     tone: Tone = "dim"
     if client.pending:
         waited = sim.now - client.sent_at
-        state = f"waited {brief_duration(waited)}"
+        state, category = f"waited {brief_duration(waited)}", "waited"
         tone = "warn" if waited > client.params.max_latency_us else "accent"
     result = client.last_result.partition(":")[0]
     cells = "", "", "", "", len(client.backlog) or "", "", result, client.completed
-    return row_of(sim, client, state, *cells, tone=tone)
+    return row_of(sim, client, state, *cells, tone=tone, category=category)
 
 
 def _replica_state(replica: Replica) -> tuple[str, Tone]:
     if not replica.is_member:
         return "non-member", "dim"
     if replica.view_pending:
-        return f"to view {replica.view}", "warn"
+        return "to view", "warn"
     return ("primary", "accent") if replica.is_primary else ("backup", "plain")
 
 

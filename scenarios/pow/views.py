@@ -98,8 +98,13 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         len(agent.reorgs) or "",
         len(agent.mempool) or "",
         tone=tone,
+        category="hiding" if _is_shown_hiding(agent) else state,
     )
     return replace(row, selector_state=_miner_state(agent, cluster.chain_for_selectors(sim))[0])
+
+
+def _is_shown_hiding(agent: Miner) -> bool:
+    return agent.public_tip is not None and bool(agent.hidden) and not agent.eclipsed_by
 
 
 def _miner_state(agent: Miner, canonical: cluster.CanonicalChain) -> tuple[str, Tone]:
@@ -107,7 +112,7 @@ def _miner_state(agent: Miner, canonical: cluster.CanonicalChain) -> tuple[str, 
     tip = agent.tree.tip
     if agent.eclipsed_by:
         return "eclipsed", "bad"
-    if agent.public_tip is not None and agent.hidden:
+    if _is_shown_hiding(agent):
         return f"hiding {len(agent.hidden)}", "bad"
     if agent.downloader.pending_headers:
         return "syncing", "warn"

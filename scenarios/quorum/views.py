@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from engine.base.duration import brief_duration
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, noun_for, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import CopyStatus, HashRing, KeyCopy, RingKey, RingNode, StageView, Words
@@ -123,14 +123,15 @@ def _copy(sim: Simulation, ring: Ring, node: Node, key: str, latest: Versions) -
 
 def node_row(sim: Simulation, node: Node) -> AgentRow:
     hints = _hint_count(node)
-    state = plural(len(node.data), "key")
-    return row_of(sim, node, state, plural(hints, "hint") if hints else "", tone="warn" if hints else "plain")
+    state, category = plural(len(node.data), "key"), noun_for(len(node.data), "key")
+    cell = plural(hints, "hint") if hints else ""
+    return row_of(sim, node, state, cell, tone="warn" if hints else "plain", category=category)
 
 
 def client_row(sim: Simulation, client: Client) -> AgentRow:
     if client.operation is not None:
         call = client.operation.call
-        return row_of(sim, client, f"{call.name} {call.key}", _last_result(client), tone="accent")
+        return row_of(sim, client, f"{call.name} {call.key}", _last_result(client), tone="accent", category=call.name)
     has_failed = client.last_call is not None and client.last_result is None
     return row_of(sim, client, "idle", _last_result(client), tone="warn" if has_failed else "dim")
 

@@ -104,7 +104,9 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     state = "saturated" if agent.degraded else queue
     done = metrics.count_done(sim) if agent.id == COORDINATOR else 0
     tone: Tone = "warn" if agent.degraded else "accent"
-    return replace(row_of(sim, agent, state, len(agent.open), done or "", *[""] * 5, tone=tone), is_first=True)
+    category = "queued" if waiting and not agent.degraded else state
+    row = row_of(sim, agent, state, len(agent.open), done or "", *[""] * 5, tone=tone, category=category)
+    return replace(row, is_first=True)
 
 
 def _worker_row(sim: Simulation, worker: Worker) -> AgentRow:
@@ -123,7 +125,8 @@ def _worker_row(sim: Simulation, worker: Worker) -> AgentRow:
             pace = f"{format_decimal(record.pace / 1000)}x"
     team = sim.names[worker.manager] if sim.params.lead_count else ""
     cells = len(worker.held), worker.done, busy, suspicion, pace, team, _detection(sim, worker)
-    return replace(row_of(sim, worker, status.text, *cells, tone=status.tone), health=status.health, load=load)
+    row = row_of(sim, worker, status.text, *cells, tone=status.tone, category=status.category)
+    return replace(row, health=status.health, load=load)
 
 
 def _detection(sim: Simulation, worker: Worker) -> str:
@@ -242,7 +245,7 @@ def _row_label(sim: Simulation, agent: int) -> tuple[str, Tone]:
         return "terminated", "dim"
     worker = sim.agents[agent]
     assert isinstance(worker, Worker)
-    health, text, tone = worker_status(sim, worker)
+    health, text, tone, _ = worker_status(sim, worker)
     if entry is None:
         return text if sim.lifecycle.is_up(agent) else "declared dead", "dim"
     _, record = entry
@@ -318,7 +321,7 @@ def _rule_bars(adaptive: AdaptiveRouting) -> Bars:
 
 
 def _worker_tile(sim: Simulation, worker: Worker, manager: Manager, record: WorkerRecord) -> PoolWorker:
-    health, text, _ = worker_status(sim, worker)
+    health, text, *_ = worker_status(sim, worker)
     if not sim.lifecycle.is_up(worker.id):
         fill = 0.0
     elif record.state == "starting":

@@ -17,6 +17,7 @@ class WorkerStatus(NamedTuple):
     health: Health  # including starting and draining
     text: str
     tone: Tone
+    category: str = ""  # as in `AgentRow`; the legend names a starting or draining worker by its health
 
 
 def worker_status(sim: Simulation, worker: Worker) -> WorkerStatus:
@@ -56,7 +57,7 @@ def running_status(sim: Simulation, worker: Worker) -> WorkerStatus:
         return WorkerStatus(health, "overdue", "warn")
     if worker.task is None:
         return WorkerStatus(health, "idle", "good")
-    return WorkerStatus(health, f"busy, {len(worker.waiting)} queued" if worker.waiting else "busy", "good")
+    return WorkerStatus(health, f"busy, {len(worker.waiting)} queued" if worker.waiting else "busy", "good", "busy")
 
 
 def suspicion_level(sim: Simulation, manager: Manager, record: WorkerRecord) -> float | None:

@@ -34,16 +34,16 @@ TONES: tuple[Tone, ...] = ("blue", "violet", "accent", "rose")  # they only tell
 BarState = Literal["run", "planned", "lost"]
 
 
-def worker_status(sim: Simulation, worker: Worker) -> tuple[str, Tone]:
-    """Return what a worker is doing, or what the scheduler holds against it."""
+def worker_status(sim: Simulation, worker: Worker) -> tuple[str, str, Tone]:
+    """Return what a worker is doing, or what the scheduler holds against it, with its row's category and tone."""
     record = scheduler_of(sim).workers.get(worker.id)
     if worker.id in sim.lifecycle.left:
-        return "left", "dim"
+        return "left", "", "dim"
     if record is not None and record.state != "active":
-        return ("suspended", "warn") if record.state == "slow" else ("silent", "bad")
+        return ("suspended", "", "warn") if record.state == "slow" else ("silent", "", "bad")
     if worker.task is None:
-        return "idle", "dim"
-    return (f"runs {worker.task.id}", "plain") if worker.started_at is not None else ("fetching", "dim")
+        return "idle", "", "dim"
+    return (f"runs {worker.task.id}", "runs", "plain") if worker.started_at is not None else ("fetching", "", "dim")
 
 
 def gantt_chart(sim: Simulation, window: int) -> Gantt:
@@ -66,7 +66,7 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
         # A task's deadline is in the row of the worker that has it now, or that completed it.
         kept = {record.number: record for record, bar in own if bar.state != "lost"}
         deadlines = _deadlines([one for one in kept.values() if one.task.assignee in (None, worker.id)], now)
-        note, tone = worker_status(sim, worker)
+        note, _, tone = worker_status(sim, worker)
         if worker.id not in sim.lifecycle.left and (stopped := stopped_label(sim, worker.id)):
             note, tone = stopped
         rows.append(GanttRow(worker.name, tuple(bar for _, bar in own), deadlines, worker.id, note, tone))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.duration import seconds
-from engine.base.plural import plural
+from engine.base.plural import noun_for, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, Tree, TreeNode, Words, at_least
 from engine.base.viewdata.panes import AgentRow, Headline
@@ -204,24 +204,26 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     if isinstance(agent, CompromisedBroker) and agent.attack != "none":
         return row_of(sim, agent, agent.attack, "", tone="violet")
-    return row_of(sim, agent, _state(agent), agent.log.size if isinstance(agent, Principal) else "")
+    state, category = _state(agent)
+    return row_of(sim, agent, state, agent.log.size if isinstance(agent, Principal) else "", category=category)
 
 
-def _state(agent: Agent) -> str:
+def _state(agent: Agent) -> tuple[str, str]:
+    """Return the `state` and `category` of the agent's row."""
     match agent:
         case Client():
-            return agent.access_role
+            return agent.access_role, ""
         case Worker():
-            return plural(len(agent.records), "record")
+            return plural(len(agent.records), "record"), noun_for(len(agent.records), "record")
         case Party() if agent.is_done:
-            return "no result" if agent.result is None else f"sum {agent.result[0]}"
+            return ("no result", "") if agent.result is None else (f"sum {agent.result[0]}", "sum")
         case Party():
-            return "sharing" if agent.id in agent.members else "idle"
+            return ("sharing" if agent.id in agent.members else "idle"), ""
         case Authority():
-            return f"{sum(agent.serials.values())} revoked"
+            return f"{sum(agent.serials.values())} revoked", "revoked"
         case CompromisedBroker():
-            return "relaying"
-    return "auditing"
+            return "relaying", ""
+    return "auditing", ""
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

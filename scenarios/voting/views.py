@@ -102,7 +102,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     preference = format_ranking(agent.preference or ())
     shown = "waiting" if agent.proposal.poll < poll.proposal.poll else state  # its ballot is for an earlier poll
     row = row_of(sim, agent, shown, "" if preference == shown else preference, poll.roll.get(agent.id, 0))
-    return replace(row, selector_state=state)
+    has_delegated = shown == state and ballot is not None and ballot.delegate != agent.id
+    return replace(row, selector_state=state, category="→" if has_delegated else shown)
 
 
 def describe_outcome(sim: Simulation) -> str:

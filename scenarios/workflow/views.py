@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, noun_for, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Countdown, StageView, Wait, at_least
 from engine.base.viewdata.panes import AgentRow, Headline
@@ -40,9 +40,12 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     orchestrator = orchestrator_of(sim)
     done = sim.meters.value(f"completed by {agent.id}")
     if agent.id == ORCHESTRATOR:
-        return row_of(sim, agent, f"{len(orchestrator.running):,} running", "", "", tone="accent")
+        return row_of(sim, agent, f"{len(orchestrator.running):,} running", "", "", tone="accent", category="running")
     if not isinstance(agent, Worker):
-        return row_of(sim, agent, plural(sim.meters.value("effect-applied"), "effect"), "", "", tone="accent")
+        effects = sim.meters.value("effect-applied")
+        return row_of(
+            sim, agent, plural(effects, "effect"), "", "", tone="accent", category=noun_for(effects, "effect")
+        )
     if orchestrator.is_declared_dead(agent.id) and sim.events:
         return row_of(sim, agent, "declared dead", "", done, tone="warn")
     if agent.assignment is None:

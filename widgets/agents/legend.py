@@ -38,14 +38,13 @@ def draw_legend(rows: Sequence[AgentRow], width: int, height: int) -> tuple[list
 
 def _entries(rows: Sequence[AgentRow]) -> dict[tuple[str, str], str]:
     """Return the meaning of each glyph, those of faults first. The order does not depend on the numbers of agents."""
-    counts = Counter([(row.health, row.tone, row.state) for row in rows])
+    counts = Counter([(row.health, row.tone, row.category or row.state) for row in rows])
     order = [*FAULTS, *[health for health in Health if health not in FAULTS]]
     meanings: dict[tuple[str, str], Counter[str]] = {}
-    for health, tone, state in sorted(counts, key=lambda kind: (order.index(kind[0]), kind[1])):
-        words = [word for word in clean(state).split() if not any(map(str.isdigit, word))]  # `runs t14` is `runs`
-        meaning = " ".join(words).partition(",")[0] if health == Health.UP else FAULTS.get(health)
-        glyph = agent_glyph(AgentRow(0, "", "", health, state, tone=tone))
-        meanings.setdefault(glyph, Counter())[meaning or health] += counts[health, tone, state]
+    for health, tone, category in sorted(counts, key=lambda kind: (order.index(kind[0]), kind[1])):
+        meaning = clean(category) if health == Health.UP else FAULTS.get(health)
+        glyph = agent_glyph(AgentRow(0, "", "", health, category, tone=tone))
+        meanings.setdefault(glyph, Counter())[meaning or health] += counts[health, tone, category]
     return {
         glyph: " or ".join(sorted(words)) if len(words) <= MAX_STATES else f"{words.most_common(1)[0][0]} etc."
         for glyph, words in meanings.items()

@@ -61,6 +61,7 @@ class AgentRow(Struct, frozen=True):
         tone: Its colour.
         is_first: Whether it is listed above the other agents, as a coordinator is; constant for an agent.
         selector_state: The state that `state:` selects by, if that is not `state`.
+        category: The state in the legend of the grid, if that is not `state`: `runs` for `runs t14`.
     """
 
     id: int
@@ -73,6 +74,7 @@ class AgentRow(Struct, frozen=True):
     tone: Tone = "plain"
     is_first: bool = False
     selector_state: str = ""
+    category: str = ""
 
 
 class AgentsView(Struct, frozen=True):

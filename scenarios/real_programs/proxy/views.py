@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.base.plural import plural
+from engine.base.plural import noun_for, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MessageKind, StageView
 from engine.base.viewdata.panes import AgentRow, Column, Headline
@@ -35,13 +35,13 @@ PROBLEMS = {
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
-    state, counts = "", ("", "")
+    state, category, counts = "", "", ("", "")
     if isinstance(agent, Endpoint):
-        state = f"{len(agent.calls)} open" if agent.calls else "idle"
+        state, category = (f"{len(agent.calls)} open", "open") if agent.calls else ("idle", "")
         counts = f"{agent.received:,}", f"{agent.sent:,}"
     elif isinstance(agent, Proxy):
-        state = plural(len(agent.rules), "fault")
-    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, counts)
+        state, category = plural(len(agent.rules), "fault"), noun_for(len(agent.rules), "fault")
+    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, counts, category=category)
 
 
 def main_view(sim: Simulation) -> StageView:

@@ -189,12 +189,12 @@ async def test_the_title_counts_no_crashed_failed_or_frozen_agent_as_up() -> Non
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(26, 8), (33, 14), (54, 17)])
 async def test_the_grid_explains_each_glyph_that_it_draws_and_the_sides(size):
-    kinds = [(Health.UP, "idle", "dim"), (Health.UP, "runs t4", "good"), (Health.UP, "overdue", "warn")]
+    kinds = [(Health.UP, "idle", "dim"), (Health.UP, "runs", "good"), (Health.UP, "overdue", "warn")]
     kinds += [(health, health.value, "plain") for health in Health if health != Health.UP]
     rows = []
     for index in range(40):
         health, state, tone = kinds[index % len(kinds)]
-        rows.append(AgentRow(index, f"a-{index}", "", health, state, tone=tone))
+        rows.append(AgentRow(index, f"a-{index}", "", health, f"{state} t{index}", tone=tone, category=state))
     pane = AgentsPane()
     async with bench(pane, size=size) as (_, pilot):
         pane.show(AgentsView((), tuple(rows), {row.id: "AB"[row.id % 2] for row in rows}))
