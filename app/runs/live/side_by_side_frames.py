@@ -45,6 +45,8 @@ class RunsFramer(Framer):
         self.framers = [Framer(sim) for sim in sims]
         self.shown = 0
         """The index of the selected run."""
+        self.reported = 0
+        """The index of the run that the latest status line is about."""
 
     def show(self, side: int) -> None:
         """Select a run by its index."""
@@ -213,9 +215,9 @@ class RunsFramer(Framer):
             headlines.append((label, own))
         label, best = max(headlines, key=lambda item: item[1].rank)
         if all(one.texts == best.texts for _, one in headlines):
+            self.reported = self.shown
             return headlines[self.shown][1]
-        if label != self.labels[self.shown]:  # its event cannot be traced in the selected run
-            best = replace(best, index=0, answer="" if best.answer == "cause" else best.answer)
+        self.reported = self.labels.index(label)
         return replace(best, texts=tuple([_prefix_label(label, text) for text in best.texts]))
 
     def metrics(self) -> tuple[MetricView, ...]:

@@ -23,6 +23,7 @@ from app.ui.screens.live.compare_controllers import (
 from app.ui.screens.live.multi_run import MultiRunScreen
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.errors import CommandError
+from engine.views.headline import STALLED
 from widgets.kit.text import first_fitting
 from widgets.main_view.pane import MainViewBody
 from widgets.metrics.sparkline import RIVAL, SERIES
@@ -63,6 +64,13 @@ class CompareScreen(MultiRunScreen):
         for pane, legends in ((agents, [both]), (metrics, [f"{SERIES} {left} · {RIVAL} {right}", both])):
             headings = [f"{pane.PANE_TITLE}: {legend}" for legend in legends]
             pane.heading = first_fitting(headings, pane.heading_width, pane.PANE_TITLE)
+
+    def action_explain_status_line(self) -> None:
+        """Explain a stall or an error. Otherwise the status line has the divergence, so give that in full."""
+        if self.renderer.headline.rank >= STALLED:
+            super().action_explain_status_line()
+        else:
+            self.inform("\n".join(self.branches.shared_prefix.describe(self.branches.labels)))
 
     @property
     def input_warnings(self) -> Sequence[str]:

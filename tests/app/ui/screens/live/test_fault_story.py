@@ -23,7 +23,8 @@ async def demo_at(name, seed, script, seconds, size=WIDE):
     commands = tuple(read_script(script.replace("; ", "\n"), kind))
     params = with_preset(kind, DEMO, {})
     async with open_live_screen(params, scenario=name, seed=seed, script=commands, size=size) as (screen, pilot):
-        screen.driver.history.advance(round(seconds * SECOND), NEVER)
+        for history in screen.driver.runs.histories:
+            history.advance(round(seconds * SECOND), NEVER)
         screen.control.finish()
         screen.draw(everything=True)
         await settle(pilot)
@@ -101,6 +102,19 @@ async def test_a_retry_follows_the_failure_that_set_its_timer():
     async with demo_at("auction", 32885, "at 12.1s crash m-1", 26.9) as (screen, pilot):
         await explain_sentence(screen, pilot, lambda line: "re-announces t-25" in line.text)
         assert "No award for t-25" in dialog_text(pilot)
+
+
+async def test_the_story_is_that_of_the_side_that_the_status_line_names():
+    async with demo_at("finality", 1, "at 10s crash node-1,node-2", 60) as (_, pilot):
+        await press(pilot, "W")
+        text = dialog_text(pilot)
+        assert "Why: PBFT: Stalled" in text and "timed out" in text and "mines" not in text
+
+
+async def test_a_comparison_explains_its_divergence():
+    async with demo_at("pbft", 1, "at 1s crash r3", 2) as (_, pilot):
+        await press(pilot, "d", "W")
+        assert toasts(pilot.app)[-1].startswith("Diverged at 1s") and "crash r3" in toasts(pilot.app)[-1]
 
 
 async def test_the_status_line_has_an_answer_once_something_has_happened():
