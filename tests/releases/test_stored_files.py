@@ -246,7 +246,7 @@ def test_versioned_state_files_keep_their_values_through_an_update(release, monk
         ("5c32c1de", {"quorum": 1, "crdt": 1, "market": 2}),
         ("6b2f9c75", {"quorum": 1, "crdt": 1, "market": 2}),
         ("ce7a2ccf", {"quorum": 1, "pbft": 1, "raft": 2, "market": 2}),
-        ("638bac33", {"quorum": 1, "crdt": 1, "market": 1}),
+        ("638bac33", {"quorum": 1, "crdt": 1, "market": 2}),
     ],
 )
 def test_a_saved_run_opens_on_its_stored_branch(release, expected, monkeypatch):

@@ -112,4 +112,5 @@ def test_parameters_override_the_preset_and_can_be_quoted():
     text = FIRST + "Scenario : Auction\npreset: demo\nparameters: tasks = 1 stated_bids=“1, 2” # two\nstep: a\n"
     exercise = parse_exercise(text, "x")
     expected = {**exercise.kind.presets["demo"], "tasks": "1", "stated_bids": "1, 2"}
+    del expected["contractors"]  # the stated bids give their number
     assert exercise.tutorial == replace(exercise.tutorial, params=expected, seed=0, title="x")
