@@ -185,3 +185,35 @@ def test_a_checkpoint_that_a_state_transfer_skipped_does_not_become_stable() -> 
     receive_all(backup, *[m.Checkpoint(2, snapshot.digest(), other) for other in (0, 1, 3)], m.State(snapshot, 0))
     receive_all(backup, *[m.Checkpoint(1, bytes(32), other) for other in backup.others])
     assert (backup.last_executed, backup.last_stable) == (2, 0)
+
+
+def test_messages_below_the_stable_checkpoint_are_ignored() -> None:
+    backup = backup_after(2, checkpoint_interval=1)
+    old = backup.snapshots[1]
+    report_checkpoint(backup, backup.snapshots[2])
+    late = pre_prepare(), m.Commit(0, 1, bytes(32), 0), m.Committed(1, 0, (), 0), m.State(old, 0)
+    assert report_checkpoint(backup, old) == receive_all(backup, *late, new_view_with(pre_prepare())) == []
+    assert not (backup.log or backup.checkpoints or backup.commit_claims or rejections(backup))
+
+
+def test_the_last_replica_to_reach_a_checkpoint_makes_it_stable_at_once() -> None:
+    backup, digest = idle_agent(2, checkpoint_interval=1), snapshot_at(1).digest()
+    receive_all(backup, *[m.Checkpoint(1, digest, other) for other in backup.others])
+    commit_batch(backup, pre_prepare())
+    assert backup.last_stable == 1
+
+
+def test_a_stable_checkpoint_keeps_later_ones() -> None:
+    backup = backup_after(2, checkpoint_interval=1)
+    report_checkpoint(backup, backup.snapshots[1])
+    assert types_of(receive_all(backup, m.Fetch(2, 0))) == [m.State]
+
+
+def test_a_state_that_nobody_has_reported_is_rejected() -> None:
+    backup = idle_agent(2, checkpoint_interval=1)
+    assert receive_all(backup, m.State(snapshot_at(1), 0)) == [] and backup.last_executed == 0
+
+
+def test_fewer_than_f_replicas_start_no_fetch_and_no_view_change() -> None:
+    backup = restarted(idle_agent(2, f=2))
+    assert receive_all(backup, m.Checkpoint(10, bytes(32), 0), view_change(0)) == []

@@ -155,3 +155,18 @@ def test_replicas_that_lag_do_not_keep_a_client_from_the_new_view() -> None:
     client = idle_agent(CLIENT)
     receive_all(client, *[m.Reply(view, 1, CLIENT, replica, "paid") for replica, view in enumerate((0, 0, 1, 1))])
     assert client.view == 1
+
+
+def test_late_replies_to_the_previous_request_do_not_answer_the_next() -> None:
+    client = waiting_client(2)
+    answer(client)
+    receive_all(client, *[m.Reply(0, 1, CLIENT, replica, "paid") for replica in (2, 3)])
+    assert client.completed == 1
+
+
+@pytest.mark.parametrize("delay", [-1, 0, 1])
+def test_a_result_is_late_only_after_the_timeout(delay: int) -> None:
+    client = waiting_client()
+    set_time(client, client.params.timeout_us + delay)
+    answer(client)
+    assert notes_of(client, notes.Answered)[0].late == (delay > 0)

@@ -228,6 +228,8 @@ INCONSISTENT = {
     "C repeats a checkpoint": CONSISTENT.but(checkpoints=(*C, C[1])),
     "P is out of order": CONSISTENT.but(prepared=P[::-1]),
     "Q is out of order": CONSISTENT.but(pre_prepared=Q[::-1]),
+    "Q has a later view": change(0, [], [(1, 10, ())]),
+    "Q reaches below the stable checkpoint": change(0, [], [(9, 0, ())], 10, C),
     "Q repeats an entry": CONSISTENT.but(pre_prepared=(*Q, Q[1])),
     "Q lacks an entry of P": CONSISTENT.but(pre_prepared=Q[:1]),
     "P names a backup": CONSISTENT.but(prepared=(P[0], P[1].but(replica=2))),
@@ -248,3 +250,16 @@ def test_q_is_bounded_only_with_checkpoints(interval: int, size: int, is_valid: 
     monkeypatch.setattr("scenarios.pbft.new_view.MAX_Q_LOG_SIZES", 2)
     accepted = [(seq, 0, ()) for seq in range(1, size + 1)]
     assert is_consistent(change(0, [], accepted), settings(1, interval)) == is_valid
+
+
+def test_a_pre_prepare_of_a_later_view_supports_a_candidate() -> None:
+    later = (1, 3, BATCHES[0])
+    changes = [change(0, [(1, 2, BATCHES[0])], [later]), change(1, [], [later]), change(2, [], [])]
+    assert is_consistent(changes[0], PbftParams(batch=2))
+    assert decide_new_view(changes, settings(1)).batches == (BATCHES[0],)
+
+
+def test_the_claims_of_fewer_than_f_replicas_select_nothing() -> None:
+    faulty = change(0, [(1, 0, BATCHES[0])], [], 0, (StoredCheckpoint(10, FALSE_STATE),))
+    correct = [change(replica, [], []) for replica in range(1, 7)]
+    assert decide_new_view([faulty, *correct], settings(2)) == NewViewDecision(0, b"", ())

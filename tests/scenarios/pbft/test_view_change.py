@@ -323,3 +323,38 @@ def test_a_carried_over_batch_with_requests_out_of_order_assigns_them_all() -> N
     primary = idle_agent(1, batch=2)
     receive_all(primary, first, third)
     assert primary.pending_requests and not primary.unassigned
+
+
+def test_a_former_primary_acts_as_a_backup() -> None:
+    backup = idle_agent(0)
+    assert m.NewView not in types_of(receive_all(backup, view_change(1, 2), view_change(2, 2)))
+    assert receive_all(backup, new_view(2).but(replica=1), request()) == []
+    assert receive_all(backup, new_view(2), pre_prepare(view=2).but(replica=1)) == []
+    sent = receive_all(backup, pre_prepare(view=2), m.Prepare(2, 1, pre_prepare().digest, 1))
+    assert types_of(sent) == [m.Prepare] * 3 + [m.Commit] * 3
+
+
+def test_a_view_change_is_consistent_whatever_the_order_in_which_batches_arrived() -> None:
+    for timestamps in ((2, 3), (3, 2)):
+        backup = idle_agent(3)
+        receive_all(
+            backup, pre_prepare(2, 0, timestamps[0]), pre_prepare(1), new_view(), pre_prepare(2, 1, timestamps[1])
+        )
+        assert is_consistent(expire(backup, "progress")[0], backup.params)
+
+
+def test_a_new_view_may_have_more_than_a_quorum_but_may_not_omit_a_prepared_batch() -> None:
+    backup, carried = idle_agent(3), new_view_with(pre_prepare())
+    receive_all(backup, carried.but(pre_prepares=()))
+    assert backup.view == 0
+    receive_all(backup, carried.but(changes=(*carried.changes, view_change(3))))
+    assert backup.view == 1
+
+
+def test_view_changes_for_an_earlier_view_justify_no_later_one() -> None:
+    primary, backup = idle_agent(2), idle_agent(3)
+    receive_all(primary, view_change(0), view_change(1))
+    assert m.NewView not in types_of(expire(primary, "new view"))
+    receive_all(primary, view_change(3, 3))
+    receive_all(backup, new_view(2).but(changes=new_view(1).changes))
+    assert (primary.view, backup.view) == (2, 0)

@@ -29,13 +29,18 @@ from scenarios.pow.chain import (
     expected_hashes,
     genesis,
     merkle_root_of,
+    mutation_error,
     sampled_nonce,
     search_nonces,
+    short_id,
     success_probability,
     target_for_bits,
     validate_block,
 )
 from scenarios.pow.tree import BlockTree
+from tests.support.handlers import (
+    types_of,
+)
 
 REAL = ConsensusRules(False, target_for_bits(4.5), 10_000_000, 3)
 SAMPLED = ConsensusRules(True, target_for_bits(4.5), 10_000_000, 3)
@@ -384,3 +389,28 @@ def test_a_snapshot_takes_back_the_rewards_and_a_failed_extension_changes_nothin
     overdraft = grown(block_tree, tip, pays(2 * INITIAL_BALANCE, 0))
     assert block_tree.switch_tip(overdraft).invalid == overdraft and block_tree.tip == tip
     assert block_tree.snapshot().ledger.balance(ANNA) == INITIAL_BALANCE
+
+
+def test_a_malformed_transfer_is_found_before_the_block_is_hashed() -> None:
+    block = replace(mined(SAMPLED, first(SAMPLED)), transfers=(replace(pays(1, 0), amount=-1),))
+    assert "malformed transaction" in mutation_error(block)
+
+
+def test_a_block_its_header_and_its_record_are_named_by_the_end_of_the_hash() -> None:
+    assert short_id(bytes.fromhex("0000abcdef")) == "cdef"
+    record = accepted(REAL, first(REAL))
+    for value in (record, record.body, record.body.header):
+        assert value.display_text(None).startswith(f"block {short_id(record.id)}")
+
+
+def test_the_median_time_does_not_depend_on_the_order_of_the_timestamps() -> None:
+    record = first(SAMPLED)
+    for time in (10, 90, 20, 30):
+        record = accepted(SAMPLED, record, time=time)
+    verdicts = [validate_block(SAMPLED, record, mined(SAMPLED, record, time=time)) for time in (19, 20, 21)]
+    assert types_of(verdicts) == [str, str, BlockRecord]
+
+
+def test_a_harder_target_than_required_is_refused() -> None:
+    root = first(SAMPLED)
+    assert "target" in validate_block(SAMPLED, root, mined(SAMPLED, root, target=target_for_bits(9)))

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.declarations.misbehaviour import world_of
 from scenarios.pow.headers import DOWNLOAD_WINDOW
-from scenarios.pow.messages import MAX_HEADERS, GetData, GetHeaders, Headers, Inv
+from scenarios.pow.messages import MAX_HEADERS, GetData, GetHeaders, Headers, Inv, NotFound
 from scenarios.pow.requests import MAX_ATTEMPTS
 from tests.scenarios.pow.support import (
     PEER,
@@ -230,3 +230,27 @@ def test_the_announcement_of_an_orphan_asks_for_headers_again() -> None:
     receive_blocks(node, orphan)
     receive(node, PEER, Headers(()))
     assert types_of(receive(node, 2, Inv((orphan.id,)))) == [GetHeaders]
+
+
+def test_a_second_announcement_does_not_end_a_download() -> None:
+    node = idle_miner()
+    record = child_of(node, node.tree.tip)
+    receive(node, PEER, headers_of([record]))
+    assert receive(node, 2, Inv((record.id,))) == []
+    assert sent_during(node, node.on_message, PEER, NotFound((record.id,))) == [(2, GetData((record.id,)))]
+
+
+def test_a_full_reply_is_not_continued_if_the_table_of_headers_is_full(monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.MAX_HEADERS", 2)
+    monkeypatch.setattr("scenarios.pow.headers.MAX_PENDING_HEADERS", 1)
+    node = idle_miner()
+    assert types_of(receive(node, PEER, headers_of(branch_on(node, node.tree.tip, 2)))) == [GetData]
+
+
+def test_a_full_reply_without_a_known_parent_is_ignored(monkeypatch) -> None:
+    monkeypatch.setattr("scenarios.pow.headers.MAX_HEADERS", 1)
+    node = idle_miner()
+    first, second = branch_on(node, node.tree.tip, 2)
+    receive_blocks(node, second)
+    assert receive(node, PEER, headers_of([second])) == []
+    assert GetHeaders in types_of(receive(node, PEER, headers_of([first])))

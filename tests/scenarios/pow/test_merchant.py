@@ -87,7 +87,7 @@ def test_an_order_ships_whether_it_precedes_or_follows_its_payment_and_each_loss
     receive(node, PEER, Order(late.id))
     rival = child_of(node, node.tree.root, payment_to(node, 6), payment_to(node, 6, nonce=1))
     receive_blocks(node, rival, child_of(node, rival))
-    assert node.merchant.losses == 2
+    assert node.merchant.losses == len(notes_of(node, notes.Defrauded)) == 2
 
 
 def test_a_reverted_payment_does_not_delay_pruning() -> None:
@@ -101,3 +101,20 @@ def test_pruning_keeps_a_shipped_order_while_its_block_is_retained() -> None:
     receive_blocks(node, child_of(node, node.tree.tip))
     node.prune(node.tree.block_at(1))
     assert node.merchant.shipped
+
+
+def test_confirmations_count_from_the_block_to_which_a_reorg_moves_the_payment() -> None:
+    node = paid_merchant()
+    rival = child_of(node, node.tree.root)
+    receive_blocks(node, rival, child_of(node, rival, payment_to(node)))
+    assert not node.merchant.shipped
+    receive_blocks(node, child_of(node, node.tree.tip))
+    assert node.merchant.shipped
+
+
+def test_an_order_ships_at_once_if_its_payment_has_more_confirmations_than_needed() -> None:
+    node = idle_miner(confirmations=1)
+    paid = child_of(node, node.tree.tip, payment_to(node))
+    receive_blocks(node, paid, child_of(node, paid))
+    receive(node, PEER, Order(payment_to(node).id))
+    assert [note.confirmations for note in notes_of(node, notes.Shipped)] == [2]

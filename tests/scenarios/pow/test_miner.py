@@ -92,3 +92,19 @@ def test_a_retarget_is_reported_only_if_it_changes_the_difficulty(intervals: str
         set_time(node, seconds * SECOND)
         expire(node, "find")
     assert notes_of(node, notes.Retarget) == [notes.Retarget(2, 4096, hashes)] * (hashes != 4096)
+
+
+def test_a_withholder_that_turns_honest_announces_and_serves_its_tip() -> None:
+    node = idle_miner()
+    world_of(node).apply(f"byzantine {node.name} withholder")
+    expire(node, "find")
+    world_of(node).apply(f"byzantine {node.name} honest")
+    expire(node, "find")
+    assert expire(node, "sync") == [Inv((node.tree.tip.id,))] and not node.hidden
+
+
+def test_a_change_of_strategy_restarts_a_real_search() -> None:
+    node = idle_miner(mining="real")
+    set_time(node, 100)
+    world_of(node).apply(f"byzantine {node.name} selfish")
+    assert node.search.candidate.header.time == 100

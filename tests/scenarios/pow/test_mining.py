@@ -183,6 +183,7 @@ def test_the_nonce_starts_again_at_zero_before_it_overflows() -> None:
 def test_firing_a_real_search_completes_a_block_and_counts_its_hashes() -> None:
     node = real_miner(11)
     sim = world_of(node)
+    expire(node, "tick")
     sim.apply(f"fire {node.name} find")
     sim.run(until=0)
     assert node.tree.tip.height == 1 and node.hashes_done() == node.tree.tip.body.header.nonce + 1

@@ -145,6 +145,7 @@ def test_a_committee_keeps_all_blocks_and_says_so():
 
 def test_no_fork_spans_a_cut_point() -> None:
     assert _cut_points([SimpleNamespace(height=height) for height in (1, 2, 3, 3, 4, 5, 6, 5, 7)]) == [1, 4]
+    assert _cut_points([SimpleNamespace(height=height) for height in (1, 2, 3)]) == [1]
 
 
 def test_the_common_height_ends_below_a_fork_or_a_payment_that_is_not_confirmed() -> None:

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
+from engine.base.duration import SECOND
 from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.launch import launch
@@ -310,6 +311,7 @@ def test_only_the_latest_reorgs_are_remembered(monkeypatch) -> None:
     for miner in range(4):
         receive_blocks(node, *branch_on(node, node.tree.root, miner + 1, miner))
     assert [reorg.depth for reorg in node.reorgs] == [2, 3]
+    assert [note.depth for note in notes_of(node, notes.LeftBranch)] == [1, 2, 3]
 
 
 def test_a_block_with_an_invalid_header_is_rejected_with_its_orphans() -> None:
@@ -343,3 +345,10 @@ def test_following_the_best_chain_announces_and_extends_the_best_public_block() 
     node.hidden = [private.id]
     assert sent_during(node, node.follow_best_chain) == [(peer, Inv((public.id,))) for peer in (0, 2, 3)]
     assert node.search.target == public.next_target
+
+
+def test_any_old_block_in_an_announcement_gets_the_tip_and_the_rate_limit_counts_from_then() -> None:
+    node = idle_miner()
+    receive_blocks(node, tip := child_of(node, node.tree.tip))
+    set_time(node, 100 * SECOND)
+    assert [receive(node, 2, Inv((node.tree.root.id, tip.id))) for _ in range(2)] == [[Inv((tip.id,))], []]

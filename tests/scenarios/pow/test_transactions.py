@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from scenarios.pow import notes
 from scenarios.pow.messages import GetData, Inv
@@ -97,3 +98,9 @@ def test_a_reverted_transfer_no_longer_counts_as_confirmed() -> None:
     receive_blocks(node, child_of(node, node.tree.tip, payment), rival, child_of(node, rival))
     assert receive(node, PEER, Inv(transfers=(payment.id,))) == [GetData(transfers=(payment.id,))]
     assert not node.wallet.outbox, "only the payer resends it"
+
+
+def test_a_malformed_transfer_is_refused_without_being_hashed() -> None:
+    node = idle_miner()
+    node.on_transfer(PEER, replace(payment_to(node), amount=0))
+    assert [note.transfer for note in notes_of(node, notes.RefusedTransfer)] == [""]

@@ -84,3 +84,18 @@ def test_a_reply_has_a_limited_number_of_headers_after_the_first_known_block(mon
 def test_the_locator_of_a_short_chain_names_each_block_once() -> None:
     node, active = pruned_node()
     assert list(node.tree.locator()) == [record.id for record in reversed(active)]
+
+
+def test_the_tip_can_move_back_to_an_ancestor() -> None:
+    node, active = pruned_node()
+    assert node.adopt_tip(active[1]) and node.tree.tip == active[1]
+
+
+def test_a_reorg_that_fails_in_its_third_block_restores_the_chain_and_the_ledger() -> None:
+    node = idle_miner()
+    active = branch_on(node, node.tree.root, 2)
+    receive_blocks(node, *active)
+    ledger, rival = node.tree.ledger.digest(), node.tree.root
+    for nonce, amount in enumerate((1, 1, 10**7)):
+        receive_blocks(node, rival := child_of(node, rival, payment_to(node, amount, nonce)))
+    assert (node.tree.tip, node.tree.ledger.digest()) == (active[-1], ledger)

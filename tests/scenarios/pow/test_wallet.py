@@ -81,3 +81,10 @@ def test_a_payment_enters_the_mempool_once_its_nonce_is_near_enough(monkeypatch)
     receive_blocks(node, child_of(node, node.tree.tip, *payments[:2]))
     expire(node, "sync")
     assert list(node.mempool.waiting.values()) == payments[2:4]
+
+
+def test_a_reverted_payment_is_resent_before_later_ones() -> None:
+    node = idle_miner()
+    payments = [node.wallet.pay(node, node.address, 1, 1) for _ in range(2)]
+    receive_blocks(node, child_of(node, node.tree.tip, payments[0]), *branch_on(node, node.tree.root, 2))
+    assert expire(node, "sync")[1:] == payments

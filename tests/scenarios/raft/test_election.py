@@ -171,3 +171,11 @@ def test_with_check_quorum_a_leader_steps_down_after_the_maximum_timeout_without
     wait(server, 1)
     assert expire(server, "heartbeat") == []
     assert write(server, 1) == [Redirect(1, NOBODY)]
+
+
+def test_a_pre_candidate_of_an_earlier_term_is_told_the_current_one() -> None:
+    server = new_follower()
+    append(server, term=3)
+    for _ in range(2):  # with an active leader, and then without
+        assert receive(server, 2, m.RequestVote(1, 0, 0, True)) == [m.Vote(3, False, True)]
+        wait(server, TIMEOUT)

@@ -70,3 +70,16 @@ def test_a_joint_quorum_needs_a_majority_of_both_sets(servers: tuple, is_quorum:
 
 def test_an_empty_configuration_has_no_quorum() -> None:
     assert not Membership().is_quorum(VOTERS) and Membership().quorum_value({0: 7}) == 0
+
+
+def test_a_step_lists_the_servers_in_ascending_order() -> None:
+    assert steps_to((2, 9, 16), joint=True) == [
+        "0, 1, 2; learners 9, 16; 0, 1 leaving",
+        "(0, 1, 2) and (2, 9, 16)",
+        "2, 9, 16",
+    ]
+
+
+def test_the_leader_is_removed_last_whatever_its_id() -> None:
+    assert Membership(VOTERS).next_step((0,), leader=1, joint=False, caught_up=(), stalled=()).voters == (0, 1)
+    assert Membership(VOTERS).next_step((0,), leader=2, joint=False, caught_up=(), stalled=()).voters == (0, 2)

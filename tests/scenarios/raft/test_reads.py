@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from engine.base.duration import SECOND
 from engine.protocols.store import Command, Outcome
 from scenarios.raft import messages as m
 from scenarios.raft.reconfiguration import start_change
@@ -88,3 +89,11 @@ def test_only_a_heartbeat_from_the_deadline_of_a_transfer_renews_the_lease(delay
 
 def test_a_restarted_server_honours_a_lease_that_it_may_have_granted() -> None:
     assert receive(restarted(new_follower(reads="lease")), 1, m.RequestVote(1, 0, 0)) == []
+
+
+def test_a_read_long_after_the_lease_is_confirmed_by_any_later_heartbeat() -> None:
+    leader = new_leader(reads="lease")
+    wait(leader, SECOND)
+    assert types_of(read(leader)) == HEARTBEATS
+    wait(leader, SECOND)
+    assert types_of(acknowledge(leader, 1)) == [Answer]

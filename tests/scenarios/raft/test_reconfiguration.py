@@ -226,3 +226,41 @@ def test_a_learners_failed_rounds_are_forgotten(is_elected_again: bool) -> None:
     acknowledge(leader, 1)
     start_replacement(leader)
     assert voters_after(leader, 2 * TIMEOUT) == VOTERS
+
+
+def test_a_former_leader_sends_no_heartbeats_when_a_configuration_commits() -> None:
+    assert types_of(append(new_leader(), Membership((0, 1)), term=2, commit=2)) == [m.Appended]
+
+
+def test_a_server_whose_committed_configuration_gives_it_no_vote_does_not_campaign() -> None:
+    server = new_follower()
+    append(server, Membership((1, 2), learners=(0,)), commit=1)
+    assert time_out(server) == []
+
+
+def test_a_committed_configuration_keeps_the_failed_rounds_of_a_learner() -> None:
+    leader = new_leader()
+    start_replacement(leader)
+    for _ in range(MAX_CATCH_UP_ROUNDS):
+        voters_after(leader, 2 * TIMEOUT)
+    acknowledge(leader, 1)
+    start_change(leader, (0, 3, 4))
+    acknowledge(leader, 1, 4)
+    assert voters_after(leader, 0) == (0, 1, 4)
+
+
+def test_a_removal_takes_effect_when_it_commits_together_with_other_entries() -> None:
+    leader = new_leader()
+    write(leader, 1)
+    start_change(leader, (1, 2))
+    write(leader, 2)
+    acknowledge(leader, 1, 2)
+    wait(leader, 10 * SECOND)
+    assert leader.raft_state == "follower" and time_out(leader) == []
+
+
+def test_a_conflict_before_a_configuration_ends_it_too() -> None:
+    server = new_follower()
+    append(server, None, Membership((0, 1)))
+    receive(server, 2, m.AppendEntries(2, 0, 0, (Entry(2),), 0, 0))
+    assert len(time_out(server)) == 2

@@ -9,7 +9,7 @@ import pytest
 from engine.base.duration import SECOND
 from scenarios.raft import messages as m
 from scenarios.raft import notes
-from scenarios.raft.stores import NOBODY, Redirect
+from scenarios.raft.stores import NOBODY, Answer, Redirect
 from scenarios.raft.transfer import start_transfer
 from tests.scenarios.raft.support import (
     TIMEOUT,
@@ -18,6 +18,7 @@ from tests.scenarios.raft.support import (
     append,
     new_follower,
     new_leader,
+    read,
     wait,
     win_election,
     write,
@@ -92,7 +93,7 @@ def test_a_transfer_overrides_check_quorum_even_after_its_deadline() -> None:
 
 
 @pytest.mark.parametrize("message", [transfer_request(100), m.TimeoutNow(1, 100)])
-@pytest.mark.parametrize(("heartbeats", "takes_part"), [((99,), True), ((100,), False), ((98, 100, 99), False)])
+@pytest.mark.parametrize(("heartbeats", "takes_part"), [((99,), True), ((100,), False), ((98, 101, 99), False)])
 def test_a_transfer_overrides_only_a_lease_from_before_its_deadline(
     message: Any, heartbeats: tuple, takes_part: bool
 ) -> None:
@@ -115,3 +116,13 @@ def test_with_leases_a_restarted_server_takes_no_part_in_a_transfer_for_the_mini
     for duration, requests in ((TIMEOUT - 1, 0), (1, 2)):
         wait(server, duration)
         assert len(receive(server, 1, m.TimeoutNow(1, SECOND))) == requests
+
+
+def test_a_leader_that_is_elected_again_before_the_deadline_has_its_lease() -> None:
+    leader = new_leader(reads="lease")
+    start_transfer(leader, 1)
+    receive(leader, 1, m.TimeoutNow(2, SECOND))
+    receive(leader, 1, m.Vote(3, True))
+    acknowledge(leader, 1)
+    wait(leader, 1)
+    assert types_of(read(leader)) == [Answer]

@@ -208,3 +208,19 @@ def test_a_follower_of_an_idle_partition_stays_in_sync() -> None:
     for _ in range(SESSION_TICKS + 1):
         fetch(broker, FOLLOWER, 0)
         assert tick(broker) is None
+
+
+def test_one_fetch_can_commit_several_batches() -> None:
+    broker = new_leader((LEADER, FOLLOWER))
+    produce(broker, 1, 2)
+    assert fetch(broker, FOLLOWER, 2) == [ack(1), ack(2)]
+
+
+def test_a_follower_ahead_of_the_high_watermark_rejoins_after_a_long_silence() -> None:
+    broker = new_leader((LEADER, FOLLOWER))
+    for _ in range(SESSION_TICKS):
+        tick(broker)
+    fetch(broker, FOLLOWER, 0)
+    produce(broker, 1)
+    fetch(broker, OTHER_FOLLOWER, 1)
+    assert tick(broker) == REPLICAS
