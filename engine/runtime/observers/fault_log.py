@@ -227,7 +227,11 @@ class FaultPeriodLog:
         It also notices a repair that no command made, as when a coordinator terminates a slow worker.
         """
         now, period = self._sim.now, self.open_period
-        self.spans.record_modes()
+        is_reading = self._sim.series.work.time == now
+        if is_reading:  # samples are too frequent for a scan of all agents
+            self.spans.record_modes()
+        else:
+            self.spans.record_byzantine_modes()
         if has_expired := self.spans.next_due <= now:
             self.spans.end_due()
         if has_brief_end := self._brief_until <= now:
@@ -236,7 +240,7 @@ class FaultPeriodLog:
             return
         is_due = self._due <= now
         if period.repair is not None:
-            if is_due or self._sim.series.work.time == now:  # nothing changes between two readings of the work
+            if is_due or is_reading:  # nothing changes between two readings of the work
                 self._follow_recovery(period)
             return
         if is_due:

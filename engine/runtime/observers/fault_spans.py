@@ -126,6 +126,8 @@ class FaultSpans:
 
     def between(self, start: int, end: int, *kinds: FaultKind) -> list[FaultSpan]:
         """Return the faults, or only those of `kinds`, that were active at any time from `start` to `end` (µs)."""
+        if not self._ended and not self._active:
+            return []
         ended = [span for span in self._ended if span.end_time >= start and (not kinds or span.kind in kinds)]
         spans = [span for span in ended + self._open_spans(*kinds) if span.is_fault and span.start.time <= end]
         return sorted(spans, key=attrgetter("number"))
@@ -214,6 +216,11 @@ class FaultSpans:
         for agent, instance in enumerate(self._sim.agents):
             if instance.mode != HONEST or agent in known:
                 self.record_mode(agent)
+
+    def record_byzantine_modes(self) -> None:
+        """Record the modes like `record_modes`, but only of the agents that are known to be Byzantine."""
+        for agent in sorted([span.target for span in self._active.get(FaultKind.BYZANTINE, {}).values()]):
+            self.record_mode(agent)
 
     def record_offset(self, agent: int) -> None:
         """Record the offset that the clock of `agent` has just been given."""

@@ -8,6 +8,7 @@ from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from engine.runtime.observers.fault_spans import MAX_ENDED
 from engine.simulation import Simulation
+from scenarios.launch import launch
 from scenarios.registry import find
 from tests.support.engine import puppet_run
 
@@ -39,6 +40,19 @@ def history(sim: Simulation) -> list[tuple]:
 )
 def test_each_fault_has_its_own_start_and_end(commands: list[str], expected: list[tuple]) -> None:
     assert history(run_with(*commands)) == expected
+
+
+def test_a_directly_assigned_mode_starts_by_the_next_reading_and_ends_by_the_next_sample() -> None:
+    sim = launch("gossip", {"agents": 5, "update_interval": 10}, 1, record=True)
+    sim.agents[1].mode = "silent"
+    sim.run_to(2 * sim.meters.step)
+    (span,) = sim.fault_log.spans.between(0, NEVER)
+    assert (span.target, span.value, span.end) == (1, "silent", None)
+    sim.agents[1].mode = "honest"
+    sample_time = sim.series.next_time
+    sim.run_to(4 * sim.meters.step)
+    (span,) = sim.fault_log.spans.between(0, NEVER)
+    assert span.end_time == sample_time
 
 
 def test_only_a_change_during_a_command_has_that_command() -> None:
