@@ -239,9 +239,12 @@ def warn_of_renamed_methods(kind: type) -> None:
 
 def overrides(kind: type, old: str) -> bool:
     """Return whether the scenario class `kind` implements a method under its deprecated name `old`."""
+    default = vars(DeprecatedScenario)[old]
+    if getattr(kind, old, None) is default:  # the usual case, which a frame tests for each agent
+        return False
     from engine.declarations.authoring.overrides import effective_definition  # keeps `--help` quick
 
-    if effective_definition(kind, old) is vars(DeprecatedScenario)[old]:
+    if effective_definition(kind, old) is default:
         return False
     return old in nearest_definition(kind, old, _RENAMED_METHODS[old])
 
