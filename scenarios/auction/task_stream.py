@@ -7,6 +7,7 @@ have arrived, and which are so old that every agent has discarded them.
 from __future__ import annotations
 
 from functools import lru_cache
+from math import inf
 from typing import Any
 
 from engine.base.duration import SECOND
@@ -34,6 +35,7 @@ def task_number_at(params: AuctionParams, time: int) -> int:
     return max(0, time) // _arrival_gap_us(params) + 1
 
 
+@lru_cache(maxsize=4)  # each message needs it
 def max_task_lifetime(params: AuctionParams) -> int:
     """Return the longest time from the arrival of a task to its end while its market is running, in µs."""
     longest_work = max(SIZES) / PACES[0]
@@ -54,13 +56,19 @@ def oldest_checked(params: AuctionParams, now: int) -> int:
 
 def is_older(name: str, number: int) -> bool:
     """Return whether `name` is a streamed task before task `number`. Tasks added by a command never are."""
-    prefix, _, digits = name.partition("-")
-    return prefix == "t" and digits.isdecimal() and int(digits) < number
+    return _stream_position(name) < number
 
 
 def discard_older(by_name: dict[str, Any], number: int) -> dict[str, Any]:
     """Remove the entries of the tasks before the one with `number`, and return them."""
-    return {name: by_name.pop(name) for name in list(by_name) if is_older(name, number)}
+    return {name: by_name.pop(name) for name in list(by_name) if _stream_position(name) < number}
+
+
+@lru_cache(maxsize=16_384)  # each agent tests all its tasks whenever one becomes too old
+def _stream_position(name: str) -> float:
+    """Return the number of the streamed task `name`, or infinity for any other name."""
+    prefix, _, digits = name.partition("-")
+    return int(digits) if prefix == "t" and digits.isdecimal() else inf
 
 
 def _arrival_gap_us(params: AuctionParams) -> int:

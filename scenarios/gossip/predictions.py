@@ -48,6 +48,7 @@ def theories(sim: Simulation) -> dict[str, Theory]:
     return by_metric
 
 
+@lru_cache(maxsize=4)
 def _premises(params: GossipParams) -> dict[str, dict[str, bool]]:
     """Return each metric's assumptions, as a map from the description of an assumption to whether it holds."""
     slowest = quantiles(from_model(params.latency_model, round(params.latency * SECOND)))[-1]

@@ -65,9 +65,10 @@ MESSAGE_KINDS = (
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the agent's row in the Agents pane."""
     assert isinstance(agent, Gossiper)
-    receipt = propagation.receipts(sim).get(agent.id)
+    update, receipts = propagation.followed_update(sim), propagation.receipts(sim)
+    receipt = receipts.get(agent.id)
     is_rumour = sim.params.protocol == "rumour"
-    state = _state(sim, agent, propagation.followed_update(sim), propagation.receipts(sim))
+    state = _state(sim, agent, update, receipts)
     row = row_of(
         sim,
         agent,
@@ -78,7 +79,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         len(agent.view),
         (sim.params.trust and cluster.avoidance_counts(sim)[agent.id]) or "",
         agent.capability,
-        _held_version(sim, agent),
+        _held_version(sim, agent, update),
         tone=node_style(sim, agent)[0],
     )
     if len(tally_of(sim).tracked) < 2:
@@ -88,12 +89,11 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return replace(row, selector_state=latest)
 
 
-def _held_version(sim: Simulation, agent: Gossiper) -> str:
-    """Return the agent's version of the followed update, or "" if it has none or there can be only one.
+def _held_version(sim: Simulation, agent: Gossiper, update: Version | None) -> str:
+    """Return the agent's version of the followed `update`, or "" if it has none or there can be only one.
 
     If the run has several updates, the text names the followed one.
     """
-    update = propagation.followed_update(sim)
     if update is None or not (update.version > 1 or sim.params.update_interval):
         return ""
     held = agent.facts.get(update.key)
