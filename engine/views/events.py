@@ -40,23 +40,28 @@ class EventLines:
     """The latest `limit` lines of the Events pane, oldest first.
 
     A line that repeats with no other kind in between moves to the end and shows a count. A dim line reports routine
-    work, and does so whatever lies in between. Faults and commands are never merged.
+    work, and does so unless a fault lies in between. Faults and commands are never merged.
     """
 
     def __init__(self, limit: int) -> None:
         self._limit = limit
         self._entries: OrderedDict[tuple[int, str], _Entry] = OrderedDict()  # by group and original text
         self._group = 0  # numbers the groups of consecutive lines that may be merged
+        self._routine_group = -1  # negative, so that it differs from every other group
         self._last_kind = ""
 
     def clear(self) -> None:
         """Remove all lines."""
         self._entries.clear()
 
+    def restart_counts(self) -> None:
+        """Count later routine lines separately from the earlier ones."""
+        self._routine_group -= 1
+
     def add(self, kind: str, line: NarrationLine) -> Hashable:
         """Add `line`, which describes a note of `kind`. Return its key, which its repeats share."""
         if is_routine(kind, line):
-            key = (0, line.text)
+            key = (self._routine_group, line.text)
         else:
             self._group += kind != self._last_kind or kind in ENGINE_NOTE_KINDS
             self._last_kind = kind

@@ -36,6 +36,7 @@ from engine.base.viewdata.panes import (
 from engine.base.viewdata.passages import Cause
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.liveness.stalls import unsettled_invariant
@@ -433,11 +434,15 @@ class Framer:
 
     def _add_echo(self, given: UserCommand) -> None:
         self._echoed = given.index
+        if fault_index(self.sim).started_without_note(given.index):
+            self._event_lines.restart_counts()
         with suppress(*SCENARIO_ERRORS):  # the line of the note reports an exception from `narrate`
             if line := echo_line(self.sim, given):
                 self._story.add(self._event_lines.add("command-effect", line), line, None, is_commanded=True)
 
     def _add_line(self, note: Noted) -> None:
+        if note.kind in ENGINE_NOTE_KINDS and fault_index(self.sim).started_by(note):
+            self._event_lines.restart_counts()
         event = self.sim.trace.describe_note(note)
         try:
             line = event_line(self.sim, event)

@@ -177,7 +177,7 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
     causes = [] if cause is None else [text for text in cause.texts if not has_bar(text)]
     if stall is not None:
         work = stall.work
-        duration = format_stall_duration(stall.duration)
+        duration = format_pause(work, stall.duration)
         brief = f"Stalled: no {work.noun} {work.verb} for {duration}"
         full = brief + _unfinished(work)
         shortest = f"Stalled for {duration}"
@@ -205,6 +205,12 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
 def _unfinished(work: Work) -> str:
     """Return a suffix with the units that are queued or in progress. A broadcast has no such units."""
     return f", {plural(work.waiting, work.noun)} unfinished" if work.waiting and not work.is_broadcast else ""
+
+
+def format_pause(work: Work, duration: int) -> str:
+    """Format the `duration` (µs) since the last completion. Without `Work.delay`, it is a lower bound from a sample."""
+    text = format_stall_duration(duration)
+    return text if work.delay or not work.done else f"over {text.replace('.0 ', ' ')}"
 
 
 def format_stall_duration(duration: int) -> str:

@@ -67,8 +67,7 @@ class Returned(AboutTasks):
     """A member sends the results of its order."""
 
     lead: AgentId
-    event_text = "{who} returns the results of {tasks} to {lead}."
-    tone = "good"
+    event_text = "{who} sends the results of {tasks} to {lead}."
 
 
 class Shared(AboutTasks):

@@ -42,6 +42,7 @@ class _Origin(NamedTuple):
     confidence: float
     claim: Statement | None = None
     proof: Proof | None = None
+    is_retracted: bool = False  # whether an agent has dropped the claim, or one that the proof depends on
 
 
 def main_view(sim: Simulation) -> StageView:
@@ -66,15 +67,29 @@ def _origins(sim: Simulation) -> dict[Fact, _Origin]:
     known = census(sim)
     claims = {fact: loser for fact, (loser, _) in known.contradictions.items() if fact not in known.inferred}
     claims |= known.stated
-    origins = {fact: _Origin(claim.true_time, claim.confidence, claim) for fact, claim in claims.items()}
+    origins = {
+        fact: _Origin(claim.true_time, claim.confidence, claim, is_retracted=_is_dropped(sim, claim))
+        for fact, claim in claims.items()
+    }
     for peer, _ in groups(sim):
         for fact, proof in peer.graph.proofs.items():
             if proof and fact not in origins:
                 premises = [origins[premise] for premise in proof.premises if premise in origins]
                 time = max([premise.time for premise in premises], default=0)
                 confidence = min([premise.confidence for premise in premises], default=0.0)
-                origins[fact] = _Origin(time, confidence, proof=proof)
+                is_retracted = any(premise.is_retracted for premise in premises) and any(
+                    fact not in group.peer.graph.proofs for group in groups(sim)
+                )
+                origins[fact] = _Origin(time, confidence, proof=proof, is_retracted=is_retracted)
     return origins
+
+
+def _is_dropped(sim: Simulation, claim: Statement) -> bool:
+    """Return whether a running agent has received `claim`, but does not accept its fact."""
+    return any(
+        peer.replica.versions.get(claim.source, 0) >= claim.version and claim.fact not in peer.graph.proofs
+        for peer, _ in groups(sim)
+    )
 
 
 @memoize(knowledge_key)
@@ -103,9 +118,18 @@ def _fact_view(sim: Simulation, fact: Fact, origin: _Origin, new_since: int) -> 
     holders = tuple([agent for peer, members in groups(sim) if fact in peer.graph.proofs for agent in members])
     status: FactStatus
     if origin.proof:
-        status = "new" if origin.time > new_since else "inferred"
+        status = "new" if origin.time > new_since and not origin.is_retracted else "inferred"
         premises = tuple([fact_text(premise) for premise in origin.proof.premises])
-        return GraphFact(*fact, status, origin.proof.rule, origin.confidence, premises, holders, origin.time)
+        return GraphFact(
+            *fact,
+            status,
+            origin.proof.rule,
+            origin.confidence,
+            premises,
+            holders,
+            origin.time,
+            is_retracted=origin.is_retracted,
+        )
     assert origin.claim is not None
     source = origin.claim.source
     status = "overruled" if fact in census(sim).contradictions else "stated"

@@ -31,6 +31,7 @@ MAX_SPACED_SERVERS = 5  # This many fit into a small terminal with two rows each
 TOO_MANY_CANDIDATES = 6  # With this many at once, nearly every vote is split.
 NO_QUORUM_RANK = 52
 ELECTION_RANK = 50
+WAITING_CLIENT_RANK = 40
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
 
 MESSAGE_KINDS = (
@@ -214,6 +215,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline(
             (f"{brief} and has committed up to index {leader.commit_index:,}", brief), "accent", PROGRESS_RANK
         )
+        yield from _waiting_client_headline(sim, leader)
         return
     # The report of a stall has its own duration.
     duration = "" if stall_of(sim) else f" for {seconds(sim.now - (outage_start(sim) or 0)):.2f} s"
@@ -235,6 +237,16 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield _election_headline(sim, candidates, duration)
     else:
         yield Headline((f"no leader{duration}", "no leader"), "warn", ELECTION_RANK)
+
+
+def _waiting_client_headline(sim: Simulation, leader: Server) -> Iterator[Headline]:
+    """Yield a headline if a client waits for a stopped server, although `leader` can commit."""
+    for client in running(sim, Client):
+        if client.command and client.leader != NOBODY and not sim.lifecycle.is_up(client.leader):
+            start, server = f"{leader.name} leads, but {client.name}", sim.name_of(client.leader)
+            texts = f"{start} sent its request to {server}, which is not running", f"{start} waits for {server}"
+            yield Headline(texts, "warn", WAITING_CLIENT_RANK)
+            return
 
 
 def _has_had_successor(sim: Simulation, leader: Server) -> bool:

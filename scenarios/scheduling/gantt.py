@@ -9,6 +9,7 @@ from statistics import fmean
 from typing import Literal
 
 from engine.base.duration import SECOND, ceil_div
+from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
 from engine.simulation import Simulation
@@ -58,6 +59,8 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
     title = POLICY_TITLES.get(scheduler.policy, f"{scheduler.policy} schedule")
     if sim.params.minimizes_cost and scheduler.policy != "work-stealing":
         title += ", preferring cheap workers"
+    if late := _count_late_results(sim, start, now):
+        title += f"; {plural(late, 'result')} not received in time"
     if sim.params.source == "periodic" and len(sim.agents) == 2:
         return Gantt(title, _periodic_rows(sim, bars[1], now), start, start + window, now, scheduler=SCHEDULER)
     rows = []
@@ -76,6 +79,24 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
         note = f"{unfinished:,} waiting"
     rows.append(GanttRow("queue", (), _deadlines(waiting[:MAX_QUEUED], now), note=note, has_bars=False))
     return Gantt(title, tuple(rows), start, start + window, now, len(sim.agents) - 1 - len(workers), SCHEDULER)
+
+
+def _count_late_results(sim: Simulation, since: int, now: int) -> int:
+    """Count the tasks that workers finished in time after `since` (µs), but that missed their deadlines anyway."""
+    records = _records_by_number(sim)
+    return len(
+        {
+            run.number
+            for run in metrics.recent_runs(sim)
+            if run.end >= since and run.outcome == Outcome.FINISHED and (record := records.get(run.number))
+            if record.task.is_late(record.finished_at or now) and not record.task.is_late(run.end)
+        }
+    )
+
+
+def _records_by_number(sim: Simulation) -> dict[int, TaskRecord]:
+    scheduler = scheduler_of(sim)
+    return {record.number: record for record in scheduler.tasks.values()} | scheduler.completed
 
 
 def _is_known_in_advance(sim: Simulation) -> bool:
@@ -99,7 +120,7 @@ def window_length(params: SchedulingParams, fleet: Fleet, file_tasks: Sequence[T
 def _bars(sim: Simulation, workers: list[Worker], since: int) -> dict[int, list[tuple[TaskRecord, GanttBar]]]:
     """Return the bars of each worker that end after `since`, with their tasks: past, current and then planned ones."""
     scheduler = scheduler_of(sim)
-    records = {record.number: record for record in scheduler.tasks.values()} | scheduler.completed
+    records = _records_by_number(sim)
     bars: dict[int, list[tuple[TaskRecord, GanttBar]]] = defaultdict(list)
 
     def add(worker: int, record: TaskRecord, start: int, end: int, state: BarState, *, has_label: bool = True) -> None:

@@ -32,7 +32,7 @@ def measure_work(sim: Simulation) -> Work:
     is_blocked = scheduler.workload.next_time is not None and not sim.lifecycle.is_up(SCHEDULER)
     waiting = metrics.unfinished(sim) or (None if is_blocked else 0)
     harms = (Harm("deadline", "missed", sim.meters.value("late") + metrics.overdue(sim)),)
-    return Work("task", "completed", sim.meters.value("done"), waiting, 5 * sim.params.size, harms)
+    return Work("task", "marked done", sim.meters.value("done"), waiting, 5 * sim.params.size, harms)
 
 
 class SchedulingInvariants(Scenario):

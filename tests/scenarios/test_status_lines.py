@@ -6,8 +6,10 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.views.framing import Framer
+from scenarios.finality.views import pbft_ledgers
 from scenarios.voting.views import current_tally
-from tests.support.demos import demo, watch
+from tests.app.runs.control_run.support import history_of
+from tests.support.demos import demo, recorded_demo, watch
 
 
 @pytest.mark.integration
@@ -84,3 +86,35 @@ def test_the_status_line_says_why_nothing_happens(name, command, text):
     sim.apply(command)
     sim.run(until=8)
     assert text in max(sim.scenario.headlines(sim), key=lambda headline: headline.rank).texts[0]
+
+
+@pytest.mark.integration
+def test_a_fault_restarts_the_count_of_a_routine_line():
+    sim = history_of("raft", 508, "at 0.36s crash s1", 2).sim
+    is_later = [note.time > 0.36 * SECOND for note in sim.trace.notes if note.kind == "received"]
+    texts = [line.text for line in Framer(sim).event_lines() if "appends an entry" in line.text]
+    assert texts == [f"s4 appends an entry to its log ({is_later.count(later)} times)." for later in (False, True)]
+
+
+@pytest.mark.integration
+def test_raft_names_a_client_that_waits_for_a_crashed_follower():
+    waiting, answered = (history_of("raft", 508, "at 0.36s crash s1", time).sim for time in (0.85, 3))
+    assert Framer(waiting).headline().texts[0] == "s4 leads, but c-1 sent its request to s1, which is not running"
+    assert Framer(answered).headline().tone != "warn"
+
+
+@pytest.mark.integration
+def test_a_stall_in_finality_counts_the_queued_payments():
+    _, sim, _ = recorded_demo("finality", script="at 10s crash node-1,node-2")
+    sim.run(until=60)
+    pending = sum(time > 10 * SECOND for time in pbft_ledgers(sim).times)
+    assert f", {pending} requests unfinished" in Framer(sim).headline().texts[0]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("script", "suffix"), [("", ""), ("at 7.3s crash scheduler", "; 3 results not received in time")]
+)
+def test_scheduling_explains_a_missed_deadline_after_the_end_of_a_bar(script, suffix):
+    sim = history_of("scheduling", 512, script, 17).sim
+    assert Framer(sim).main_view().parts[0].title == f"earliest deadline first{suffix}"

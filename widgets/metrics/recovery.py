@@ -186,8 +186,8 @@ def _draw_values(view: RecoveryView, width: int) -> list[Line]:
     label_width = min(width - own_width - normal_width, max([cells(clean(row.label)) for row in rows]))
     return [
         [
-            (fit(clean(row.label), label_width), "dim" if row is heading else "plain"),
-            (fit(row.own, own_width, "right"), "dim" if row is heading else "warn!" if row.is_much_worse else "plain"),
+            (fit(clean(row.label), label_width + own_width - cells(row.own) - 1), "dim" if row is heading else "plain"),
+            (f" {row.own}", "dim" if row is heading else "warn!" if row.is_much_worse else "plain"),
             (fit(row.normal, normal_width, "right"), "dim"),
         ]
         for row in rows

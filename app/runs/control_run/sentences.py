@@ -16,9 +16,10 @@ from app.runs.control_run.verdicts import MIN_DELAY_RATIO, describe_difference, 
 from engine.base.duration import NEVER, SECOND
 from engine.base.plural import abbreviate_list, plural, plural_noun
 from engine.base.viewdata.formatting import format_metric
-from engine.declarations.work import Harm
+from engine.declarations.work import Harm, Work
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
-from engine.views.headline import format_stall_duration
+from engine.runtime.observers.work_trail import NO_QUEUE
+from engine.views.headline import format_pause, format_stall_duration
 
 Texts = tuple[str, ...]
 """A sentence or a clause without a full stop at several lengths, the longest first. An empty text omits a clause."""
@@ -111,7 +112,7 @@ def _pause(snapshot: RecoverySnapshot) -> Texts:
 
 
 def _no_work_for(snapshot: RecoverySnapshot, duration: int) -> str:
-    return f"no {snapshot.work.noun} {snapshot.work.verb} for {format_stall_duration(duration)}"
+    return f"no {snapshot.work.noun} {snapshot.work.verb} for {format_pause(snapshot.work, duration)}"
 
 
 # Work
@@ -121,6 +122,8 @@ def _work_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
     """Yield what has happened to the work, and the numbers at the end of the chart."""
     recovery = snapshot.recovery
     amount = _backlog(snapshot) if recovery.has_extra_load else _gap(snapshot)
+    if _has_unreported_pause(snapshot):
+        yield _pause(snapshot)
     if recovery.sign is HarmSign.STOPPED:
         yield amount
     elif recovery.is_harmed:
@@ -131,6 +134,14 @@ def _work_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:
         yield from _recovered_clauses(snapshot)
     if recovery.sign is not None and snapshot.work.spread_time:
         yield from _longer_delay(snapshot)
+
+
+def _has_unreported_pause(snapshot: RecoverySnapshot) -> bool:
+    """Return whether work without a queue has stopped since the fault, although that is not yet an outage."""
+    recovery = snapshot.recovery
+    own, normal = recovery.reading.done_since(recovery.base)
+    has_stopped = recovery.reading.own.waiting == NO_QUEUE and own == 0 and normal >= NOTICEABLE
+    return has_stopped and recovery.sign is not HarmSign.STOPPED and not recovery.is_final
 
 
 def _harmed_clauses(snapshot: RecoverySnapshot, amount: Texts) -> Iterator[Texts]:
@@ -233,6 +244,9 @@ def _gap(snapshot: RecoverySnapshot) -> Texts:
     is_delayed = recovery.is_harmed and recovery.pace is not RelativePace.LESS_LOADED and not snapshot.harms
     is_owed = (is_delayed or recovery.reading.backlog >= gap) and not work.why_missed
     count = describe_difference(work, gap, is_owed=is_owed)
+    if not is_owed and any((harm.noun, harm.count) == (work.noun, gap) for harm in snapshot.harms):
+        own, normal = recovery.reading.done_since(recovery.base)
+        count = _instead_of(work.describe(own), normal)  # the same number again would read as a second loss
     is_explained_otherwise = work.is_broadcast and (snapshot.down or recovery.reading.own.waiting)
     has_reason = gap > 0 and work.why_missed and not (recovery.is_harmed or is_explained_otherwise)
     reason = f": {work.why_missed}" if has_reason and recovery.reading.backlog <= 0 else ""
@@ -309,7 +323,12 @@ def _long_pause(snapshot: RecoverySnapshot) -> Iterator[Texts]:
 
 def _compared_growth(snapshot: RecoverySnapshot) -> str:
     own, normal = snapshot.recovery.reading.done_since(snapshot.recovery.base)
-    return _instead_of(plural(own, f"new {snapshot.work.noun}"), normal) + _counted_span(snapshot)
+    return _instead_of(_brief_growth(snapshot.work, own), normal) + _counted_span(snapshot)
+
+
+def _brief_growth(work: Work, count: int) -> str:
+    """Describe `count` completed blocks. Only those at the tip, where forks are measured, can be called new."""
+    return work.describe(count) if work.fork_length is None else plural(count, f"new {work.noun}")
 
 
 def _normal_growth(snapshot: RecoverySnapshot) -> Iterator[Texts]:
@@ -319,7 +338,7 @@ def _normal_growth(snapshot: RecoverySnapshot) -> Iterator[Texts]:
         yield (f"no fork at {format_moment(snapshot.time)}" if recovery.is_final else "no fork now",)
     own, _ = recovery.reading.done_since(recovery.base)
     span = f" in {format_stall_duration(snapshot.time + 1 - recovery.base.time)}"
-    yield work.describe(own) + span, plural(own, f"new {work.noun}") + span
+    yield work.describe(own) + span, _brief_growth(work, own) + span
 
 
 def _fork_clauses(snapshot: RecoverySnapshot) -> Iterator[Texts]:

@@ -65,7 +65,7 @@ def test_operations_are_the_default_work():
     assert stall_of(run(Store, 60)) is None
     sim = run(Store, 30.5, "at 5.5s crash server")
     assert work_of(sim).describe(work_of(sim).done) == "5 operations completed"
-    assert headline(sim).texts[0] == "Stalled: no operation completed for 24 s, 25 operations unfinished"
+    assert headline(sim).texts[0] == "Stalled: no operation completed for over 24 s, 25 operations unfinished"
 
 
 @pytest.mark.parametrize(("pending", "is_stalled"), [("a job is open", True), ("", False)])

@@ -3,6 +3,7 @@
 import pytest
 
 from engine.views.framing import Framer
+from tests.app.runs.control_run.support import history_of
 from tests.scenarios.knowledge.support import asserts, run_graph
 from tests.support.app import open_live_screen, press, screen_text
 from widgets.kit.text import line_cells
@@ -105,3 +106,10 @@ def test_a_task_that_depends_on_a_failed_task_is_blocked():
     assert "✓ frame: a2" in drawn(run_graph(dataset="workshop"))
     text = drawn(run_graph("at 5s crash a3", dataset="workshop"))
     assert "✗ frame: blocked by tubes" in text and "✗ tubes: no provider" in text
+
+
+@pytest.mark.integration
+def test_an_inference_that_is_being_retracted_is_not_new():
+    sim = history_of("knowledge", 521, "at 7.3s crash a1", 17).sim
+    assert "Inference being retracted: trailer type vehicle, known to 2 of 5 agents" in drawn(sim)
+    assert "★" not in drawn(sim, is_zoomed=True)

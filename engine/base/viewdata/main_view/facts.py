@@ -29,6 +29,7 @@ class GraphFact(Struct, frozen=True):
         holders: The agents that accept it.
         time: When it, or its newest premise, was stated.
         agent: The id of its source, if it is stated.
+        is_retracted: Whether it is inferred from a premise that some agents have already dropped.
     """
 
     subject: str
@@ -41,6 +42,7 @@ class GraphFact(Struct, frozen=True):
     holders: tuple[int, ...] = ()
     time: int = 0
     agent: int = -1
+    is_retracted: bool = False
 
     @property
     def text(self) -> str:

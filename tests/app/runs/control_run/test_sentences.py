@@ -17,6 +17,8 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from swarmscope import Agent, Role, Scenario, Work, liveness, safety
 from tests.app.runs.control_run.support import history_of
+from tests.support.traffic import texts
+from widgets.metrics.recovery import draw_recovery
 
 pytestmark = pytest.mark.integration
 
@@ -286,3 +288,36 @@ def test_a_short_fork_does_not_hide_the_missing_blocks():
 def test_the_state_follows_the_run(script, states):
     run = Run("pbft", 1, script)
     assert [state for state, _ in groupby(run.snapshot(3.01 + step / 4).state for step in range(48))] == states
+
+
+def test_finalized_blocks_are_not_called_new():
+    chart = Run("hybrid", 509, "at 36.5s crash miner-1").chart(85)
+    normal = plain_work("hybrid", 509, "", 85).done - plain_work("hybrid", 509, "", 36.5).done
+    assert all(text.startswith(f"3 blocks finalized instead of {normal}") for text in chart.sentences)
+
+
+def test_a_pause_with_a_sampled_start_is_a_lower_bound():
+    run = Run("scheduling", 512, "at 7.3s crash scheduler")
+    assert run.sentence(17).startswith("No task marked done for over 9 s;")
+    run.snapshot(40)
+    assert "no task marked done for over 32 s" in Framer(run.sim).headline().texts[0]
+
+
+def test_results_that_do_not_reach_the_root_are_not_called_incomplete_or_returned():
+    run = Run("hierarchy", 513, "at 7.3s crash root")
+    assert run.sentence(17).startswith("No task returned to root")
+    last = Framer(run.sim).event_lines()[-1]
+    assert (last.text, last.tone) == ("lead-3 sends the results of 9 tasks to root.", "plain")
+
+
+def test_failed_work_is_not_counted_again_as_missing():
+    assert Run("generals", 505, "at 0.29s crash g0").sentence(0.68) == "1 order skipped; 0 orders decided instead of 1"
+
+
+def test_work_without_a_queue_reports_that_none_was_done_since_the_fault():
+    assert Run("market", 8, "at 10.3s crash maker").sentence(31.3).startswith("No trade made for over 2")
+
+
+def test_a_label_uses_the_room_beside_a_short_value():
+    lines = texts(draw_recovery(Run("hierarchy", 513, "at 7.3s crash root").chart(17), 34, 14))
+    assert "tasks unfinished      18        15" in lines

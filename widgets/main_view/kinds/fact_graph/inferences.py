@@ -91,8 +91,9 @@ def _inference_section(part: FactGraph, selected: GraphFact | None, width: int) 
     if fact is None:
         return _Section([("No inferences yet", "dim")], [])
     holders = len(fact.holders)
+    label = "Newest inference: " if fact is newest else "Selected inference: "
     heading: Line = [
-        ("Newest inference: " if fact is newest else "Selected inference: ", "title!"),
+        ("Inference being retracted: " if fact.is_retracted else label, "title!"),
         (clean(fact.text), "accent"),
         (f", known to {holders:,} of {plural(part.agents, 'agent')}", "dim" if holders == part.agents else "warn"),
     ]
