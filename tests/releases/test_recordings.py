@@ -61,15 +61,27 @@ def arguments(name):
     return [str(RELEASES / name), *(["--scenario", scenario] if scenario else [])]
 
 
+@pytest.fixture
+def checks(monkeypatch):
+    """Collect the results of `replay --verify`, so that a test does not have to replay the recording again."""
+    results = []
+
+    def check_and_keep(*args):
+        results.append(check(*args))
+        return results[-1]
+
+    monkeypatch.setattr("app.entry.commandline.verify.check", check_and_keep)
+    return results
+
+
 @pytest.mark.parametrize("name", [name for name in RECORDINGS if name not in CORRECTED])
-def test_recording_verifies_with_the_recorded_metrics(name, run_cli):
+def test_recording_verifies_with_the_recorded_metrics(name, run_cli, checks):
     output = run_cli(f"replay {' '.join(arguments(name))} --verify")
     release, _, key = name.partition("/")
     assert ("tutorial  not stored in this format" in output.out) == (release in RELEASES_BEFORE_FORMAT_3)
     expected = json.loads((RELEASES / release / "expected.json").read_text(encoding="utf-8")).get(key)
     if expected is not None and release != "fd11aa0":  # Some of that release's metrics were corrected.
-        recording, _ = open_recording(str(RELEASES / name), Trust(own_scenario(name)))
-        replayed = check(recording).recording
+        [(replayed, _)] = checks
         metrics = {
             f"{run.label}.{metric}" if run.label else metric: value
             for run in replayed.runs
@@ -105,10 +117,10 @@ def test_a_name_opens_its_branch_with_the_repairs_that_were_due(name):
 
 
 @pytest.mark.parametrize("name", CORRECTED)
-def test_recording_of_a_corrected_protocol_opens_whole_with_a_notice(name, run_cli):
+def test_recording_of_a_corrected_protocol_opens_whole_with_a_notice(name, run_cli, checks):
     assert "differs from the recorded run" in run_cli(f"replay {' '.join(arguments(name))} --verify", 1).err
     recording, _ = open_recording(str(RELEASES / name), Trust(own_scenario(name)))
-    replayed, report = check(recording)
+    [(replayed, report)] = checks
     before, after = ([branch for run in one.runs for branch in run.branches] for one in (recording, replayed))
     assert [branch.end.now for branch in after] == [branch.end.now for branch in before]
     commands = [sum(len(branch.commands) for branch in branches) for branches in (before, after)]
