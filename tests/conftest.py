@@ -16,6 +16,7 @@ from app.base.system.platforms import IS_WINDOWS
 from app.entry.commandline import cli
 from app.entry.commandline.cli import GC_THRESHOLDS
 from scenarios.registry import names
+from tests.support.collection import pytest_collection, pytest_make_collect_report  # noqa: F401 - hooks
 from tests.support.examples import COMMIT, RELAY
 from tests.support.fidelity import pytest_terminal_summary  # noqa: F401 - prints the table of what was published
 from tests.support.platforms import split_command

@@ -462,6 +462,7 @@ def test_frequently_restored_runs_are_garbage_collected() -> None:
         sim.restore(sim.checkpoint())
         return weakref.ref(sim)
 
+    gc.unfreeze()  # `gc_paused` ages no objects while some are frozen, as they are in a worker of pytest-xdist.
     gc.collect()
     first = run()
     assert any(run() and first() is None for _ in range(3_000))
