@@ -504,3 +504,26 @@ def test_a_heartbeat_without_an_extension_does_not_prolong_an_earlier_one() -> N
         set_time(witness, time * SECOND)
         receive(witness, MANAGER, messages.Heartbeat(0, 1, 0, extension))
         assert witness.current_extension == honoured
+
+
+def test_a_restarted_manager_grants_no_claim_for_a_full_lease() -> None:
+    manager = idle_agent("m-1")
+    set_time(manager, 10 * SECOND)
+    manager.on_restart()
+    assert receive(manager, manager.partner, messages.Claim(0, 2)) == []
+
+
+def test_a_standby_votes_for_itself_from_one_lease_after_the_last_heartbeat() -> None:
+    standby = claiming_standby()
+    receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
+    set_time(standby, standby.claimed_at + standby.leadership_lease)
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at, SECOND))
+    assert standby.is_leader
+
+
+def test_late_grants_do_not_make_a_leader_request_an_extension() -> None:
+    manager = idle_agent("m-1")
+    for sent in (0, 3 * SECOND):
+        set_time(manager, sent + 3 * SECOND)
+        receive(manager, manager.partner, messages.Grant(0, 1, sent))
+    assert manager.requested_extension == 0

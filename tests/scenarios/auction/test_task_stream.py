@@ -129,6 +129,7 @@ def test_a_message_discards_old_tasks_only_in_an_endless_stream(continuous: bool
     receive(manager, 0, messages.Later(0, 1))
     assert len(manager.tasks) == len(manager.postponed) == len(manager.replicator.unreplicated) == kept
     assert manager.discarded.get("bidding", 0) == 2 - kept
+    assert (("close", "t-02") in manager.ctx.timers) == bool(kept)
 
 
 def test_workers_keep_their_records_for_a_minute_longer_than_a_market() -> None:
@@ -142,3 +143,11 @@ def test_workers_keep_their_records_for_a_minute_longer_than_a_market() -> None:
             set_time(worker, seconds * SECOND)
             worker.compact()
         assert [len(record) for record in records] == [kept] * 4 and list(trader.transfer_replies) == [(1, "t-99")]
+
+
+def test_the_entries_after_a_discarded_one_are_still_copied() -> None:
+    standby = agent_named(short_stream(0), "s-1")
+    compact_much_later(standby)
+    entries = [messages.Entry(replace(TASK, id=name), "done", 1, 0, 0.5, 1.0) for name in ("t-01", "x")]
+    receive(standby, standby.partner, messages.Update(0, 1, tuple(entries)))
+    assert list(standby.tasks) == ["x"]

@@ -71,8 +71,8 @@ def test_a_transfer_is_resent_with_back_off_even_after_the_deadline_or_a_restart
 def test_a_task_is_taken_back_from_a_receiver_that_has_left() -> None:
     trader, held = giving_trader()
     world_of(trader).apply("leave c-02")
-    expire(trader, ("give", "x"))
-    assert held.state == "working"
+    assert expire(trader, ("give", "x")) == []
+    assert held.state == "working" and ("give", "x") not in trader.ctx.timers
 
 
 def test_a_repeated_transfer_gets_the_same_answer() -> None:
@@ -96,7 +96,8 @@ def test_a_task_is_not_offered_to_earlier_holders_or_distrusted_neighbours() -> 
 def test_the_owner_believes_the_holder_of_the_latest_round() -> None:
     trader, _ = asking_trader()
     receive(trader, 2, messages.Holds("x", 4))
-    receive(trader, 1, messages.Holds("x", 2))
+    for round in (2, 4):
+        receive(trader, 1, messages.Holds("x", round))
     assert trader.tasks["x"].holder == 2
 
 
@@ -168,7 +169,7 @@ def test_a_task_whose_transfer_is_declined_after_the_deadline_expires() -> None:
     trader, held = giving_trader()
     set_time(trader, TASK.deadline + 1)
     receive(trader, 1, messages.Taken("x", held.round, False))
-    assert (trader.tasks["x"].state, trader.held) == ("expired", {})
+    assert (trader.tasks["x"].state, trader.held, trader.ctx.timers) == ("expired", {}, {})
 
 
 def test_a_greedy_trader_acts_when_it_quotes_while_full() -> None:
@@ -388,3 +389,15 @@ def test_tasks_that_are_announced_before_the_start_wait_for_it() -> None:
         sim.agents[0].accept_task(replace(TASK, id=name))
     sim.run(until=0)
     assert [(name, held.cost) for name, held in sim.agents[0].held.items()] == [("x", 4.0), ("y", 4.0)]
+
+
+def test_a_rounding_error_is_no_gain() -> None:
+    trader, held = asking_trader()
+    receive(trader, 1, messages.Quote("x", held.cost - 1e-12, 1))
+    assert expire(trader, ("decide", "x")) == []
+
+
+def test_a_first_transfer_may_have_any_round_and_needs_no_timeout_if_no_neighbour_is_left() -> None:
+    trader = idle_trader()
+    receive(trader, 2, LAST_TRANSFER.but(round=0))
+    assert trader.holds("x") and ("decide", "x") not in trader.ctx.timers

@@ -356,3 +356,7 @@ def test_a_coin_ends_one_in_k_rumours_and_only_after_an_unnecessary_contact() ->
     assert len(agent.hot) == 80
     receive(agent, 1, Feedback((), keys))
     assert 50 < len(agent.hot) < 70
+
+
+def test_the_first_round_starts_with_the_run() -> None:
+    assert world_of(agent_with(timing="rounds")).messages["sent"] == 3

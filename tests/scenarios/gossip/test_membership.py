@@ -202,7 +202,7 @@ def test_a_new_agent_greets_its_older_neighbours_in_turn_until_they_reply_or_lea
     receive(member, 0, Welcome(Advert(0, "store", 0)))
     assert sorted(greeted_in(member, 8)) == [1, 1, 2, 2, 3, 3, 4, 4]
     world_of(member).apply("leave a-02")
-    assert sorted(greeted_in(member, 3)) == [2, 3, 4]
+    assert sorted(greeted_in(member, 6)) == [2, 2, 3, 3, 4, 4]
 
 
 def test_only_a_new_agent_tracks_which_older_agents_know_it() -> None:
@@ -253,10 +253,10 @@ def test_a_new_neighbour_is_a_peer_from_its_discovery_until_it_leaves() -> None:
     member = first_member()
     world_of(member).apply("join 2")
     assert peers_of(member) == {1, 2}
-    for sender in (3, 3, 4):
+    for sender in (4, 4, 3):
         receive(member, sender, Hello(Advert(sender, "relay", 5)))
-    assert peers_of(member) == {1, 2, 3, 4}
-    assert notes_of(member, notes.Discovered) == [notes.Discovered(3, "relay"), notes.Discovered(4, "relay")]
+        assert peers_of(member) == {1, 2, 4, sender}
+    assert notes_of(member, notes.Discovered) == [notes.Discovered(4, "relay"), notes.Discovered(3, "relay")]
     world_of(member).apply("leave a-02,a-04")
     assert peers_of(member) == {2, 4}
 

@@ -12,7 +12,7 @@ from scenarios.scaling import messages, notes
 from scenarios.scaling.client import MAX_RESENDS_PER_TIMEOUT
 from scenarios.scaling.messages import COORDINATOR, LOW
 from tests.scenarios.scaling.support import idle_agent, submit
-from tests.support.handlers import expire, notes_of, receive, set_time, timer_delay
+from tests.support.handlers import agent_named, expire, notes_of, receive, set_time, timer_delay
 
 
 def waiting_client(tasks: int = 1, **params):
@@ -183,3 +183,11 @@ def test_a_spike_applies_at_once_and_frozen_clients_catch_up(is_up: bool, submit
     assert (client.arrived, timer_delay(client, "arrival")) == (submitted, delay)
     expire_at(client, 3000, "arrival")
     assert [task.arrived / SECOND for task in client.pending.values()] == [1, 1.25, 1.5, 1.75, 2, 3]
+
+
+def test_a_spike_before_the_start_of_the_clients_does_not_end_the_load() -> None:
+    sim = launch("scaling", {"arrivals": "steady", "arrival_rate": 1.0}, 1)
+    client = agent_named(sim, "clients")
+    client.start_load_spike(4000, SECOND, is_up=True)
+    sim.run(until=0)
+    assert not client.closed and timer_delay(client, "arrival") == SECOND // 4

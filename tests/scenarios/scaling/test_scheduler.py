@@ -327,3 +327,30 @@ def test_the_pool_is_idle_from_the_end_of_its_longest_task_or_the_start_of_the_m
     assert occupancy.idle_time(50) == 20
     occupancy.reset(45, [])
     assert occupancy.idle_time(50) == 5
+
+
+def test_a_corrected_plan_delays_the_next_task_from_the_central_queue() -> None:
+    coordinator, _ = single_worker(3, routing="central")
+    expire(coordinator, FREE)
+    receive_at(coordinator, 1300, 1, result_of(1, 1300))
+    set_time(coordinator, 1900 * MILLISECOND)
+    assert expire(coordinator, FREE) == [] and timer_delay(coordinator, FREE) == 300 * MILLISECOND
+
+
+def test_a_worker_that_stalls_gets_no_task_although_its_plan_has_room() -> None:
+    coordinator, _ = single_worker(1, routing="central")
+    receive_at(coordinator, 1200, 1, messages.Hello(0, 1000, 1, afresh=False))
+    assert submit_at(coordinator, 1500, 2) == []
+    assert [sent.task for sent in receive_at(coordinator, 1600, 1, result_of(1, 1600))] == [2]
+
+
+def test_a_task_that_the_central_queue_sends_ahead_does_not_count_as_waiting_at_the_worker() -> None:
+    coordinator, _ = single_worker(2, routing="central")
+    assert expire(coordinator, FREE) and coordinator.occupancy.two == 0
+
+
+def test_the_result_of_another_worker_cannot_exceed_the_time_since_the_assignment() -> None:
+    coordinator = idle_agent("coordinator")
+    submit_at(coordinator, 5000, 1)
+    receive_at(coordinator, 5100, 2, result_of(1))
+    assert notes_of(coordinator, notes.Done)[0].service == 100 * MILLISECOND

@@ -168,6 +168,7 @@ def test_a_hold_of_the_last_worker_is_reported_again_after_each_interruption() -
         pytest.param(8, (100, 100), 1, id="lost workers below the target"),
         pytest.param(8, (1000, 1000, "starting"), 8, id="lost workers above the target"),
         pytest.param(11, (1000,) * 6, 12, id="lost workers do not damp a scale-up"),
+        pytest.param(3, (450, 450), 3, id="lost workers within the tolerance"),
         pytest.param(2, (750, 751), 4, id="exact utilization"),
     ],
 )
@@ -229,3 +230,7 @@ def test_the_season_of_the_forecast_is_the_period_of_the_load(arrivals: str, tra
 def test_the_budget_policy_spends_what_the_minimum_pool_does_not_need(min_workers, second, spent, reason) -> None:
     sizer = sizer_of(4, policy="budget", target=0.5, min_workers=min_workers, max_workers=7)
     assert decide_at(sizer, second, 9, workers=(1000,) * 4, spent=spent).why.startswith(reason)
+
+
+def test_a_pool_that_cannot_grow_is_not_reported_as_held() -> None:
+    assert decide_at(sizer_of(20), 1, 99) is None
