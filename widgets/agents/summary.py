@@ -63,9 +63,14 @@ def _describe_fault(health: Health, rows: Sequence[AgentRow], *, with_names: boo
 def _count_states(rows: Sequence[AgentRow]) -> list[Line]:
     """Return how many agents have each state that is a warning, and the state that most of them have.
 
-    A state with a number in it, such as `runs t14`, is not counted.
+    A state with a number in it, such as `runs t14`, is not listed, but `busy, 1 queued` counts towards `busy`.
     """
-    counts = Counter([(row.state, row.tone in ("warn", "bad")) for row in rows if row.health is Health.UP])
+    states = {row.state for row in rows}
+    counts = Counter(
+        (row.category if row.category and row.category in states else row.state, row.tone in ("warn", "bad"))
+        for row in rows
+        if row.health is Health.UP
+    )
     listed = [
         (not is_warning, -count, clean(state))
         for (state, is_warning), count in counts.items()

@@ -51,6 +51,8 @@ def test_a_value_does_not_replace_a_bad_state():
         ([agent("informed")] + [agent("susceptible")] * 2, 24, " +3 more, 2 susceptible"),
         ([agent("busy")] * 2 + [agent("suspected", tone="warn")], 24, " +3 more, 1 suspected"),
         ([agent("runs t4")] * 2, 24, " +2 more"),
+        ([replace(agent("runs t4"), category="runs")] * 2, 24, " +2 more"),
+        ([agent("busy")] * 2 + [replace(agent("busy, 1 queued"), category="busy")], 24, " +3 more busy"),
         ([agent("idle"), agent("crashed", Health.CRASHED, name="miner-7")], 24, " +2 more ✕ miner-7"),
         ([agent("idle", Health.BYZANTINE, name="miner-7")], 30, " +1 more, miner-7 Byzantine"),
         ([agent("idle", Health.BYZANTINE, name="miner-7")], 24, " +1, miner-7 Byzantine"),
