@@ -23,8 +23,10 @@ def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
     work, recovery, base = snapshot.work, snapshot.recovery, snapshot.recovery.base
     last = recovery.stop_index or len(snapshot.states) - 1
     readings = [state.reading for state in snapshot.states[recovery.base_index : last + 1]]
-    if snapshot.charts_fork:
-        subject = f"fork length every {format_span(snapshot.step)}"
+    # A flat line would suggest that no fork occurred, although one can fall between two readings.
+    shows_fork = snapshot.charts_fork and any(one.own.fork for one in readings)
+    if shows_fork:
+        subject = f"fork length (may miss forks under {format_span(snapshot.step)})"
         own, normal = _sample(readings, lambda one: one.own.fork), _sample(readings, lambda one: one.normal.fork)
     elif recovery.has_extra_load:
         subject = f"unfinished {plural_noun(work.noun)}"
@@ -36,16 +38,17 @@ def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
         is_gap_luck = snapshot.luck and recovery.sign not in (HarmSign.STOPPED, HarmSign.LAGGING)
         normal = () if is_gap_luck else _sample(readings, lambda one: one.normal.done - base.normal.done)
     unit = work.noun if own[-1] == 1 else plural_noun(work.noun)
+    short_titles = [f"fork length every {format_span(snapshot.step)}"] if shows_fork else []
     return RecoveryView(
         start=base.time,
         sentences=describe_recovery(snapshot),
         tone=snapshot.tone,
-        titles=(*[f"{subject} {span}" for span in _time_labels(snapshot)], subject),
-        unit="fork length" if snapshot.charts_fork else unit,
+        titles=(*[f"{subject} {span}" for span in _time_labels(snapshot)], subject, *short_titles),
+        unit="fork length" if shows_fork else unit,
         own=own,
         normal=normal,
         normal_label=NO_FAULT if snapshot.faults.is_first else f"{WITHOUT} it",
-        is_backlog=snapshot.charts_fork or recovery.has_extra_load,
+        is_backlog=shows_fork or recovery.has_extra_load,
         fault_times=_fault_times(snapshot),
         fault_labels=_fault_labels(snapshot),
         end_label=format_moment(snapshot.time) if recovery.is_final else "now",
@@ -130,4 +133,13 @@ def _compare(snapshot: RecoverySnapshot) -> Iterator[ComparedValue]:
         yield ComparedValue(label, f"{own:,}", f"{normal:,}", own >= max(2 * normal, normal + MIN_BACKLOG))
     if delays := snapshot.mean_delays:
         own_text, normal_text = (f"{format_metric(delay)}s" for delay in delays)
-        yield ComparedValue(snapshot.delay_name, own_text, normal_text, delays[0] > MIN_DELAY_RATIO * delays[1])
+        is_much_worse = delays[0] > MIN_DELAY_RATIO * delays[1]
+        if is_much_worse or not _mean_omits_late_work(snapshot):
+            yield ComparedValue(snapshot.delay_name, own_text, normal_text, is_much_worse)
+
+
+def _mean_omits_late_work(snapshot: RecoverySnapshot) -> bool:
+    """Return whether the run's mean delay is too low, because it omits work that only the control has completed."""
+    reading, base = snapshot.recovery.reading, snapshot.recovery.base
+    has_fewer = reading.own.delay_count - base.own.delay_count < reading.normal.delay_count - base.normal.delay_count
+    return has_fewer and (snapshot.work.is_broadcast or reading.backlog >= MIN_BACKLOG)

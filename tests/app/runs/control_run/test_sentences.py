@@ -321,3 +321,17 @@ def test_work_without_a_queue_reports_that_none_was_done_since_the_fault():
 def test_a_label_uses_the_room_beside_a_short_value():
     lines = texts(draw_recovery(Run("hierarchy", 513, "at 7.3s crash root").chart(17), 34, 14))
     assert "tasks unfinished      18        15" in lines
+
+
+def test_the_time_to_spread_is_hidden_while_it_omits_an_update_that_the_fault_delays():
+    run = Run("gossip", 702, "at 9.3s crash a-01", with_preset(find("gossip"), DEMO, {"topology": "ring"}))
+    assert not run.chart(21).values
+    assert [(row.label, row.is_much_worse) for row in run.chart(27).values] == [("mean time to spread", True)]
+
+
+def test_forks_between_the_readings_are_not_charted_as_no_fork():
+    run = Run("pow", 707, "at 46.5s crash miner-1", with_preset(find("pow"), DEMO, {"hashpower": "zipf"}))
+    chart = run.chart(105)
+    assert any(fork.start > chart.start for fork in work_of(run.sim).forks)
+    assert (chart.titles[-1], chart.own[-1]) == ("blocks added to the chain", 6)
+    assert "may miss forks under 10 s" in Run("pow", 1, "at 20s partition miner-1,miner-2 | *").chart(90).titles[0]
