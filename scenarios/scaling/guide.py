@@ -26,8 +26,9 @@ GUIDE = Guide(
         "workers. The axis counts tasks, and the numbers on the lines count workers.\n\n"
         "Below the chart, each worker has a timeline. Some parameters add a second picture. `policy=predictive` "
         "plots the forecast number of workers against the number that the load required. `routing=adaptive` scores "
-        "the routing rules. The other per-worker routing rules, and `teams`, add a tile for each worker. With "
-        "`spread`, each worker's row gives its speed, such as `3×`."
+        "the routing rules. The other per-worker routing rules add a tile for each worker. So does `teams=2` or "
+        "more, which divides the workers into teams, each with a lead that assigns its tasks and scales it. If "
+        "`spread` makes some workers faster, each worker's row gives its speed, such as `3×`."
     ),
     symbols={
         "▁▂▃▄▅▆▇█": "in the chart: queued tasks",

@@ -242,6 +242,27 @@ class Held(Note):
         return f"{{who}} holds at {plural(self.at, 'worker')}: {{why}}."
 
 
+class Reconciled(Note):
+    """The autoscaler finds that the pool has lost or gained workers since its last iteration."""
+
+    workers: int
+    desired: int
+    lost: tuple[str, ...]
+    gained: tuple[str, ...]
+
+    def get_event_text(self) -> str:
+        changes = [
+            f"{verb} {' and '.join(names) if len(names) <= 2 else len(names)}"
+            for verb, names in (("losing", self.lost), ("gaining", self.gained))
+            if names
+        ]
+        cause = f" after {' and '.join(changes)}" if changes else ""  # a restarted manager does not know it
+        missing = self.desired - self.workers
+        action = f"it {'adds' if missing > 0 else 'removes'} {abs(missing)} to reach {self.desired}"
+        outcome = action if missing else "that is the desired size"
+        return f"{{who}} has {plural(self.workers, 'worker')}{cause}; {outcome}."
+
+
 class Pool(Note):
     """A change of the actual or desired size, with the bounds."""
 
@@ -363,6 +384,13 @@ class Draining(Note):
 
     worker: str
     tasks: int
+
+
+class Reused(Note):
+    """A draining worker returns to the pool."""
+
+    worker: str
+    event_text = "{who} keeps the draining {worker} instead of starting a new worker."
 
 
 class Drained(Note):

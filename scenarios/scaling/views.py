@@ -101,12 +101,15 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         return replace(row_of(sim, agent, state, *[""] * 7, tone="accent"), is_first=True)
     waiting = cluster.count_waiting(sim) if agent.id == COORDINATOR else agent.waiting  # a lead shows its team's
     queue = f"{waiting} queued" if waiting else "no queue"
-    state = "saturated" if agent.degraded else queue
+    state = selector_state = "saturated" if agent.degraded else queue
+    if not (agent.degraded or agent.has_central_queue):  # the rows of its workers or leads show their queues
+        waiting = agent.waiting
+        state = f"{waiting} queued" if waiting else "routing"
     done = metrics.count_done(sim) if agent.id == COORDINATOR else 0
     tone: Tone = "warn" if agent.degraded else "accent"
     category = "queued" if waiting and not agent.degraded else state
     row = row_of(sim, agent, state, len(agent.open), done or "", *[""] * 5, tone=tone, category=category)
-    return replace(row, is_first=True)
+    return replace(row, is_first=True, selector_state=selector_state)
 
 
 def _worker_row(sim: Simulation, worker: Worker) -> AgentRow:

@@ -38,6 +38,7 @@ def test_a_draining_worker_is_reused_unless_it_is_slow(pace: int, states: list[s
     coordinator.records[1].state, coordinator.records[1].pace = "draining", pace
     coordinator.resize_pool()
     assert states_of(coordinator) == states
+    assert len(notes_of(coordinator, notes.Reused)) == (states[0] == "ready")
 
 
 def test_suspected_and_starting_workers_count_towards_the_size_but_not_the_utilization() -> None:

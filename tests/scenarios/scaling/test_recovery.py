@@ -36,14 +36,12 @@ def stale_indexes(one: Manager) -> list[str]:
         wrong.append("kinds")
     if one.waiting != sum(task.queued for task in one.open.values()):
         wrong.append("waiting")
-    if one._has_central_queue and any(
-        (record.free_at, record.id) not in free for record in ready if not record.stalled
-    ):
+    if one.has_central_queue and any((record.free_at, record.id) not in free for record in ready if not record.stalled):
         wrong.append("free")
-    if one.waiting and ready and not one._has_central_queue:
+    if one.waiting and ready and not one.has_central_queue:
         wrong.append("a task waits beside the ready")
     may_have_one = any(not record.stalled for record in ready)
-    if one.waiting and one._has_central_queue and may_have_one and ("worker_free",) not in one.ctx.timers:
+    if one.waiting and one.has_central_queue and may_have_one and ("worker_free",) not in one.ctx.timers:
         wrong.append("a task waits, and nobody wakes")
     return wrong
 

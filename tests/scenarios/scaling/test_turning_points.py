@@ -114,3 +114,19 @@ def test_events_agree_with_the_state_of_the_coordinator(params: dict, script: st
         before, after = expected[key]
         if " scales " in text:
             assert limited_size(text, recommended_size(text, before)) == after.desired, text
+
+
+@pytest.mark.parametrize(
+    ("params", "script", "sentence"),
+    [
+        ({}, "at 8s crash w-1\nat 9s spike x4 for 10s", "has 3 workers after losing w-1; it adds 2 to reach 5."),
+        ({"policy": "fixed"}, "at 1s crash w-1,w-2", "has 1 worker after losing w-1 and w-2; it adds 2 to reach 3."),
+        ({}, "at 0s join worker", "has 4 workers after gaining w-4; it removes 1 to reach 3."),
+        ({}, "", None),
+    ],
+)
+def test_events_explain_a_size_that_the_policy_did_not_choose(params: dict, script: str, sentence: str | None) -> None:
+    sim = launch("scaling", DEMO | params, 1, script, record=True)
+    sim.run(until=17)
+    texts = [line.text for line in Framer(sim).event_lines() if line.text.startswith("The coordinator has ")]
+    assert texts == ([f"The coordinator {sentence}"] if sentence else [])

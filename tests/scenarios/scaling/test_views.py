@@ -594,3 +594,12 @@ def test_the_forecast_of_a_steady_load_equals_the_required_size() -> None:
     sim.run(until=40)
     curves = [(curve.label, curve.theory, curve.ys[-1]) for curve in views.forecast_plot(sim).curves]
     assert curves == [("required", False, 5), ("forecast", True, 5)]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("params", [{"routing": "least-loaded"}, {"teams": 2}])
+def test_the_coordinator_does_not_show_the_queues_of_others(params: dict[str, Any]) -> None:
+    sim = launch("scaling", params, 1, "at 1s submit 30")
+    sim.run(until=2)
+    row = views.agent_row(sim, cluster.coordinator(sim))
+    assert (row.state, row.selector_state) == ("routing", f"{cluster.count_waiting(sim)} queued")
