@@ -104,5 +104,5 @@ def _refusal_text(agent: Agent, task: Task, refusal: Refusal) -> str:
         return f"refused, {refusal.why}"
     if isinstance(agent, Contractor) and not agent.running_tasks():
         others = [name for name in agent.valid_bids() if name != task.id]
-        return f"refused, bidding on {others[0]}" if others else "refused"
+        return f"refused, bidding on {others[0]}" if others else "refused, slot was in use"
     return "refused, busy"

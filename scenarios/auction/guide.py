@@ -14,8 +14,8 @@ GUIDE = Guide(
         "The Contract Net allocates tasks when only the contractors know their own costs. A manager announces a "
         "task, contractors bid or refuse, and the manager awards the task to the best bidder. The award is a lease "
         "that progress reports renew. If it expires, the manager announces the task again.\n\n"
-        "Each manager (`m-1`) has a standby (`s-1`). The witness (`w-1`) casts the third vote that decides which "
-        "of them leads."
+        "Each manager (`m-1`) has a standby (`s-1`). An election decides which of the two leads. A witness (`w-1`) "
+        "also votes, so that there is no tie."
     ),
     main_view=(
         "The timeline has a row for each manager and each contractor. The current round of bidding is on the "

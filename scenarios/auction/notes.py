@@ -178,7 +178,7 @@ class LeaseLost(Recurring):
     task: str
     holder: AgentId
     why: str
-    event_text = "Lease on {task} expired: {holder} {why}."
+    event_text = "Lease on {task} expired at {who}: {holder} {why}."
     key_event = "↯ {holder} loses {task}"
     tone = "bad"
 

@@ -124,8 +124,9 @@ class RoundReasons:
         """Say why the round has no valid bid."""
         record = self._record
         clauses = list(self._bid_clauses(list(record.bids)))
-        if full := sum([refusal.busy for refusal in record.refusals.values()]):  # an open bid also occupies a slot
-            clauses.append(f"{full} of {record.called} {'has' if full == 1 else 'have'} no free slot")
+        if full := sum([refusal.busy for refusal in record.refusals.values()]):
+            verb = "has" if full == 1 else "have"
+            clauses.append(f"{full} of {record.called} {verb} no free slot (open bids also hold slots)")
         return "; ".join(clauses) or "no bid arrived"
 
     def _bid_clauses(self, bidders: list[int]) -> Iterator[str]:

@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
 DEMO = {"continuous": True, "contractors": 6, "capacity": 1, "gap": 1.0}
 CHEATS = "at 2s byzantine c-01,c-02 silent\nat 12s byzantine c-02 honest"
-TURNING_POINT = re.compile(r"t-\d+ awarded to \S+ for [\d.]+|Lease on \S+ expired: \S+|bars \S+|\S+ takes over")
+TURNING_POINT = re.compile(r"t-\d+ awarded to \S+ for [\d.]+|Lease on \S+ expired at \S+ \S+|bars \S+|\S+ takes over")
 ROUNDING = 0.03  # of amounts in cents, after weighting
 
 
@@ -37,7 +37,7 @@ def facts(sim: Simulation) -> Iterator[tuple[tuple[str, object], Round | None]]:
                 yield (text, record.round), Round(manager, record)
             if record.failed_award and record.why == "the lease expired":
                 holder, round, _ = record.failed_award
-                yield (f"Lease on {name} expired: {sim.names[holder]}", (manager.term, round)), None
+                yield (f"Lease on {name} expired at {manager.name}: {sim.names[holder]}", (manager.term, round)), None
 
 
 def assert_rows_give_the_award(sim: Simulation, round: Round) -> None:

@@ -292,7 +292,11 @@ def test_the_agents_pane_shows_the_leader() -> None:
         ({}, "at 0s byzantine c-01 late", ["Ignored a late bid"]),
         ({}, "at 0s byzantine c-0* doubler", ["Ignored a duplicate bid"]),
         ({"contractors": 1, "skills": 1}, "", ["no contractor has the required skill"]),
-        ({"contractors": 1, "capacity": 1, "deadline": 3}, "", [" expired: 1 of 1 has no free slot.", "No award for"]),
+        (
+            {"contractors": 1, "capacity": 1, "deadline": 3},
+            "",
+            [" expired: 1 of 1 has no free slot (open bids also hold slots).", "No award for"],
+        ),
         ({"mode": "neighbours"}, "", ["halfway between the lowest quote"]),
         (
             {},
@@ -434,3 +438,10 @@ def test_a_contractor_is_no_longer_shown_as_barred_once_its_bar_has_expired() ->
     sim.run(until=3)
     row = Auction.agent_row(sim, sim.agents[0])
     assert (row.state, row.selector_state) == ("idle", "barred") and "50%" in row.cells
+
+
+@pytest.mark.integration
+def test_the_refusal_of_a_contractor_that_is_idle_by_now_has_its_reason() -> None:
+    sim = play(21, "", seed=702, **DEMO | {"rule": "english"})
+    assert sim.scenario.agent_row(sim, sim.agent(sim.ids["c-05"])).state == "idle"
+    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-05") == "refused, slot was in use"
