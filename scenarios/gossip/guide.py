@@ -73,11 +73,13 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             timeout=timeout,
         )
     else:
+        state = "informed" if is_anti_entropy else "infective"
         yield FaultToTry(
             title="Lose most messages",
             command=f"rumour {source} again\nloss 80%",
             effect="Updates still spread, although 80% of the messages are lost.",
-            causes="link and heard",
+            # A publisher also hears its own update.
+            causes=f"link and heard about {source} 2 times and 2 of gossiper state:{state}",
             timeout=timeout,
         )
     if len(agents) > 2:

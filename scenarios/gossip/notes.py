@@ -33,7 +33,7 @@ class Heard(Note):
 
     key: str
     version: int
-    origin: int
+    origin: AgentId
     text: str
 
     display = NoteDisplay(Field("origin", "the agent that published the update", format="agent"), label="received")

@@ -218,3 +218,16 @@ def test_the_faults_work_in_order_after_random_pauses(name, seed):
 @pytest.mark.parametrize("name", names())
 def test_each_symbol_of_the_main_view_is_explained(name):
     assert unexplained_symbols(find(name), seed=1) == {}, "add these to the guide's `symbols`"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("params", [{"protocol": "rumour", "agents": 6}, {"agents": 2}, {"fanout": 2}])
+def test_an_update_that_only_its_publisher_has_is_not_seen_to_spread(params):
+    driver = start_session(Session("gossip", with_preset(find("gossip"), "demo", params), 1, paused=True), Clock())
+    walkthrough = Walkthrough(driver)
+    driver.go_to_time(virtual_duration(find("gossip"), 3))
+    while walkthrough.offer and not (walkthrough.effect and walkthrough.effect[0].title == "Lose most messages"):
+        walkthrough.advance()
+    walkthrough.advance()
+    assert walkthrough.effect[1] == "seen"
+    assert round(driver.sim.scenario.followed_coverage(driver.sim) * driver.sim.params.agents) > 1
