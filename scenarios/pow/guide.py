@@ -90,7 +90,8 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
     spend_twice = FaultToTry(
         title="Spend twice",
         command=f"double-spend {attacker} {merchant} 2",
-        effect=f"A private branch reverts a payment that has two confirmations. {merchant} has already shipped.",
+        effect="A private branch reverts a payment that has two confirmations. "
+        f"Its recipient, {merchant}, had already accepted it as final.",
         causes="double_spends_won > {start.double_spends_won}",
         timeout=timeout,
         then=restore,

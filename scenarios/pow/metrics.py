@@ -60,7 +60,7 @@ class PowMetrics(Scenario):
         "attacker_revenue": "attacker",
         "double_spends_won": "frauds",
         "difficulty": "difficulty",
-        "reorgs": "reorgs",
+        "reorgs": "miner reorgs",
         "tx_pending": "unconfirmed",
         "propagation_p50": "propagation p50",
         "blocks_mined": "blocks mined",

@@ -438,3 +438,8 @@ def test_blocks_the_tree_and_downloads_are_summarized_in_one_line() -> None:
     assert text(record) == text(record.body) == f"block {name} at height 1"
     assert text(node.tree) == f"tip {name} at height 1, 1 block stored"
     assert text(node.downloader.block_requests) == "1 requested"
+
+
+def test_the_label_of_the_reorgs_says_that_each_miner_counts() -> None:
+    sim = launch("pow", {}, 1)
+    assert [view.label for view in sim.scenario.metric_views(sim) if view.name == "reorgs"] == ["miner reorgs"]
