@@ -24,7 +24,7 @@ def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
     last = recovery.stop_index or len(snapshot.states) - 1
     readings = [state.reading for state in snapshot.states[recovery.base_index : last + 1]]
     # A flat line would suggest that no fork occurred, although one can fall between two readings.
-    shows_fork = snapshot.charts_fork and any(one.own.fork for one in readings)
+    shows_fork = snapshot.charts_fork and (snapshot.is_partitioned or any(one.own.fork for one in readings))
     if shows_fork:
         subject = f"fork length (may miss forks under {format_span(snapshot.step)})"
         own, normal = _sample(readings, lambda one: one.own.fork), _sample(readings, lambda one: one.normal.fork)
