@@ -60,6 +60,7 @@ def test_a_miner_that_turns_honest_stops_hiding_its_blocks() -> None:
     world_of(node).apply(f"byzantine {node.name} honest")
     assert expire(node, "sync") == [Inv((node.tree.tip.id,))]
     assert receive(node, PEER, GetData((node.tree.tip.id,))) == [node.tree.tip.body]
+    assert expire(node, "find")[:1] == expire(node, "sync")
 
 
 def test_a_private_branch_is_settled_only_up_to_its_fork() -> None:

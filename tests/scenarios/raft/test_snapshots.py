@@ -60,7 +60,9 @@ def test_a_snapshot_replaces_the_state_and_keeps_only_a_log_that_matches_it(last
     assert server.members.has_vote(3)
 
 
-@pytest.mark.parametrize(("index", "term"), [(1, 3), (2, 3), (5, 1)], ids=["older", "already committed", "earlier term"])
+@pytest.mark.parametrize(
+    ("index", "term"), [(1, 3), (2, 3), (5, 1)], ids=["older", "already committed", "earlier term"]
+)
 def test_an_outdated_snapshot_is_not_installed(index: int, term: int) -> None:
     server, is_current = new_follower(), term == 3
     append(server, None, None, commit=2)
