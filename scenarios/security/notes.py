@@ -9,6 +9,7 @@ from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet, Repeated
 from scenarios.security.decisions import Decision
 from scenarios.security.messages import Body, Packet
+from scenarios.security.params import SecurityParams
 
 Interference = Literal["overheard", "replayed", "altered", "forged", "intercepted"]
 
@@ -66,8 +67,13 @@ class Disposed(Note):
 
     record: int
     age: int
+    event_text = "{who} deletes r{record}: its retention period is over."
 
     display = NoteDisplay(Field("age", "how long the worker kept the data", format="duration"))
+
+    def is_shown(self, params: SecurityParams) -> bool:
+        """Return whether the data has expired. The request that replaces or deletes it earlier has its own line."""
+        return self.age >= params.retention_us
 
 
 # Certificates and the audit

@@ -46,3 +46,10 @@ def test_the_cause_of_an_audit_entry_is_the_event_that_wrote_it():
     events = [sim.scenario.item_event(sim, node.key) for node in Framer(sim).main_view().parts[0].roots]
     decisions = [note.index for note in sim.trace.notes if note.kind in ("allowed", "denied")]
     assert len(events) == 2 and events == decisions[::-1]
+
+
+def test_events_report_the_end_of_retention_but_not_an_overwrite():
+    sim = run("at 0s task c-2 write 1\nat 0.4s task c-2 write 1", rate=0, retention=1)
+    sim.run(until=sim.seconds + 2)
+    deletions = [line.text for line in Framer(sim).event_lines() if "deletes" in line.text]
+    assert deletions == ["w-1 deletes r1: its retention period is over."]
