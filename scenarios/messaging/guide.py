@@ -21,7 +21,7 @@ GUIDE = Guide(
         "its workers, and publish/subscribe and broadcast show which agents have received each message."
     ),
     symbols={
-        "█ ▓ ▒ ▞ ░": "in the summary bar: delivered, duplicated, lost or dead-lettered, expired, pending",
+        "█ ▒ ▞ ░": "in the summary bar: delivered, lost or dead-lettered, expired, pending",
         "▶1 ▶2": "the first delivery of a message, and a duplicate",
         "▶✓": "the ack arrives",
         "▷": "still in flight",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
+from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Journeys, Share, Stay, Words
 from engine.base.viewdata.passages import DROPPED
@@ -159,7 +160,7 @@ def _display_window(params: MessagingParams) -> int:
 
 
 def _outcome_totals(sim: Simulation) -> tuple[Share, ...]:
-    """Return the totals for the summary bar: delivered, duplicated, lost, expired and pending messages."""
+    """Return the totals for the summary bar: delivered, lost, expired and pending messages."""
     value = sim.meters.value
     delivery = sim.params.delivery
     delivered = value("delivered")
@@ -170,19 +171,21 @@ def _outcome_totals(sim: Simulation) -> tuple[Share, ...]:
         failed += missing - pending
     else:  # not a difference, because an expired message or a dead letter may also have been delivered
         pending = count_outstanding(sim)
-    if sim.params.pattern == "queue":
-        delivered_label = "done"
-        duplicate_label = "done again"
-    else:
-        delivered_label = "delivered"
-        duplicate_label = "deduplicated" if delivery == "exactly-once" else "duplicated"
     return (
-        Share(delivered_label, delivered, "good", "█"),
-        Share(duplicate_label, value("duplicate"), "warn", "▓"),
+        Share(_delivered_label(sim), delivered, "good", "█"),
         Share("lost" if delivery == "at-most-once" else "dead letters", failed, "bad", "▒"),
         Share("expired", expired, "bad", "▞"),
         Share("pending", pending, "dim", "░"),
     )
+
+
+def _delivered_label(sim: Simulation) -> str:
+    """Return the label of the delivered messages. Duplicates are copies of those, so they have no share of the bar."""
+    copies = sim.meters.value("duplicate")
+    if sim.params.pattern == "queue":
+        return f"done ({copies:,} done again)" if copies else "done"
+    duplicates = f"{copies:,} deduplicated" if sim.params.delivery == "exactly-once" else plural(copies, "duplicate")
+    return f"delivered ({duplicates})" if copies else "delivered"
 
 
 def _ids_in_progress(sim: Simulation) -> set[messages.Id]:

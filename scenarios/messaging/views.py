@@ -229,8 +229,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 def _stuck_headline(sim: Simulation, stuck: Counter[int]) -> Headline:
     """Describe the stuck messages, which `stuck` counts by receiver. Name the receiver if it has most of them."""
-    shortest = f"{stuck.total():,} messages unacked"
-    brief = f"{shortest} after {STUCK_ATTEMPTS} or more attempts"
+    shortest = f"{stuck.total():,} messages tried {STUCK_ATTEMPTS}+ times"
+    brief = f"{stuck.total():,} messages unacked after {STUCK_ATTEMPTS} or more attempts"
     receiver, count = min(stuck.items(), key=lambda item: (-item[1], item[0]))
     target = ""
     if 2 * count > stuck.total():

@@ -19,6 +19,7 @@ from scenarios.messaging.scenario import Messaging
 from scenarios.messaging.views import DELIVERED, DUPLICATE, SENDER, headlines
 from tests.scenarios.messaging.support import play
 from tests.support.app import Clock
+from tests.support.demos import recorded_demo
 
 EXPERIMENTS = {spec.name: spec for spec in Messaging.experiments}
 TELL = "at 1s tell a-01 a-03 hello"
@@ -60,23 +61,24 @@ def test_the_first_general_cannot_know() -> None:
     assert fates(row) == ["try arrived", "ack cut"] * 4
     assert (row.outcome, row.why) == ("delivered, no ack", "a-01 gave up")
     assert row.kept is not None and row.kept.end == round(9.5 * SECOND)
-    assert shares(part) == {"delivered": 1, "duplicated": 3, "dead letters": 1, "expired": 0, "pending": 0}
+    assert shares(part) == {"delivered (3 duplicates)": 1, "dead letters": 1, "expired": 0, "pending": 0}
     assert [(stay.start, stay.end) for stay in part.outages] == [(SECOND, -1)]
 
 
 @pytest.mark.integration
 def test_a_lost_ack_causes_a_duplicate() -> None:
-    _, part = run_experiment("at-least-once", 20)
+    sim, part = run_experiment("at-least-once", 20)
     twice = [row for row in part.journeys if row.outcome == "delivered twice"]
     assert twice
     for row in twice:
         assert fates(row).count("try arrived") == 2
         assert "ack lost" in fates(row)
         assert row.why == "ack lost: handled twice"
-    assert 0.15 < shares(part)["duplicated"] / shares(part)["delivered"] < 0.35
+    duplicates = sim.metrics()["duplicates"]
+    assert 0.15 < duplicates / shares(part)[f"delivered ({duplicates} duplicates)"] < 0.35
     _, part = run_experiment("at-least-once", 20, delivery="exactly-once")
     assert "ack lost: handled once" in {row.why for row in part.journeys}
-    assert shares(part)["deduplicated"] > 0
+    assert re.fullmatch(r"delivered \([1-9]\d* deduplicated\)", part.shares[0].text)
 
 
 @pytest.mark.integration
@@ -296,3 +298,11 @@ def test_the_status_line_counts_the_retries() -> None:
     sim.run(until=6)
     assert sum(note.kind == "retried" for note in sim.trace.notes) == 1
     assert " · 1 retry, " in list(headlines(sim))[-1].texts[0]
+
+
+def test_the_bar_counts_no_duplicates_and_the_status_line_keeps_its_threshold() -> None:
+    [sim] = recorded_demo("messaging", 1500, "at 3.65s crash a-01")
+    sim.run(until=8.5)
+    assert sim.metrics()["duplicates"] > 0
+    assert sum(shares(journeys(sim)).values()) == sim.metrics()["sent"]
+    assert next(headlines(sim)).texts[-1] == "3 messages tried 3+ times"
