@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from engine.base.viewdata.main_view import MainViewPart, StageView
 from engine.base.viewdata.panes import (
+    ActiveFault,
     AgentsView,
     Column,
     Frame,
@@ -101,10 +102,10 @@ class RunsFramer(Framer):
         """
         each = [framer.status() for framer in self.framers]
         broken = [f"{label}: {name}" for label, one in zip(self.labels, each, strict=True) for name in one.broken]
-        faults = {fault.kind: fault for fault in each[self.shown].faults}
-        for name, one in zip(self.names, each, strict=True):
-            for fault in one.faults:
-                faults.setdefault(fault.kind, replace(fault, run=name))
+        faults: dict[str, ActiveFault] = {}
+        for run in (self.shown, *[index for index, _ in self._other_framers]):
+            for fault in each[run].faults:
+                faults.setdefault(fault.kind, replace(fault, run=self._fault_label(fault, run, each)))
         return replace(
             each[0],
             events=sum(one.events for one in each),
@@ -114,6 +115,10 @@ class RunsFramer(Framer):
             over="",
             faults=tuple(faults.values()),
         )
+
+    def _fault_label(self, fault: ActiveFault, run: int, statuses: Sequence[StatusView]) -> str:
+        """Return the label for the badge of `fault`, which the run with the index `run` has."""
+        return "" if run == self.shown else self.names[run]
 
     def agents(self) -> AgentsView:
         """Return the agents of the selected run, with a further column for their state in each other run."""
@@ -263,6 +268,13 @@ class SidesFramer(RunsFramer):
     def status(self, about: str = "") -> StatusView:
         """Return the status of all sides, under the name of the combined scenario."""
         return replace(super().status(), scenario=self._whole.name, title=self._whole.title)
+
+    def _fault_label(self, fault: ActiveFault, run: int, statuses: Sequence[StatusView]) -> str:
+        """Name the side unless all sides have the fault, since a side without it would seem to tolerate it."""
+        alike = [other.named for status in statuses for other in status.faults if other.kind == fault.kind]
+        if len(alike) == 1:
+            return f"{self.names[run]} only"
+        return "" if alike.count(fault.named) == len(statuses) else self.names[run]
 
     def headline(self) -> Headline:
         """Return the comparison of the sides, unless one side has a higher-ranking headline."""

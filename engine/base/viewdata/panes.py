@@ -459,7 +459,7 @@ class ActiveFault(Struct, frozen=True):
     brief: str
     symbol: str
     tone: Tone
-    run: str = ""  # in side-by-side runs, the run that has the fault, unless it is the selected one
+    run: str = ""  # in side-by-side runs, a label that says which run has the fault
     named: str = ""  # `text` with the agents' names instead of their number, if they are few: `✕ r0, r1 crashed`
     countdown: str = ""  # if the next repair is one of these faults: `12 s left`
     answer: str = ""  # a sentence that says when the fault of a recent command ends

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from app.runs.live.side_by_side_frames import SidesFramer
 from scenarios.delegation.scenario import METRICS, Delegation
 from scenarios.launch import launch_sides
 from tests.support.cli import command_output
@@ -91,3 +92,15 @@ def test_a_headless_run_finishes_long_tasks(capsys, tmp_path):
 @pytest.mark.parametrize(("limit", "key", "value"), [("--until", "time", 40), ("--events", "events", 50)])
 def test_an_explicit_limit_applies_to_each_side(capsys, limit, key, value):
     assert [side[key] for side in headless(capsys, limit, str(value))] == [value, value]
+
+
+@pytest.mark.parametrize(
+    ("agents", "label"),
+    [("scheduler", "Central only"), ("root", "Hierarchy only"), ("w-1", ""), ("scheduler w-1", "Central")],
+)
+def test_a_badge_names_its_side_unless_both_have_the_fault(agents, label):
+    script = "\n".join(f"at 0.01s crash {agent}" for agent in agents.split())
+    whole, *runs = launch_sides(Delegation, {}, 7, script, record=True)
+    for sim in runs:
+        sim.run(until=0.02)
+    assert [fault.run for fault in SidesFramer(whole, *runs).status().faults] == [label]
