@@ -37,10 +37,15 @@ class Revised(Note):
     display = NoteDisplay(Field("removedFacts", "facts were removed from the graph", "has_removed"))
 
 
-class Inferred(Note):
+class _InferenceChange(Note):
+    """A change in what an agent infers. The shared base tells Events that one subclass reverses the other."""
+
     fact: str
     others: int
     stated_at: int  # tells a new inference of the same fact from the same inference by another agent
+
+
+class Inferred(_InferenceChange):
     tone = "accent"
 
     display = NoteDisplay(
@@ -52,11 +57,7 @@ class Inferred(Note):
         return f"{{who}} infers {{fact}}{_and_others(self.others)}."
 
 
-class Withdrawn(Note):
-    fact: str
-    others: int
-    stated_at: int
-
+class Withdrawn(_InferenceChange):
     display = NoteDisplay(
         Field("moreFacts", "the facts that were withdrawn with it", "others"),
         Field("statedAt", "when the statement behind it was made", "stated_at", "time"),

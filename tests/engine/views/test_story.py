@@ -105,3 +105,10 @@ def test_the_story_since_an_earlier_fault_includes_the_later_ones():
 def test_the_repair_counts_the_partitions_that_it_heals():
     framer = framer_of("raft", "at 0.1s partition s1 | *\nat 0.2s partition s2 | *\nat 0.3s heal")
     assert story(lines_at(framer, 0.3))["repair"] == "2 partitions healed."
+
+
+@pytest.mark.integration
+def test_the_story_does_not_end_with_a_withdrawal_that_was_reversed():
+    lines = lines_at(framer_of("knowledge", "at 7.3s crash a1", 1521), 17)
+    last = [line.text for line in lines if line.role][-1]
+    assert "infers bike has-part bell" in last and "no longer" not in last
