@@ -100,10 +100,15 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if ballot := agent.ballot:
         state = format_ranking(ballot.ranking) if ballot.delegate == agent.id else f"→ {sim.name_of(ballot.delegate)}"
     preference = format_ranking(agent.preference or ())
-    shown = "waiting" if agent.proposal.poll < poll.proposal.poll else state  # its ballot is for an earlier poll
-    row = row_of(sim, agent, shown, "" if preference == shown else preference, poll.roll.get(agent.id, 0))
-    has_delegated = shown == state and ballot is not None and ballot.delegate != agent.id
-    return replace(row, selector_state=state, category="→" if has_delegated else shown)
+    shown = category = state
+    if agent.proposal.poll < poll.proposal.poll:  # its ballot is for an earlier poll
+        shown = category = "waiting"
+    elif ballot and ballot.delegate != agent.id:
+        category = "→"
+    elif ballot:
+        shown, category = "voted" if state == preference else f"voted {state}", "voted"
+    row = row_of(sim, agent, shown, preference, poll.roll.get(agent.id, 0))
+    return replace(row, selector_state=state, category=category)
 
 
 def describe_outcome(sim: Simulation) -> str:

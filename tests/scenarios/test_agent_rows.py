@@ -56,12 +56,17 @@ def test_a_crashed_worker_shows_what_the_coordinator_believes():
     assert column(sim, "detector")["w-1"] == ""
 
 
-def test_a_voter_shows_its_preference_only_if_its_state_differs():
-    sim = partitioned("voting")
-    rows = Framer(sim).agents().rows
-    cells = column(sim, "prefers")
-    assert any(">" in row.state for row in rows)
-    assert all(cells[row.name] != row.state for row in rows)
+@pytest.mark.parametrize("strategic", [0, 1])
+def test_a_voter_shows_its_preference_and_only_a_ballot_that_differs(strategic):
+    sim = demo("voting", 1, strategic=strategic)
+    sim.run(until=2)
+    rows = Framer(sim).agents().rows[1:]
+    preferences = column(sim, "prefers")
+    assert all(">" in preferences[row.name] for row in rows)
+    assert any(row.state != "voted" for row in rows) == bool(strategic)
+    for row in rows:
+        ballot = row.selector_state
+        assert row.state == ("voted" if ballot == preferences[row.name] else f"voted {ballot}")
 
 
 def test_a_gossiper_names_the_followed_update_if_there_are_several():
