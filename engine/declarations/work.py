@@ -96,6 +96,7 @@ class Work(Struct, frozen=True):
             then no lag. `waiting` must count only what running agents lack.
         spread_time: For a broadcast, the name of the distribution in `sim.meters` that has the seconds that each update
             took to reach every agent. If it is given, the chart of a fault compares it in place of `delay`.
+        waiting_label: The words after the noun that describe the waiting units, as in "18 tasks not returned".
     """
 
     noun: str
@@ -110,6 +111,7 @@ class Work(Struct, frozen=True):
     fork_length: int | None = None
     is_broadcast: bool = False
     spread_time: str = ""
+    waiting_label: str = "unfinished"
 
     def __post_init__(self) -> None:
         if not isinstance(self.done, int) or not isinstance(self.waiting, int | None):

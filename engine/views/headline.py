@@ -204,7 +204,7 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
 
 def _unfinished(work: Work) -> str:
     """Return a suffix with the units that are queued or in progress. A broadcast has no such units."""
-    return f", {plural(work.waiting, work.noun)} unfinished" if work.waiting and not work.is_broadcast else ""
+    return f", {plural(work.waiting, work.noun)} {work.waiting_label}" if work.waiting and not work.is_broadcast else ""
 
 
 def format_pause(work: Work, duration: int) -> str:

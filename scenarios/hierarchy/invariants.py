@@ -30,7 +30,8 @@ def measure_work(sim: Simulation) -> Work:
     root = root_of(sim)
     waiting = 0 if root.is_finished else None if root.job is None else len(root.job.tasks) - len(root.values)
     harms = (Harm("deadline", "missed", sim.meters.value("late")),)
-    return Work("task", "returned to root", sim.meters.value("done"), waiting, 3 * sim.params.work, harms)
+    done = sim.meters.value("done")
+    return Work("task", "returned to root", done, waiting, 3 * sim.params.work, harms, waiting_label="not returned")
 
 
 class HierarchyInvariants(Scenario):

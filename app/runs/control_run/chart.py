@@ -129,7 +129,7 @@ def _compare(snapshot: RecoverySnapshot) -> Iterator[ComparedValue]:
     has_more_waiting = reading.backlog > 0  # a fault that stops the arrivals would seem to help
     if has_more_waiting and not (recovery.has_extra_load or snapshot.work.is_broadcast):
         own, normal = reading.own.waiting, max(0, reading.normal.waiting)
-        label = f"{plural_noun(snapshot.work.noun)} unfinished"
+        label = f"{plural_noun(snapshot.work.noun)} {snapshot.work.waiting_label}"
         yield ComparedValue(label, f"{own:,}", f"{normal:,}", own >= max(2 * normal, normal + MIN_BACKLOG))
     if delays := snapshot.mean_delays:
         own_text, normal_text = (f"{format_metric(delay)}s" for delay in delays)

@@ -266,7 +266,7 @@ def _backlog(snapshot: RecoverySnapshot) -> Texts:
     reading = snapshot.recovery.reading
     own, normal = max(0, reading.own.waiting), max(0, reading.normal.waiting)
     then = f" at {format_moment(snapshot.time)}" if snapshot.recovery.is_final else ""
-    return (_instead_of(f"{plural(own, snapshot.work.noun)} unfinished", normal) + then,)
+    return (_instead_of(f"{plural(own, snapshot.work.noun)} {snapshot.work.waiting_label}", normal) + then,)
 
 
 def _absent(snapshot: RecoverySnapshot) -> Iterator[Texts]:

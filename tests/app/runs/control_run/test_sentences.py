@@ -311,7 +311,8 @@ def test_results_that_do_not_reach_the_root_are_not_called_incomplete_or_returne
 
 
 def test_failed_work_is_not_counted_again_as_missing():
-    assert Run("generals", 505, "at 0.29s crash g0").sentence(0.68) == "1 order skipped; 0 orders decided instead of 1"
+    run = Run("generals", 505, "at 0.29s crash g0")
+    assert run.sentence(0.68) == "1 order skipped; 0 orders executed instead of 1"
 
 
 def test_work_without_a_queue_reports_that_none_was_done_since_the_fault():
@@ -320,7 +321,7 @@ def test_work_without_a_queue_reports_that_none_was_done_since_the_fault():
 
 def test_a_label_uses_the_room_beside_a_short_value():
     lines = texts(draw_recovery(Run("hierarchy", 513, "at 7.3s crash root").chart(17), 34, 14))
-    assert "tasks unfinished      18        15" in lines
+    assert "tasks not returned    18        15" in lines
 
 
 def test_the_time_to_spread_is_hidden_while_it_omits_an_update_that_the_fault_delays():
