@@ -130,7 +130,7 @@ class GossipMetrics(GossipObservers):
     def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
         """Return the rows. Those of Demers et al. are secondary unless a rumour can die out.
 
-        A label says so if its row measures other updates than the one that the main view follows.
+        While the main view follows another update than the latest, the labels name the update that they measure.
         """
         rows = {row.name: row for row in super().metric_views(sim)}
         if not self.is_endless and len(cluster.published_updates(sim)) > 1:
@@ -138,6 +138,9 @@ class GossipMetrics(GossipObservers):
                 rows[name] = replace(rows[name], label=f"mean {rows[name].label}")
         elif (latest := propagation.latest_update(sim)) and latest != propagation.followed_update(sim):
             rows["residue"] = replace(rows["residue"], label=f"{latest.key} v{latest.version} residue")
+        if (followed := propagation.followed(sim)) and followed.version != propagation.latest_update(sim):
+            subject = f"v{followed.version.version}+" if followed.is_superseded else followed.version.key
+            rows["coverage"] = replace(rows["coverage"], label=f"{subject} coverage")
         secondary = [] if self.params.timing == "rounds" else ["rounds_to_all"]
         if self.params.protocol == "rumour":
             secondary += ["time_to_all", "messages_per_agent"]

@@ -268,3 +268,11 @@ def test_nothing_happens_after_the_event_on_which_a_run_is_over(protocol: str, m
         if protocol == "anti-entropy":
             assert sim.now == max(max(one.learned.values()) for one in live(sim))
             assert sim.metrics()["time_to_all"] == sim.seconds
+
+
+@pytest.mark.integration
+def test_coverage_names_its_version_once_a_later_one_is_published() -> None:
+    sim = simulate("gossip", {"agents": 40, "mode": "push", "update_interval": 2}, 1, 1)
+    assert {row.name: row.label for row in sim.scenario.metric_views(sim)}["coverage"] == "coverage"
+    sim.run(until=3)
+    assert {row.name: row.label for row in sim.scenario.metric_views(sim)}["coverage"] == "v1+ coverage"

@@ -670,7 +670,7 @@ def test_the_view_and_the_first_row_stay_on_the_users_update_and_the_metrics_on_
     assert {one.agent for one in view.parts[0].hearings} == {one.id for one in sim.agents if "f2" in one.facts}
     assert sim.metrics()["coverage"] == sum(one.facts["f1"].version == 3 for one in sim.agents) / 16
     row, informed = framer.metrics()[0], sum("f2" in one.facts for one in sim.agents) / 16
-    assert (row.label, row.value) == ("coverage", format_metric(informed, percent=True))
+    assert (row.label, row.value) == ("f2 coverage", format_metric(informed, percent=True))
     assert row.trend[-1] == informed != sim.metrics()["coverage"]
     sim.run(until=17.9)
     assert (framer.main_view().title, len(views.spread_view(sim).hearings)) == ("Propagation of update f2", 16)
