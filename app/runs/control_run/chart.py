@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 
 from app.runs.control_run.faults import count_faults, name_faults
 from app.runs.control_run.harm import MIN_BACKLOG, PairedReading
@@ -25,18 +26,20 @@ def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
     readings = [state.reading for state in snapshot.states[recovery.base_index : last + 1]]
     # A flat line would suggest that no fork occurred, although one can fall between two readings.
     shows_fork = snapshot.charts_fork and (snapshot.is_partitioned or any(one.own.fork for one in readings))
+    # The block tree shows the time of each block, and interpolation would draw a block before that time.
+    sample = partial(_sample, readings, interpolate=work.fork_length is None)
     if shows_fork:
         subject = f"fork length (may miss forks under {format_span(snapshot.step)})"
-        own, normal = _sample(readings, lambda one: one.own.fork), _sample(readings, lambda one: one.normal.fork)
+        own, normal = sample(lambda one: one.own.fork), sample(lambda one: one.normal.fork)
     elif recovery.has_extra_load:
         subject = f"unfinished {plural_noun(work.noun)}"
-        own = _sample(readings, lambda one: max(0, one.own.waiting))
-        normal = _sample(readings, lambda one: max(0, one.normal.waiting))
+        own = sample(lambda one: max(0, one.own.waiting))
+        normal = sample(lambda one: max(0, one.normal.waiting))
     else:
         subject = f"{plural_noun(work.noun)} {work.verb}"
-        own = _sample(readings, lambda one: one.own.done - base.own.done)
+        own = sample(lambda one: one.own.done - base.own.done)
         is_gap_luck = snapshot.luck and recovery.sign not in (HarmSign.STOPPED, HarmSign.LAGGING)
-        normal = () if is_gap_luck else _sample(readings, lambda one: one.normal.done - base.normal.done)
+        normal = () if is_gap_luck else sample(lambda one: one.normal.done - base.normal.done)
     unit = work.noun if own[-1] == 1 else plural_noun(work.noun)
     short_titles = [f"fork length every {format_span(snapshot.step)}"] if shows_fork else []
     return RecoveryView(
@@ -103,8 +106,13 @@ def _fault_labels(snapshot: RecoverySnapshot) -> tuple[str, ...]:
     return f"{name} ongoing", name
 
 
-def _sample(readings: Sequence[PairedReading], value_of: Callable[[PairedReading], int]) -> tuple[float, ...]:
-    """Return whole values at equal intervals from the first to the last of `readings`, interpolated between them."""
+def _sample(
+    readings: Sequence[PairedReading], value_of: Callable[[PairedReading], int], *, interpolate: bool
+) -> tuple[float, ...]:
+    """Return whole values at equal intervals from the first to the last of `readings`.
+
+    Without `interpolate`, each value lasts until the next reading.
+    """
     start, span = readings[0].time, readings[-1].time - readings[0].time
     samples: list[float] = []
     index = 1
@@ -112,7 +120,7 @@ def _sample(readings: Sequence[PairedReading], value_of: Callable[[PairedReading
         while readings[index].time < time:
             index += 1
         before, after = readings[index - 1], readings[index]
-        share = (time - before.time) / max(1, after.time - before.time)
+        share = (time - before.time) / max(1, after.time - before.time) if interpolate else 0
         samples.append(round(value_of(before) + share * (value_of(after) - value_of(before))))
     return (*samples, value_of(readings[-1]))
 

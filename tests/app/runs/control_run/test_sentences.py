@@ -336,3 +336,14 @@ def test_forks_between_the_readings_are_not_charted_as_no_fork():
     assert any(fork.start > chart.start for fork in work_of(run.sim).forks)
     assert (chart.titles[-1], chart.own[-1]) == ("blocks added to the chain", 6)
     assert "may miss forks under 10 s" in Run("pow", 1, "at 20s partition miner-1,miner-2 | *").chart(90).titles[0]
+
+
+def test_the_chart_draws_no_block_before_it_is_mined():
+    run = "pow", 1709, "at 46.5s crash miner-1"
+    params = with_preset(find("pow"), DEMO, {"interval": 15})
+    chart, history = Run(*run, params).chart(105), history_of(*run, 46.5, params)
+    before = work_of(history.sim).done
+    for index, drawn in enumerate(chart.own):
+        history.go_to_time(chart.start + (105 * SECOND - chart.start) * index // (len(chart.own) - 1))
+        assert drawn <= work_of(history.sim).done - before
+    assert chart.own[-2] == 3
