@@ -10,6 +10,7 @@ from engine.base.tone import Tone
 from engine.declarations.agent import Agent
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from scenarios.auction import cluster
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
 from scenarios.auction.messages import Refusal
@@ -62,7 +63,10 @@ def round_notes(sim: Simulation, round: Round) -> dict[int, RowNote]:
     """Return the manager's announcement or price, and each contractor's reply, by agent."""
     manager, record = round
     is_open = record.state == "bidding"
-    notes = dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply"))
+    notes: dict[int, RowNote] = {}
+    if record.step:  # at each step of an English auction, the manager forgets those who dropped out or did not reply
+        notes = dict.fromkeys([one.id for one in cluster.workers(sim)], RowNote("out of this round"))
+    notes |= dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply"))
     for contractor, refusal in record.refusals.items():
         notes[contractor] = RowNote(_refusal_text(sim.agents[contractor], record.task, refusal))
     reasons = RoundReasons(record, sim.params, sim.name_of)

@@ -445,3 +445,10 @@ def test_the_refusal_of_a_contractor_that_is_idle_by_now_has_its_reason() -> Non
     sim = play(21, "", seed=702, **DEMO | {"rule": "english"})
     assert sim.scenario.agent_row(sim, sim.agent(sim.ids["c-05"])).state == "idle"
     assert next(line.note for line in task_timeline(sim).lines if line.name == "c-05") == "refused, slot was in use"
+
+
+@pytest.mark.integration
+def test_a_contractor_has_a_note_after_it_drops_out_of_an_english_auction() -> None:
+    sim = play(21, "", seed=1702, **DEMO | {"rule": "english"})
+    notes = {line.name: line.note for line in task_timeline(sim).lines}
+    assert (notes["c-03"], notes["c-04"], notes["c-06"]) == ("bid 4.72", "refused, busy", "out of this round")
