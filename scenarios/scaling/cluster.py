@@ -84,6 +84,23 @@ def count_waiting(sim: Simulation) -> int:
     return queued + sum(load - 1 for load in loads if load)
 
 
+def count_queued(sim: Simulation) -> int:
+    """Return the number of waiting tasks for the views.
+
+    The plan behind `count_waiting` ignores network delay. Without a central queue, the rows show the workers' own
+    queues, so count those. The plan still applies to a worker whose row shows no queue, such as a crashed one.
+    """
+    if coordinator(sim).has_central_queue:
+        return count_waiting(sim)
+    queued = sum(manager.waiting for manager in {*managers(sim), coordinator(sim)})
+    for manager, record in worker_records(sim):
+        if record.state == "ready" and not record.stalled and sim.lifecycle.is_up(record.id):
+            queued += len(cast("Worker", sim.agents[record.id]).waiting)
+        else:
+            queued += max(0, record.peek_load(sim.now, manager.slack) - 1)
+    return queued
+
+
 def count_unaccepted(sim: Simulation) -> int:
     """Return the number of due tasks that have not reached the coordinator."""
     accepted = coordinator(sim).accepted

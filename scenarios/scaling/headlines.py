@@ -31,7 +31,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     elif sim.network.cuts and _is_cut_off(sim):
         yield Headline(("the coordinator can reach no worker", "no worker is reachable"), "warn", BACKLOG_RANK, "heal")
     else:
-        queued, ready = cluster.count_waiting(sim), cluster.records_in_state(sim, "ready")
+        queued, ready = cluster.count_queued(sim), cluster.records_in_state(sim, "ready")
         if queued > BACKLOG_PER_WORKER * max(1, len(ready)):
             yield Headline(_with_load(sim, _backlog_texts(sim, f"{queued:,} tasks queued")), "warn", BACKLOG_RANK)
 
@@ -72,7 +72,8 @@ def _backlog_texts(sim: Simulation, queued: str) -> tuple[str, ...]:
     pool = f"{len(cluster.ready_workers(sim)):,}/{size:,} workers ready"
     if not sim.lifecycle.is_up(manager.id):
         return (f"{queued}; {manager.name} is not running",)
-    reasons = _obstacle(sim, manager)
+    lead = "" if manager.id == COORDINATOR else f" ({manager.name})"
+    reasons = [f"{reason}{lead}" for reason in _obstacle(sim, manager)]
     if starting := len(cluster.starting_workers(sim)):
         brief = f"{queued}; {pool}, {starting:,} starting"
         return *[f"{brief}; {reason}" for reason in reasons], brief, f"{queued}; {pool}"
@@ -92,8 +93,9 @@ def _obstacle(sim: Simulation, manager: Manager) -> tuple[str, ...]:
     if sizer.policy == "fixed":
         return (f"the policy is fixed at {plural(size, 'worker')}", "fixed policy")
     if size >= sizer.max_size:
+        group = "pool" if manager.id == COORDINATOR else "team"
         return (
-            f"the pool is at its limit of {plural(sizer.max_size, 'worker')}",
+            f"the {group} is at its limit of {plural(sizer.max_size, 'worker')}",
             f"limit of {plural(sizer.max_size, 'worker')}",
         )
     if sizer.policy == "budget" and size >= sizer.max_affordable_size(manager.observe_pool()):

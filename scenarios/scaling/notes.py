@@ -124,7 +124,7 @@ class Degraded(Note):
     display = NoteDisplay(Field("queued", "the tasks in the queue", "waiting"), label="saturated")
 
     def get_event_text(self) -> str:
-        backlog = f"{plural(self.waiting, 'task')} queued at the limit of {plural(self.workers, 'worker')}"
+        backlog = f"{plural(self.waiting, 'task')} queued for {plural(self.workers, 'worker')}"
         return f"{{who}} is saturated and will shed low-priority tasks: {backlog}."
 
 

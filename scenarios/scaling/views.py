@@ -268,7 +268,7 @@ def _row_label(sim: Simulation, agent: int) -> tuple[str, Tone]:
 def _size_curves(sim: Simulation, samples: TimelineSamples) -> tuple[Curve, ...]:
     """Return the queue length and the numbers of ready and desired workers over time."""
     xs = tuple([time / SECOND for time in (*samples.times, sim.now)])
-    queued, ready, desired = cluster.count_waiting(sim), len(cluster.ready_workers(sim)), cluster.desired_size(sim)
+    queued, ready, desired = cluster.count_queued(sim), len(cluster.ready_workers(sim)), cluster.desired_size(sim)
     series = (
         ("queue", "task queued" if queued == 1 else "tasks queued", queued),
         ("ready", "worker ready" if ready == 1 else "workers ready", ready),
@@ -305,7 +305,7 @@ def pool_view(sim: Simulation) -> Pool:
     return Pool(
         title=f"Worker pool: {manager.routing} routing{favourite}, {manager.sizer.policy} policy",
         workers=tuple(sorted(tiles, key=lambda tile: (len(tile.group), tile.group, tile.id))),
-        queue=cluster.count_waiting(sim),
+        queue=cluster.count_queued(sim),
         queue_scale=max(20, 4 * size),
         actual=size,
         wanted=cluster.desired_size(sim),
@@ -367,7 +367,8 @@ def _pool_warnings(sim: Simulation) -> list[tuple[str, Tone]]:
     coordinator = cluster.coordinator(sim)
     managers = [manager for manager in cluster.managers(sim) if sim.lifecycle.is_up(manager.id)]
     warnings: list[tuple[str, Tone]] = []
-    if coordinator.degraded and sim.lifecycle.is_up(COORDINATOR):
+    is_shedding = coordinator.degraded and sim.lifecycle.is_up(COORDINATOR)
+    if is_shedding:
         shed = [
             f"{sim.meters.value(f'shed with priority {number}'):,} {name}" for number, name in enumerate(PRIORITY_NAMES)
         ]
@@ -382,6 +383,8 @@ def _pool_warnings(sim: Simulation) -> list[tuple[str, Tone]]:
         warnings.append(_budget_note(sim))
     if cluster.clients(sim).closed:
         warnings.append((f"no more arrivals; {plural(len(coordinator.open), 'task')} left", "dim"))
+    if coordinator.shed and not is_shedding:
+        warnings.append((f"{plural(coordinator.shed, 'task')} shed so far", "plain"))
     return warnings
 
 

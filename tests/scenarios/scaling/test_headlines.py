@@ -128,3 +128,7 @@ def test_the_effect_of_a_byzantine_worker_is_shown(mode: str, text: str) -> None
 def test_a_fixed_pool_that_has_lost_a_worker_counts_down_to_its_replacement() -> None:
     sim = backlog(9, "at 0.5s crash w-1", policy="fixed", interval=20)
     assert "2/2 workers ready · next scaling decision in" in status(sim)
+
+
+def test_the_limit_of_a_team_is_not_called_the_limit_of_the_pool() -> None:
+    assert status(backlog(teams=2, workers=4, max_workers=4)).endswith("the team is at its limit of 2 workers (lead-1)")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from typing import Any
 
 import pytest
@@ -603,3 +604,23 @@ def test_the_coordinator_does_not_show_the_queues_of_others(params: dict[str, An
     sim.run(until=2)
     row = views.agent_row(sim, cluster.coordinator(sim))
     assert (row.state, row.selector_state) == ("routing", f"{cluster.count_waiting(sim)} queued")
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("params", [{"routing": "least-loaded"}, {"teams": 2}])
+def test_the_queued_tasks_are_the_sum_of_the_rows(params: dict[str, Any]) -> None:
+    sim = launch("scaling", params, 1, "at 1s submit 30")
+    for step in range(60):
+        sim.run(until=1 + step / 50)
+        states = " ".join([views.agent_row(sim, agent).state for agent in sim.agents])
+        total = sum(map(int, re.findall(r"(\d+) queued", states)))
+        assert views.pool_view(sim).queue == views.timelines(sim).curves[0].ys[-1] == total
+        assert next(row.value for row in sim.scenario.metric_views(sim) if row.name == "queue") == str(total)
+
+
+@pytest.mark.integration
+def test_shed_tasks_are_reported_after_saturation_ends() -> None:
+    sim = launch("scaling", {"max_workers": 3, "shed": 2}, 1, "at 0s spike x5 for 6s")
+    sim.run(until=40)
+    assert not cluster.coordinator(sim).degraded
+    assert (f"{sim.metrics()['shed']} tasks shed so far", "plain") in views.timelines(sim).notes
