@@ -7,11 +7,12 @@ from typing import Any
 
 from engine.declarations.authoring.members import is_built_in
 from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.params import read_params
 from engine.declarations.scenario import Scenario
 from engine.tools.hunt.faults import BYZANTINE
 from engine.tools.hunt.search_space import SearchSpace
 from engine.tools.hunt.variants import Variants
-from scenarios.inputs.parameters import setup_warnings
+from scenarios.inputs.parameters import input_warnings, setup_warnings
 
 
 def hunt_warnings(space: SearchSpace, params: Mapping[str, Any]) -> list[str]:
@@ -51,4 +52,8 @@ def _parameter_warnings(kind: type[Scenario], params: Mapping[str, Any]) -> list
         *declared_by(kind).hunt_params,
         *(name for variant in variants for name in variant),
     } - params.keys()
-    return [warning for warning in warnings if warning.partition("=")[0] not in not_from_user]
+    about_base, *about_variants = [set(input_warnings(read_params(kind.Params, point))) for point in (base, *variants)]
+    only_about_variants = set().union(*about_variants) - about_base
+    return [
+        text for text in warnings if text not in only_about_variants and text.partition("=")[0] not in not_from_user
+    ]

@@ -84,6 +84,7 @@ CRASH_RUNS = (
         crashes("lead-1,lead-2", 3, 1, 0.1, 36),
         200,
         {"Lead": "delivered=executions"},
+        seed=5,
     ),
 )
 

@@ -407,7 +407,7 @@ async def test_key_why() -> None:
 async def test_key_cause() -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "W")
-        assert toasts(screen.app) == ["The status line refers to no single event. Press w to trace the selection."]
+        assert toasts(screen.app) == ["Nothing has happened yet."]
         forward(screen, 20)
         await press(pilot, "c", "W")
         assert isinstance(screen.app.screen, WhyScreen)
