@@ -100,7 +100,7 @@ def _table_view(rows: Sequence[Row], workers: int, chart: StageView) -> StageVie
 def _progress_row(sim: Simulation, top: int, batch: int, reported: int, unreported: int, total: int) -> Row:
     """Return the bar of finished tasks. During a fault that delays results, also count those that `top` has."""
     done = reported + unreported
-    remark = f", {reported:,} reported" if unreported and (sim.network.cuts or not sim.lifecycle.is_up(top)) else ""
+    remark = f", {reported:,} reported" if sim.network.cuts or not sim.lifecycle.is_up(top) else ""
     length = PROGRESS_WIDTH * done // max(1, total)
     bar: Pieces = (DONE * length, "good"), (NOT_DONE * (PROGRESS_WIDTH - length), "dim")
     label = TableCell(((f"batch {max(1, batch):,}", "dim"),))

@@ -172,8 +172,9 @@ def _captions(window: RateWindow, total: Reading | None) -> tuple[str, ...]:
     if total is None:
         return (span,)
     amount = window.format_amount(len(total.counted))
-    brief = [f"{amount} {span}"] if window.has_rates else []  # a count has no unit to explain it
-    return f"total {amount}, {span}", *brief, f"total {amount}"
+    if window.has_rates:
+        return f"total {amount}, {span}", f"{amount} {span}", f"{amount} sent"
+    return f"{amount} sent {span}", f"{amount} sent"  # the count comes first, so that it moves no word
 
 
 def _list_title(

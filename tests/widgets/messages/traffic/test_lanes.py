@@ -68,7 +68,7 @@ def test_a_low_table_has_one_row_for_the_other_lanes_and_its_total_in_the_title(
     assert [(row.label, row.amount) for row in rows] == [("ask", "0.5/s"), ("2 other types", "1.0/s")]
     composition = Composition(view, 28, 3)
     composition.lines(view, None, Playback())
-    assert composition.captions == ("total 1.5/s, last 2s", "1.5/s last 2s", "total 1.5/s")
+    assert composition.captions == ("total 1.5/s, last 2s", "1.5/s last 2s", "1.5/s sent")
 
 
 def test_a_filter_keeps_the_lanes_of_the_matching_agents():
