@@ -28,7 +28,7 @@ def comparison_headlines(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[
     )
     if oldest_unsettled <= _settled_until(pbft_sim, pbft):
         settled, reverted = (share.count for share in chain.shares[:2])
-        brief = f"Proof of work is up to {ceil((pow_sim.now - oldest_unsettled) / SECOND)} s behind PBFT"
+        brief = f"Proof of work is now up to {ceil((pow_sim.now - oldest_unsettled) / SECOND)} s behind PBFT"
         if not settled:
             brief = f"PBFT has settled {plural(pbft.shares[0].count, 'payment')}, proof of work none yet"
         full = f"{brief}, and has reverted {plural(reverted, 'payment')}"

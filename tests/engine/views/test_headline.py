@@ -91,7 +91,7 @@ def compared(until: float, script: str = "") -> str:
 @pytest.mark.integration
 def test_two_runs_are_described_side_by_side() -> None:
     assert compared(30.0) == "PBFT has settled 7 payments, proof of work none yet"
-    assert compared(58.0) == "Proof of work is up to 43 s behind PBFT"
+    assert compared(58.0) == "Proof of work is now up to 43 s behind PBFT"
     cut = "at 60s partition node-[1-4] | node-[5-7]"
     assert compared(61.0, cut) == "PBFT: No quorum: 4 of 7 replicas connected, 5 needed"
     assert compared(120.0, cut).startswith("PBFT: Stalled: no request answered for ")
@@ -186,4 +186,4 @@ def test_the_lag_of_proof_of_work_excludes_idle_time_and_unsent_payments() -> No
     for sim in runs:
         sim.run(until=85)
     [lag] = Finality().compare_sides(runs)
-    assert lag.texts == ("Proof of work is up to 10 s behind PBFT",)  # the oldest unsettled one was sent at 75.4 s
+    assert lag.texts == ("Proof of work is now up to 10 s behind PBFT",)  # the oldest unsettled one was sent at 75.4 s

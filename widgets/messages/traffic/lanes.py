@@ -187,7 +187,7 @@ def _others_label(hidden: Sequence[LaneRow], shown: Sequence[LaneRow], width: in
         explained = [f"{bare} rarer than {clean(busiest.lane.label)}"]
     else:
         count, explained = plural(len(types), "other type"), []
-    return first_fitting([f"{count}: {names}", *explained, count], width, bare)
+    return first_fitting([f"{plural(len(types), 'other type')}: {names}", *explained, count], width, bare)
 
 
 def _plan_columns(lanes: Sequence[Lane], width: int) -> _Columns:
