@@ -44,25 +44,20 @@ class _InferenceChange(Note):
     others: int
     stated_at: int  # tells a new inference of the same fact from the same inference by another agent
 
+    display = NoteDisplay(
+        Field("moreFacts", "the facts that changed with it", "others"),
+        Field("statedAt", "when the statement behind it was made", "stated_at", "time"),
+    )
+
 
 class Inferred(_InferenceChange):
     tone = "accent"
-
-    display = NoteDisplay(
-        Field("moreFacts", "the facts that were inferred with it", "others"),
-        Field("statedAt", "when the statement behind it was made", "stated_at", "time"),
-    )
 
     def get_event_text(self) -> str:
         return f"{{who}} infers {{fact}}{_and_others(self.others)}."
 
 
 class Withdrawn(_InferenceChange):
-    display = NoteDisplay(
-        Field("moreFacts", "the facts that were withdrawn with it", "others"),
-        Field("statedAt", "when the statement behind it was made", "stated_at", "time"),
-    )
-
     def get_event_text(self) -> str:
         return f"{{who}} no longer infers {{fact}}{_and_others(self.others)}."
 
