@@ -67,9 +67,14 @@ class _QuietHandler(SimpleHTTPRequestHandler):
         self._added_headers = headers
         super().__init__(*args, **options)
 
+    def send_header(self, keyword: str, value: str) -> None:
+        """Send a default header unless an added one replaces it. Browsers differ in which of two they use."""
+        if keyword.lower() not in map(str.lower, self._added_headers):
+            super().send_header(keyword, value)
+
     def end_headers(self) -> None:
         for name, value in self._added_headers.items():
-            self.send_header(name, value)
+            super().send_header(name, value)
         super().end_headers()
 
     def log_message(self, *_: object) -> None:
