@@ -6,7 +6,7 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict, deque
 from collections.abc import Iterator
 from functools import cached_property
-from itertools import takewhile
+from itertools import chain, takewhile
 
 from engine.checkers.operations import Operation
 from engine.declarations.labels import label_of
@@ -59,7 +59,7 @@ class RunLog:
         self._effects: defaultdict[int, list[int]] = defaultdict(list)
         self._sent: defaultdict[int, list[Event]] = defaultdict(list)  # by cause
         self._inferred_requests: dict[int, int] = {}  # by reply
-        self._clocks: dict[int, set[int]] = {}  # the readings of the agents' clocks during each event
+        self._clocks: dict[int, dict[int, tuple[int, int]]] = {}  # by event, of each agent that it may have changed
         has_states = len(sim.agents) <= MAX_STATE_AGENTS and not sim.declared.external_commands
         state_events = MAX_OVERDUE_STATE_EVENTS if symptom.is_overdue else MAX_STATE_EVENTS
         self.states_start = max(sim.events, symptom.index - state_events) if has_states else symptom.index + 1
@@ -83,13 +83,12 @@ class RunLog:
         """The integers in states and messages that seem to be times (µs). The replay must be over."""
         values = ClockValues()
         for index, clocks in self._clocks.items():
-            agents = self.faults.agents.get(index, ()) if self[index][TARGET] == NOBODY else [self[index][TARGET]]
-            changes = [change for agent in agents for change in self.states.changes(agent, index) or ()]
+            changes = [change for agent in clocks for change in self.states.changes(agent, index) or ()]
             produced = [(change.attribute, change.after) for change in changes]
             produced += [("", event[MESSAGE]) for event in self.sent_during(index)]
             produced += [pair for note in self.notes_of(index) for pair in note.data.items()]
             received = self[index][MESSAGE] if self.is_message(index) else None
-            values.observe(self[index][TARGET], clocks, received, produced)
+            values.observe(self[index][TARGET], set(chain(*clocks.values())), received, produced)
             for change in changes:
                 values.observe_replaced(change.attribute, change.before)
         return values.times()
@@ -135,7 +134,7 @@ class RunLog:
         if index == self.states_start or has_changed or self.notes_of(index):
             self.progress.record()
         if index in self:
-            self._clocks[index] = {reading for agent in agents for reading in (agent.ctx.now, agent.ctx.steady)}
+            self._clocks[index] = {agent.id: (agent.ctx.now, agent.ctx.steady) for agent in agents}
             self.conflict.after_event(self[index])
 
     def _infer_request(self, index: int) -> None:

@@ -3,6 +3,8 @@
 import pytest
 
 from engine.tools.explanation.clock_values import ClockValues
+from swarmscope import SECOND, Agent, Role, Scenario, safety
+from tests.support.explanations import assert_tells, checked_summary, played
 
 NOW = 1_388_483
 
@@ -44,3 +46,30 @@ def test_an_amount_beside_a_time_or_equal_to_a_round_one_makes_no_other_amount_a
     values.observe(0, [NOW], None, [("bid", (50_000, NOW))])
     values.observe(1, [1_000_000], None, [("deadline", 2_000_000), ("balance", [2_000_000, 70_000, 80_000])])
     assert values.times() == {NOW, 2_000_000}
+
+
+class Leaseholder(Agent):
+    def __init__(self, params):
+        self.expires = 0
+
+    def on_restart(self):
+        self.expires = self.ctx.steady + 10 * SECOND
+        self.ctx.set_timer("check", SECOND)
+
+    def on_timer(self, name):
+        self.ctx.note("checked")
+
+
+class Leasing(Scenario):
+    name, title = "leasing", "Leasing"
+    roles = (Role("lock", Leaseholder, 1),)
+
+    @safety("checked")
+    def no_lease(self, sim, noted, memory):
+        """The lock has no lease."""
+        return "the lock has a lease" if sim.agents[0].expires else ""
+
+
+def test_a_time_that_an_agent_sets_during_its_restart_is_printed_as_a_time():
+    history = played(Leasing, {}, 1, "at 4s crash lock\nat 4.001s restart lock", 6)
+    assert_tells(checked_summary(history, "no-lease"), r"Fault: .* State of lock: expires 0 → 14\.001s")
