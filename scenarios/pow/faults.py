@@ -167,7 +167,7 @@ class DoubleSpender(PrivateMining):
     once: bool = False
     next_victim: tuple[int, int] | None = None  # merchant and confirmations for later attempts
     payment: Transfer | None = None  # set during an attempt
-    fork_height: int = 0  # of the last block that both branches share
+    fork_height: int = 0  # of the last block that both branches shared when the attempt began
     tries: int = 0
     failures: int = 0
 
@@ -273,8 +273,7 @@ class DoubleSpender(PrivateMining):
 
     def _payment_height(self, miner: Miner) -> int | None:
         """Return the height of the public block that has the payment, or None."""
-        public = miner.visible_tip()
-        records = miner.tree.ancestors(public, public.height - self.fork_height)
+        records = miner.tree.branch_to(miner.visible_tip())  # after a public reorg, it may start below `fork_height`
         return next((record.height for record in records if self.payment in record.body.transfers), None)
 
     def _finish_attempt(self, miner: Miner) -> None:

@@ -317,6 +317,16 @@ def test_a_double_spender_between_attempts_targets_a_new_victim_at_once() -> Non
     assert [node.merchant.losses for node in miners(sim)] == [0, 0, 1, 0]
 
 
+def test_a_double_spend_that_starts_on_a_losing_branch_finds_its_payment_in_the_winning_one() -> None:
+    sim = quiet_run("partition miner-4 | *", premined=0)
+    mine_blocks(sim, 4)
+    sim.apply("heal")
+    sim.apply("double-spend miner-4 miner-3 1")
+    sim.run(until=sim.seconds + 0.01)
+    mine_blocks(sim, 1, 1, 4, 4)  # the payment is at height 1, where the attacker has a block of its own
+    assert [node.merchant.losses for node in miners(sim)] == [0, 0, 1, 0]
+
+
 def test_private_blocks_are_not_canonical_even_if_only_their_miner_is_up() -> None:
     sim = quiet_run("byzantine miner-4 selfish")
     mine_blocks(sim, 1, 4, 4)
