@@ -166,9 +166,9 @@ class Terminal:
         fcntl.ioctl(self._master, termios.TIOCSWINSZ, struct.pack("HHHH", height, width, 0, 0))
 
     def wait_until_stopped(self) -> None:
-        """Wait until the process is stopped, as by ctrl+Z in a shell."""
-        stopped = os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WNOWAIT)
-        assert stopped is not None
+        """Wait until the process is stopped, as by ctrl+Z in a shell. Read meanwhile, so that it can write."""
+        options = os.WSTOPPED | os.WNOWAIT | os.WNOHANG
+        self.wait_until(lambda: os.waitid(os.P_PID, self.process.pid, options) is not None, "the process to stop")
 
     def hang_up(self) -> None:
         """Close the window."""
