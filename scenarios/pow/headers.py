@@ -120,9 +120,9 @@ class Downloader(Struct):
         elif (
             not node.fetches_lighter
             and (best := self.pending_headers.most_work_header())
-            and best.work <= node.tree.tip.work
+            and best.work <= node.visible_tip().work
         ):
-            self.pending_headers = PendingHeaders()  # no pending branch beats the active chain
+            self.pending_headers = PendingHeaders()  # no pending branch beats the best public chain
         self.request_pending_blocks(node)
 
     def check_header(self, node: FullNode, block_id: bytes, header: Header) -> BlockRecord | None:

@@ -327,6 +327,15 @@ def test_a_double_spend_that_starts_on_a_losing_branch_finds_its_payment_in_the_
     assert [node.merchant.losses for node in miners(sim)] == [0, 0, 1, 0]
 
 
+@pytest.mark.parametrize("attack", ["byzantine miner-4 selfish", "double-spend miner-4 miner-3 6"])
+def test_an_attacker_with_a_longer_private_branch_downloads_the_public_blocks_that_it_missed(attack: str) -> None:
+    sim = quiet_run(attack, "partition miner-4 | *")
+    mine_blocks(sim, 4, 4, 4, 4, 4, 4, 1)
+    sim.apply("heal")
+    mine_blocks(sim, 1)
+    assert agent(sim, "miner-4").visible_tip().height == 2
+
+
 def test_private_blocks_are_not_canonical_even_if_only_their_miner_is_up() -> None:
     sim = quiet_run("byzantine miner-4 selfish")
     mine_blocks(sim, 1, 4, 4)
