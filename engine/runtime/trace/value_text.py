@@ -49,12 +49,16 @@ class ValueFormatter(Struct, frozen=True):
     is_strict: bool = False  # whether an exception in a declaration propagates; otherwise the value is shown plainly
     wrapper: Wrapped | None = None  # the message around the value, if that has agent ids of its own
     depth: int = 0
+    times: frozenset[int] = frozenset()  # integers that are shown as times (µs) unless they have a format
 
     @classmethod
-    def for_agent(cls, sim: Simulation, agent: int, *, is_strict: bool = False) -> ValueFormatter:
+    def for_agent(
+        cls, sim: Simulation, agent: int, *, is_strict: bool = False, times: frozenset[int] = frozenset()
+    ) -> ValueFormatter:
         """Return a formatter for the state of `agent` and for the messages to it."""
         agents = sim.agents
-        return cls(sim.names, sim.seed, type(agents[agent]) if 0 <= agent < len(agents) else object, False, is_strict)
+        agent_class = type(agents[agent]) if 0 <= agent < len(agents) else object
+        return cls(sim.names, sim.seed, agent_class, is_strict=is_strict, times=times)
 
     def format_of(self, name: str) -> str:
         """Return the format that the agent's `display` gives to attributes and fields called `name`."""
@@ -125,7 +129,7 @@ class ValueFormatter(Struct, frozen=True):
             case bool():
                 return "yes" if value else "no"
             case int():
-                return f"{value:,}"
+                return self._number_text(value, "time") if value in self.times else f"{value:,}"
             case float():
                 return f"{value:,.0f}" if abs(value) >= 10_000 else f"{value:.4g}"
             case bytes():

@@ -49,6 +49,8 @@ class ViolationReport(NamedTuple):
     summary_scope: str = ""
     """A sentence that says which events the summary has."""
     details_scope: str = ""
+    times: frozenset[int] = frozenset()
+    """The integers that the sentences show as times, although no `display` says so."""
 
 
 def explain(log: RunLog, needed: Mapping[int, bool], *, with_list: bool = True) -> ViolationReport:
@@ -70,6 +72,7 @@ def explain(log: RunLog, needed: Mapping[int, bool], *, with_list: bool = True) 
         selected=frozenset(_faults_and_symptoms(draft) if is_selection else evidence),
         summary_scope=listing.scope,
         details_scope=longer.scope,
+        times=log.times,
     )
 
 

@@ -15,13 +15,10 @@ from engine.tools.explanation.subjects import COLLECTIONS, TracedSubject
 
 
 class _Formatter(ValueFormatter, frozen=True):
-    times: frozenset[int] = frozenset()
-
     def text(self, value: Any, format: Format = "") -> str:
         if value is None and not format:
             return "None"  # because an empty collection is "none"
-        is_time = not format and type(value) is int and value in self.times
-        return super().text(value, "time" if is_time else format)
+        return super().text(value, format)
 
     @property
     def _max_listed(self) -> int:
@@ -31,7 +28,7 @@ class _Formatter(ValueFormatter, frozen=True):
 def formatter_for(log: RunLog, agent: int) -> ValueFormatter:
     """Return the formatter for the messages to `agent`, and for its state."""
     receiver = agent if log.sim.network.is_agent(agent) else NOBODY  # a message in flight may have an invalid id
-    fields = asdict(ValueFormatter.for_agent(log.sim, receiver)) | {"is_compact": True, "times": log.times}
+    fields = asdict(ValueFormatter.for_agent(log.sim, receiver, times=log.times)) | {"is_compact": True}
     return _Formatter(**fields)
 
 

@@ -90,9 +90,9 @@ def _tone(event: TraceEvent) -> Tone:
     return "dim" if event.kind in ("timer", "start") else "plain"
 
 
-def format_event(sim: Simulation, event: TraceEvent) -> str:
+def format_event(sim: Simulation, event: TraceEvent, times: frozenset[int] = frozenset()) -> str:
     """Return the summary of a message, the label of a timer, the fields of a note, or the text of a command."""
-    formatter = ValueFormatter.for_agent(sim, event.agent_id)
+    formatter = ValueFormatter.for_agent(sim, event.agent_id, times=times)
     if event.is_message:
         return Summary(event.transmitted, formatter).text
     if not event.note:

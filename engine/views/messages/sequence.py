@@ -18,6 +18,7 @@ from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARG
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.runtime.trace.ring import CAPACITY
 from engine.runtime.trace.trace import Noted, Trace, TraceEvent, event_label
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.views.messages.log import engine_label, format_event, repeats_command
 from engine.views.summaries import Summary
 
@@ -67,15 +68,18 @@ def sequence(sim: Simulation, agent: int | None = None, only: str = "") -> Seque
     )
 
 
-def sequence_of(sim: Simulation, chain: Sequence[TraceEvent]) -> SequenceView:
-    """Return a sequence diagram of only the events in `chain`, with a lane for each agent involved."""
+def sequence_of(sim: Simulation, chain: Sequence[TraceEvent], times: frozenset[int] = frozenset()) -> SequenceView:
+    """Return a sequence diagram of only the events in `chain`, with a lane for each agent involved.
+
+    The integers in `times` are shown as times.
+    """
     names, present = sim.names, frozenset(sim.present())
     involved = sorted({a for e in chain for a in (e.agent_id, e.peer_id) if a < len(names)})
     down, born, since = _downtimes(sim.trace.notes, involved, sim)
     items: list[SequenceItem] = []
     for event in chain:
         if not event.is_message:
-            items.append(_sequence_mark(sim, event))
+            items.append(_sequence_mark(sim, event, times=times))
         else:
             fate: Fate = _FATES.get(Kind[event.kind.upper()], "arrived")
             items.append(
@@ -88,7 +92,7 @@ def sequence_of(sim: Simulation, chain: Sequence[TraceEvent]) -> SequenceView:
                     sender=event.peer,
                     receiver=event.agent,
                     label=label_of(event.transmitted),
-                    summary=Summary.of(sim, event.transmitted, event.agent_id),
+                    summary=Summary(event.transmitted, ValueFormatter.for_agent(sim, event.agent_id, times=times)),
                     sent=event.sent,
                     cause=event.cause,
                     fate=fate,
@@ -136,7 +140,9 @@ def describe_fate(fate: Fate, receiver: str, down_since: int | None = None) -> s
             return ""
 
 
-def _sequence_mark(sim: Simulation, event: TraceEvent, serial: int = 0) -> SequenceMark:
+def _sequence_mark(
+    sim: Simulation, event: TraceEvent, serial: int = 0, times: frozenset[int] = frozenset()
+) -> SequenceMark:
     """Return the mark for a timer, a start, a command or a note."""
     tone: Tone = "dim"
     if event.note:
@@ -151,7 +157,7 @@ def _sequence_mark(sim: Simulation, event: TraceEvent, serial: int = 0) -> Seque
         agent=EVERYONE if is_global else event.agent_id,
         who=event.agent,
         kind=engine_label(event_label(event)),
-        text=format_event(sim, event),
+        text=format_event(sim, event, times),
         cause=event.cause,
         tone=tone,
     )

@@ -91,6 +91,7 @@ class ViolationScreen(EventListScreen):
             [event_step(step.event, step.text) for step in steps],
             position,
             relevant if len(relevant) < len(steps) else set(),
+            self._explanation.times,
         )
         if is_new:  # the events before it are mostly routine
             self.call_after_refresh(lambda: self._causes.scroll_rows(self._causes.cursor or 0))

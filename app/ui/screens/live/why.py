@@ -89,10 +89,16 @@ class EventListScreen(ModalScreen[int | None]):
         self._diagram.can_focus = False
         self._causes.focus()
 
-    def _show_events(self, steps: Sequence[ListedStep], position: int, relevant: Set[int] = frozenset()) -> None:
+    def _show_events(
+        self,
+        steps: Sequence[ListedStep],
+        position: int,
+        relevant: Set[int] = frozenset(),
+        times: frozenset[int] = frozenset(),
+    ) -> None:
         """Show the events with their `steps`, and put the cursor on the one at `position`. See `CauseList.show`."""
         self._diagram.styles.height = len(self._events) + 1  # with its header
-        self._diagram.show(sequence_of(self._sim, self._events))
+        self._diagram.show(sequence_of(self._sim, self._events, times))
         self._diagram.causal_path = sorted(relevant) or [event.index for event in self._events]
         self._causes.show(steps, position, relevant)
         self._fit_height()

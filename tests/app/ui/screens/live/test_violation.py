@@ -17,7 +17,9 @@ from app.ui.screens.live.violation import ViolationScreen
 from app.ui.settings.settings import Settings
 from engine.runtime.observers.invariants import FirstViolation
 from engine.tools.explanation.symptom import symptom_of
+from scenarios.registry import find
 from tests.engine.tools.explanation.meters import metered
+from tests.engine.tools.explanation.support import STALE_RELEASE
 from tests.support.app import (
     NARROW,
     WIDE,
@@ -30,7 +32,7 @@ from tests.support.app import (
     screen_text,
     settle,
 )
-from tests.support.explanations import assert_tells, checked_summary, replayed
+from tests.support.explanations import assert_tells, checked_summary, played, replayed
 from tests.support.paths import ROOT
 
 pytestmark = [pytest.mark.integration, pytest.mark.posix]
@@ -174,6 +176,19 @@ async def test_a_list_opens_at_its_first_bold_event_with_the_legend_and_is_copie
         await press(pilot, "y")
         copied = pilot.app.clipboard.splitlines()
         assert_tells(copied, ".*marked “main”", r" +1\.010s  meter receives", r"main  24\.010s  meter receives")
+
+
+async def test_the_diagram_prints_a_time_as_the_sentences_do(tmp_path):
+    page = (ROOT / "docs" / "finding-a-bug.md").read_text(encoding="utf-8")
+    file = tmp_path / "lock.py"
+    file.write_text(re.search(r"```python\n(.*?)```", page, re.DOTALL)[1], encoding="utf-8")
+    history = played(find(str(file)), {}, 1, STALE_RELEASE, 20)
+    async with open_live_screen(scenario="pbft", size=(200, 120)) as (_, pilot):
+        await pilot.app.push_screen(ViolationScreen(Explainer(history, symptom_of(history.sim, "exclusion"))))
+        diagram, sentences = (await explained(pilot)).split("Bold: start with")
+        times = re.findall(r"asked=(\d[\d,.]*s?)", diagram)
+        assert times and all(time.endswith("s") for time in times), diagram
+        assert f"asked={times[0]}" in sentences
 
 
 async def test_an_exception_is_explained():
