@@ -288,7 +288,7 @@ def _check_not_shadowed(names: tuple[str, ...] = ("engine", "scenarios")) -> Non
         if location != _ROOT / name:
             raise ImportError(
                 f"another {name!r} shadows Swarmscope's own package of that name: {location or 'unknown location'}; "
-                "run from another folder, remove that package from PYTHONPATH, or rename it"
+                "rename it, move your script to another folder, or remove that package from PYTHONPATH"
             )
 
 
