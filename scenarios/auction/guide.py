@@ -18,7 +18,7 @@ GUIDE = Guide(
         "also votes, so that there is no tie."
     ),
     main_view=(
-        "The timeline has a row for each manager and each contractor. The current round of bidding is on the "
+        "The task timeline has a row for each manager and each contractor. The current round of bidding is on the "
         "right: each contractor's bid or refusal, and the winner. The manager's row says where the price comes "
         "from. Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
         "below the rows shows the time until the manager or its standby acts. Zoom the view for the board, which "
@@ -39,7 +39,7 @@ GUIDE = Guide(
         "÷ × =": "a bid or a price is weighted by the manager's trust in the bidder",
         "┊": "across the rows: the start and the end of a partition. A letter after each name is the agent's side",
         "☠": "after a name: the agent is Byzantine",
-        "━ ╸ ─": "below the rows: the timer that the market waits for. `━` is the time left",
+        "━ ╸ ─": "below the rows: the countdown to a takeover or to a lease's expiry. `━` is the time left",
         "▸ ·": "on the board: a task that is open for bids, and any other open task",
         "!": "the lease expired before the result arrived. On the board: a lease is about to expire",
         "▓ ░": "on the board: finished and remaining work",
@@ -71,7 +71,7 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
     yield FaultToTry(
         title="Crash the manager" if params.managers == 1 else "Crash the managers",
         command="crash leader",
-        effect="The standby takes over, and lets the old leases run out.",
+        effect="The standby takes over, and waits before it announces old tasks.",
         causes=f"took-over and time > {{start.time + {3 * params.lease:g}}}",  # the failover and a lease
         timeout=timeout,
     )

@@ -23,7 +23,7 @@ GUIDE = Guide(
         "The title names the update (`f1`, `f2`, …) and its version. If a new version is published before the "
         "previous one has reached every agent, the view stays on the previous one and counts the agents that have "
         "that version or a later one. The view also stays on an update that you publish until it stops spreading. "
-        "While several updates spread, zoom the view to see which agent has which.\n\n"
+        "While several updates spread, zoom the view for a matrix that shows which agent has which.\n\n"
         "In the Agents pane, a `susceptible` agent has not received the update, and an `informed` one has. With "
         "rumours, an `infective` agent is spreading it, and a `removed` one has it but no longer spreads it."
     ),
@@ -36,7 +36,7 @@ GUIDE = Guide(
         "⠂⠂": "the theoretical coverage",
         "╱": "a partition, at which messages stop",
         "■ □": "in the matrix: the agent has the update, or lacks it",
-        "▣ ◪ ∅": "in the matrix: it spreads the rumour, has another version, or holds a death certificate",
+        "▣ ◪ ∅": "in the matrix: the agent spreads the rumour, has another version, or has recorded its deletion",
     },
 )
 
@@ -67,7 +67,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         yield FaultToTry(
             title="Lose most messages",
             command=f"rumour {source} again\nloss 80%",
-            effect="Updates still spread, but for 15 s the latest one misses some agents.",
+            effect="Updates still spread, but the coverage stays below 100% for at least 15 s.",
             causes="link and heard 5 times",
             stops="coverage = 100%",
             timeout=timeout,

@@ -26,9 +26,9 @@ GUIDE = Guide(
         "they wait for: a quorum, a view change or a timer."
     ),
     symbols={
-        "! △": "in the sequence diagram: a client retransmits, a replica times out",
-        "→ ↥": "in the sequence diagram: a replica asks for this view, or fetches the state",
-        "✓ ≠": "in the sequence diagram: a request is executed, the primary equivocates",
+        "! △": "in the sequence diagram: a client retransmits, or a replica times out",
+        "→ ↥": "in the sequence diagram: a replica asks for a view change, or copies the state of others to catch up",
+        "✓ ≠": "in the sequence diagram: a request is executed, or the primary sends conflicting proposals",
     },
     charts=(VOTE_MATRIX, BLOCK_TREE, SEQUENCE_DIAGRAM, BAR_CHART, VIOLATION),
 )

@@ -21,7 +21,8 @@ GUIDE = Guide(
         "own, a node reorganizes (a reorg), and the reverted blocks become stale."
     ),
     main_view=(
-        "The block tree shows canonical, stale, private and invalid blocks, and each miner's tip. A tile names "
+        "The block tree shows canonical, stale, private and invalid blocks, and each miner's tip. A private block "
+        "is one that an attacker has mined but not published. A tile names "
         "its miner, as in `miner-4` or `by 4`, above the last four hex digits of its hash. Select one to see its "
         "transactions and when it reached each node. Press `enter` to see its nonce, and to compare its hash with the "
         "target.\n\n"

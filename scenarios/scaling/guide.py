@@ -23,12 +23,14 @@ GUIDE = Guide(
     main_view=(
         "The first line compares the arrival rate with the capacity of the ready workers. The chart shows the queued "
         "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
-        "workers. The axis counts tasks, and the numbers on the lines count workers.\n\n"
-        "Below the chart, each worker has a timeline. Some parameters add a second picture. `policy=predictive` "
-        "plots the forecast number of workers against the number that the load required. `routing=adaptive` scores "
-        "the routing rules. The other per-worker routing rules add a tile for each worker. So does `teams=2` or "
-        "more, which divides the workers into teams, each with a lead that assigns its tasks and scales it. If "
-        "`spread` makes some workers faster, each worker's row gives its speed, such as `3×`."
+        "workers. The vertical axis counts tasks. The two curves of workers have their own numbers.\n\n"
+        "Below the chart, each worker has a timeline. If `spread` makes some workers faster, each worker's row gives "
+        "its speed, such as `3×`. With `policy=predictive`, a second chart plots the forecast number of workers "
+        "against the number that the load required.\n\n"
+        "The parameter `routing` is the rule that chooses a worker for each task. `routing=adaptive` tries several "
+        "rules, and the view shows their scores. With any other value but the default, the view adds a tile with "
+        "each worker's state. The tiles also appear with `teams=2` or more, which divides the workers into teams. "
+        "Each team has a lead that assigns its tasks and scales it."
     ),
     symbols={
         "▁▂▃▄▅▆▇█": "in the chart: queued tasks",
@@ -64,7 +66,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             title="Make a worker Byzantine",
             command="byzantine 1 of state:busy slow",
             effect="{target} runs its tasks slowly, and is removed from the pool. "
-            "The coordinator ejects it, unless a scale-down removes it first. "
+            "Either the coordinator ejects it for being slow, or a scale-down removes it. "
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
         )
