@@ -130,7 +130,7 @@ def scenario_guide(name: str) -> dict[str, str]:
     runs = demo_runs(scenario, seed=0)
     faults = [
         (
-            fault.title if step is fault else "then",
+            fault.title if step is fault else f"Then: {step.title}",
             markdown(with_parameters(re.sub(r"^{target}", "The agent", step.effect), runs[0].params)),
             markdown(instruction(step.command, scenario, has_work=True)),
         )

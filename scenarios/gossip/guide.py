@@ -16,7 +16,8 @@ GUIDE = Guide(
         "reaches n agents in O(log n) cycles."
     ),
     main_view=(
-        "The agents form a ring, or take the shape of a sparse topology such as a tree. Each changes from `○` to "
+        "By default, each agent can contact every other, and the view draws them in a ring. If `topology` limits "
+        "their links, as in a tree, the view draws that shape. Each agent changes from `○` to "
         "`●` when the update reaches it. The chart beside the ring plots the share of agents that have the update "
         "(the coverage) against the theoretical curve. Select an agent to see the path that the update took to it, "
         "or click a message to see its content.\n\n"
@@ -67,7 +68,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         yield FaultToTry(
             title="Lose most messages",
             command=f"rumour {source} again\nloss 80%",
-            effect="Updates still spread, but the coverage stays below 100% for at least 15 s.",
+            effect="Updates still spread, but the coverage stays below 100% for 15 s.",
             causes="link and heard 5 times",
             stops="coverage = 100%",
             timeout=timeout,

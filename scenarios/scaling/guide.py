@@ -23,12 +23,12 @@ GUIDE = Guide(
     main_view=(
         "The first line compares the arrival rate with the capacity of the ready workers. The chart shows the queued "
         "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
-        "workers. The vertical axis counts tasks. The two curves of workers have their own numbers.\n\n"
+        "workers. The vertical axis counts tasks. The labels on the two curves count workers.\n\n"
         "Below the chart, each worker has a timeline. If `spread` makes some workers faster, each worker's row gives "
         "its speed, such as `3×`. With `policy=predictive`, a second chart plots the forecast number of workers "
         "against the number that the load required.\n\n"
         "The parameter `routing` is the rule that chooses a worker for each task. `routing=adaptive` tries several "
-        "rules, and the view shows their scores. With any other value but the default, the view adds a tile with "
+        "rules, and the view shows their scores. The other rules, except the default `central`, add a tile with "
         "each worker's state. The tiles also appear with `teams=2` or more, which divides the workers into teams. "
         "Each team has a lead that assigns its tasks and scales it."
     ),
