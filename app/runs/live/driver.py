@@ -117,6 +117,7 @@ class Driver:
         self._seek: _Seek | _Skip | _Search | None = None
         self._rate_mark = (clock(), sim.events)
         self._slices_to_skip = 0
+        self._is_covered_frame_due = False
         self._typing_until = clock()
 
     @property
@@ -191,6 +192,10 @@ class Driver:
     def end_label(self) -> str:
         """The text of the header after real programs have ended, such as `relay ended`."""
         return ""
+
+    def request_covered_frame(self) -> None:
+        """Have a frame drawn while the run waits. Several requests before that frame count as one."""
+        self._is_covered_frame_due = True
 
     def yield_to_input(self) -> None:
         """Skip the next few slices, so that the screen can respond to a key first."""
@@ -276,8 +281,11 @@ class Driver:
     ) -> None:
         """Draw the moment at which the run waits, and return when it may continue from there."""
         self._restart_measurements()
-        on_frame()
+        self.request_covered_frame()
         while self.is_waiting:
+            if self._is_covered_frame_due:
+                self._is_covered_frame_due = False
+                on_frame()
             await anyio.sleep(FRAME)
             await _let_others_run(is_loop_busy, is_output_busy)  # one dialog may be about to replace another
         self._restart_measurements()

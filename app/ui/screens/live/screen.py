@@ -247,8 +247,7 @@ class LiveScreen(SizedScreen):
     def on_screen_suspend(self) -> None:
         """Remove the notifications, which refer to this screen, when another one covers it."""
         self.app.clear_notifications()
-        if self.driver.is_waiting:  # the driver draws nothing when one dialog replaces another
-            self.draw()
+        self.driver.request_covered_frame()  # the driver does not notice when one dialog replaces another
 
     def on_unmount(self) -> None:
         self.lifecycle.close()

@@ -56,4 +56,18 @@ async def test_the_header_says_paused_behind_a_form_that_the_list_has_opened():
         await play(screen, pilot, clock, 0)
         await write(pilot, "go to a time")
         await press(pilot, "enter")
+        await play(screen, pilot, clock, 0)
         assert screen.driver.is_waiting and "PAUSED" in screen.panes.header.draw_line(0).text
+
+
+async def test_the_screen_leaves_the_frame_behind_a_dialog_to_the_driver(monkeypatch):
+    clock = Clock()
+    async with open_live_screen(clock=clock, paused=False) as (screen, pilot):
+        await press(pilot, "?")
+        await play(screen, pilot, clock, 0)
+        frames = []
+        monkeypatch.setattr(screen.renderer, "draw", lambda **options: frames.append(options))
+        screen.on_screen_suspend()
+        assert frames == []  # a frame here would delay the dialog
+        await play(screen, pilot, clock, 0)
+        assert len(frames) == 1
