@@ -37,7 +37,7 @@ GUIDE = Guide(
         "⠂⠂": "the theoretical coverage",
         "╱": "a partition, at which messages stop",
         "■ □": "in the matrix: the agent has the update, or lacks it",
-        "▣ ◪ ∅": "in the matrix: the agent spreads the rumour, has another version, or has recorded its deletion",
+        "▣ ◪ ∅": "in the matrix: the agent spreads the update, has another version of it, or has deleted it",
     },
 )
 

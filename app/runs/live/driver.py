@@ -194,7 +194,7 @@ class Driver:
         return ""
 
     def request_covered_frame(self) -> None:
-        """Have a frame drawn while the run waits. Several requests before that frame count as one."""
+        """Schedule a frame while the run waits behind a dialog. Pending requests share one frame."""
         self._is_covered_frame_due = True
 
     def yield_to_input(self) -> None:
