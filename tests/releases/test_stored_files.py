@@ -71,6 +71,7 @@ SETTINGS = {
         "swarmscope-light",
     ),
     "638bac33/settings/keys.toml": ({"crash": "f8", "heal": "f7"}, "swarmscope-light"),
+    "36653122/settings/keys.toml": ({"crash": "f8", "cause": "f7"}, "swarmscope-light"),
     "ce7a2ccf/settings/keys.toml": (
         {"crash": "f8", "links": "f7", "face": "ctrl+l", "next-fault": "ctrl+n"},
         "swarmscope-light",
@@ -230,7 +231,7 @@ def test_versioned_state_files_keep_their_values_through_an_update(release, monk
     runs = msgspec.json.decode(msgspec.json.encode(recent_runs()[1:]))
     assert all(old.items() <= run.items() for old, run in zip(files["recent.json"]["data"], runs, strict=True))
     assert {Path(run["file"]).name for run in runs} == {path.name for path in autosave_folder().iterdir()}
-    assert {"crdt add-wins", "pow fork"} == set(completed_tutorials())
+    assert {*files["progress.json"]["data"], "crdt add-wins", "pow fork"} == set(completed_tutorials())
     place = load_bookmark("quorum", "overlap")
     stored = files["bookmarks.json"]["data"]["quorum overlap"]
     assert (place.step, place.seed) == (stored["step"], 7)
@@ -247,6 +248,7 @@ def test_versioned_state_files_keep_their_values_through_an_update(release, monk
         ("6b2f9c75", {"quorum": 1, "crdt": 1, "market": 2}),
         ("ce7a2ccf", {"quorum": 1, "pbft": 1, "raft": 2, "market": 2}),
         ("638bac33", {"quorum": 1, "crdt": 1, "market": 2}),
+        ("36653122", {"quorum": 1, "crdt": 1, "market": 2}),
     ],
 )
 def test_a_saved_run_opens_on_its_stored_branch(release, expected, monkeypatch):

@@ -92,7 +92,8 @@ def accepts_same_calls(old, new):
 
 
 def test_the_released_surfaces_are_found():
-    assert {"fd11aa0", "71bdb66", "b20f924f", "5c32c1de", "6b2f9c75", "ce7a2ccf", "638bac33"} <= RELEASES.keys()
+    releases = {"fd11aa0", "71bdb66", "b20f924f", "5c32c1de", "6b2f9c75", "ce7a2ccf", "638bac33", "36653122"}
+    assert releases <= RELEASES.keys()
     assert "b20f924f" in OUTPUTS
 
 
