@@ -236,7 +236,7 @@ def test_versioned_state_files_keep_their_values_through_an_update(release, monk
     stored = files["bookmarks.json"]["data"]["quorum overlap"]
     assert (place.step, place.seed) == (stored["step"], 7)
     assert place.seen == {int(step): text for step, text in stored["seen"].items()}
-    assert place.file == str(autosave_folder().resolve() / "quorum-7.swarm#1")
+    assert place.file == stored["file"]
     layout = msgspec.json.decode(msgspec.json.encode(SavedLayouts().get("market", "medium")))
     assert files["layouts.json"]["data"]["market medium"].items() <= layout.items()
 
