@@ -19,6 +19,7 @@ from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.registry import find
 from swarmscope import Agent, simulate
+from tests.support.invariants import violated
 from tests.support.paths import ROOT
 
 COMMIT = str(ROOT / "docs" / "examples" / "two_phase_commit.py")
@@ -99,10 +100,6 @@ def agreed(sim: Simulation) -> bool:
     return {one.leader for one in up} == {max(one.number for one in up)}
 
 
-def broken(sim: Simulation) -> list[str]:
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
-
-
 @pytest.mark.integration
 @pytest.mark.parametrize("seed", range(4))
 @pytest.mark.parametrize(
@@ -124,7 +121,7 @@ def broken(sim: Simulation) -> list[str]:
 def test_one_leader_is_elected_after_faults_end(script: str, seed: int) -> None:
     sim = simulate(ELECTION, seed=seed, script=script, until=60)
     assert agreed(sim) and leaders(sim) == 1
-    assert broken(sim) == []
+    assert violated(sim) == []
     sim.run(until=200)
     assert agreed(sim), "and it stays so"
 
@@ -148,7 +145,7 @@ def test_one_leader_is_elected_after_random_faults(seed: int) -> None:
             sim.apply(command)
     sim.run(until=sim.seconds + 60)
     assert agreed(sim)
-    assert broken(sim) == []
+    assert violated(sim) == []
     assert not [note for note in sim.trace.notes if note.kind == "failed"]
 
 
@@ -192,14 +189,14 @@ def claims(self: Any, sender: int, message: Any) -> None:
 
 
 def test_a_false_winner_violates_one_leader() -> None:
-    assert "one-leader" in broken(with_a_mistake("on_message", claims))
+    assert "one-leader" in violated(with_a_mistake("on_message", claims))
 
 
 def test_a_false_leader_leaves_all_know_pending() -> None:
     def believes(self: Any, sender: int, message: Any) -> None:
         self.leader = self.number
 
-    assert "all-know" in broken(with_a_mistake("on_message", believes))
+    assert "all-know" in violated(with_a_mistake("on_message", believes))
 
 
 def test_an_edited_number_violates_one_leader() -> None:
@@ -210,5 +207,5 @@ def test_an_edited_number_violates_one_leader() -> None:
     event = next(event for event in sim.calendar if event[4] in IN_FLIGHT and event[2] == smallest.id)
     sim.apply(f"edit m{event[1]} number={smallest.number}")  # type: ignore[attr-defined]
     sim.run(until=5)
-    assert "one-leader" in broken(sim)
+    assert "one-leader" in violated(sim)
     assert agreed(sim), "though it does not last"

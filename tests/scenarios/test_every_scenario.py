@@ -28,6 +28,7 @@ from scenarios.catalog import FEATURED
 from scenarios.launch import launch, launch_side, launch_sides, read_script
 from scenarios.registry import find
 from tests.support.cases import cases
+from tests.support.invariants import violations
 from tests.support.scenarios import NAMES, SINGLE
 from widgets.kit.text import cells, line_cells
 from widgets.main_view.layout import compose
@@ -60,12 +61,6 @@ def played(name: str, seed: int = 1, until: float | None = None, **params: Any) 
 def default_run(name: str) -> Simulation:
     """Return a finished run with the default parameters. Tests share it, so they must not change it."""
     return played(name)
-
-
-def broken(sim: Simulation) -> list[str]:
-    return [
-        f"{one['name']}: {one['detail']}" for one in sim.invariants() if one["kind"] == "safety" and not one["holds"]
-    ]
 
 
 # --- what it says of itself -----------------------------------------------------------------------
@@ -154,7 +149,7 @@ def test_a_run_is_active_from_the_start(name: str) -> None:
     framer = Framer(sim)
     assert len(framer.event_lines()) >= 2, "give early notes an `event_text`"
     assert any(getattr(part, "title", "") for part in framer.main_view().zoomed().parts)
-    assert not broken(sim)
+    assert not violations(sim, "safety")
 
 
 @pytest.mark.integration
@@ -162,7 +157,7 @@ def test_a_run_is_active_from_the_start(name: str) -> None:
 def test_a_scenario_runs_at_its_smallest_size(name: str) -> None:
     sim = played(name, **CASES[name].smallest)
     assert not sim.failures
-    assert not broken(sim)
+    assert not violations(sim, "safety")
     Framer(sim).frame()
 
 

@@ -12,6 +12,7 @@ from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
 from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
+from tests.support.invariants import violated
 
 EXPERIMENTS = {one.name: one for one in Auction.experiments}
 SEEDS = range(2)
@@ -26,10 +27,6 @@ def start(name: str, seed: int, script: str | None = None, **changes: Any) -> Si
 def to_the_end(sim: Simulation) -> Simulation:
     sim.finish()
     return sim
-
-
-def broken(sim: Simulation) -> list[str]:
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
 
 
 def manager(sim: Simulation, name: str) -> Manager:
@@ -69,7 +66,7 @@ def test_winners_crash(seed: int) -> None:
     assert values["tasks_reawarded"] >= len(lost) - 1, "but for results that were on their way"
     ended = [note.time for note in notes(sim, "lease-lost")]
     assert ended and all(4e6 < time < 4e6 + 4.5e6 for time in ended)
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @each_seed
@@ -83,7 +80,7 @@ def test_standby(seed: int) -> None:
     assert sim.metrics()["tasks_done"] == 40
     assert sim.metrics()["takeovers"] == 1
     assert not manager(sim, "m-1").acting
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @each_seed
@@ -98,15 +95,15 @@ def test_two_managers(seed: int) -> None:
     to_the_end(sim)
     assert not old.acting
     assert sim.metrics()["tasks_done"] == 40
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @pytest.mark.integration
 @each_seed
 def test_slow_clocks(seed: int) -> None:
-    assert broken(to_the_end(start("slow-clocks", seed))) == ["one-award"]
+    assert violated(to_the_end(start("slow-clocks", seed))) == ["one-award"]
     second = "\n".join(EXPERIMENTS["slow-clocks"].script.splitlines()[1:])
-    assert broken(to_the_end(start("slow-clocks", seed, second))) == []
+    assert violated(to_the_end(start("slow-clocks", seed, second))) == []
 
 
 @pytest.mark.integration
@@ -161,7 +158,7 @@ def test_defaulter(seed: int) -> None:
         if note.data["to"] == 0 and barred[0].time < note.time < barred[0].time + 30e6
     ]
     assert between == [], "it wins nothing while it is barred"
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @pytest.mark.integration

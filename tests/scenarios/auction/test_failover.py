@@ -15,13 +15,10 @@ from scenarios.auction.messages import ROUNDS_PER_TERM, Holding, Result, Takeove
 from scenarios.launch import launch
 from tests.scenarios.auction.support import MANAGER, announced_task, idle_agent, ids_of
 from tests.support.handlers import expire, notes_of, receive, restarted, set_time, timer_delay, types_of
+from tests.support.invariants import violated
 
 TOGETHER = "at 4s crash m-1,s-1\nat 8s restart m-1,s-1"
 SKEWS = ("+0.01%", "-0.01%", "+1%", "-1%", "+50%", "-50%")
-
-
-def broken(sim: Simulation) -> list[str]:
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
 
 
 @pytest.mark.integration
@@ -31,7 +28,7 @@ def test_managers_that_restart_together_elect_a_leader(latency: float) -> None:
         sim = launch("auction", {"latency_model": "constant", "latency": latency, "tasks": 20}, seed, TOGETHER)
         sim.run(until=60)
         assert sim.over.startswith("every task has ended"), seed
-        assert broken(sim) == []
+        assert violated(sim) == []
 
 
 @pytest.mark.integration
@@ -61,7 +58,7 @@ def test_a_temporary_clock_offset_loses_no_task(who: str, offset: str, more: str
     sim.finish()
     assert sim.seconds < 60
     assert sim.metrics()["tasks_done"] == 20
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @pytest.mark.parametrize("offset", ["-1h", "+1h"])
@@ -71,7 +68,7 @@ def test_traders_survive_a_temporary_clock_offset(offset: str) -> None:
     sim.finish()
     assert sim.seconds < 60
     assert sim.metrics()["tasks_done"] >= 19
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 def edit_next(sim: Simulation, kind: str, change: str, to: str = "") -> None:
@@ -95,7 +92,7 @@ def test_the_market_recovers_from_a_forged_term(kind: str, to: str, term: int) -
     edit_next(sim, kind, f"term={term}", to)
     sim.finish()
     assert sim.metrics()["tasks_done"] == 14
-    assert broken(sim) == []
+    assert violated(sim) == []
     sim.run(until=sim.seconds + 30)
     terms = {agent.terms[0] for agent in sim.agents if isinstance(agent, Contractor)}
     assert len(terms) == 1, "all contractors follow whoever acts"
@@ -161,7 +158,7 @@ def test_a_standby_takes_over_on_a_slow_network(latency: str) -> None:
     sim = launch("auction", {"tasks": 6}, 1, f"at 1s latency {latency}\nat 1s crash m-1")
     sim.finish(events=10_000)
     assert sim.over.startswith("every task has ended")
-    assert (sim.metrics()["takeovers"], broken(sim)) == (1, [])
+    assert (sim.metrics()["takeovers"], violated(sim)) == (1, [])
 
 
 @pytest.mark.integration
@@ -170,7 +167,7 @@ def test_a_successor_waits_for_extended_leases_that_only_the_witness_knows_of(mo
     slow = "at 1s crash s-1\nat 1s latency 2s\nat 20s latency default\nat 20s partition m-1,contractor | *"
     sim = launch("auction", {"continuous": True}, 1, f"{slow}\nat 20s restart s-1{more}")
     sim.run(until=60)
-    assert "one-manager" not in broken(sim)
+    assert "one-manager" not in violated(sim)
     assert delays(sim) == [pytest.approx(3 + 0.85 + 8)]  # the lease, a window, and two round trips
 
 

@@ -18,6 +18,7 @@ from scenarios.auction.trader import HeldTask, Trader
 from scenarios.auction.workload import scheduled_tasks
 from scenarios.launch import launch
 from swarmscope import simulate
+from tests.support.invariants import violated
 
 
 def play(seed: int = 1, until: float | None = None, script: str = "", **params: Any) -> Simulation:
@@ -26,10 +27,6 @@ def play(seed: int = 1, until: float | None = None, script: str = "", **params: 
 
 def notes(sim: Simulation, kind: str) -> list[Any]:
     return [note for note in sim.trace.notes if note.kind == kind]
-
-
-def broken(sim: Simulation) -> list[str]:
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
 
 
 def manager(sim: Simulation, name: str) -> Manager:
@@ -69,7 +66,7 @@ def test_the_task_of_a_failed_winner_is_reawarded(fault: str) -> None:
     assert 2e6 < lost.time < 2e6 + 4.9e6, "a lease and a window at most"
     assert sim.metrics()["tasks_done"] == 8
     assert sim.metrics()["tasks_reawarded"] >= 1
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 def test_a_thawed_winner_finds_its_lease_expired() -> None:
@@ -83,7 +80,7 @@ def test_a_thawed_winner_finds_its_lease_expired() -> None:
     gone = [note.data for note in notes(sim, "gave-up") if sim.names[note.agent] == who]
     assert task in [data["task"] for data in gone]
     assert sim.metrics()["tasks_done"] == 8
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @pytest.mark.integration
@@ -96,7 +93,7 @@ def test_failed_awards_lower_trust_and_win_rate(mode: str) -> None:
     fair = [note for note in notes(play(tasks=60, skills=2), "awarded") if note.data["to"] == 0]
     assert len(won) < len(fair)
     assert contractor(sim, "c-01").earned <= sum(note.data["price"] for note in won)
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @pytest.mark.integration
@@ -125,7 +122,7 @@ def test_the_standby_takes_over_and_knows_the_open_tasks(fault: str) -> None:
     assert open_ <= manager(sim, "s-1").tasks.keys()
     again = [note for note in notes(sim, "awarded") if note.data["task"] in open_ and note.data.times > 1]
     assert len(again) <= len(open_) // 2, "most go on where they are"
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @pytest.mark.integration
@@ -137,7 +134,7 @@ def test_without_its_standby_and_the_witness_a_manager_awards_nothing() -> None:
     sim.finish()
     ended = sim.metrics()
     assert ended["tasks_done"] + ended["tasks_expired"] == 60 and ended["tasks_done"] > 40
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @pytest.mark.integration
@@ -155,7 +152,7 @@ def test_leadership_can_change_repeatedly() -> None:
     sim = play(tasks=80, script=script)
     assert [sim.names[note.agent] for note in notes(sim, "took-over")] == ["s-1", "m-1", "s-1"]
     assert sim.metrics()["tasks_done"] == 80
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 def test_a_task_that_only_a_crashed_manager_knew_is_not_forgotten() -> None:
@@ -209,7 +206,7 @@ def test_one_award_detects_two_contractors_on_one_task() -> None:
     other = next(one for one in sim.agents if isinstance(one, Contractor) and not one.jobs and one.name != who)
     other.jobs[task] = job
     other.ctx.note(notes_of.Began(task, job.round, 1, job.lasts))
-    assert broken(sim)[0] == "one-award"
+    assert violated(sim)[0] == "one-award"
     [detail] = [one["detail"] for one in sim.invariants() if one["name"] == "one-award"]
     assert f"{other.name} starts {task} while {who} still holds it" in detail
 
@@ -221,7 +218,7 @@ def test_within_capacity_detects_an_overloaded_contractor() -> None:
     for task in scheduled_tasks(sim.params, 1)[:3]:
         worker.jobs[task.id] = Job(task, 1, 1.0, 10**9, 10, 0)
         worker.ctx.note(notes_of.Began(task.id, 1, len(worker.jobs), 10))
-    assert "within-capacity" in broken(sim)
+    assert "within-capacity" in violated(sim)
 
 
 def test_paid_for_results_detects_a_forged_result() -> None:
@@ -231,7 +228,7 @@ def test_paid_for_results_detects_a_forged_result() -> None:
     job = contractor(sim, who).jobs[name]
     manager(sim, "m-1").on_message(sim.ids[who], Result(name, 0, job.round))
     sim.run(until=2.2)  # the standby has to know first
-    assert "paid-for-results" in broken(sim)
+    assert "paid-for-results" in violated(sim)
 
 
 def test_one_manager_detects_a_forged_vote() -> None:
@@ -240,7 +237,7 @@ def test_one_manager_detects_a_forged_vote() -> None:
     standby = manager(sim, "s-1")
     standby.claimed_term, standby.claimed_at, standby.last_heartbeat[0] = 2, standby.ctx.now, -(10**9)
     standby.on_message(sim.ids["w-1"], Grant(0, 2))
-    assert "one-manager" in broken(sim)
+    assert "one-manager" in violated(sim)
 
 
 def test_trades_help_detects_a_trade_that_raises_the_cost() -> None:
@@ -252,7 +249,7 @@ def test_trades_help_detects_a_trade_that_raises_the_cost() -> None:
     cheap, dear = traders[0], traders[-1]
     cheap.held[task.id] = HeldTask(task, 1.0, 1.0)
     dear.ctx.note(notes_of.Traded(task.id, cheap.id, dear.id, 1.0))
-    assert "trades-help" in broken(sim)
+    assert "trades-help" in violated(sim)
 
 
 def test_every_task_ends_does_not_hold_before_the_end() -> None:

@@ -11,6 +11,7 @@ from engine.base.streams import Stream
 from engine.simulation import Simulation
 from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
+from tests.support.invariants import violations
 
 pytestmark = pytest.mark.integration
 
@@ -83,17 +84,13 @@ def failures(sim: Simulation) -> list[str]:
     return [str(note.data.get("traceback", note.data)) for note in sim.trace.notes if note.kind == "failed"]
 
 
-def broken(sim: Simulation) -> list[str]:
-    return [f"{one['name']}: {one['detail']}" for one in sim.invariants() if not one["holds"]]
-
-
 @pytest.mark.parametrize("which", range(len(SETTINGS)))
 def test_no_disturbance_makes_an_agent_fail_or_doubles_an_award(which: int) -> None:
     for seed in range(3):
         sim = launch("auction", SETTINGS[which], seed)
         disturb(sim, 100 * which + seed)
         assert not failures(sim), failures(sim)[0]
-        assert [one for one in broken(sim) if not one.startswith("every-task-ends")] == []
+        assert violations(sim).keys() <= {"every-task-ends"}
         sim.apply("heal")
         sim.apply("loss 0%")
         for agent in sim.present():
@@ -108,7 +105,7 @@ def test_no_disturbance_makes_an_agent_fail_or_doubles_an_award(which: int) -> N
         managed = sim.params.mode == "neighbours" or {"m-1", "s-1"} & {sim.names[one] for one in sim.present()}
         voters = [sim.names[one] for one in sim.present() if sim.names[one] in ("m-1", "s-1", "w-1")]
         if managed and (sim.params.mode == "neighbours" or len(voters) >= 2) and sim.params.managers == 1:
-            assert broken(sim) == [], (which, seed)
+            assert violations(sim) == {}, (which, seed)
 
 
 @pytest.mark.parametrize("which", range(len(SETTINGS)))

@@ -14,6 +14,7 @@ from scenarios.auction.messages import Transfer
 from scenarios.auction.trader import HeldTask, Order, Trader
 from scenarios.launch import launch
 from swarmscope import simulate
+from tests.support.invariants import violations
 
 
 def play(seed: int = 1, until: float | None = None, script: str = "", **params: Any) -> Simulation:
@@ -22,10 +23,6 @@ def play(seed: int = 1, until: float | None = None, script: str = "", **params: 
 
 def traders(sim: Simulation) -> list[Trader]:
     return [one for one in sim.agents if isinstance(one, Trader)]
-
-
-def broken(sim: Simulation) -> list[str]:
-    return [f"{one['name']}: {one['detail']}" for one in sim.invariants() if not one["holds"]]
 
 
 def notes(sim: Simulation, kind: str) -> list[Any]:
@@ -56,7 +53,7 @@ def test_a_task_that_no_neighbour_can_do_is_refused() -> None:
     sim = play(tasks=20, contractors=2, skills=1, gap=2)
     values = sim.metrics()
     assert values["tasks_refused"] > 0 and values["tasks_done"] + values["tasks_refused"] == 20
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 def test_executors_earn_all_payments_at_no_loss() -> None:
@@ -73,7 +70,7 @@ def test_lost_messages_lose_and_double_no_task(loss: float) -> None:
         assert sim.metrics()["tasks_done"] == 20
         begun = [note.data["task"] for note in notes(sim, "began")]
         assert len(begun) == len(set(begun)) == 20, "each was begun by one agent, once"
-        assert broken(sim) == []
+        assert violations(sim) == {}
 
 
 def holders(sim: Simulation, name: str) -> list[str]:
@@ -100,7 +97,7 @@ def test_a_crash_during_a_trade_loses_no_task_after_a_restart() -> None:
         sim.apply("restart c-01,c-03,c-05")
         sim.finish()
         assert sim.metrics()["tasks_done"] == 10
-        assert broken(sim) == []
+        assert violations(sim) == {}
 
 
 def test_tasks_of_a_departed_trader_expire() -> None:
@@ -112,7 +109,7 @@ def test_tasks_of_a_departed_trader_expire() -> None:
     values = sim.metrics()
     assert values["tasks_expired"] > 0
     assert sim.over.startswith("every task has ended")
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 @pytest.mark.integration
@@ -128,7 +125,7 @@ def test_a_defaulter_is_avoided() -> None:
 def test_an_agent_that_joins_is_traded_with() -> None:
     sim = play(tasks=60, script="at 1s join 3")
     assert [note for note in notes(sim, "traded") if note.data["to"] >= 8]
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 def test_a_task_without_the_skill_has_infinite_cost() -> None:

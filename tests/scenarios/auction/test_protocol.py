@@ -22,6 +22,7 @@ from scenarios.auction.params import AuctionParams
 from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
 from swarmscope import simulate
+from tests.support.invariants import violations
 
 
 def play(seed: int = 1, until: float | None = None, script: str = "", **params: Any) -> Simulation:
@@ -51,10 +52,6 @@ def contractor(sim: Simulation, name: str) -> Contractor:
     found = sim.agent(sim.ids[name])
     assert isinstance(found, Contractor)
     return found
-
-
-def broken(sim: Simulation) -> list[str]:
-    return [f"{one['name']}: {one['detail']}" for one in sim.invariants() if not one["holds"]]
 
 
 # --- one task -------------------------------------------------------------------------------------
@@ -112,7 +109,7 @@ def test_a_task_that_no_contractor_can_do_is_refused() -> None:
     ]
     assert values["tasks_done"] == len(able) < 12
     assert values["tasks_refused"] == 12 - len(able)
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 def test_a_task_whose_deadline_passes_while_all_are_busy_expires() -> None:
@@ -120,7 +117,7 @@ def test_a_task_whose_deadline_passes_while_all_are_busy_expires() -> None:
     values = sim.metrics()
     assert values["tasks_expired"] > 0 < values["tasks_done"]
     assert values["tasks_done"] + values["tasks_expired"] == 30
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 # --- open auctions --------------------------------------------------------------------------------
@@ -149,7 +146,7 @@ def test_the_clock_rises_and_ends_within_a_step_of_the_second_highest_value(incr
 def test_a_bidder_that_crashes_in_an_open_auction_is_out() -> None:
     sim = play(mode="single-item", contractors=3, tasks=5, rule="english", script="at 600ms crash c-02")
     assert sim.metrics()["tasks_done"] == 5
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 # --- prices and bids, as plain numbers ------------------------------------------------------------
@@ -207,7 +204,7 @@ def test_lost_messages_delay_but_never_stop_the_auction(mode: str, rule: str) ->
     for seed in range(3):
         sim = play(seed, mode=mode, rule=rule, loss=0.25, tasks=12, deadline=120)
         assert sim.metrics()["tasks_done"] == 12
-        assert broken(sim) == []
+        assert violations(sim) == {}
 
 
 @pytest.mark.integration
@@ -216,7 +213,7 @@ def test_duplication_and_reordering_are_harmless() -> None:
     assert sim.metrics()["tasks_done"] == 20
     assert sim.metrics()["duplicate_bids"] + sim.metrics()["late_bids"] > 20
     assert sim.meters.distributions["payment"].count == 20, "paid once"
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 def test_late_bids_are_rejected() -> None:
@@ -246,7 +243,7 @@ def test_several_managers_share_the_tasks_and_compete_for_the_contractors() -> N
     by = Counter(sim.names[note.agent] for note in notes(sim, "paid"))
     assert by == {"m-1": 10, "m-2": 10, "m-3": 10}
     assert any("no free slot" in note.data["why"] for note in notes(sim, "nobody"))
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 # --- commands -------------------------------------------------------------------------------------
@@ -302,7 +299,7 @@ def test_a_policy_can_be_changed_while_it_runs() -> None:
 def test_it_works_on_any_topology(mode: str, topology: str) -> None:
     sim = play(2, mode=mode, topology=topology, tasks=10, contractors=7)
     assert sim.metrics()["tasks_done"] == 10
-    assert broken(sim) == []
+    assert violations(sim) == {}
 
 
 @pytest.mark.parametrize("mode", ["contract-net", "single-item", "neighbours"])
@@ -336,7 +333,7 @@ def test_zero_and_high_latency() -> None:
     for latency in (0.0, 2.0):
         sim = play(tasks=5, latency=latency, lease=10, deadline=400)  # no lease outlasts a longer round trip
         assert sim.metrics()["tasks_done"] == 5
-        assert broken(sim) == []
+        assert violations(sim) == {}
 
 
 def test_names() -> None:

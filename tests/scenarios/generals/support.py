@@ -15,7 +15,3 @@ def run_campaign(script: str = "", seed: int = 1, **params: Any) -> Simulation:
     sim.finish()
     assert not sim.failures
     return sim
-
-
-def violated(sim: Simulation) -> set[str]:
-    return {report["name"] for report in sim.invariants() if not report["holds"]}

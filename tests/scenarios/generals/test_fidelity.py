@@ -6,8 +6,9 @@ from itertools import product
 
 import pytest
 
-from tests.scenarios.generals.support import run_campaign, violated
+from tests.scenarios.generals.support import run_campaign
 from tests.support.fidelity import Row, agree, mean
+from tests.support.invariants import violated
 
 SOURCE = "Lamport, Shostak & Pease 1982"
 ORDERS = ("attack", "retreat")
@@ -28,7 +29,7 @@ def outcomes(n: int, algorithm: str) -> list[bool]:
             sim = run_campaign(
                 f'at 0s byzantine g{traitor} "says {rules}"', generals=n, order=order, algorithm=algorithm
             )
-            violations.append(bool(violated(sim)))
+            violations.append(bool(violated(sim, undecided=True)))
     return violations
 
 
@@ -61,8 +62,9 @@ def test_every_behaviour_of_one_traitor(
 def test_number_of_traitors_tolerated(
     request: pytest.FixtureRequest, algorithm: str, n: int, m: int, breaks: int
 ) -> None:
+    params = {"generals": n, "m": m, "traitors": m, "algorithm": algorithm}
     violations = [
-        bool(violated(run_campaign(seed=seed, generals=n, m=m, traitors=m, algorithm=algorithm, strategy=strategy)))
+        bool(violated(run_campaign(seed=seed, strategy=strategy, **params), undecided=True))
         for seed, strategy in product(range(8), ("random", "flip", "split", "silent", "ambush"))
     ]
     row = Row("m traitors can break IC1 or IC2", breaks, float(any(violations)), 0.0, len(violations))

@@ -17,9 +17,10 @@ from scenarios.generals.invariants import generals_to_blame, has_verdict, partic
 from scenarios.generals.messages import Attack, OrderMessage, Path, Retreat
 from scenarios.generals.scenario import Generals
 from scenarios.launch import launch
-from tests.scenarios.generals.support import FOUR, run_campaign, violated
+from tests.scenarios.generals.support import FOUR, run_campaign
 from tests.support.app import open_live_screen, press, screen_text
 from tests.support.demos import demo
+from tests.support.invariants import violated
 from widgets.main_view.layout import compose
 
 each_algorithm = pytest.mark.parametrize("algorithm", ["om", "sm"])
@@ -59,7 +60,7 @@ def test_m_traitors_violate_nothing(mode: Misbehaviour, algorithm: str, n: int) 
     for who, order in product(("g0,g3", "g1,g2"), ("attack", "retreat")):
         sim = run_campaign(f"at 0s byzantine {who} {mode.name}", generals=n, m=2, algorithm=algorithm, order=order)
         assert len(participating_generals(sim, "loyal")) == n - 2
-        assert sim.metrics()["agreed"] and sim.metrics()["valid"] and not violated(sim)
+        assert sim.metrics()["agreed"] and sim.metrics()["valid"] and not violated(sim, undecided=True)
 
 
 @pytest.mark.slow
@@ -69,28 +70,29 @@ def test_too_many_traitors_violate_exactly_the_declared_invariants(mode: Misbeha
     for (n, m), algorithm, order in product([(4, 1), (5, 1), (5, 2)], ("om", "sm"), ("attack", "retreat")):
         for seed, who in enumerate([*combinations(range(n), 2), *combinations(range(n), 3)]):
             script = "\n".join([f"at 0s byzantine g{general} {mode.name}" for general in who])
-            violations |= violated(run_campaign(script, seed, generals=n, m=m, algorithm=algorithm, order=order))
+            violations |= set(violated(run_campaign(script, seed, generals=n, m=m, algorithm=algorithm, order=order)))
     assert violations == set(mode.breaks or ())
 
 
 def test_three_generals_tolerate_a_traitor_only_with_signatures() -> None:
-    assert violated(run_campaign("at 0s byzantine g2 flip", generals=3)) == {"IC2"}
+    assert violated(run_campaign("at 0s byzantine g2 flip", generals=3)) == ["IC2"]
     signed = run_campaign("at 0s byzantine g2 flip", generals=3, algorithm="sm")
-    assert not violated(signed) and participating_generals(signed)[1].campaign.rejected == {(0, 2): "forged"}
+    assert not violated(signed, undecided=True)
+    assert participating_generals(signed)[1].campaign.rejected == {(0, 2): "forged"}
 
 
 @pytest.mark.parametrize("m", [1, 2, 3])
 def test_an_ambush_takes_one_traitor_more_than_m(m: int) -> None:
     params: dict[str, Any] = {"generals": 6, "m": m, "algorithm": "sm", "strategy": "ambush", "commander": "traitor"}
-    assert not violated(run_campaign(traitors=m, **params))
-    assert violated(run_campaign(traitors=m + 1, **params)) == {"IC1"}
+    assert not violated(run_campaign(traitors=m, **params), undecided=True)
+    assert violated(run_campaign(traitors=m + 1, **params)) == ["IC1"]
 
 
 def test_two_traitors_need_a_third_round() -> None:
     early = run_campaign("at 0s byzantine g0,g6 split", generals=7)
     whole = run_campaign("at 0s byzantine g0,g6 split", generals=7, m=2)
     assert {general.decide_order(2) for general in participating_generals(whole, "loyal")} == {"attack", "retreat"}
-    assert (violated(early), violated(whole)) == ({"IC1"}, set())
+    assert (violated(early), violated(whole, undecided=True)) == (["IC1"], [])
 
 
 def test_among_three_a_lieutenant_cannot_tell_who_lies() -> None:
@@ -147,7 +149,8 @@ def test_a_round_is_long_enough_for_any_message(algorithm: str, network: dict[st
 )
 def test_every_fault_counts_towards_m(script: str, status: str) -> None:
     sim = run_campaign(script)
-    assert statuses(sim) == f"loyal loyal loyal {status}" and sim.metrics()["valid"] and not violated(sim)
+    assert statuses(sim) == f"loyal loyal loyal {status}" and sim.metrics()["valid"]
+    assert not violated(sim, undecided=True)
 
 
 @each_algorithm
@@ -185,7 +188,7 @@ def test_a_partition_of_more_than_m_generals_voids_the_guarantee() -> None:
 def test_no_general_decides_before_the_last_round() -> None:
     sim = launch("generals", FOUR, 1)
     sim.run(until=0.2)
-    assert (violated(sim), sim.metrics()["agreed"]) == ({"all-decide"}, None)
+    assert (violated(sim), sim.metrics()["agreed"]) == (["all-decide"], None)
 
 
 def test_each_campaign_has_its_own_metrics_and_traitors() -> None:

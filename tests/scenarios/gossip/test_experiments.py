@@ -13,6 +13,7 @@ from scenarios.gossip.cluster import count_agents_distrusting, receipt_cycle
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
+from tests.support.invariants import violated
 
 EXPERIMENTS = {one.name: one for one in Gossip.experiments}
 SEEDS = range(2)
@@ -31,10 +32,6 @@ def to_the_end(sim: Simulation) -> Simulation:
 
 def gossipers(sim: Simulation) -> list[Gossiper]:
     return [one for one in sim.agents if isinstance(one, Gossiper)]
-
-
-def broken(sim: Simulation) -> list[str]:
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
 
 
 # --- all experiments --------------------------------------------------------------------------------
@@ -69,10 +66,10 @@ def test_conflicting_updates(seed: int) -> None:
     sim = start("two-truths", seed)
     sim.run(until=13.99)
     assert {one.facts["f1"].text for one in gossipers(sim)} >= {"the ferry leaves at one", "the ferry leaves at two"}
-    assert broken(sim) == ["knowledge-converges"]
+    assert violated(sim) == ["knowledge-converges"]
     to_the_end(sim)
     assert {one.facts["f1"].text for one in gossipers(sim)} == {"the ferry leaves at two"}
-    assert broken(sim) == []
+    assert violated(sim) == []
 
 
 @pytest.mark.integration
@@ -145,7 +142,7 @@ def test_silent(seed: int) -> None:
 @each_seed
 def test_liar(seed: int) -> None:
     sim = to_the_end(start("liar", seed))
-    assert broken(sim) == ["one-text-per-version"]
+    assert violated(sim) == ["one-text-per-version"]
     [detail] = [one["detail"] for one in sim.invariants() if not one["holds"]]
     assert re.match(r"broken at [0-9.]+m?s by event [0-9]+: a-[0-9]+ received f[12] as “.*, says a-05”", detail)
     assert {one.facts["f2"].text for one in gossipers(sim)} == {"the bridge is closed, says a-05"}

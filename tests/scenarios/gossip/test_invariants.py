@@ -15,6 +15,7 @@ from scenarios.gossip.rounds import Synchronous
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 from swarmscope import simulate
+from tests.support.invariants import violations
 
 NAMES = [
     "one-text-per-version",
@@ -24,10 +25,6 @@ NAMES = [
     "everybody-hears",
     "knowledge-converges",
 ]
-
-
-def broken(sim: Simulation) -> dict[str, str]:
-    return {one["name"]: one["detail"] for one in sim.invariants() if not one["holds"]}
 
 
 def run(buggy: type[Gossiper], *, until: float = 20.0, script: str = "", **params: Any) -> Simulation:
@@ -51,7 +48,7 @@ def test_these_are_the_invariants() -> None:
 
 @pytest.mark.parametrize("timing", ["rounds", "periodic"])
 def test_a_correct_agent_violates_no_invariant(timing: str) -> None:
-    assert broken(run(Gossiper, timing=timing, script="at 5s update a-03 f1 news")) == {}
+    assert violations(run(Gossiper, timing=timing, script="at 5s update a-03 f1 news")) == {}
 
 
 class Garbles(Gossiper):
@@ -110,7 +107,7 @@ def test_a_bug_in_one_agent_violates_an_invariant(
     buggy: type[Gossiper], invariant: str, detail: str, timing: str
 ) -> None:
     sim = run(buggy, timing=timing, script=UPDATE if buggy is Clings else "")
-    assert detail in broken(sim)[invariant]
+    assert detail in violations(sim)[invariant]
 
 
 @pytest.mark.parametrize(
@@ -123,7 +120,7 @@ def test_a_bug_in_one_agent_violates_an_invariant(
     ],
 )
 def test_a_fault_violates_the_expected_invariant(script: str, invariant: str) -> None:
-    assert list(broken(simulate("gossip", {"agents": 6}, seed=2, until=20, script=script))) == [invariant]
+    assert list(violations(simulate("gossip", {"agents": 6}, seed=2, until=20, script=script))) == [invariant]
 
 
 def edited(change: Callable[[Entry], str]) -> Simulation:
@@ -140,8 +137,8 @@ def edited(change: Callable[[Entry], str]) -> Simulation:
 
 def test_an_edited_message_violates_the_expected_invariant() -> None:
     words = edited(lambda entry: '{"key": "f1", "version": 1, "origin": 0, "text": "z"}')
-    assert list(broken(words)) == ["one-text-per-version"]
+    assert list(violations(words)) == ["one-text-per-version"]
     version = edited(lambda entry: '{"key": "f1", "version": 7, "origin": 0, "text": "z"}')
-    assert list(broken(version)) == ["nothing-from-nowhere"]
+    assert list(violations(version)) == ["nothing-from-nowhere"]
     origin = edited(lambda entry: '{"key": "f1", "version": 1, "origin": 3, "text": "z"}')
-    assert list(broken(origin)) == ["nothing-from-nowhere"]
+    assert list(violations(origin)) == ["nothing-from-nowhere"]

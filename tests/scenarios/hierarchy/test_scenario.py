@@ -6,6 +6,7 @@ from engine.base.errors import CommandError, ParameterError
 from scenarios.launch import launch
 from tests.scenarios.hierarchy.planted import FollowsAnySibling
 from tests.support.cli import command_error
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
 
 
@@ -18,10 +19,6 @@ def run(script="", until=None, kind="hierarchy", **params):
 
 def leads(sim):
     return {agent.name: sim.names[agent.lead] for agent in sim.alive()[1:]}
-
-
-def violated(sim):
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
 
 
 @pytest.mark.parametrize("fault", ["crash", "leave"])

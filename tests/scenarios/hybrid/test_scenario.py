@@ -21,6 +21,7 @@ from scenarios.launch import launch
 from scenarios.pbft.embedded import embedded_params
 from tests.scenarios.hybrid.planted import FollowsWork, HalfIsEnough, VotesAgain
 from tests.scenarios.hybrid.support import QUICK, played
+from tests.support.invariants import violated
 from widgets.main_view.layout import compose
 
 COMMITTEE: dict[str, Any] = {"mode": "committee", "transactions": 0.1}
@@ -29,11 +30,11 @@ REWRITES = "at 0s hashpower miner-4 0.6\nat 0s byzantine miner-4 rewriter"
 BREAKS = {mode_spec.name: set(mode_spec.breaks or ()) for mode_spec in Hybrid.misbehaviours}
 
 
-def broken(sim: Simulation) -> set[str]:
+def lasting_violations(sim: Simulation) -> set[str]:
     """Return the invariants that are violated in each of four checks, 5 s apart."""
     found = []
     for _ in range(4):
-        found.append({result["name"] for result in sim.invariants() if not result["holds"]})
+        found.append(set(violated(sim)))
         sim.run(until=sim.seconds + 5)
     return set.intersection(*found)
 
@@ -55,12 +56,12 @@ def test_the_last_checkpoint_is_justified_and_its_parent_is_finalized_once() -> 
 
 @pytest.mark.integration
 def test_finality_stalls_with_over_a_third_silent_and_then_recovers() -> None:
-    assert not broken(played("at 0s byzantine v1,v2 silent", 100, validators=6))
+    assert not lasting_violations(played("at 0s byzantine v1,v2 silent", 100, validators=6))
     sim = played("at 0s byzantine v1,v2,v3 silent\nat 150s byzantine * honest", 120, validators=7)
     assert headline(sim).texts[-1] == "Finality lags at height 0"
-    assert broken(sim) == {"finality-follows"}
+    assert lasting_violations(sim) == {"finality-follows"}
     sim.run(until=220)
-    assert not broken(sim)
+    assert not lasting_violations(sim)
 
 
 @pytest.mark.integration
@@ -72,20 +73,20 @@ def test_one_byzantine_validator_of_four_is_slashable_and_breaks_nothing(mode: s
     assert words in proven_offences(sim)[sim.ids["v2"]]
     assert sim.metrics()["slashable"] == 0.25
     assert not nodes(sim)[sim.ids["v2"]].offences, "a node does not report itself"
-    assert not broken(sim)
+    assert not lasting_violations(sim)
 
 
 @pytest.mark.integration
 def test_a_private_miner_votes_for_public_checkpoints() -> None:
     sim = played("at 0s hashpower v1 0.7\nat 0s byzantine v1 rewriter\nat 0s crash v2", 120)
     assert "spurned" in kinds(sim)
-    assert not broken(sim)
+    assert not lasting_violations(sim)
 
 
 @pytest.mark.integration
 def test_double_votes_finalize_conflicting_checkpoints_and_are_slashable() -> None:
     sim = played(f"at 0s byzantine v3,v4 votes-twice\nat 0s {PARTITION}\nat 150s heal\nat 150s byzantine * honest", 400)
-    assert broken(sim) == BREAKS["votes-twice"] - {"paid"}
+    assert lasting_violations(sim) == BREAKS["votes-twice"] - {"paid"}
     assert headline(sim).texts[0] == "Finalized checkpoints conflict. Slashable: v3, v4 (50% of the stake)"
 
 
@@ -98,7 +99,7 @@ def test_surround_votes_finalize_conflicting_checkpoints_and_are_slashable() -> 
         at 400s restart *
         at 400s byzantine * honest"""
     sim = played(script, 700)
-    assert broken(sim) == BREAKS["surrounds"]
+    assert lasting_violations(sim) == BREAKS["surrounds"]
     assert {sim.names[offender] for offender, what in proven_offences(sim).items() if "around" in what} == {"v3", "v4"}
 
 
@@ -107,7 +108,7 @@ def test_surround_votes_finalize_conflicting_checkpoints_and_are_slashable() -> 
 def test_a_majority_miner_cannot_revert_finalized_blocks(mode: str) -> None:
     sim = played(REWRITES, mode=mode)
     assert "spurned" in kinds(sim)
-    assert not broken(sim)
+    assert not lasting_violations(sim)
 
 
 @pytest.mark.integration
@@ -117,14 +118,14 @@ def test_a_double_spend_that_works_on_proof_of_work_fails_behind_a_checkpoint() 
     plain.run(until=120)
     assert {"shipped", "revealed"} <= set(kinds(sim))
     assert (plain.metrics()["double_spends_won"], sim.metrics()["double_spends_won"]) == (1, 0)
-    assert not broken(sim)
+    assert not lasting_violations(sim)
 
 
 @pytest.mark.integration
 def test_a_partitioned_miner_abandons_more_work_for_the_justified_checkpoint() -> None:
     sim = played("at 0s hashpower miner-4 0.7\nat 0s partition miner-4 | *\nat 60s heal", 110)
     assert "overruled" in kinds(sim)
-    assert not broken(sim)
+    assert not lasting_violations(sim)
 
 
 def test_votes_count_only_with_a_deposit_and_under_its_signature() -> None:
@@ -145,7 +146,7 @@ def test_votes_count_only_with_a_deposit_and_under_its_signature() -> None:
     ],
 )
 def test_each_invariant_detects_its_planted_fault(fault: type, script: str, invariant: str) -> None:
-    assert invariant in broken(played(script, 130, seed=3, fault=fault))
+    assert invariant in lasting_violations(played(script, 130, seed=3, fault=fault))
 
 
 @pytest.mark.slow
@@ -154,7 +155,7 @@ def test_each_invariant_detects_its_planted_fault(fault: type, script: str, inva
 def test_attacks_declared_harmless_break_nothing_with_majority_hash_power(mode: str, attack: str) -> None:
     script = f"at 0s hashpower miner-4 0.51\nat 0s byzantine miner-4 {attack}"
     for seed in range(3):
-        assert not broken(played(script, 300, seed, mode=mode, transactions=0.1))
+        assert not lasting_violations(played(script, 300, seed, mode=mode, transactions=0.1))
 
 
 # --- the committee ----------------------------------------------------------------------------------
@@ -218,9 +219,9 @@ def test_surround_votes_are_not_offered_in_committee_mode() -> None:
 
 @pytest.mark.integration
 def test_half_of_the_seats_can_stop_the_payments_or_sign_two_logs() -> None:
-    assert broken(played("at 0s byzantine miner-1,miner-2 silent", **COMMITTEE)) == BREAKS["silent"]
+    assert lasting_violations(played("at 0s byzantine miner-1,miner-2 silent", **COMMITTEE)) == BREAKS["silent"]
     sim = played("at 0s byzantine miner-1,miner-3 votes-twice", 300, **COMMITTEE)
-    assert {"agreement", "paid"} <= broken(sim) <= BREAKS["votes-twice"]
+    assert {"agreement", "paid"} <= lasting_violations(sim) <= BREAKS["votes-twice"]
     assert [sim.names[offender] for offender in proven_offences(sim)] == ["miner-1", "miner-3"]
 
 

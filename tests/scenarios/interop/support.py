@@ -15,11 +15,6 @@ def run(script="", *, until=None, seed=1, scenario="interop", **params):
     return sim
 
 
-def violated(sim):
-    """Return the names of the invariants that are violated or pending."""
-    return {report["name"] for report in sim.invariants() if report["holds"] is False}
-
-
 def notes_of(sim, kind):
     return [note.data for note in sim.trace.notes if note.kind == kind]
 

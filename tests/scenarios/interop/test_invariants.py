@@ -5,7 +5,8 @@ import pytest
 from scenarios.interop.client import Client
 from scenarios.launch import launch
 from tests.scenarios.interop.planted import KeepsDeadSession, NewKeyPerAttempt, SkipsArtifact
-from tests.scenarios.interop.support import IDLE, run, violated
+from tests.scenarios.interop.support import IDLE, run
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
 
 
@@ -20,14 +21,14 @@ from tests.support.planted import Planted, with_fault
 def test_a_bug_violates_its_invariant(bug, script, invariant):
     script += "\nat 1s submit book-flight 2"
     assert not violated(run(script, until=10, **IDLE))
-    assert violated(run(script, until=10, scenario=with_fault(Planted("interop", bug)), **IDLE)) == {invariant}
+    assert violated(run(script, until=10, scenario=with_fault(Planted("interop", bug)), **IDLE)) == [invariant]
 
 
 def test_a_client_that_skips_verification_believes_an_altered_description(monkeypatch):
     script = "at 0s byzantine agent-2 tampered"
     assert not violated(run(script, until=2, **IDLE))
     monkeypatch.setattr(Client, "trusts", lambda *_: True)
-    assert violated(run(script, until=2, **IDLE)) == {"authentic-descriptions"}
+    assert violated(run(script, until=2, **IDLE)) == ["authentic-descriptions"]
 
 
 def test_without_deduplication_a_repeated_execution_is_reported_but_is_no_violation():

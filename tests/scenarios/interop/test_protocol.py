@@ -6,7 +6,8 @@ from engine.base.errors import CommandError
 from scenarios.interop import proofs
 from scenarios.interop.client import WINDOW
 from scenarios.launch import launch
-from tests.scenarios.interop.support import IDLE, notes_of, run, traffic, violated
+from tests.scenarios.interop.support import IDLE, notes_of, run, traffic
+from tests.support.invariants import violated
 
 COUNTS = ("tasks", "completed", "tool_calls", "tool_executions")
 

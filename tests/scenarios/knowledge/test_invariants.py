@@ -4,11 +4,8 @@ import pytest
 
 from scenarios.launch import launch
 from tests.scenarios.knowledge import planted
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
-
-
-def violated(sim):
-    return {report["name"] for report in sim.invariants() if report["holds"] is False}
 
 
 @pytest.mark.parametrize(
@@ -32,6 +29,6 @@ def test_a_bug_violates_a_safety_invariant(agent, script, invariant):
 def test_replicas_do_not_converge_while_a_source_withholds():
     sim = launch("knowledge", {"rate": 0}, 1, "byzantine a1 withhold\nat 10s byzantine a1 honest")
     sim.run(until=9)
-    assert violated(sim) == {"replicas-converge"}
+    assert violated(sim) == ["replicas-converge"]
     sim.finish()
     assert not violated(sim)

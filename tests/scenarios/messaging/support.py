@@ -21,7 +21,3 @@ def notes_of(sim: Simulation, kind: type[Any]) -> list[Any]:
 
 def event_text(sim: Simulation) -> str:
     return " ".join(line.text for line in Framer(sim).event_lines())
-
-
-def violations(sim: Simulation) -> list[str]:
-    return [f"{one['name']}: {one['detail']}" for one in sim.invariants() if not one["holds"]]

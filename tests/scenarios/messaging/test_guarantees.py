@@ -6,7 +6,8 @@ import pytest
 
 from scenarios.messaging import endpoint, messages, notes, pipeline
 from scenarios.messaging.id_bitmap import IdBitmap
-from tests.scenarios.messaging.support import event_text, notes_of, play, violations
+from tests.scenarios.messaging.support import event_text, notes_of, play
+from tests.support.invariants import violations
 
 # Deduplication
 
@@ -61,7 +62,7 @@ def test_a_lost_message_is_reported_at_once_and_for_good():
     script = "at 0s partition a-01 | *\nat 1s tell a-01 a-02 hello\nat 5s leave a-01"
     sim = play(4, script=script, rate=0)
     assert not violations(sim)
-    expected = ["nothing-forgotten: 1 message lost without a dead letter, first a-01's message 1"]
+    expected = {"nothing-forgotten": "1 message lost without a dead letter, first a-01's message 1"}
     sim.run(until=6)
     assert violations(sim) == expected
     for _ in range(5000):  # more notes than the trace keeps
@@ -73,7 +74,7 @@ def test_a_lost_message_is_reported_at_once_and_for_good():
 def test_a_message_of_a_crashed_sender_is_overdue_until_the_sender_restarts():
     script = "at 0s partition a-01 | *\nat 1s tell a-01 a-02 hello\nat 2s crash a-01\nat 3s heal"
     sim = play(200, script=script, rate=0)
-    assert violations(sim) == ["nothing-forgotten: 1 message overdue, first a-01's message 1"]
+    assert violations(sim) == {"nothing-forgotten": "1 message overdue, first a-01's message 1"}
     sim.apply("restart a-01")
     sim.run(until=202)
     assert not violations(sim)

@@ -14,8 +14,9 @@ from scenarios.launch import launch
 from scenarios.messaging import messages, notes
 from scenarios.messaging.broker import QUEUE_CAPACITY, Broker
 from scenarios.messaging.scenario import Messaging
-from tests.scenarios.messaging.support import event_text, notes_of, play, violations
+from tests.scenarios.messaging.support import event_text, notes_of, play
 from tests.support.fidelity import agree, mean
+from tests.support.invariants import violated, violations
 
 pytestmark = pytest.mark.usefixtures("few_samples")
 
@@ -94,7 +95,7 @@ def test_the_safety_invariants_can_fail() -> None:
     sim.note(1, notes.Delivered(message, 1, 0))
     sim.note(1, notes.Duplicate(message.id, 1, acted=True))
     sim.note(1, notes.Delivered(message.but(id=(0, 99, 0)), 1, 0))
-    assert [line.partition(":")[0] for line in violations(sim)] == ["nothing-twice", "nothing-from-nowhere"]
+    assert violated(sim) == ["nothing-twice", "nothing-from-nowhere"]
 
 
 # Patterns

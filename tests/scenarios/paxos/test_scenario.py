@@ -8,7 +8,6 @@ import pytest
 
 from engine.base.errors import CommandError, ParameterError
 from engine.base.viewdata.main_view import Polls
-from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.paxos.acceptor import Acceptor
@@ -18,16 +17,7 @@ from scenarios.paxos.proposer import LEADING, PREPARING, Proposer
 from scenarios.paxos.scenario import Paxos
 from scenarios.paxos.views import CHOSEN, agent_row, ballot_table
 from swarmscope import simulate
-
-SAFETY = [invariant.name for invariant in Paxos.invariants if invariant.kind == "safety"]
-
-
-def broken(sim: Simulation) -> list[str]:
-    return [
-        invariant["name"]
-        for invariant in sim.invariants()
-        if invariant["name"] in SAFETY and invariant["holds"] is False
-    ]
+from tests.support.invariants import violated
 
 
 @pytest.mark.parametrize("variant", ["basic", "multi", "flexible", "fast"])
@@ -41,7 +31,7 @@ def test_all_values_are_chosen_and_learned_despite_loss_and_crashes(variant: str
     sim = launch("paxos", {"variant": variant, "loss": 0.1, "rate": 4.0}, seed, "\n".join(script))
     sim.finish()
     assert sim.over == "every value is chosen and learned"
-    assert not broken(sim) and not sim.failures
+    assert not violated(sim, "safety") and not sim.failures
     assert sim.metrics()["decided"] >= 20
 
 
@@ -76,7 +66,7 @@ def test_a_proposer_takes_over_from_a_crashed_leader() -> None:
     sim.run(until=8.0)
     assert [proposer.name for proposer in sim.alive(Proposer) if proposer.phase == LEADING] == ["p-2"]
     assert sim.metrics()["decided"] > before
-    assert not broken(sim)
+    assert not violated(sim, "safety")
 
 
 def test_a_leaders_failed_proposal_leaves_no_gap() -> None:
@@ -91,7 +81,7 @@ def test_fast_paxos_recovers_from_collisions() -> None:
     sim.finish()
     result = sim.metrics()
     assert result["collisions"] > 0 and result["decided"] == 60
-    assert not broken(sim)
+    assert not violated(sim, "safety")
 
 
 # --- quorums --------------------------------------------------------------------------------------
@@ -113,7 +103,7 @@ def test_quorums_are_safe_if_and_only_if_they_intersect(q1: int, q2: int) -> Non
         sim.step()
     sim.apply("heal")
     sim.run(until=30.0)
-    assert broken(sim) == ([] if q1 + q2 > 5 else ["agreement"])
+    assert violated(sim, "safety") == ([] if q1 + q2 > 5 else ["agreement"])
 
 
 @pytest.mark.parametrize(
@@ -143,7 +133,7 @@ def test_each_misbehaviour_violates_its_declared_invariant(agent: str, mode: str
     for seed in range(60):
         sim = launch("paxos", params, seed, f"at 0s byzantine {agent} {mode}")
         sim.finish()
-        result.update(broken(sim))
+        result.update(violated(sim, "safety"))
         if result:
             break
     assert result == set(declared or ())
@@ -241,7 +231,7 @@ def test_the_default_flexible_quorum_fits_the_other(overrides: dict[str, int], s
 def test_a_forged_value_violates_validity(lie: str) -> None:
     sim = launch("paxos", {"proposers": 1, "requests": 1}, 1, f"byzantine p-1 {lie}")
     sim.run(until=2.0)
-    assert broken(sim) == ["validity"]
+    assert violated(sim, "safety") == ["validity"]
 
 
 def test_a_partitioned_proposer_is_not_reported_as_duelling() -> None:

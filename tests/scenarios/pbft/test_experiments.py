@@ -12,6 +12,7 @@ from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.pbft import cluster
 from scenarios.pbft.scenario import Pbft
+from tests.support.invariants import violated
 
 EXPERIMENTS = {one.name: one for one in Pbft.experiments}
 REQUESTS = 60  # fewer than in the tutorials, which leave time for reading
@@ -27,10 +28,6 @@ def finished(name: str, seed: int, **changes: Any) -> Simulation:
     sim = start(name, seed, **changes)
     sim.finish()
     return sim
-
-
-def violated(sim: Simulation) -> list[str]:
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
 
 
 def notes(sim: Simulation, kind: str) -> list[Any]:

@@ -20,6 +20,7 @@ from scenarios.pbft.scenario import Pbft
 from swarmscope import simulate
 from tests.scenarios.pbft.support import CLIENT, commit_batch, idle_agent, pre_prepare, request
 from tests.support.handlers import receive
+from tests.support.invariants import violated
 
 REPLICA_MODES = [one.name for one in Pbft.misbehaviours if one.name != "two-faced"]
 
@@ -30,10 +31,6 @@ def play(seed: int = 1, until: float | None = None, script: str = "", **params: 
 
 def replicas(sim: Simulation) -> list[Replica]:
     return cluster.replicas(sim)
-
-
-def violated(sim: Simulation) -> list[str]:
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
 
 
 def notes(sim: Simulation, kind: str) -> list[Any]:

@@ -24,6 +24,7 @@ from scenarios.pbft.params import PbftParams
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.scenario import INITIAL_BALANCE, Pbft
 from swarmscope import simulate
+from tests.support.invariants import violated
 
 
 def play(seed: int = 1, until: float | None = None, script: str = "", **params: Any) -> Simulation:
@@ -36,10 +37,6 @@ def replica(sim: Simulation, number: int) -> Replica:
 
 def client(sim: Simulation, number: int) -> Client:
     return cluster.clients(sim)[number - 1]
-
-
-def violated(sim: Simulation) -> list[str]:
-    return [one["name"] for one in sim.invariants() if not one["holds"]]
 
 
 def sent(sim: Simulation, kind: type[Any]) -> int:

@@ -30,16 +30,9 @@ from scenarios.pow.miner import Miner
 from scenarios.pow.scenario import ProofOfWork
 from swarmscope import simulate
 from tests.scenarios.pow.support import child_of, idle_miner, payment_to, receive_blocks
+from tests.support.invariants import violations
 
 QUICK: dict[str, Any] = {"bits": 6.0, "mining": "sampled", "miners": 4, "retarget": 0}
-
-
-def broken(sim: Simulation) -> dict[str, str]:
-    return {
-        result["name"]: result["detail"]
-        for result in sim.invariants()
-        if not result["holds"] and result["kind"] == "safety"
-    }
 
 
 def agent(sim: Simulation, name: str) -> Miner:
@@ -80,13 +73,13 @@ class WithGullible(ProofOfWork):
 
 def test_valid_chain_names_a_node_that_follows_an_invalid_block() -> None:
     sim = simulate(WithGullible, params=QUICK, seed=1, script="at 1s byzantine miner-4 invalid-blocks", until=300)
-    found = broken(sim)["valid-chain"]
+    found = violations(sim)["valid-chain"]
     assert "miner-2 follows block" in found and ("simulated proof" in found or "Merkle root" in found)
 
 
 def test_invalid_blocks_violate_no_invariant_on_honest_nodes() -> None:
     sim = simulate("pow", params=QUICK, seed=1, script="at 1s byzantine miner-4 invalid-blocks", until=300)
-    assert broken(sim) == {}
+    assert violations(sim, "safety") == {}
 
 
 def test_a_block_in_the_wrong_place_is_noticed() -> None:
@@ -95,7 +88,7 @@ def test_a_block_in_the_wrong_place_is_noticed() -> None:
     tip = tree.tip
     tree.tip = tree.records[tip.id] = replace(tip, height=tip.height - 1)
     sim.note(1, "adopted", {})
-    assert "miner-2 has block" in broken(sim)["valid-chain"]
+    assert "miner-2 has block" in violations(sim)["valid-chain"]
 
 
 def test_missing_history_is_noticed() -> None:
@@ -104,7 +97,7 @@ def test_missing_history_is_noticed() -> None:
     sim.invariant_checker.memory["valid-chain"].clear()
     del node.tree.records[node.tree.active[2]]
     sim.note(1, "adopted", {})
-    assert "lacks its ancestors" in broken(sim)["valid-chain"]
+    assert "lacks its ancestors" in violations(sim)["valid-chain"]
 
 
 @pytest.mark.integration
@@ -114,8 +107,8 @@ def test_an_overdraft_is_noticed() -> None:
     one.tree.ledger.balances[one.address] = -(10**6)
     sim.run(until=160)
     assert (
-        "negative balance on miner-2" in broken(sim)["no-overdraft"]
-        or "has the balance -" in broken(sim)["no-overdraft"]
+        "negative balance on miner-2" in violations(sim)["no-overdraft"]
+        or "has the balance -" in violations(sim)["no-overdraft"]
     )
 
 
@@ -124,7 +117,7 @@ def test_money_from_nowhere_is_noticed() -> None:
     node = agent(sim, "miner-3")
     node.tree.ledger.balances[node.address] += 5
     sim.run(until=160)
-    assert "miner-3 counts" in broken(sim)["no-overdraft"]
+    assert "miner-3 counts" in violations(sim)["no-overdraft"]
 
 
 def test_a_payment_that_is_in_a_chain_twice_is_noticed() -> None:
@@ -151,7 +144,7 @@ def test_a_payment_that_is_in_a_chain_twice_is_noticed() -> None:
         node.tree.add(twice)
         node.tree.ledger.nonces.pop(node.address, None)  # it forgets what it has spent
         assert node.adopt_tip(twice)
-    assert f"miner-2 has transaction {paid.id[:4]} in two blocks" in broken(sim)["spent-once"]
+    assert f"miner-2 has transaction {paid.id[:4]} in two blocks" in violations(sim)["spent-once"]
 
 
 class Careless(Ledger):
@@ -186,7 +179,7 @@ def test_a_duplicate_payment_is_detected_below_the_tip_of_a_new_branch() -> None
         )
         one.tree.add(parent)
     assert one.adopt_tip(parent), "four blocks at once"
-    assert f"miner-2 has transaction {paid.id[:4]} in two blocks" in broken(sim)["spent-once"]
+    assert f"miner-2 has transaction {paid.id[:4]} in two blocks" in violations(sim)["spent-once"]
 
 
 class Rich(Miner):
@@ -218,14 +211,14 @@ class WithStubborn(WithOdd):
 
 def test_no_overdraft_names_a_node_that_mints_money() -> None:
     sim = simulate(WithOdd, params={**QUICK, "transactions": 1}, seed=1, until=200)
-    assert broken(sim)["no-overdraft"].split(": ", 1)[1].startswith("miner-2 counts ")
+    assert violations(sim)["no-overdraft"].split(": ", 1)[1].startswith("miner-2 counts ")
 
 
 def test_one_chain_names_a_node_that_ignores_other_blocks() -> None:
     sim = simulate(WithStubborn, params=QUICK, seed=1, until=300)
     [detail] = [result["detail"] for result in sim.invariants() if result["name"] == "one-chain"]
     assert detail.startswith("2 tips: miner-2 has ")
-    assert broken(sim) == {}
+    assert violations(sim, "safety") == {}
 
 
 @pytest.mark.integration
@@ -239,12 +232,12 @@ def test_no_overdraft_accounts_for_burned_rewards() -> None:
         node.on_block(0, Block(replace(header, nonce=sampled_nonce(header)), *contents))
         assert node.tree.tip.height == tip.height + 1
         sim.run(until=sim.seconds + 5)
-    assert broken(sim) == {}
+    assert violations(sim, "safety") == {}
     lost = 4 * INITIAL_BALANCE + BLOCK_REWARD * node.tree.tip.height - node.tree.ledger.total
     assert lost >= 10 * BLOCK_REWARD
     node.tree.ledger.balances[node.address] -= 1
     sim.run(until=sim.seconds + 200)
-    assert f"and {lost} burned" in broken(sim)["no-overdraft"]
+    assert f"and {lost} burned" in violations(sim)["no-overdraft"]
 
 
 def test_one_chain_names_the_minority() -> None:
@@ -339,7 +332,7 @@ def test_no_command_makes_an_agent_fail_or_an_honest_one_break_a_rule(seed: int)
         if step == 20:
             halfway = sim.checkpoint()
     failed = [note for note in sim.trace.notes if note.kind in ("failed", "broken")]
-    assert not failed and broken(sim) == {}
+    assert not failed and violations(sim, "safety") == {}
     again = launch("pow", params, seed)
     again.restore(halfway)
     for command in sim.commands[len(again.commands) :]:
@@ -365,4 +358,4 @@ def test_no_overdraft_names_the_payer_whose_balance_is_negative(monkeypatch: pyt
     payment = payment_to(node)
     monkeypatch.setattr(node, "tip_changed", lambda change: node.tree.ledger.balances.update({payment.sender: -3}))
     receive_blocks(node, child_of(node, node.tree.tip, payment))
-    assert f"account {payment.sender[:6]} has the balance -3 on miner-2" in broken(world_of(node))["no-overdraft"]
+    assert f"account {payment.sender[:6]} has the balance -3 on miner-2" in violations(world_of(node))["no-overdraft"]

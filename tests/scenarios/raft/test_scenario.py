@@ -19,6 +19,7 @@ from scenarios.raft.messages import Snapshot, Vote
 from scenarios.raft.tutorials import FIGURE_8_SCRIPT
 from scenarios.raft.views import agent_row, logs_view, main_view
 from tests.scenarios.raft.support import TIMEOUT, Cluster
+from tests.support.invariants import violated
 from widgets.main_view.layout import compose
 
 MANUAL: dict[str, Any] = {
@@ -117,10 +118,6 @@ def test_the_error_names_a_client_even_if_all_clients_are_down() -> None:
         sim.apply("put s1 tea 5")
 
 
-def broken(sim: Simulation) -> set[str]:
-    return {result["name"] for result in sim.invariants() if result["kind"] == "safety" and not result["holds"]}
-
-
 @pytest.mark.parametrize("mode", BREAKS)
 def test_each_misbehaviour_violates_its_declared_invariant(mode: str) -> None:
     server, params, script, until, invariant = BREAKS[mode]
@@ -130,8 +127,8 @@ def test_each_misbehaviour_violates_its_declared_invariant(mode: str) -> None:
     faulty.run(until=until)
     honest.run(until=until)
     declared = next(fault.breaks for fault in faulty.scenario.misbehaviours if fault.name == mode)
-    assert invariant in broken(faulty) <= {*(declared or ())}
-    assert not broken(honest)
+    assert invariant in set(violated(faulty, "safety")) <= {*(declared or ())}
+    assert not violated(honest, "safety", undecided=True)
     assert not faulty.failures
 
 
@@ -140,7 +137,7 @@ def test_clock_drift_affects_only_lease_reads(reads: str, breaks: bool) -> None:
     clocks = next(entry for entry in launch("raft", {}, 1).scenario.experiments if entry.name == "clocks")
     sim = launch("raft", {**clocks.params, "reads": reads}, 3, clocks.script)
     sim.run(until=20)
-    assert broken(sim) == ({"linearizable", "responses-are-current"} if breaks else set())
+    assert set(violated(sim, "safety")) == ({"linearizable", "responses-are-current"} if breaks else set())
     assert sim.metrics()["reads_stale"] == int(breaks)
 
 
@@ -192,7 +189,7 @@ def test_random_faults_never_violate_safety(seed: int) -> None:
             sim.apply(rng.choice(FAULTS).format(*[rng.choice(names) for _ in range(3)]))
         except CommandError:
             continue
-    assert not broken(sim)
+    assert not violated(sim, "safety", undecided=True)
     assert not sim.failures
 
 
@@ -204,7 +201,7 @@ def test_a_retried_command_executes_once() -> None:
     serials = {client: serial for client, (serial, _) in current_leader(sim).store.sessions.items()}  # type: ignore[union-attr]
     assert serials == {5: 20, 6: 20, 7: 20}
     assert sim.metrics()["committed"] > 61, "some commands are in the log twice"
-    assert not broken(sim)
+    assert not violated(sim, "safety", undecided=True)
 
 
 def test_metrics_of_a_crash_and_a_transfer() -> None:
@@ -288,7 +285,7 @@ def test_a_leader_that_deletes_an_entry_violates_append_only() -> None:
     sim.run(until=0.9)
     servers(sim)[0].log.truncate(2)
     sim.run(until=1.015)
-    assert "leader-append-only" in broken(sim)
+    assert "leader-append-only" in violated(sim, "safety")
 
 
 @pytest.mark.integration

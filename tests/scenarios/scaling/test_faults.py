@@ -19,6 +19,7 @@ from scenarios.scaling.notes import Done
 from scenarios.scaling.params import ScalingParams
 from scenarios.scaling.scenario import Scaling
 from scenarios.scaling.worker import Worker
+from tests.support.invariants import violations
 
 STEADY = {"policy": "fixed", "workers": 5, "arrivals": "poisson", "arrival_rate": 3.0, "horizon": 60}
 
@@ -33,13 +34,9 @@ def notes(sim: Simulation, kind: str) -> list[Noted]:
     return [note for note in sim.trace.notes if note.kind == kind]
 
 
-def broken(sim: Simulation) -> dict[str, str]:
-    return {one["name"]: one["detail"] for one in sim.invariants() if not one["holds"]}
-
-
 def all_done(sim: Simulation) -> bool:
     metrics = sim.metrics()
-    return not broken(sim) and not notes(sim, "failed") and metrics["done"] == metrics["arrived"] > 0
+    return not violations(sim) and not notes(sim, "failed") and metrics["done"] == metrics["arrived"] > 0
 
 
 # Workers
@@ -119,7 +116,7 @@ def test_a_task_is_dead_lettered_after_its_last_retry() -> None:
     letters = notes(sim, "dead-letter")
     assert all(letter.data["attempts"] == 3 for letter in letters)
     assert 1 in [letter.data["task"] for letter in letters]
-    assert not [name for name in broken(sim) if name != "all-tasks-end"]
+    assert not [name for name in violations(sim) if name != "all-tasks-end"]
 
 
 def test_three_results_for_one_task_count_once() -> None:
@@ -219,7 +216,7 @@ def test_teams_keep_their_share_of_the_bounds() -> None:
     for second in range(2, 30):
         sim.run(until=second)
         assert sim.metrics()["workers"] <= 10
-    assert not [name for name in broken(sim) if name != "all-tasks-end"]
+    assert not [name for name in violations(sim) if name != "all-tasks-end"]
 
 
 # Checkpoints
@@ -335,7 +332,7 @@ def test_a_broken_coordinator_is_caught(kind: type[Coordinator], invariant: str,
     sim = Simulation(Broken(read_params(ScalingParams, settings)), 1)
     sim.run(until=60)
     assert not notes(sim, "failed")
-    actual = broken(sim)
+    actual = violations(sim)
     assert invariant in actual
     assert re.search(detail, actual[invariant])
 
@@ -343,5 +340,5 @@ def test_a_broken_coordinator_is_caught(kind: type[Coordinator], invariant: str,
 def test_tasks_that_have_not_ended_are_named() -> None:
     sim = launch("scaling", {**STEADY, "workers": 1}, 1)
     sim.run(until=20)
-    assert "tasks unfinished; the oldest is task" in broken(sim)["all-tasks-end"]
+    assert "tasks unfinished; the oldest is task" in violations(sim)["all-tasks-end"]
     assert sim.health(1) == Health.UP

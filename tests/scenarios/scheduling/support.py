@@ -18,7 +18,3 @@ def task_file(folder, text):
 
 def notes(sim, kind):
     return [note for note in sim.trace.notes if note.kind == kind]
-
-
-def violated(sim):
-    return [one["name"] for one in sim.invariants() if not one["holds"]]

@@ -6,7 +6,8 @@ from engine.base.errors import CommandError, ParameterError
 from scenarios.scheduling.params import POLICIES
 from scenarios.scheduling.policies import ListScheduling
 from tests.scenarios.scheduling.planted import CountsEveryResult, ReliesOnResults
-from tests.scenarios.scheduling.support import notes, run, task_file, violated
+from tests.scenarios.scheduling.support import notes, run, task_file
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
 
 THREE = "id,size,priority,deadline\na,1,low,30\nb,1,high,20\nc,1,normal,10\n"

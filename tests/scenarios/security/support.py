@@ -13,9 +13,5 @@ def run(script="", seed=1, until=None, scenario="security", **params):
     return sim
 
 
-def violated(sim):
-    return {one["name"] for one in sim.invariants() if one["holds"] is False}
-
-
 def denials(sim):
     return {note.data.reason for note in sim.trace.notes if note.kind == "denied"}

@@ -5,7 +5,8 @@ import pytest
 from engine.base.errors import CommandError
 from scenarios.launch import launch
 from scenarios.security.params import ATTACKS
-from tests.scenarios.security.support import UNDEFENDED, denials, run, violated
+from tests.scenarios.security.support import UNDEFENDED, denials, run
+from tests.support.invariants import violated
 
 
 @pytest.mark.parametrize(

@@ -7,8 +7,9 @@ import pytest
 
 from scenarios.security.evidence import MAX_REPORTED, evidence_of
 from tests.scenarios.security import planted
-from tests.scenarios.security.support import UNDEFENDED, run, violated
+from tests.scenarios.security.support import UNDEFENDED, run
 from tests.support.cli import command_output
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
 
 
@@ -37,13 +38,13 @@ def test_a_worker_that_keeps_rewriting_its_log_is_caught_each_time():
 def test_a_lost_log_violates_both_audit_invariants():
     script = "at 10s crash w-1\nat 11s restart w-1"
     sim = run(script, scenario=with_fault(Planted("security", planted.ForgetsLog)))
-    assert violated(sim) == {"decisions-logged", "no-false-alarm", "state-is-durable"}
+    assert set(violated(sim)) == {"decisions-logged", "no-false-alarm", "state-is-durable"}
     assert not violated(run(script))
 
 
 def test_the_liveness_invariants_are_pending_during_a_partition():
     sim = run("at 0s partition auditor,w-2 | *", until=30, clients=8)
-    assert violated(sim) == {"work-completes", "logs-audited"}
+    assert set(violated(sim)) == {"work-completes", "logs-audited"}
 
 
 def test_the_report_says_who_accessed_what_and_by_which_right():

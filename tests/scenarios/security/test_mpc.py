@@ -4,7 +4,8 @@ import pytest
 
 from engine.base.errors import ParameterError
 from scenarios.launch import launch
-from tests.scenarios.security.support import run, violated
+from tests.scenarios.security.support import run
+from tests.support.invariants import violated
 
 GIVEN = {"mode": "mpc", "inputs": "30,50,20,70", "votes": "yes,no,yes,yes"}
 

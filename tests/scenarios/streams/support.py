@@ -16,11 +16,6 @@ def agent(sim, name):
     return sim.agents[sim.ids[name]]
 
 
-def violated(sim):
-    """Return the names of the violated safety invariants."""
-    return [one["name"] for one in sim.invariants() if one["kind"] == "safety" and one["holds"] is False]
-
-
 def notes(sim, kind):
     return [note.data for note in sim.trace.notes if note.kind == kind]
 

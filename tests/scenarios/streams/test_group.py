@@ -6,7 +6,8 @@ from scenarios.launch import launch
 from scenarios.streams import cluster
 from scenarios.streams.assignors import ASSIGNORS
 from tests.scenarios.streams.planted import CommitsBeforeStoringResults
-from tests.scenarios.streams.support import agent, assignment, notes, run, violated
+from tests.scenarios.streams.support import agent, assignment, notes, run
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
 
 
@@ -14,7 +15,7 @@ from tests.support.planted import Planted, with_fault
 def test_an_orderly_rebalance_under_load_repeats_nothing(assignor):
     sim = run("at 1s join 2", assignor=assignor, records=40, rate=20, process_time=0.2)
     assert len(assignment(sim)) == 5
-    assert (sim.metrics()["consumed"], sim.metrics()["duplicates"], violated(sim)) == (40, 0, [])
+    assert (sim.metrics()["consumed"], sim.metrics()["duplicates"], violated(sim, "safety")) == (40, 0, [])
 
 
 @pytest.mark.parametrize(("assignor", "is_paused"), [("sticky", True), ("cooperative-sticky", False)])
@@ -108,9 +109,9 @@ def test_a_commit_before_the_result_is_stored_violates_an_invariant():
     sim = launch(with_fault(Planted("streams", CommitsBeforeStoringResults)), params, 1, script)
     sim.finish()
     assert sim.metrics()["results"] < sim.metrics()["consumed"] == 30
-    assert violated(sim) == ["results-before-commit"]
+    assert violated(sim, "safety") == ["results-before-commit"]
     sim = run(script, **params)
-    assert sim.metrics()["results"] >= 30 and not violated(sim)
+    assert sim.metrics()["results"] >= 30 and not violated(sim, "safety")
 
 
 def test_the_attempts_at_a_slow_poison_record_do_not_evict_its_consumer():
@@ -148,7 +149,7 @@ def test_seek_replays_records_once(assignor, meanwhile):
 def test_seek_goes_to_an_offset_or_skips_to_the_end():
     assert run("at 3s seek t0-0 15", records=20, rate=20, partitions=1).metrics()["duplicates"] == 5
     sim = run("at 0s crash consumer\nat 3s seek * latest\nat 3s restart *", records=40, rate=10)
-    assert (sim.metrics()["consumed"], violated(sim)) == (11, [])
+    assert (sim.metrics()["consumed"], violated(sim, "safety")) == (11, [])
 
 
 def test_a_poison_record_is_dead_lettered_and_does_not_block_its_partition():

@@ -3,7 +3,8 @@
 import pytest
 
 from scenarios.streams import cluster
-from tests.scenarios.streams.support import agent, lost_commands, notes, run, stored_commands, violated
+from tests.scenarios.streams.support import agent, lost_commands, notes, run, stored_commands
+from tests.support.invariants import violated
 
 ISOLATED_LEADER = "at 2s partition orchestrator,b-1 | *\nat 8s heal"
 STALE_REPLICA = "at 1s crash b-2\nat 6s crash b-1\nat 6s restart b-2\nat 12s restart b-1"
@@ -45,7 +46,7 @@ def test_an_isolated_leader_loses_writes_unless_acks_is_all(acks):
     lost = lost_commands(sim)
     assert lost == 50 - len(set(stored_commands(sim)))
     assert (lost > 0) == (acks != "all")
-    assert violated(sim) == (["no-acknowledged-loss"] if acks == "1" else [])
+    assert violated(sim, "safety") == (["no-acknowledged-loss"] if acks == "1" else [])
     sim.run(until=sim.seconds + 2)
     assert notes(sim, "truncated")
     assert_replicas_agree(sim)
@@ -65,7 +66,7 @@ def test_acknowledged_results_that_are_lost_are_reported(acks, is_lossy):
     metrics = sim.metrics()
     assert metrics["lost"] == metrics["lost_results"] == metrics["consumed"] - metrics["results"]
     assert (metrics["lost"] > 0) == is_lossy
-    assert violated(sim) == ["no-acknowledged-loss"] * is_lossy
+    assert violated(sim, "safety") == ["no-acknowledged-loss"] * is_lossy
 
 
 @pytest.mark.parametrize(
@@ -82,7 +83,7 @@ def test_acknowledged_results_that_are_lost_are_reported(acks, is_lossy):
 def test_records_are_lost_when_their_last_replica_leaves(script, replication, is_lossy):
     sim = run(script, until=12, replication=replication, records=30, process_time=1)
     assert (lost_commands(sim) > 0) == is_lossy
-    assert violated(sim) == ["no-acknowledged-loss"] * is_lossy
+    assert violated(sim, "safety") == ["no-acknowledged-loss"] * is_lossy
 
 
 @pytest.mark.parametrize("idempotent", [True, False])
@@ -91,7 +92,7 @@ def test_retries_cause_duplicates_unless_the_producer_is_idempotent(idempotent):
     extra_copies = len(stored_commands(sim)) - 20
     assert sim.metrics()["duplicates"] == extra_copies
     assert (extra_copies == 0) == idempotent
-    assert (sim.metrics()["consumed"], violated(sim)) == (20, [])
+    assert (sim.metrics()["consumed"], violated(sim, "safety")) == (20, [])
 
 
 def test_a_new_leader_recognizes_a_retry():
@@ -111,7 +112,7 @@ def test_a_clean_election_waits_for_the_last_in_sync_replica():
 def test_an_unclean_election_loses_records_and_the_replicas_converge():
     sim = run(STALE_REPLICA, until=16, brokers=2, records=70, unclean_election=True)
     assert lost_commands(sim) == 70 - len(stored_commands(sim)) > 5
-    assert violated(sim) == ["no-acknowledged-loss"]
+    assert violated(sim, "safety") == ["no-acknowledged-loss"]
     assert notes(sim, "rewound")
     assert sim.over
     assert_replicas_agree(sim)

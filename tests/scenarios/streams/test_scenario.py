@@ -13,8 +13,9 @@ from scenarios.launch import launch
 from scenarios.streams.assignors import ASSIGNORS
 from scenarios.streams.schema_input import DEFAULT_SCHEMA
 from tests.scenarios.streams import planted
-from tests.scenarios.streams.support import agent, lost_commands, notes, run, stored_commands, violated
+from tests.scenarios.streams.support import agent, lost_commands, notes, run, stored_commands
 from tests.support.demos import demo, partition_command
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
 
 # Invariants
@@ -32,10 +33,10 @@ from tests.support.planted import Planted, with_fault
 )
 def test_a_bug_violates_its_invariant(bug, script, invariant):
     params = {"assignor": "cooperative-sticky", "process_time": 0.2}
-    assert violated(run(script, until=6, **params)) == []
+    assert violated(run(script, until=6, **params), "safety") == []
     sim = launch(with_fault(Planted("streams", bug)), params, 1, script)
     sim.run(until=6)
-    assert invariant in violated(sim)
+    assert invariant in violated(sim, "safety")
 
 
 def test_an_in_sync_replica_that_loses_its_log_violates_an_invariant():
@@ -43,7 +44,7 @@ def test_an_in_sync_replica_that_loses_its_log_violates_an_invariant():
     sim.apply("freeze b-2")
     agent(sim, "b-2").logs.clear()
     sim.run(until=3)
-    assert violated(sim) == ["in-sync-replicas-complete"]
+    assert violated(sim, "safety") == ["in-sync-replicas-complete"]
 
 
 @pytest.mark.parametrize("records", [0, 10])
@@ -63,7 +64,7 @@ def test_commands_stay_pending_without_consumers(records):
     ],
 )
 def test_a_misbehaviour_violates_the_invariant_that_it_declares(script, invariant):
-    assert violated(run(script, until=6, process_time=0.2))[0] == invariant
+    assert violated(run(script, until=6, process_time=0.2), "safety")[0] == invariant
 
 
 # Input
@@ -200,7 +201,7 @@ def test_the_cluster_recovers_from_random_faults_and_accounts_for_every_command(
         metrics, params = sim.metrics(), sim.params
         assert sim.over and not sim.failures, seed
         assert metrics["under_replicated"] == 0, seed
-        assert set(violated(sim)) <= {"no-acknowledged-loss"}, seed
+        assert set(violated(sim, "safety")) <= {"no-acknowledged-loss"}, seed
         assert metrics["consumed"] >= len(set(stored_commands(sim))) == 60 - lost_commands(sim), seed
         if params.acks == "all" and not params.unclean_election:
             assert metrics["lost"] == 0 and metrics["results"] >= 60, seed
@@ -218,4 +219,4 @@ def test_100_000_records_through_100_partitions_and_20_consumers_need_bounded_me
     sim.finish()
     assert sizes[1] < 1.1 * sizes[0] < 4e6
     assert [sim.metrics()[name] for name in ("consumed", "results", "duplicates", "lost")] == [100_000, 100_000, 0, 0]
-    assert violated(sim) == []
+    assert violated(sim, "safety") == []

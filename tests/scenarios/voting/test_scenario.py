@@ -16,15 +16,12 @@ from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.voting.scenario import Voting
 from tests.scenarios.voting.support import run_election
+from tests.support.invariants import violated
 from widgets.kit.text import line_cells
 from widgets.main_view.layout import compose
 
 TUTORIALS = {experiment.name: experiment for experiment in Voting.experiments}
 CITIES = "# ALTERNATIVE NAME 1: Bern\n# ALTERNATIVE NAME 2: Basel {BS}\n# ALTERNATIVE NAME 3: 東京\n"
-
-
-def violated(sim: Simulation) -> set[str]:
-    return {result["name"] for result in sim.invariants() if not result["holds"]}
 
 
 def metric_values(sim: Simulation, names: str) -> list[Any]:
@@ -79,7 +76,7 @@ def test_a_restarted_chair_decides_only_before_the_deadline(restart_time: int, w
 
 
 def test_a_crashed_chair_violates_all_informed() -> None:
-    assert violated(run_election("at 1s crash chair")) == {"all-informed"}
+    assert violated(run_election("at 1s crash chair")) == ["all-informed"]
 
 
 def test_a_newcomer_votes_from_the_next_poll_on() -> None:
@@ -113,7 +110,7 @@ def test_the_chair_handles_the_ballots_of_faulty_voters(
 @pytest.mark.parametrize("mode", Voting.misbehaviours, ids=lambda mode: mode.name)
 def test_a_misbehaviour_violates_exactly_its_declared_invariants(mode: Misbehaviour) -> None:
     faults = ("", "at 0s crash 70%\nat 0s restart chair", "at 4s freeze chair\nat 12s thaw chair")
-    violations = [violated(run_election(f"at 0s byzantine * {mode.name}\n{fault}")) for fault in faults]
+    violations = [set(violated(run_election(f"at 0s byzantine * {mode.name}\n{fault}"))) for fault in faults]
     assert set().union(*violations) == set(mode.breaks or ())
 
 

@@ -57,9 +57,5 @@ def first(sim):
     return sim.result_tables()["executions"][0]
 
 
-def violated(sim):
-    return [invariant["name"] for invariant in sim.invariants() if not invariant["holds"]]
-
-
 def notes_of(sim, kind):
     return [note for note in sim.trace.notes if note.kind == kind]

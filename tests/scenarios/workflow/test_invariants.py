@@ -7,7 +7,8 @@ import pytest
 from scenarios.launch import launch
 from scenarios.workflow import invariants
 from tests.scenarios.workflow import planted
-from tests.scenarios.workflow.support import first, machine, run, run_definition, save, state, violated
+from tests.scenarios.workflow.support import first, machine, run, run_definition, save, state
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
 
 # w-1 gets no response to its first call, and repeats that call after e-1 has ended and e-2 has begun.

@@ -8,8 +8,9 @@ import pytest
 from engine.base.errors import CommandError
 from scenarios.launch import launch
 from tests.scenarios.workflow import planted
-from tests.scenarios.workflow.support import first, machine, mock_file, run, run_definition, save, state, violated
+from tests.scenarios.workflow.support import first, machine, mock_file, run, run_definition, save, state
 from tests.support.cli import command_output
+from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
 
 OLD = machine(A=state("Wait", Seconds=5, Next="B"), B=state("Task"))

@@ -6,7 +6,8 @@ import pytest
 
 from engine.base.errors import ParameterError
 from scenarios.launch import launch
-from tests.scenarios.workflow.support import first, machine, mock_file, run, save, state, throw, violated
+from tests.scenarios.workflow.support import first, machine, mock_file, run, save, state, throw
+from tests.support.invariants import violated
 
 JSONATA = {"QueryLanguage": "JSONata"}
 INVOKE = "arn:aws:states:::lambda:invoke"
