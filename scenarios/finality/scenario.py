@@ -90,7 +90,8 @@ class PowSide(ProofOfWork):
 
     def stage(self, sim: Simulation) -> StageView:
         """Put the payment states before the block tree."""
-        return StageView("Settled payments", (views.chain_ledgers(sim), *super().stage(sim).parts))
+        view = super().stage(sim)
+        return StageView("Settled payments", (views.chain_ledgers(sim), *view.parts), warning=view.warning)
 
 
 class Node(Replica):
@@ -119,8 +120,9 @@ class PbftSide(Pbft):
     def stage(self, sim: Simulation) -> StageView:
         """Put the payment states and the chain first, as on the other sides."""
         chain = chain_view(sim, cluster.replica_group(sim))
-        others = [part for part in super().stage(sim).zoomed().parts if not part.is_comparable]
-        return StageView("Settled payments", (views.pbft_ledgers(sim), chain, *others))
+        view = super().stage(sim).zoomed()
+        others = [part for part in view.parts if not part.is_comparable]
+        return StageView("Settled payments", (views.pbft_ledgers(sim), chain, *others), warning=view.warning)
 
 
 class MiningValidatorParams(HybridParams, frozen=True, kw_only=True):
@@ -145,7 +147,8 @@ class HybridSide(Hybrid, PowSide):
 
     def stage(self, sim: Simulation) -> StageView:
         """Put the payment states before the block tree."""
-        return StageView("Settled payments", (views.chain_ledgers(sim), *super().stage(sim).parts))
+        view = super().stage(sim)
+        return StageView("Settled payments", (views.chain_ledgers(sim), *view.parts), warning=view.warning)
 
 
 def _merged_misbehaviours(*scenarios: type[Scenario]) -> tuple[Misbehaviour, ...]:

@@ -32,6 +32,7 @@ from engine.views.messages.traffic import message_of, recent_messages, spacetime
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
+from scenarios.common.fault_bound import bound_warning
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.invariants import has_verdict, is_order_missing, participating_generals
 from scenarios.generals.messages import Order, OrderMessage, Path
@@ -63,7 +64,17 @@ def main_view(sim: Simulation) -> StageView:
     height = SMALL_TREE_ROWS if _is_small_tree(sim) else at_least(SMALL_TREE_ROWS)
     tree = message_tree(sim)
     full = tree, sequence_diagram(sim)
-    return StageView(title, (tree,), height=height, zoomed_parts=full, wide_parts=full if _is_small_tree(sim) else ())
+    wide = full if _is_small_tree(sim) else ()
+    return StageView(title, (tree,), height=height, zoomed_parts=full, wide_parts=wide, warning=_traitor_warning(sim))
+
+
+def _traitor_warning(sim: Simulation) -> tuple[str, ...]:
+    """Return a warning if the campaign has more traitors than theorems 1 and 2 cover, or else ()."""
+    params, traitors = sim.params, len(participating_generals(sim, "traitor"))
+    if traitors and params.tolerated_traitors < params.m:
+        cause = f"OM({params.m}) needs {3 * params.m + 1:,} generals"
+        return f"{cause}: agreement is not guaranteed", cause
+    return bound_warning(traitors, "general", params.m, "agreement", symbol="m")
 
 
 def sequence_diagram(sim: Simulation) -> SpaceTime:

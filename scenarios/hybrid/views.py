@@ -6,6 +6,7 @@ from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Curve, MatrixCell, Plot, Poll, Polls, StageView, Words, at_least
 from engine.simulation import Simulation
+from scenarios.common.fault_bound import bound_warning, byzantine_agents
 from scenarios.hybrid.cluster import canonical_node, nodes, proven_offences
 from scenarios.hybrid.committee import CommitteeNode
 from scenarios.hybrid.gadget import GadgetNode
@@ -34,9 +35,18 @@ def main_view(sim: Simulation) -> StageView:
         "Slashable validators",
         tuple([(f"{sim.names[agent]} {offence}", "bad") for agent, offence in proven_offences(sim).items()]),
     )
-    return StageView(
-        "Block tree", (chain, signatures, offences if offences.lines else height_chart(sim)), height=MAIN_VIEW_HEIGHT
-    )
+    parts = chain, signatures, offences if offences.lines else height_chart(sim)
+    return StageView("Block tree", parts, height=MAIN_VIEW_HEIGHT, warning=_byzantine_warning(sim, node))
+
+
+def _byzantine_warning(sim: Simulation, node: GadgetNode | CommitteeNode) -> tuple[str, ...]:
+    """Return a warning if Byzantine nodes have at least a third of the stake or of the seats, or else ()."""
+    if isinstance(node, GadgetNode):
+        noun, voters = "validator", tuple(node.weights)
+    else:
+        noun, voters = "seat", node.committee.holders
+    byzantine = byzantine_agents(sim, map(sim.agent, voters))
+    return bound_warning(len(byzantine), noun, (len(voters) - 1) // 3, "finality")
 
 
 def height_chart(sim: Simulation) -> Plot:

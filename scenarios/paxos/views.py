@@ -27,6 +27,7 @@ from engine.simulation import Simulation
 from engine.views.messages.traffic import message_of, spacetime
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
+from scenarios.common.fault_bound import bound_warning, byzantine_agents
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.learner import Learner
@@ -70,7 +71,9 @@ def main_view(sim: Simulation) -> StageView:
     params = sim.params
     fast = f", {params.fast_quorum} if fast" if params.variant == "fast" else ""
     title = f"Ballots (quorums: {params.phase1_quorum} to promise, {params.phase2_quorum} to accept{fast})"
-    return StageView(title, (ballot_table(sim), sequence_diagram(sim)), height=MAIN_VIEW_HEIGHT)
+    participants = [agent for agent in sim.agents if isinstance(agent, Acceptor | Proposer)]
+    warning = bound_warning(len(byzantine_agents(sim, participants)), "agent", 0, "agreement")
+    return StageView(title, (ballot_table(sim), sequence_diagram(sim)), height=MAIN_VIEW_HEIGHT, warning=warning)
 
 
 def sequence_diagram(sim: Simulation) -> SpaceTime:

@@ -16,7 +16,7 @@ from engine.views.parts.countdowns import status_texts
 from engine.views.stopped import stopped_label
 from scenarios.pbft import waiting
 from scenarios.pbft.client import Client
-from scenarios.pbft.cluster import current_view, rejections_of, replicas, votes_at_primary
+from scenarios.pbft.cluster import byzantine_warning, current_view, rejections_of, replicas, votes_at_primary
 from scenarios.pbft.replica import Replica
 
 NO_QUORUM_RANK = 55
@@ -42,7 +42,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield _view_change_headline(sim, changing)
     elif late := waiting.late_clients(sim):
         yield _late_request_headline(sim, late)
-    else:
+    elif not byzantine_warning(sim):
         yield from _tolerated_attack_headline(sim)
 
 

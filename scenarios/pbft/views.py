@@ -126,6 +126,7 @@ def main_view(sim: Simulation) -> StageView:
         (grid, chain, diagram),
         height=_useful_heights(len(cluster.replicas(sim)), len(cluster.clients(sim))),
         zoomed_parts=(grid, chain, diagram, latency_bars(sim)),
+        warning=cluster.byzantine_warning(sim),
     )
 
 

@@ -34,6 +34,7 @@ from engine.views.faults import side_labels
 from engine.views.memoize import memoize
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
+from scenarios.common.fault_bound import byzantine_agents
 from scenarios.pow import cluster, theory
 from scenarios.pow.chain import short_id
 from scenarios.pow.faults import DoubleSpender, Selfish
@@ -139,7 +140,21 @@ def main_view(sim: Simulation) -> StageView:
     suffix = " (sampled mining)" if sim.params.mining == "sampled" else ""
     forked = cluster.block_counts(sim).stale or cluster.attackers(sim)
     parts = block_tree(sim), hash_power(sim), stale_or_revenue_chart(sim) if forked else interval_distribution(sim)
-    return StageView(f"Block tree{suffix}", parts, height=MAIN_VIEW_HEIGHT)
+    return StageView(f"Block tree{suffix}", parts, height=MAIN_VIEW_HEIGHT, warning=_majority_warning(sim))
+
+
+def _majority_warning(sim: Simulation) -> tuple[str, ...]:
+    """Return a warning if the honest miners lack a majority of the hash power (Nakamoto 2008, §11), or else ()."""
+    shares = cluster.hash_power_shares(sim)
+    share = math.fsum([shares[miner.id] for miner in byzantine_agents(sim, map(sim.agent, shares))])
+    if round(share, 9) < 1 / 2:
+        return ()
+    brief = f"{share:.0%} of the hash power is Byzantine"
+    return (
+        f"{brief}, but less than half is tolerated: any block can be reverted",
+        f"{share:.0%} Byzantine hash power: any block can be reverted",
+        f"{share:.0%} Byzantine hash power",
+    )
 
 
 def hash_power(sim: Simulation) -> StackedBar:

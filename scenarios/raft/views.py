@@ -19,6 +19,7 @@ from engine.views.messages.traffic import spacetime
 from engine.views.parts.countdowns import timeout_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
+from scenarios.common.fault_bound import bound_warning, byzantine_agents
 from scenarios.raft.cluster import can_commit, current_leader, last_entry, servers, slow_network_advice, supporters
 from scenarios.raft.membership import Membership, majority
 from scenarios.raft.metrics import leaders_by_term, outage_start
@@ -82,6 +83,7 @@ def main_view(sim: Simulation) -> StageView:
         "Log replication: each entry shows its term",
         (log_view, replace(diagram, agents=len(lane_notes) + log_view.others)),
         height=_heights(len(log_view.rows)),
+        warning=bound_warning(len(byzantine_agents(sim, servers(sim))), "server", 0, "safety"),
     )
 
 

@@ -13,6 +13,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
 from engine.views.rows import row_of
+from scenarios.common.fault_bound import bound_warning, byzantine_agents
 from scenarios.security import messages as m
 from scenarios.security.adversary import CompromisedBroker
 from scenarios.security.authority import Authority
@@ -57,7 +58,10 @@ SHARE_LEGEND = (
 def main_view(sim: Simulation) -> StageView:
     """Return the newest decisions with the checks behind them, or who holds which shares."""
     if sim.params.mode == "mpc":
-        return StageView("Secret sharing", (_share_matrix(sim), _mpc_summary(sim)), height=MAIN_VIEW_HEIGHT)
+        byzantine = len(byzantine_agents(sim, parties_of(sim)))
+        warning = bound_warning(byzantine, "party", sim.params.threshold, "security", symbol="t")
+        parts = _share_matrix(sim), _mpc_summary(sim)
+        return StageView("Secret sharing", parts, height=MAIN_VIEW_HEIGHT, warning=warning)
     nodes = tuple([_node(sim, case) for case in reversed(evidence_of(sim).cases)])
     names = [
         name if getattr(sim.params, defence) else f"{name} ({DISABLED.glyph} off)"

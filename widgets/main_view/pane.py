@@ -11,8 +11,9 @@ from textual.message import Message
 
 from engine.base.viewdata.main_view import MainViewPart, OpenedCall, StageView
 from widgets.kit.cached_drawing import CachedDrawing
+from widgets.kit.glyphs import TONE
 from widgets.kit.pane import Pane
-from widgets.kit.text import Line
+from widgets.kit.text import Line, cells, clean, clip, first_fitting
 from widgets.kit.viewport import Hotspot, Viewport, item_at
 from widgets.main_view.shared.navigation import SCROLL_COLUMNS, Navigator, Shown
 
@@ -20,6 +21,9 @@ if TYPE_CHECKING:
     from widgets.main_view.picture_cache import PictureCache
     from widgets.main_view.shared.renderer import Renderer
     from widgets.messages.traffic.trails import Pace
+
+_MIN_TITLE_CELLS = 12  # that a warning leaves of the title
+_CELLS_AROUND_WARNING = 3
 
 
 class MainViewBody(CachedDrawing, can_focus=True):
@@ -275,6 +279,8 @@ class MainViewPane(Pane):
         self._body = MainViewBody()
         self.zoom_keys = "3", "z"
         """The keys that focus and zoom the pane, for the hint that a zoomed view shows more."""
+        self._title = self.PANE_TITLE
+        self._warning: tuple[str, ...] = ()
         self._has_more_when_zoomed = False
         super().__init__(self._body, number=number, name=name, id=id, classes=classes)
 
@@ -338,18 +344,38 @@ class MainViewPane(Pane):
 
     def show(self, view: StageView, *, is_playing: bool = False, pace: Pace | None = None) -> None:
         """Draw `view`. While the run `is_playing`, rows are reassigned less often. `pace` times moving messages."""
-        self.heading = view.title or self.PANE_TITLE
+        self._title, self._warning = view.title or self.PANE_TITLE, view.warning
         self._has_more_when_zoomed = bool(view.zoomed_parts)
         self._body.show(view, is_playing=is_playing, pace=pace)
-        self._update_hint()
+        self._update_title_bar()
+
+    def on_resize(self) -> None:
+        """Choose the wording of the warning that fits."""
+        super().on_resize()
+        self._update_title_bar()
 
     def on_descendant_focus(self) -> None:
         """Show the key hint."""
-        self._update_hint()
+        self._update_title_bar()
 
     def on_descendant_blur(self) -> None:
         """Hide the key hint."""
-        self._update_hint()
+        self._update_title_bar()
+
+    def _update_title_bar(self) -> None:
+        if self._warning:
+            self._show_warning()
+        else:
+            self.heading = self._title
+            self._update_hint()
+
+    def _show_warning(self) -> None:
+        """Show the view's warning instead of the key hint. A long title is clipped to make room for it."""
+        room = self.heading_width - _CELLS_AROUND_WARNING
+        texts = [f"{TONE['warn']} {clean(text)}" for text in self._warning]
+        text = first_fitting(texts, room - min(cells(self._title), _MIN_TITLE_CELLS), texts[-1])
+        self.heading = clip(self._title, max(room - cells(text), _MIN_TITLE_CELLS))
+        self._show_corner([[(text, "warn!")]])
 
     def _update_hint(self) -> None:
         hint = self._body.hint if self.has_focus_within else ""

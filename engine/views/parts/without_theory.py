@@ -14,5 +14,5 @@ def metrics_without_theory(metrics: tuple[MetricView, ...]) -> tuple[MetricView,
 
 
 def main_view_without_theory(view: StageView) -> StageView:
-    """Return the main `view` without its theoretical curves."""
-    return replace(view, parts=tuple([part.without_theory() for part in view.parts]))
+    """Return the main `view` without its theoretical curves and its warning, which would answer a question."""
+    return replace(view, parts=tuple([part.without_theory() for part in view.parts]), warning=())

@@ -51,6 +51,8 @@ class StageView(Struct, frozen=True):
         large_parts: The parts for a large pane, which has at least 19 rows and 2,400 cells. They need eight rows more
             than the greatest `height`. Default: `zoomed_parts`.
         wide_parts: The parts for a pane that is not large, but has at least 110 columns.
+        warning: Says that the run has left the protocol's assumptions, such as its bound on Byzantine agents. The
+            title bar shows the first of these wordings that fits.
     """
 
     title: str
@@ -63,6 +65,7 @@ class StageView(Struct, frozen=True):
     draws_messages: bool = False
     large_parts: tuple[MainViewPart, ...] = ()
     wide_parts: tuple[MainViewPart, ...] = ()
+    warning: tuple[str, ...] = ()
 
     def zoomed(self) -> StageView:
         """Return the view for a zoomed pane."""
