@@ -34,12 +34,12 @@ _TOKEN = re.compile(
     re.IGNORECASE,
 )
 _INTEGERS = re.compile(r"[0-9]{1,9}(?:,[0-9]{1,9})*")
-_NUMBER_WORDS = {
+NUMBER_WORDS = {
     word: str(number)
     for number, word in enumerate("one two three four five six seven eight nine ten".split(), 1)  # noqa: SIM905
 } | {"both": "2", "half": "50%"}
 _SPELLED_AMOUNT = re.compile(
-    rf"\b({'|'.join(list(_NUMBER_WORDS)[:10])}|(?<=for )a)(?= (?:seconds?|minutes?|percent|times)\b)", re.IGNORECASE
+    rf"\b({'|'.join(list(NUMBER_WORDS)[:10])}|(?<=for )a)(?= (?:seconds?|minutes?|percent|times)\b)", re.IGNORECASE
 )
 
 _ALL = ("all", "every", "everyone", "everybody", "everything")
@@ -91,7 +91,7 @@ class QueryReader:
 
     def read(self, text: str) -> Query:
         """Return the parts of the search `text`."""
-        text = _SPELLED_AMOUNT.sub(lambda match: _NUMBER_WORDS.get(match[1].lower(), "1"), text.strip())
+        text = _SPELLED_AMOUNT.sub(lambda match: NUMBER_WORDS.get(match[1].lower(), "1"), text.strip())
         return _Parser(self, text).parse()
 
     def agent_called(self, word: str) -> int | None:
@@ -200,7 +200,7 @@ class _Parser:
     def _read_value(self) -> bool:
         """Read an amount, or a last word such as "two", unless it is that of "split in two"."""
         is_last = self._position > 0 and not self._word(1) and self._word(-1) not in ("in", "into")
-        spelled = _NUMBER_WORDS.get(self._word(), "") if is_last and self._word() != "one" else ""
+        spelled = NUMBER_WORDS.get(self._word(), "") if is_last and self._word() != "one" else ""
         if value := self._amount() or spelled:
             self._add(values=[value])
             self._position += 1
@@ -294,7 +294,7 @@ class _Parser:
     def _read_group(self) -> list[str] | None:
         """Read `the primary`, `an idle worker`, `workers`, `30% of the miners`, `two nodes` or `everyone`."""
         first = self._word()
-        amount = self._amount() or ("" if first == "one" else _NUMBER_WORDS.get(first, ""))
+        amount = self._amount() or ("" if first == "one" else NUMBER_WORDS.get(first, ""))
         if amount and not re.fullmatch(r"[0-9]{1,9}|[0-9.]+%", amount):
             return None
         if first == "random" and (following_noun := self._reader.noun(self._word(1))) and not following_noun.is_plural:

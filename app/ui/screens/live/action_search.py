@@ -7,14 +7,20 @@ from collections.abc import Callable, Sequence
 from functools import cached_property, partial
 
 from app.runs.live.query import Query, named_agent
-from app.runs.live.query_reader import QueryReader
+from app.runs.live.query_reader import NUMBER_WORDS, QueryReader
 from app.ui.bindings.actions import BY_ID
 from app.ui.bindings.entries import ActionEntry, has_search_words, search, unmatched_words
 from engine.base.commands.selection import example_names_hint
 from engine.base.commands.values import quote
 from engine.base.errors import abbreviate
+from engine.declarations.params import NetworkParams
 
 _ASSIGNMENT = re.compile(r"\s*(\w+)\s*=")
+_NUMBER = "|".join(["[0-9]+", *[word for word in NUMBER_WORDS if word not in ("both", "half")]])
+_COUNT = re.compile(
+    r"(?:(?P<verb>set|change|use|run|with)\s+(?:with\s+|the\s+)?)?"
+    rf"(?:(?P<name>[a-z]\w*)(?:\s+to|:)?\s+(?P<count>{_NUMBER})|(?P<count_first>{_NUMBER})\s+(?P<name_last>[a-z]\w*))"
+)
 _WHAT_IF = re.compile(r"\s*what(?:\s+happens)?[\s-]*if\b\s*", re.IGNORECASE)
 
 
@@ -66,6 +72,7 @@ class ActionSearch:
         return [*[entry for entry in found if entry.action != BY_ID["same"]], *vary]
 
     def _find(self, text: str) -> list[ActionEntry]:
+        text = self._as_assignment(text)
         query = self._reader.read(text)
         matches = self._matches(query, text)
         found = [entry._replace(ignores=unmatched_words(entry, query.text)) for entry in _usable(matches, query)]
@@ -80,6 +87,24 @@ class ActionSearch:
         if (agent := named_agent(query, self._reader.sim)) is not None:
             found = [entry._replace(run=partial(self._select_and_run, agent, entry.run)) for entry in found]
         return found
+
+    def _as_assignment(self, text: str) -> str:
+        """Return "miners=5" for "5 miners" or "set miners to 5", if `miners` is a parameter.
+
+        Any other count of agents becomes "5 nodes", which asks for no fault. Other searches stay as they are.
+        """
+        match = _COUNT.fullmatch(text.strip().lower())
+        if match is None:
+            return text
+        name, count = match["name"] or match["name_last"], match["count"] or match["count_first"]
+        noun = self._reader.noun(name)
+        counts_agents = noun is not None and noun.is_plural
+        can_change_during_run = name in NetworkParams.__struct_fields__
+        if counts_agents or (match["verb"] and not can_change_during_run):
+            assignment = f"{name}={NUMBER_WORDS.get(count, count)}"
+            if any(entry.parameter == name for entry in self._entries_for(self._reader.read(assignment))):
+                return assignment
+        return f"{count} {name}" if counts_agents else text
 
     def _matches(self, query: Query, text: str) -> list[ActionEntry]:
         """Return the entries that match the words of `query`, whether or not they can use the rest."""

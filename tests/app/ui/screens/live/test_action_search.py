@@ -58,6 +58,7 @@ PBFT = {
     "crash r4": ("refuse", "No agent matches “r4”; the agents are r0 to r3, c-1 to c-2."),
     "crash r1 and replica 7": ("refuse", "No agent matches “replica 7”; the agents are r0 to r3, c-1 to c-2."),
     "remove r2 for 5s": ("refuse", "“Remove r2” cannot use “for 5s”."),
+    "set replicas 7": ("refuse", "“Set f” cannot use “7”."),
     "2x faster": ("refuse", "“Faster” cannot use “2x”."),
 }
 OTHERS = [
@@ -66,6 +67,16 @@ OTHERS = [
     ("scaling", "traffic burst of 5x for 10s", (FORM, "spike", "5x", "for", "10s", None)),
     ("scaling", "kill a worker", (FORM, "kill", "1", None)),
     ("scaling", "40 agents", ("open_parameters_dialog", "workers", "40")),
+    *[
+        ("gossip", wish, ("open_parameters_dialog", "agents", "9"))
+        for wish in ("set agents 9", "agents 9", "change the agents to 9", "Set agents: 9", "set nodes 9")
+    ],
+    *[
+        ("pow", wish, ("open_parameters_dialog", "miners", "5"))
+        for wish in ("5 miners", "five miners", "run with 5 miners")
+    ],
+    ("auction", "set tasks 9", ("open_parameters_dialog", "tasks", "9")),
+    ("gossip", "crash 9 agents", (FORM, "crash", "9", "")),
     ("pow", "give miner 3 60% hashpower", (FORM, "hashpower", "miner-3", "60%", None)),
     ("pow", "51% attack", (FORM, "hashpower", "miner-1", "51%", None)),
 ]
