@@ -29,10 +29,13 @@ STRINGS = frozenset("]P_^X")
 MAX_SEQUENCE_LENGTH = 64  # characters of a control sequence
 PASTE_TIMEOUT_S = MAX_STALL_S  # an unterminated paste ends after this long without input
 SEQUENCE_TIMEOUT_S = 2.0  # an incomplete control sequence is dropped after this long without input
+PASTE_SILENCE_S = 1.0  # a key can end an unterminated paste after this long without pasted text
 UNKNOWN = "\ufffd"  # replaces bytes that are not UTF-8
 
 _KITTY = re.compile(r"\x1b\[(\d+)(?::[\d:]*)?(?:;(\d*)(?::(\d*))?)?(;[\d:]*)?([u~ABCDEFHPQRS])")
+_ENDS_PASTE = re.compile(r"[q\x03\x11]|(?:\x1b\[[\d:;]+u)+")  # q, ctrl+c, ctrl+q, or keys in the kitty protocol
 _KEYPAD = range(57399, 57428)  # the key codes of the keypad in the kitty protocol
+_LOCK_KEYS = range(57358, 57361)  # Caps Lock, Scroll Lock and Num Lock, which some terminals send with text
 _RELEASE = "3"  # the event type of a key release
 
 
@@ -48,8 +51,11 @@ class TolerantParser:
         self._last_input = monotonic()
 
     def feed(self, data: str) -> Iterable[Message]:
-        """Parse `data` and yield its messages."""
-        self._last_input = monotonic()
+        """Parse `data` and yield its messages. A quit key that arrives alone ends a paste that has stalled."""
+        if self._pasted is None or not _ENDS_PASTE.fullmatch(data):
+            self._last_input = monotonic()
+        elif monotonic() - self._last_input >= PASTE_SILENCE_S:
+            yield from self._end_paste()
         for character in data:
             yield from self._consume_character(character)
 
@@ -123,7 +129,7 @@ class TolerantParser:
         key = _KITTY.fullmatch(sequence)
         if key is not None:
             code, modifiers, kind, text, end = key.groups(default="")
-            if kind == _RELEASE:
+            if kind == _RELEASE or int(code) in _LOCK_KEYS:
                 return
             is_keypad_text = int(code) in _KEYPAD and text[1:].isdigit()
             if is_keypad_text:  # Textual would name the keypad's + "add", which matches no binding
@@ -172,6 +178,8 @@ def _timeout_of(partial: str) -> float:
     """Return how long (s) to wait for the rest of the sequence `partial`, which a slow connection may have split."""
     if partial.startswith(MOUSE_REPORT):  # needs no timeout, because almost any key interrupts it
         return math.inf
+    if len(partial) > len(CSI) and BRACKETED_PASTE_START.startswith(partial):
+        return PASTE_TIMEOUT_S
     may_be_key = partial == CSI or not partial.startswith(CSI)
     return constants.ESCAPE_DELAY if may_be_key else SEQUENCE_TIMEOUT_S
 

@@ -133,10 +133,40 @@ def test_an_unterminated_paste_ends_after_a_timeout(time: Time) -> None:
 def test_a_paste_is_one_event_wherever_the_connection_stalls(stall: float, time: Time) -> None:
     text = "at 5s loss 5%\rat 9s crash r1"
     data = f"\x1b[200~{text}\x1b[201~"
-    for split in range(data.index(text), len(data)):
+    for split in range(len("\x1b[2"), len(data)):
         parser = TolerantParser()
         [paste] = [*parser.feed(data[:split]), *time.pass_by(parser, stall), *parser.feed(data[split:])]
         assert isinstance(paste, events.Paste) and paste.text == text
+
+
+@pytest.mark.parametrize("interval", [0.3, 3])
+@pytest.mark.parametrize(
+    ("reads", "key"),
+    [(["\x11"], "ctrl+q"), (["\x03"], "ctrl+c"), (["q"], "q"), (["\x1b[57442;5u", "\x1b[113;5u"], "ctrl+q")],
+)
+def test_a_repeated_quit_key_ends_an_unterminated_paste(
+    reads: list[str], key: str, interval: float, time: Time
+) -> None:
+    parser = TolerantParser()
+    got = [*parser.feed("\x1b[200~crash a-03")]
+    for data in reads * 4:
+        got += [*time.pass_by(parser, interval), *parser.feed(data)]
+    assert isinstance(got[0], events.Paste) and got[0].text.startswith("crash a-03")
+    assert keys(got)[-1][0] == key
+
+
+def test_a_paste_with_several_stalls_stays_whole(time: Time) -> None:
+    parser = TolerantParser()
+    got = []
+    for stall, data in [(0, "\x1b[200~a"), (6, "quit "), (0.1, "q"), (6, "q\r"), (6, "\x1b[201~")]:
+        got += [*time.pass_by(parser, stall), *parser.feed(data)]
+    [paste] = got
+    assert isinstance(paste, events.Paste) and paste.text == "aquit qq\r"
+
+
+@pytest.mark.parametrize("code", [57358, 57359, 57360])
+def test_a_lock_key_types_no_text(code: int, time: Time) -> None:
+    assert typed(TolerantParser(), time, f"\x1b[{code};65;65ux") == [("x", "x")]
 
 
 @pytest.mark.parametrize("marker", ["\x1b", "\x1b[", "\x1b[201"])
