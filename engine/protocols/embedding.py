@@ -14,6 +14,7 @@ from msgspec import Struct
 
 from engine.declarations.agent import Agent
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.durable import copy_durable_state as copy_durable_state
 from engine.declarations.messages import Wrapped
 from engine.declarations.notes import Note
 from engine.protocols.wellformed import Number
@@ -130,12 +131,6 @@ def hosting(host: Agent, instance: Instance, number: int, guest: A) -> Iterator[
         yield guest
     finally:
         del guest.ctx
-
-
-def copy_durable_state(crashed: A, fresh: A) -> A:
-    """Copy the durable attributes of the guest `crashed` to `fresh`, and return `fresh`."""
-    vars(fresh).update({name: getattr(crashed, name) for name in crashed.durable})
-    return fresh
 
 
 # Former name

@@ -16,6 +16,7 @@ from engine.base.tone import Health
 from engine.declarations.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
 from engine.declarations.authoring.overrides import declared_by, effective_definition
 from engine.declarations.authoring.validation import check_name, errors_attributed_to
+from engine.declarations.durable import copy_durable_state
 from engine.declarations.envelope import Envelope
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.declarations.misbehaviour import Acknowledgement, Misbehaviour, WakeTimer, overridden_hooks
@@ -213,12 +214,11 @@ class Lifecycle:
         except ScenarioError as error:
             self.fail(agent, error)
             return
-        durable = {name: value for name, value in old.state().items() if name in type(old).durable}
+        copy_durable_state(old, fresh)
         mode = old.mode
         for name in old.state():
             delattr(old, name)
         vars(old).update(fresh.state())
-        vars(old).update(durable)
         if mode != "honest":
             old.mode = mode
         self._mark_up(agent)

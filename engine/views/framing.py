@@ -35,6 +35,7 @@ from engine.base.viewdata.panes import (
 )
 from engine.base.viewdata.passages import Cause
 from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.durable import durable_attributes
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.declarations.scenario import Scenario
@@ -469,7 +470,7 @@ class Framer:
             row=self.row(agent),
             now=sim.now,
             state=state_of(sim, instance),
-            durable=type(instance).durable,
+            durable=durable_attributes(type(instance)),
             timers=tuple(sorted(timers)),
             mail=tuple(_moving_message(event, formatter) for event in inbound),
             senders={event[SOURCE]: sim.names[event[SOURCE]] for event in inbound},
