@@ -42,6 +42,11 @@ class FileType(NamedTuple):
     allows_pipes: bool = False
     allows_windows_1252: bool = False
 
+    @property
+    def with_article(self) -> str:
+        """The name after `a` or `an`."""
+        return f"{'an' if self.name[0] in 'aeiou' else 'a'} {self.name}"
+
 
 class TextFile(NamedTuple):
     """The decoded text of a file, with LF line ends, and a warning if its encoding was guessed."""
@@ -72,11 +77,13 @@ def read_bytes(path: str | Path, file_type: FileType, label: str = "") -> bytes:
     try:
         size = file.stat().st_size
         if file.is_dir():
-            raise FileError(f"{label} is a folder; a {file_type.name} must be a file")
+            raise FileError(f"{label} is a folder; {file_type.with_article} must be a file")
         if not file.is_file():
             if file_type.allows_pipes:
                 return _read_pipe(file, file.stat().st_ino, file_type, label)
-            raise FileError(f"{label} is not a regular file; a {file_type.name} cannot be read from a pipe or a device")
+            raise FileError(
+                f"{label} is not a regular file; {file_type.with_article} cannot be read from a pipe or a device"
+            )
         _check_size(size, file_type, label)
         with file.open("rb") as stream:
             return read_stream(stream, file_type, label)
@@ -170,11 +177,11 @@ def invalid_name_message(path: str | Path) -> str:
 def check_line_count(text: str, limit: int, file_type: FileType, label: str) -> None:
     """Raise FileError if `text` has more than `limit` lines."""
     if text.count("\n", 0, len(text) - 1) >= limit:
-        raise FileError(f"{label} is too long: the limit for a {file_type.name} is {limit:,} lines")
+        raise FileError(f"{label} is too long: the limit for {file_type.with_article} is {limit:,} lines")
 
 
 def _check_size(size: int, file_type: FileType, label: str) -> None:
     if size > file_type.max_bytes:
         raise FileError(
-            f"{label} is too large: the limit for a {file_type.name} is {file_type.max_bytes / MEGABYTE:g} MB"
+            f"{label} is too large: the limit for {file_type.with_article} is {file_type.max_bytes / MEGABYTE:g} MB"
         )

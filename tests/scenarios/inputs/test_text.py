@@ -56,6 +56,11 @@ def test_an_endless_stream_is_refused_at_the_limit():
     assert stream.tell() == 3_000_000
 
 
+def test_the_article_agrees_with_the_name_of_the_file_type():
+    with pytest.raises(FileError, match="the limit for an exercise file is"):
+        read_stream(io.BytesIO(bytes(20)), FileType("exercise file", 10), "a.exercise")
+
+
 def test_the_line_limit_is_inclusive():
     check_line_count("a\nb\n", 2, NOTE, "a.txt")
     with pytest.raises(FileError, match="the limit for a note is 2 lines"):
