@@ -28,7 +28,7 @@ from app.ui.settings.loader import SettingsLoader
 from app.ui.settings.settings import Settings
 from app.ui.settings.themes import DEFAULT_THEME, builtin_themes, extra_colours, textual_themes
 from engine.base.errors import SwarmscopeError
-from engine.base.printable import clean
+from engine.base.printable import clean_command
 from engine.declarations.authoring.overrides import declared_by
 from scenarios.registry import find
 
@@ -370,7 +370,7 @@ def print_repeat_command(app: SwarmscopeApp) -> None:
         return
     with suppress(OSError):  # The terminal may have closed.
         # Not `print_text`, which replaces the characters of a path in a terminal with plain glyphs.
-        print(f"To repeat the last run:\n    {clean(command)}", file=sys.stderr)
+        print(f"To repeat the last run:\n    {clean_command(command)}", file=sys.stderr)
 
 
 def _check_run(session: Session) -> None:

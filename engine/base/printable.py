@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from functools import lru_cache
+from unicodedata import category
 
 _ESCAPE_SEQUENCE = re.compile(
     r"""\x1b(?:
@@ -14,6 +15,7 @@ _ESCAPE_SEQUENCE = re.compile(
     )""",
     re.VERBOSE,
 )
+_JOINERS = "\u200c\u200d"  # the zero-width non-joiner and joiner, as in Persian words and emoji
 
 
 def is_clean(text: str) -> bool:
@@ -30,6 +32,11 @@ def clean(text: str) -> str:
     if text.isprintable():
         return text
     return "".join(map(_replace_unprintable, text))
+
+
+def clean_command(command: str) -> str:
+    """Like `clean`, but keep the spaces and joiners of all scripts, which a file name in `command` may contain."""
+    return "".join([one if category(one) == "Zs" or one in _JOINERS else clean(one) for one in command])
 
 
 def strip_escape_sequences(text: str) -> str:

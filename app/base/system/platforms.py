@@ -6,10 +6,13 @@ import errno
 import os
 import re
 import shlex
+import shutil
 import sys
 import time
+from pathlib import Path
 from typing import TextIO
 
+from app.program import PROGRAM
 from engine.base.errors import SwarmscopeError
 
 IS_WINDOWS = sys.platform == "win32"
@@ -38,7 +41,12 @@ def needs_terminal(feature: str, command: str) -> str:
 
 def quote_word(word: str) -> str:
     """Quote one word of a command for this system's shells."""
-    return quote_windows_word(word) if IS_WINDOWS else shlex.quote(word)
+    return quote_windows_word(word) if IS_WINDOWS else quote_posix_word(word)
+
+
+def quote_posix_word(word: str) -> str:
+    """Quote `word` for sh and fish. Backslashes stay outside single quotes, in which fish reads them as escapes."""
+    return "\\\\".join([part and shlex.quote(part) for part in word.split("\\")]) or "''"
 
 
 def quote_windows_word(word: str) -> str:
@@ -50,6 +58,22 @@ def quote_windows_word(word: str) -> str:
         return word
     escaped = re.sub(r'(\\+)(?="|\Z)', r"\1\1", word)  # backslashes are special only before a quote
     return '"' + escaped.replace('"', '""') + '"'
+
+
+def program_command() -> str:
+    """Return the start of a shell command that runs this program: its name if that is on the path, or else its file.
+
+    `make run` starts the program from an environment that is not on the path.
+    """
+    started = Path(sys.argv[0]).absolute()
+    if started.stem != PROGRAM:  # another program has imported this one
+        return PROGRAM
+    if started.suffix == ".py":
+        return " ".join([quote_word(portable_path(path)) for path in (sys.executable, str(started))])
+    found = shutil.which(PROGRAM)
+    if found and Path(found).resolve().with_suffix("") == started.resolve().with_suffix(""):  # Windows omits .exe
+        return PROGRAM
+    return quote_word(portable_path(str(started)))
 
 
 def portable_path(path: str) -> str:

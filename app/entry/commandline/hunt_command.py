@@ -11,12 +11,12 @@ from app.base.reports.plaintext import print_error, print_text
 from app.base.reports.progress import ProgressLine
 from app.base.storage.files import FileError, shell_quote, unused_file_name
 from app.base.system.interrupts import defer_signals
-from app.base.system.platforms import quote_word
+from app.base.system.platforms import program_command, quote_word
 from app.base.system.worker_pool import available_cores
 from app.entry.commandline.options import print_warnings
 from app.entry.commandline.search_options import SearchOptions, given_options
 from app.entry.commandline.strict import strict_status
-from app.program import EXIT_FAILED, EXIT_INTERRUPTED, PROGRAM
+from app.program import EXIT_FAILED, EXIT_INTERRUPTED
 from app.runs.hunts.counterexample import explain_violation, record_violation
 from app.runs.hunts.exhaustive import ExhaustiveHunt, new_hunt
 from app.runs.hunts.fault_model_advice import fault_model_advice
@@ -117,7 +117,7 @@ class HuntCommand:
         """Return the command that opens the recording `file`."""
         scenario = self._spec.scenario
         scenario_option = f" --scenario {shell_quote(scenario)}" if is_file_name(scenario) else ""
-        return f"{PROGRAM} replay {shell_quote(file)}{scenario_option}"
+        return f"{program_command()} replay {shell_quote(file)}{scenario_option}"
 
     def transcript(self, counterexample: TrialResult) -> Sequence[str]:
         """Return the commands that record what real programs did in `counterexample`, if it ran in real time."""

@@ -167,9 +167,10 @@ def play_command(
     seed: int | None = None,
     experiment: Experiment | None = None,
     preset: str | None = None,
+    program: str = PROGRAM,
 ) -> str:
     """Return the shell command that plays this run."""
-    words = [PROGRAM, "play", shell_quote(scenario)]
+    words = [program, "play", shell_quote(scenario)]
     if experiment is not None:
         words += ["--tutorial" if experiment.steps else "--experiment", experiment.name]
     if preset is not None:

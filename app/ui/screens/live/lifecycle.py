@@ -8,7 +8,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from app.base.storage.files import FileError, shell_quote
-from app.base.system.platforms import IS_BROWSER
+from app.base.system.platforms import IS_BROWSER, program_command
 from app.runs.live.autosave import Autosave
 from app.runs.live.edited_file import EditedFile, load_if_edited
 from app.runs.live.recording import LiveRecording
@@ -60,7 +60,7 @@ class LifecycleController:
         self._host.inform(f"Saved as {file}. The file is updated as the run continues. Replay it with: {command}")
 
     def _replay_command(self, file: str) -> str:
-        return f"swarmscope replay {shell_quote(file)}"
+        return f"{program_command()} replay {shell_quote(file)}"
 
     def repeat_command(self) -> str:
         """Return the shell command that repeats the closed run. Raises SwarmscopeError if it cannot be saved."""

@@ -11,7 +11,7 @@ import pytest
 from app.base.config.settings_file import settings_file
 from app.base.storage.state import state_directory
 from app.base.system import platforms
-from app.base.system.platforms import is_terminal, quote_windows_word, quote_word
+from app.base.system.platforms import is_terminal, program_command, quote_posix_word, quote_windows_word, quote_word
 from app.entry.commandline import cli
 from app.runs.recordings import inputs
 from tests.support.cli import command_error
@@ -38,10 +38,38 @@ def test_a_word_is_quoted_for_the_shells_of_windows(word, quoted):
 
 
 def test_the_systems_shell_passes_quoted_words_unchanged():
-    words = ["my run.swarm", "a'b", "a&b|c", 'input={"a": "b & c"}', "my runs\\", "1,2", ""]
+    words = ["my run.swarm", "a'b", "a&b|c", 'input={"a": "b & c"}', "my runs\\", "1,2", "", r"\\a\'b"]
     command = [sys.executable, "-I", "-S", "-c", "import sys; print(sys.argv[1:])", *words]
     result = subprocess.run(" ".join(map(quote_word, command)), shell=True, capture_output=True, text=True, check=True)
     assert result.stdout == f"{words}\n"
+
+
+def test_backslashes_stay_outside_single_quotes_in_which_fish_would_read_them():
+    assert quote_posix_word(r'{"p": "C:\\temp"}') == r"""'{"p": "C:'\\\\'temp"}'"""
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize(
+    ("started", "on_path", "command"),
+    [
+        ("venv/swarmscope", "venv", "swarmscope"),
+        ("venv/swarmscope", "links", "swarmscope"),
+        ("venv/swarmscope", "empty", "{folder}/venv/swarmscope"),
+        ("venv/swarmscope", "other", "{folder}/venv/swarmscope"),
+        ("swarmscope.py", "empty", "{python} {folder}/swarmscope.py"),
+        ("notebook.py", "empty", "swarmscope"),
+    ],
+)
+def test_the_program_is_named_so_that_the_shell_finds_it(tmp_path, monkeypatch, started, on_path, command):
+    monkeypatch.chdir(tmp_path)
+    for folder in ("venv", "other", "links"):
+        Path(folder).mkdir()
+    for file in ("venv/swarmscope", "other/swarmscope"):
+        Path(file).touch(0o755)
+    Path("links/swarmscope").symlink_to(tmp_path / "venv/swarmscope")
+    monkeypatch.setenv("PATH", str(tmp_path / on_path))
+    monkeypatch.setattr(sys, "argv", [started])
+    assert program_command() == command.format(folder=tmp_path, python=quote_word(sys.executable))
 
 
 def test_the_null_device_is_not_a_terminal():

@@ -94,6 +94,29 @@ def test_a_script_is_kept_although_the_user_quits_at_once(start):
     assert " replay " in repeated(start, start("play gossip --preset demo --script faults.txt"))
 
 
+@pytest.mark.parametrize(
+    ("options", "before", "after"),
+    [
+        ("scheduling -p tasks=input.csv", "size\n1\n2\n", "size\n3\n2\n"),
+        ("gossip -p agents=3 -p topology=input.txt", "a-01 a-02\na-02 a-03\n", "a-01 a-03\na-02 a-03\n"),
+    ],
+)
+def test_a_run_is_repeated_although_its_input_file_has_changed(start, options, before, after):
+    file = Path(options.rpartition("=")[2])
+    file.write_text(before, encoding="utf-8")
+    run = start(f"play {options}")
+    file.write_text(after, encoding="utf-8")
+    assert " replay " in repeated(start, run)
+
+
+@pytest.mark.parametrize("script", ["", "at 1s crash a-02"])
+def test_the_command_names_the_file_of_a_program_that_is_not_on_the_path(start, monkeypatch, tmp_path, script):
+    Path("faults.txt").write_text(script, encoding="utf-8")
+    monkeypatch.setattr("sys.argv", [".venv/bin/swarmscope"])
+    command = start("play gossip --script faults.txt").quit()
+    assert shlex.split(command)[:2] == [f"{tmp_path}/.venv/bin/swarmscope", "replay" if script else "play"]
+
+
 def test_a_value_with_a_tab_is_not_printed(start):
     assert " replay " in repeated(start, start("play auction -p 'stated_costs=3,\t4'"))
 

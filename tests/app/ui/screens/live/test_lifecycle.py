@@ -41,6 +41,19 @@ async def test_the_command_for_the_last_run_is_printed_only_to_a_terminal(capsys
 
 
 @pytest.mark.integration
+async def test_the_printed_command_keeps_the_spaces_and_joiners_of_a_file_name(capsys, monkeypatch, tmp_path):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("app.ui.application.is_terminal", lambda stream: True)
+    file = "run\u30001\u200c.swarm"
+    async with open_live_screen() as (screen, pilot):
+        screen.run_command("crash a-02")
+        pilot.app.last_simulated_run.save(file)
+        await press(pilot, "m")
+    print_repeat_command(pilot.app)
+    assert file in capsys.readouterr().err
+
+
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("key", "start"), [("ctrl+r", "The run has a new seed, and starts"), ("R", "The run starts again")]
 )
