@@ -92,8 +92,9 @@ class Work(Struct, frozen=True):
         why_missed: The reason, as a clause, why work that a fault has prevented is not done later.
         fork_length: The blocks of the longest branch since the last common one, or 0 without a fork. If it is given,
             Metrics charts it after a fault.
-        is_broadcast: Whether the work is the delivery of each update to every agent. What only a dead agent lacks is
-            then no lag. `waiting` must count only what running agents lack.
+        is_broadcast: Whether the work is the delivery of each update to every agent. If so, `waiting` must count
+            only the updates that running agents have not received. An update that only a crashed agent has missed
+            does not count as a delay.
         spread_time: For a broadcast, the name of the distribution in `sim.meters` that has the seconds that each update
             took to reach every agent. If it is given, the chart of a fault compares it in place of `delay`.
         waiting_label: The words after the noun that describe the waiting units, as in "18 tasks not returned".

@@ -29,7 +29,11 @@ _LOOPBACK_HOST = re.compile(r"(?:localhost|127\.0\.0\.1|\[::1\])(?::[0-9]{1,5})?
 class Issuer(NamedTuple):
     """The authorization server whose issuer identifier is `url`.
 
-    Under MCP 2025-03-26, the upstream's origin is the issuer. The proxy's origin then is too, which `is_origin` says.
+    Attributes:
+        url: The issuer identifier.
+        is_origin: Whether the MCP server is its own authorization server, as in MCP 2025-03-26. `url` is then the
+            upstream's origin. Clients of that version look for the issuer at the origin that they connect to, so the
+            proxy presents its own origin as the issuer, without a path.
     """
 
     url: str
