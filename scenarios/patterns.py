@@ -96,7 +96,18 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
             "An endpoint answers repeated requests from its cache.",
             "response cache",
         ),
-        Pattern("retries", _tutorial("at-least-once"), "A sender retransmits until it gets an ack."),
+        Pattern(
+            "retries",
+            _tutorial("at-least-once"),
+            "A sender retransmits until it gets an ack.",
+            "at-least-once delivery",
+        ),
+        Pattern(
+            "at-most-once delivery",
+            _demo("delivery=at-most-once", "loss=0.3"),
+            "A sender never retransmits, so a lost message stays lost.",
+        ),
+        Pattern("exactly-once delivery", _tutorial("exactly-once"), "A receiver does not process a duplicate again."),
     ),
     "gossip": (
         Pattern("gossip", _demo(), "Agents exchange updates with random peers."),
@@ -156,6 +167,11 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
             _tutorial("partition"),
             "After a partition, the branch with less work is reverted.",
             "most work",
+        ),
+        Pattern(
+            "double spending",
+            _tutorial("majority"),
+            "A miner with most of the hash power pays a merchant, and then reverts the payment.",
         ),
         Pattern(
             "chain synchronization",

@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 import re
+import shlex
 import shutil
 import sys
+from functools import partial
 from pathlib import Path
 
+from docutils import nodes
+from search_index import IndexEntry, index_entries
+from sphinx import addnodes
 from sphinx.application import Sphinx
 
 from app.version import __version__
@@ -59,15 +64,27 @@ def add_sidebar(site: Sphinx, page: str, source: list[str]) -> None:
         source[0] += toctree("Reference", [f"../reference/scenarios/{Path(page).name}"])
 
 
+def add_index_entries(entries: list[IndexEntry], site: Sphinx, tree: nodes.document) -> None:
+    """Add those of `entries` that lead to the page `tree`. The search ranks main entries above all other results."""
+    sections = list(tree.findall(nodes.section))
+    by_anchor = {"": sections[0], **{section.get("slug"): section for section in sections}}
+    for term, target in entries:
+        if target.page == site.env.docname:
+            section = by_anchor[target.anchor]
+            section += addnodes.index(entries=[("single", term, section["ids"][0], "main", None)])
+
+
 def main() -> int:
     """Build the site, and return the exit status."""
     shutil.rmtree(OUTPUT, ignore_errors=True)  # Sphinx does not repeat the warnings of an unchanged page
     site = Sphinx(ROOT, None, OUTPUT, OUTPUT / ".doctrees", "html", CONFIGURATION, warningiserror=True)
     site.connect("source-read", add_sidebar)
+    site.connect("doctree-read", partial(add_index_entries, index_entries()))
     site.build()
     start = OUTPUT / "index.html"
     start.write_text(f'<!doctype html><meta http-equiv="refresh" content="0; url={INDEX}.html">\n', encoding="utf-8")
-    print(f"Open {start} in a browser.")
+    print(f"Open {start} in a browser. Search results have excerpts only if you serve the folder:")
+    print(f"    {shlex.join([sys.executable, '-m', 'http.server', '-b', '127.0.0.1', '-d', str(OUTPUT)])}")
     return site.statuscode
 
 

@@ -1,0 +1,89 @@
+"""The terms for which the manual's search puts one page first: the patterns, the glossary and the command line.
+
+Sphinx scores single words and drops common ones, so it cannot tell which page teaches "view change" or "at most once".
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).parents[2]
+PATTERNS = "docs/patterns"
+GLOSSARY = "docs/reference/glossary"
+COMMAND_LINE = "docs/reference/cli"
+MAIN_SECTIONS = ("common-options", "run", "play", "hunt")
+"""If several sections list an option, it leads to the first of these, or else to the first on the page."""
+
+HEADING = re.compile(r"(#+) (.+)")
+LINK = re.compile(r"\]\(([^)#]+)\.md(?:#([^)]+))?\)")
+NAME_AND_TERM = re.compile(r"(.+?)(?: \((.+)\))?")
+OPTION_NAMES = re.compile(r"(?:  |\| `)(?:-\w, )?(--[\w-]+(?:(?:, | / )--[\w-]+)*)")
+
+
+class Target(NamedTuple):
+    """A page as Sphinx names it, such as `docs/scenarios/pbft`, and the anchor of a heading, or "" for the top."""
+
+    page: str
+    anchor: str = ""
+
+
+class IndexEntry(NamedTuple):
+    """A term, and the place that explains it."""
+
+    term: str
+    target: Target
+
+
+def index_entries() -> list[IndexEntry]:
+    """Return the entries of all three lists. A term with hyphens or spaces has an entry for each spelling."""
+    terms = [*_table_entries(PATTERNS), *_table_entries(GLOSSARY)]
+    spelt = {
+        IndexEntry(spelling, target)
+        for term, target in terms
+        for spelling in (term, term.replace("-", " "), term.replace(" ", "-"))
+    }
+    return sorted({*spelt, *_command_line_entries()})
+
+
+def _lines(page: str) -> list[str]:
+    return (ROOT / f"{page}.md").read_text(encoding="utf-8").splitlines()
+
+
+def _anchor(heading: str) -> str:
+    return heading.lower().replace(" ", "-")
+
+
+def _table_entries(page: str) -> Iterator[IndexEntry]:
+    """Yield the names in the first column of `page`. Each leads to the first link of its row, or else to `page`."""
+    is_in_body = False
+    for line in _lines(page):
+        if is_in_body and line.startswith("|"):
+            target = Target(page)
+            if link := LINK.search(line):
+                target = Target(posixpath.normpath(f"{posixpath.dirname(page)}/{link[1]}"), link[2] or "")
+            names = NAME_AND_TERM.fullmatch(line.split("|")[1].strip())
+            assert names, f"a row of {page}.md has no name: {line}"
+            yield from (IndexEntry(name, target) for name in names.groups() if name)
+        else:
+            is_in_body = line.startswith("|---")
+
+
+def _command_line_entries() -> Iterator[IndexEntry]:
+    """Yield each long option once, and each subcommand, so that `hunt` ranks its own section above `node --hunt`."""
+    sections: dict[str, list[str]] = {}
+    anchor = ""
+    for line in _lines(COMMAND_LINE):
+        if heading := HEADING.fullmatch(line):
+            anchor = _anchor(heading[2])
+            if heading[1] == "###":
+                yield IndexEntry(heading[2], Target(COMMAND_LINE, anchor))
+        elif names := OPTION_NAMES.match(line):
+            for option in re.findall(r"--[\w-]+", names[1]):
+                sections.setdefault(option, []).append(anchor)
+    for option, anchors in sections.items():
+        anchor = next((main for main in MAIN_SECTIONS if main in anchors), anchors[0])
+        yield IndexEntry(option, Target(COMMAND_LINE, anchor))
