@@ -12,7 +12,7 @@ CRASH_RUNS = (
         "auction", {**TASKS, "loss": 0.1}, crashes("m-1 c-01 s-1 w-1 c-02 m-1 c-03", 2, 2.1, 1, 28), 100,
         {"Worker": "delivered=paid-for-results earned=state-is-durable profit=profit worked=utilisation",
          "Manager": "tasks=every-task-ends trust=tasks_reawarded barred=tasks_reawarded finished=efficiency "
-                    "replicator=tasks_reawarded",
+                    "unreplicated=tasks_reawarded",
          "Contractor": "unpaid=tasks_reawarded managers=raises"},
     ),
     CrashRun(
@@ -79,6 +79,7 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     durable_exemptions={
         "auction Contractor.terms": "fences a manager with a skewed clock",
+        "auction Manager.update_number": "matters only if a confirmation is delayed across a restart",
     },
     progress=lambda sim: sim.meters.value("tasks_done"),
     bounded_state=(900, "crash c-01,s-1"),
