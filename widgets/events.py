@@ -351,7 +351,7 @@ class EventsPane(Pane):
             return
         if self._list.is_folded and self._list.folded_count:
             more = f"+{format_count(self._list.folded_count)} more"
-            self.set_hint(f"{more} · `{self.number}` Show all" if self.number else more, more)
+            self.set_hint(more + " · {story} Show all" if self.number else more, more)
         else:
             counts = zip(self._list.hidden_counts, ("earlier", "later"), strict=True)
             self.corner = " · ".join([f"+{format_count(count)} {word}" for count, word in counts if count])

@@ -31,6 +31,7 @@ from engine.base.errors import SwarmscopeError
 from engine.base.printable import clean_command
 from engine.declarations.authoring.overrides import declared_by
 from scenarios.registry import find
+from widgets.kit.clickable import with_keys
 
 if TYPE_CHECKING:
     from rich.console import RenderableType
@@ -202,14 +203,11 @@ class SwarmscopeApp(BaseApp):
 
     def _describe_implied_branch(self, session: Session) -> str:
         """Return which branch of its recording `session` opens, or "" if there is only one or the user has named it."""
-        from app.ui.bindings.actions import BY_ID
-        from app.ui.screens.key_hints import displayed_key
-
         replay = session.replay
         if replay is None or not replay.is_branch_implied:
             return ""
-        key = displayed_key(self, BY_ID["switch"])
-        return f"This is branch {replay.branch} of {len(replay.recording.branches)}. Press {key} for the next branch."
+        advice = with_keys("Press {switch} for the next branch.", self.key_of)
+        return f"This is branch {replay.branch} of {len(replay.recording.branches)}. {advice}"
 
     def _create_live_screen(self, session: Session) -> LiveScreen:
         """Return the screen for one run, or for several side by side. Raises SwarmscopeError."""

@@ -28,7 +28,7 @@ from app.ui.bindings.actions import SUSPEND
 from app.ui.bindings.clicks import action_of, clicked_target, key_from_display
 from app.ui.error_guards import guard_widget
 from app.ui.screens.interfaces import RunViewer
-from app.ui.screens.key_hints import displayed_key
+from app.ui.screens.key_hints import displayed_key, key_of_id
 from app.ui.screens.palette import screen_actions
 from app.ui.terminal.capabilities import colour_limit
 from app.ui.terminal.clipboard import copy_to_tmux, preview_text
@@ -137,6 +137,10 @@ class BaseApp(PatchedApp):
         if was_handled and isinstance(action, str) and isinstance(screen, RunViewer):
             screen.after_action(action.removeprefix("screen."))
         return was_handled
+
+    def key_of(self, action_id: str) -> str:
+        """Return the key to show for an action or a pane's binding, or "" if there is none with this id."""
+        return key_of_id(self, action_id)
 
     def get_key_display(self, binding: Binding) -> str:
         """Write "enter" in place of Textual's symbol."""

@@ -57,7 +57,7 @@ def test_every_displayed_key_leads_back_to_its_key():
 
 
 def test_a_label_belongs_to_its_key_only_if_the_hint_has_one_key():
-    assert hint_line("`esc` closes · `←``→` time") == [
+    assert hint_line("`esc` closes · {back}{step} time", {"back": "←", "step": "→"}.__getitem__) == [
         ("esc", "esc title!"),
         (" closes", "esc dim"),
         (" · ", "dim"),

@@ -15,11 +15,12 @@ import time
 from typing import Any, ClassVar
 
 from rich.color import ColorSystem
-from textual.app import App, ComposeResult
+from textual.app import ComposeResult
 from textual.drivers.headless_driver import HeadlessDriver
 
 from tests.support.paths import ROOT
 from tests.support.views import layout, network_view
+from tests.support.widgets import DefaultKeysApp
 from widgets.messages.network import NetworkPane
 
 AGENTS = (20, 60, 200, 1000)
@@ -44,7 +45,7 @@ class BufferDriver(HeadlessDriver):
         self.written += len(data.encode())
 
 
-class PaneApp(App[None]):
+class PaneApp(DefaultKeysApp):
     """An application with only the network pane."""
 
     CSS_PATH = STYLES

@@ -4,20 +4,31 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import Any
+from typing import Any, ClassVar
 
 from textual.app import App, ComposeResult
 from textual.message import Message
 from textual.pilot import Pilot
 from textual.widget import Widget
 
+from app.ui.screens.key_hints import key_of_id
 from tests.support.paths import ROOT
 from widgets.agents.pane import AgentsPane
 
 STYLES = ROOT / "styles" / "panes.tcss"
 
 
-class Bench(App[None]):
+class DefaultKeysApp(App[None]):
+    """An application that tells its widgets the default keys."""
+
+    key_overrides: ClassVar[dict[str, str]] = {}
+    is_plain = False
+
+    def key_of(self, action_id: str) -> str:
+        return key_of_id(self, action_id)
+
+
+class Bench(DefaultKeysApp):
     """An application that holds the widgets under test and records the messages that they post."""
 
     CSS_PATH = STYLES

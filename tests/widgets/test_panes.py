@@ -34,7 +34,7 @@ async def test_the_main_view_shows_its_title_and_its_parts() -> None:
     async with bench(pane, size=(120, 16)) as (_, pilot):
         pane.show(make.main_view())
         await pilot.pause()
-        assert "3 Who knows what" in screen(pane)[0]
+        assert "1 Who knows what" in screen(pane)[0]
         first = pane.children[0].render_line(0).text
         assert "informed" in first
         assert "rounds" in first

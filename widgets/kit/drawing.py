@@ -16,6 +16,7 @@ Themes set the colours through the component classes `ink--NAME` and `background
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import cast
 
 from rich.color import Color
 from rich.segment import Segment
@@ -30,7 +31,7 @@ from textual.strip import Strip
 from textual.theme import Theme
 from textual.widget import Widget
 
-from widgets.kit.clickable import TARGET
+from widgets.kit.clickable import TARGET, KeySource
 from widgets.kit.colour_depth import ColourLimit
 from widgets.kit.glyphs import NO
 from widgets.kit.palette import ANSI_AS_RGB, agent_colour, ansi_colour
@@ -87,6 +88,12 @@ class Drawing(Widget):
 
     def clear_cache(self) -> None:
         """Drop everything that depends on the size or the theme."""
+
+    # Keys
+
+    def key_of(self, action_id: str) -> str:
+        """Return the user's key for an action. Pass this method to `hint_line`."""
+        return cast(KeySource, self.app).key_of(action_id)
 
     # Dimming
 

@@ -1,4 +1,4 @@
-"""A pane: a box whose title bar has its number, title, view names and a hint at the right end."""
+"""A pane: a box whose title bar has its key, title, view names and a hint at the right end."""
 
 from __future__ import annotations
 
@@ -16,14 +16,17 @@ from widgets.kit.drawing import Drawing
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip, first_fitting, line_cells
 
-NEXT_VIEW_HINT = "`v` Next view"
-_CELLS_BESIDE_HEADING = 6  # the pane's number, the blanks, and the right end of the title bar
+NEXT_VIEW_HINT = "{face} Next view"
+FOCUS_ACTIONS = {1: "stage", 2: "agents", 3: "messages", 4: "metrics", 5: "story"}
+"""The id of the action that focuses a pane, by the pane's number. Tutorial steps name the pane by it."""
+_CELLS_BESIDE_HEADING = 5  # the blanks, and the right end of the title bar
 CORNER_HEIGHT = 2  # rows of each corner of the highlight frame of a pane without a box
 
 
 class Pane(Drawing):
-    """A body in a box, which has the accent colour while the pane has the focus. `number` is the key that focuses it.
+    """A body in a box, which has the accent colour while the pane has the focus.
 
+    The title bar of a pane with a `number` begins with the key that focuses it.
     In a small terminal the stylesheet leaves no room for the box, and the pane has only a title bar.
     `zoomed` only sets the class `-zoomed`. The stylesheet and the screen do the rest.
     """
@@ -85,7 +88,13 @@ class Pane(Drawing):
     @property
     def heading_width(self) -> int:
         """The cells that the title bar has for the title."""
-        return self.outer_size.width - len(self._frame.top_left) - _CELLS_BESIDE_HEADING
+        return (
+            self.outer_size.width - len(self._frame.top_left) - max(1, cells(self._focus_key)) - _CELLS_BESIDE_HEADING
+        )
+
+    @property
+    def _focus_key(self) -> str:
+        return "" if self.number is None else self.key_of(FOCUS_ACTIONS[self.number])
 
     @property
     def corner(self) -> str:
@@ -102,8 +111,8 @@ class Pane(Drawing):
 
     def set_hint(self, markup: str, *shorter: str) -> None:
         """Set a corner text that has keys, in the markup of `hint_line`."""
-        variants = (markup, *shorter)
-        self._show_corner([hint_line(variant if self.shows_keys else without_keys(variant)) for variant in variants])
+        variants = [variant if self.shows_keys else without_keys(variant) for variant in (markup, *shorter)]
+        self._show_corner([hint_line(variant, self.key_of) for variant in variants])
 
     def _show_corner(self, variants: list[Line]) -> None:
         if variants != self._corner:
@@ -237,7 +246,7 @@ class Pane(Drawing):
         dash, ink = edges.dash, "accent" if is_active else "faint"
         line: Line = [(edges.top_left, ink)]
         if self.number is not None:
-            line.append((f" {self.number}", "accent" if is_active else "dim"))
+            line.append((f" {self._focus_key}", "accent" if is_active else "dim"))
         # The filter summary has priority over the title and the view names.
         reserved = cells(self._filter_summary) + 4 if self._filter_summary else 0
         title = clip(clean(self.heading), max(0, self.heading_width - reserved))
@@ -270,7 +279,7 @@ class Pane(Drawing):
                 line.append((labels[name], "title!" if name == self._active_view else "dim"))
                 self._view_spans.append((start, line_cells(line), name if len(names) > 1 else next_view))
             line.append((" ", "faint"))
-        hint = [dash, (" ", "plain"), *hint_line(NEXT_VIEW_HINT), (" ", "plain")]
+        hint = [dash, (" ", "plain"), *hint_line(NEXT_VIEW_HINT, self.key_of), (" ", "plain")]
         free = width - line_cells(line) - line_cells(hint) - 1
         keeps_corner = self._fitting_corner(free - 4) or not self._fitting_corner(width)
         if names != self.views and self.has_focus_within and free >= 0 and keeps_corner:

@@ -274,11 +274,9 @@ class MainViewPane(Pane):
     PANE_TITLE: ClassVar[str] = "Main view"
 
     def __init__(
-        self, *, number: int | None = 3, name: str | None = None, id: str | None = None, classes: str | None = None
+        self, *, number: int | None = 1, name: str | None = None, id: str | None = None, classes: str | None = None
     ) -> None:
         self._body = MainViewBody()
-        self.zoom_keys = "3", "z"
-        """The keys that focus and zoom the pane, for the hint that a zoomed view shows more."""
         self._title = self.PANE_TITLE
         self._warning: tuple[str, ...] = ()
         self._has_more_when_zoomed = False
@@ -379,12 +377,10 @@ class MainViewPane(Pane):
 
     def _update_hint(self) -> None:
         hint = self._body.hint if self.has_focus_within else ""
-        focus_key, zoom_key = self.zoom_keys
         if self.selected or not self._has_more_when_zoomed:
             self.set_hint(hint)
         elif self.has_focus_within:
-            more = f"`{zoom_key}` Show more"
+            more = "{zoom} Show more"
             self.set_hint(" · ".join(filter(None, (hint, more))), more)
         else:
-            keys = f"`{focus_key}`, then `{zoom_key}`,"
-            self.set_hint(f"Press {keys} to see more", f"{keys} zooms in")
+            self.set_hint("Press {stage}, then {zoom}, to see more", "{stage}, then {zoom}, zooms in")

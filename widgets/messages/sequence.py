@@ -27,11 +27,11 @@ from widgets.messages.sequence_layout import (
 )
 
 _EMPTY = SequenceView(lanes=(), items=(), chosen=(), agents=0, total=0, now=0)
-_HINTS = [
-    hint_line(" `↑` select a message · `PgUp`/`PgDn` scroll · `w` why"),
-    hint_line(" `↑` select a message · `w` why"),
-    hint_line(" `↑` select"),
-]
+_HINTS = (
+    " {sequence.up} select a message · {sequence.page_up}/{sequence.page_down} scroll · {why} why",
+    " {sequence.up} select a message · {why} why",
+    " {sequence.up} select",
+)
 
 
 class SequencePane(LineList, can_focus=True, inherit_bindings=False):
@@ -44,9 +44,23 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("up,k", "cursor_up", "Up", show=False, id="sequence.up", tooltip="Select the previous message"),
         Binding("down,j", "cursor_down", "Down", show=False, id="sequence.down", tooltip="Select the next message"),
-        Binding("pageup", "page_up", "Page up", show=False, id="sequence.page_up", tooltip="Scroll up one page"),
         Binding(
-            "pagedown", "page_down", "Page down", show=False, id="sequence.page_down", tooltip="Scroll down one page"
+            "pageup",
+            "page_up",
+            "Page up",
+            show=False,
+            key_display="PgUp",
+            id="sequence.page_up",
+            tooltip="Scroll up one page",
+        ),
+        Binding(
+            "pagedown",
+            "page_down",
+            "Page down",
+            show=False,
+            key_display="PgDn",
+            id="sequence.page_down",
+            tooltip="Scroll down one page",
         ),
         Binding(
             "escape", "follow", "Follow", show=False, id="sequence.follow", tooltip="Deselect and follow new events"
@@ -260,8 +274,8 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
         if not self.shows_keys:
             return []
         if not self.following:
-            return hint_line(" `esc` follow new events")
-        return first_fitting(_HINTS, width, []) if self.rows else []
+            return hint_line(" {sequence.follow} follow new events", self.key_of)
+        return first_fitting((hint_line(hint, self.key_of) for hint in _HINTS), width, []) if self.rows else []
 
     def row_key(self, index: int) -> Any:
         return self._diagram.lanes, row_cache_key(self._diagram, index, self._emphasis), self._is_selected(index)

@@ -65,7 +65,9 @@ class MetricDetail(CachedDrawing, can_focus=True):
     def lay_out(self, width: int, height: int) -> list[Line]:
         """Return the large chart and the thumbnails of the other metrics."""
         if not self._order:
-            return [[(" No metric has a time series yet. ", "dim"), *hint_line("Press `v` for the table.")]]
+            return [
+                [(" No metric has a time series yet. ", "dim"), *hint_line("Press {face} for the table.", self.key_of)]
+            ]
         view = self._view if self._view.name == self.selected_metric else FigureView(self.selected_metric)
         self._detail_layout = plan_layout(self._order, self._selected_index(), view, width, height)
         return draw(self._detail_layout, self.cursor_time)

@@ -11,6 +11,7 @@ from textual.reactive import reactive
 
 from engine.base.viewdata.panes import FigureView, MetricView
 from engine.base.viewdata.recovery import RecoveryView
+from widgets.kit.clickable import escape
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
 from widgets.metrics.charts import MIN_CHART_WIDTH, MIN_PANE_HEIGHT, MetricCharts, all_charts_fit
@@ -33,6 +34,9 @@ def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> 
     others = [row.name for row in rows if not row.secondary and row.name not in names]
     names.update(others[: max(0, MAX_MAIN_METRICS - len(names))])
     return tuple([row for row in rows if row.name in names])
+
+
+DETAIL_HINT = "{closeup.up}{closeup.down} Metric · {closeup.left}{closeup.right} Time"
 
 
 class MetricsPane(Pane):
@@ -62,10 +66,9 @@ class MetricsPane(Pane):
         self.charts = MetricCharts()
         self.table = MetricTable()
         self.detail = MetricDetail()
-        self.recovery = RecoveryChart(focus_key=str(number or ""))
+        self.recovery = RecoveryChart()
         self.charts.display = self.detail.display = self.recovery.display = False
         self.prefers_charts = False
-        self.zoom_key = "z"  # for the hint that a zoomed pane shows more
         self._metrics: tuple[MetricView, ...] = ()
         self._selected_name = ""  # empty until the user selects a metric, although a cursor is always drawn
         self._user_chose_view = False
@@ -245,34 +248,35 @@ class MetricsPane(Pane):
             self.set_hint(self._compare_hint, "")
             return
         if self.detail.display:
-            self.set_hint("{} of {} · `↑``↓` Metric · `←``→` Time".format(*self.detail.selected_number_and_total))
+            number, total = self.detail.selected_number_and_total
+            self.set_hint(f"{number} of {total} · {DETAIL_HINT}")
             return
         shown, total = self.charts.counts if self.charts.display else self.table.counts
         count = f"{shown} of {total}" if shown < total else ""
         windows = window_titles(self._listed) if self.charts.display else self.table.window_titles
-        window = windows[0]
+        window = escape(windows[0])
         has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
-        more = f"`{self.zoom_key}` Show more" if has_more else ""
+        more = "{zoom} Show more" if has_more else ""
         variants = [
-            *[(note, count, window, self._compare_hint) for note in self._control_notes()],
+            *[(escape(note), count, window, self._compare_hint) for note in self._control_notes()],
             *[(count, window, key) for key in (self._compare_hint, more) if key],
             (count, window),
-            *[(title or count.replace(" of ", "/"),) for title in windows],
+            *[(escape(title) or count.replace(" of ", "/"),) for title in windows],
         ]
         self.set_hint(*[" · ".join(filter(None, parts)) for parts in variants])
 
     @property
     def _compare_hint(self) -> str:
         """The key that opens the control beside the run, if there is one."""
-        key = self._metrics[0].control_heading.key if self._metrics and self._metrics[0].control else ""
-        return f"`{key}` Compare" if key else ""
+        first = self._metrics[0] if self._metrics else None
+        return "{compare} Compare" if first and first.control and first.control_heading.can_open else ""
 
     def _control_notes(self) -> Sequence[str]:
         """Return, for the charts, what the table's header says about the control, the longest first."""
         if not (self.charts.display and self._metrics and self._metrics[0].control):
             return ()
         heading = self._metrics[0].control_heading
-        return heading.problem or [f"{heading.label} {faults.replace('`', '')}" for faults in heading.omits]
+        return heading.problem or [f"{heading.label} {faults}" for faults in heading.omits]
 
     def on_line_list_moved(self, event: LineList.Moved) -> None:
         """Report the metric that was selected in the table."""

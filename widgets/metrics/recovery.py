@@ -31,14 +31,14 @@ GAP_GLYPH, GAP_INK = "▒", f"{GAP_TONE}~{GAP_FADE_PERCENT}/{GAP_TONE}~{GAP_FADE
 FAULT_GLYPH, FAULT_INK = "━", "bad/bad~66"
 _SPACE_BEFORE_UNIT = re.compile(r"(?<=\d) (?=s\b)")
 _FIXED_SPACE = "\ue000"  # stands for that space while `wrap` runs, which also breaks at a no-break space
+TABLE_HINTS = "Press {metrics}, then {face}, for the table", "Table: {metrics} {face}"
 
 
 class RecoveryChart(CachedDrawing, can_focus=True):
-    """Draws a `RecoveryView`, and the keys that lead to the table. `focus_key` focuses the pane."""
+    """Draws a `RecoveryView`, and the keys that lead to the table."""
 
-    def __init__(self, focus_key: str) -> None:
+    def __init__(self) -> None:
         super().__init__()
-        self._table_hints = f"Press `{focus_key}`, then `v`, for the table", f"Table: `{focus_key}` `v`"
         self.view: RecoveryView | None = None
 
     def show(self, view: RecoveryView | None) -> None:
@@ -51,7 +51,7 @@ class RecoveryChart(CachedDrawing, can_focus=True):
         """Return the lines of the view, indented by one cell."""
         if self.view is None or width < MIN_RECOVERY_WIDTH or height < MIN_RECOVERY_HEIGHT:
             return []
-        hints = list(map(hint_line, self._table_hints)) if self.shows_keys else []
+        hints = [hint_line(hint, self.key_of) for hint in TABLE_HINTS] if self.shows_keys else []
         has_hint_row = bool(hints) and height >= MIN_HEIGHT_WITH_HINT_ROW
         lines = draw_recovery(self.view, width - 2, height - has_hint_row)
         lines += [[] for _ in range(height - len(lines))]

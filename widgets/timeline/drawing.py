@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.base.viewdata.panes import KeyEvent, TimelineView
-from widgets.kit.clickable import hint_line
+from widgets.kit.clickable import KeyOf, hint_line
 from widgets.kit.glyphs import COMMAND, CURSOR, FUTURE, PAST, POSITION
 from widgets.kit.text import Line, cells, clean, clip, first_fitting, fit, fit_line, format_seconds, line_cells
 from widgets.timeline.branch_layout import BranchRow, branch_rows, lineage
@@ -14,8 +14,15 @@ from widgets.timeline.odds import odds_line
 
 MAX_LABELLED_COMMANDS = 100  # per branch, counted from the newest
 MAX_LABEL_WIDTH = 24
-KEY_HINTS = ("`←``→` move in time", "`[` `]` key events", "`↑``↓` branches", "`n` new branch", "`d` compare", "`esc`")
-SHORT_KEY_HINTS = ("`←``→` time", "`[` `]` events", "`↑``↓` branches", "`n` new", "`d` compare", "`esc`")
+KEY_HINTS = (
+    ("{timeline.back}{timeline.on}", " move in time", " time"),
+    ("{landmark-before} {landmark-next}", " key events", " events"),
+    ("{timeline.branch-above}{timeline.branch-below}", " branches", " branches"),
+    ("{branch}", " new branch", " new"),
+    ("{compare}", " compare", " compare"),
+    ("{timeline.leave}", "", ""),
+)
+"""The keys of the focused timeline, each with its label and a shorter one."""
 
 FORKS = "┬┯╮"  # the glyphs at which a child branch leaves a bar
 END = "┤"
@@ -44,7 +51,8 @@ class TimelinePicture(NamedTuple):
 class TimelineRenderer:
     """A timeline renderer that caches each branch's key events by importance and by column."""
 
-    def __init__(self) -> None:
+    def __init__(self, key_of: KeyOf) -> None:
+        self._key_of = key_of
         self._indexes: dict[int, tuple[tuple[KeyEvent, ...], KeyEventIndex]] = {}
         self._key_event_cache: dict[int, tuple[TimeScale, BranchRow, dict[int, KeyEvent]]] = {}
 
@@ -73,7 +81,7 @@ class TimelineRenderer:
             room = width - line_cells(line)
             hidden_count = len(view.branches) - len(bars) if y == len(bars) - 1 else 0
             line += (
-                _status_text(view, room, hidden_count, focused)
+                _status_text(view, room, hidden_count, self._key_of if focused else None)
                 if y == 0
                 else _branch_summary(bar.row, room, hidden_count)
             )
@@ -229,11 +237,11 @@ def legend_entries(bars: list[BranchBar]) -> list[Line]:
     return [[(glyph, tone), (f" {kind}", "dim")] for (glyph, kind), tone in tones.items()]
 
 
-def _status_text(view: TimelineView, room: int, hidden_count: int, focused: bool) -> Line:
-    """Return the text beside the first bar: the time, with the focus the keys, and the branch count."""
+def _status_text(view: TimelineView, room: int, hidden_count: int, key_of: KeyOf | None) -> Line:
+    """Return the text beside the first bar: the time, with `key_of` the keys, and the branch count."""
     clock = clip(_format_clock(view, room - 1), room - 1)
     free = room - cells(clock) - 5
-    middle = _key_hints(free) if focused else []
+    middle = _key_hints(free, key_of) if key_of else []
     count = _format_branch_count(view, hidden_count, free - line_cells(middle))
     gap = free - line_cells(middle) - line_cells(count)
     return [(" ", "plain"), (clock, "title"), ("   ", "plain"), *middle, (" " * max(0, gap), "plain"), *count]
@@ -266,10 +274,12 @@ def _format_branch_count(view: TimelineView, hidden_count: int, room: int) -> Li
     return []
 
 
-def _key_hints(room: int) -> Line:
+def _key_hints(room: int, key_of: KeyOf) -> Line:
     """Return the key hints that fit in `room` cells."""
-    shorter = [SHORT_KEY_HINTS[:count] for count in range(len(SHORT_KEY_HINTS), 0, -1)]
-    lines = (hint_line(" · ".join(hints)) for hints in (KEY_HINTS, *shorter))
+    full = [keys + label for keys, label, _ in KEY_HINTS]
+    short = [keys + label for keys, _, label in KEY_HINTS]
+    shorter = [short[:count] for count in range(len(short), 0, -1)]
+    lines = (hint_line(" · ".join(hints), key_of) for hints in (full, *shorter))
     return first_fitting(lines, room, [])
 
 

@@ -70,7 +70,7 @@ class Timeline(CachedDrawing, can_focus=True):
     def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
         super().__init__(name=name, id=id, classes=classes)
         self._view = TimelineView(0, 0, ())
-        self._renderer = TimelineRenderer()
+        self._renderer = TimelineRenderer(self.key_of)
         self._picture: TimelinePicture | None = None
         self._height = 1
         self._dragged: tuple[int, int] | None = None  # branch and column during a drag

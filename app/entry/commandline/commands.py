@@ -55,7 +55,7 @@ def dispatch(args: list[str]) -> int:
 
 
 class CommandGroup(click.Group):
-    """A command group that lists its commands by task, and suggests `play` or `run` in place of a scenario."""
+    """A command group that lists its commands by task, and suggests the command for a scenario or a recording."""
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         width = max(map(len, self.commands))
@@ -67,8 +67,12 @@ class CommandGroup(click.Group):
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
         if args[0] not in self.commands:
+            from app.base.storage.files import shell_quote
             from scenarios.registry import names
 
+            if args[0].endswith(".swarm"):
+                replay_command = f"{PROGRAM} replay {shell_quote(args[0])}"
+                raise click.UsageError(f"{args[0]!r} is a recording; write {replay_command}", ctx)
             if args[0] in names() or args[0].endswith(".py"):
                 raise click.UsageError(
                     f"{args[0]!r} is a scenario; write {PROGRAM} play {args[0]}, or {PROGRAM} run {args[0]}",

@@ -19,13 +19,13 @@ Rows = tuple[MetricView, ...]
 DELAY_UNITS = ("s", "ms")
 
 
-def heading_of(faults: ComparedFaults, key: str = "") -> ControlHeading:
-    """Return the heading of the control that leaves out `faults`. `key` opens the control beside the run."""
+def heading_of(faults: ComparedFaults, *, can_open: bool = False) -> ControlHeading:
+    """Return the heading of the control that leaves out `faults`. With `can_open`, Metrics offers to open it."""
     if faults.is_first:
-        return ControlHeading(key=key)
+        return ControlHeading(can_open=can_open)
     if len(faults.commands) > 1:
-        return ControlHeading((f"last {len(faults.commands):,} faults",), key=key)
-    return ControlHeading((f"last {name_faults(faults.spans, article='')}", "last fault"), key=key)
+        return ControlHeading((f"last {len(faults.commands):,} faults",), can_open=can_open)
+    return ControlHeading((f"last {name_faults(faults.spans, article='')}", "last fault"), can_open=can_open)
 
 
 def without_compared_delays(rows: Rows) -> Rows:

@@ -19,7 +19,7 @@ from engine.base.duration import NEVER, format_duration
 from engine.base.errors import CommandError, abbreviate
 from engine.base.viewdata.panes import KeyEvent
 
-REFUSED = "commands are disabled in a comparison; press esc to return to the run"
+REFUSED = "Commands are disabled in a comparison."
 SEARCH_BUDGET_S = 1.0  # the time budget for one search for the divergence point
 MIN_DETAIL_WIDTH = 60  # columns needed to show both diverging events in full
 

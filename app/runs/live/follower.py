@@ -16,7 +16,7 @@ from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 
-PAST_IS_FIXED = "Real programs cannot be rewound. Press end to return to the present, and give the command there."
+PAST_IS_FIXED = "Real programs cannot be rewound, so commands apply only in the present."
 NO_BRANCHES = "Real programs cannot be rewound, so this run cannot branch until it has ended."
 
 

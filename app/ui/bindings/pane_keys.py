@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from functools import cache
+
 from textual.binding import Binding
 from textual.widget import Widget
 
@@ -42,7 +45,13 @@ SAME_KEYS_AS = {"messages.face": "face", "metrics.face": "face", "events.face": 
 
 def pane_keys() -> dict[str, str]:
     """Return the comma-separated default keys of each pane binding, by its id."""
-    return {binding.id: binding.key for pane in PANES.values() for binding in pane_bindings(pane) if binding.id}
+    return {binding_id: binding.key for binding_id, binding in pane_bindings_by_id().items()}
+
+
+@cache
+def pane_bindings_by_id() -> Mapping[str, Binding]:
+    """Return the default bindings of all panes."""
+    return {binding.id: binding for pane in PANES.values() for binding in pane_bindings(pane) if binding.id}
 
 
 def pane_bindings(pane: type[Widget]) -> list[Binding]:

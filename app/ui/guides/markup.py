@@ -7,8 +7,9 @@ from collections.abc import Callable, Iterator
 from typing import Literal, NamedTuple
 
 from app.ui.bindings.actions import BY_ID, Action
+from widgets.kit.clickable import ACTION_ID
 
-_MARKUP = re.compile(r"`([^`]+)`|\{([\w.-]+)\}")
+_MARKUP = re.compile(rf"`([^`]+)`|{ACTION_ID.pattern}")
 _PARAMETER = re.compile(r"\{params\.(\w+)\}")
 
 
@@ -34,9 +35,13 @@ def with_parameters(text: str, params: object) -> str:
 def spans(text: str, key_of: Callable[[Action], str], target: str = "") -> Iterator[MarkupSpan]:
     """Split `text` at its markup. `key_of` returns an action's key, and `target` is the name for `{target}`.
 
-    Braces around anything else stay as they are.
+    Braces around anything else stay as they are, and so does any markup in `target`.
     """
-    text = text.replace("{target}", target or "the agent")
+    for span in _split(text, key_of):
+        yield span._replace(text=span.text.replace("{target}", target or "the agent"))
+
+
+def _split(text: str, key_of: Callable[[Action], str]) -> Iterator[MarkupSpan]:
     position = 0
     for match in _MARKUP.finditer(text):
         code, action_id = match.groups()

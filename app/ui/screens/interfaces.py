@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol, cast, runtime_checkable
 
+from widgets.kit.clickable import KeySource
+
 if TYPE_CHECKING:
     from textual.app import App
 
@@ -14,7 +16,7 @@ if TYPE_CHECKING:
     from app.ui.screens.live.screen import LiveScreen
 
 
-class AppServices(Protocol):
+class AppServices(KeySource, Protocol):
     """The members of `SwarmscopeApp` that screens use, in addition to those of Textual's `App`."""
 
     command_history: list[str]

@@ -10,10 +10,10 @@ from textual.binding import Binding
 from textual.content import Content
 from textual.style import Style
 
-from app.ui.bindings.actions import PALETTE_KEY, Action
+from app.ui.bindings.actions import BY_ID, PALETTE_KEY, Action
 from app.ui.screens.interfaces import app_services
 from widgets.kit.cached_drawing import CachedDrawing
-from widgets.kit.clickable import KEY_INK, LABEL_INK, TARGET, clickable, hint_line
+from widgets.kit.clickable import KEY_INK, LABEL_INK, TARGET, KeyOf, clickable, hint_line
 from widgets.kit.text import Line, cells
 
 GAP_CELLS = 2  # between two hints
@@ -90,19 +90,24 @@ def clickable_content(target: str, *parts: str | tuple[str, str]) -> Content:
     return Content.assemble(*parts).stylize(Style.from_meta({TARGET: target}))
 
 
-def hint_content(markup: str) -> Content:
+def hint_content(markup: str, key_of: KeyOf) -> Content:
     """Return hints in the markup of `hint_line` for one of Textual's widgets."""
     parts = []
-    for text, ink in hint_line(markup):
+    for text, ink in hint_line(markup, key_of):
         target, _, look = ink.rpartition(" ")
         styled = (text, "bold $foreground" if look == KEY_INK else "$quiet")
         parts.append(clickable_content(target, styled) if target else Content.assemble(styled))
     return Content.assemble(*parts)
 
 
+def bound_keys(app: App[Any], action: Action) -> list[str]:
+    """Return Textual's names of the keys of an action, with the user's settings applied."""
+    return [key for key in app_services(app).key_overrides.get(action.id, action.key).split(",") if key]
+
+
 def has_key(app: App[Any], action: Action) -> bool:
     """Return False if the user bound all keys of an action to other actions."""
-    return bool(app_services(app).key_overrides.get(action.id, action.key))
+    return bool(bound_keys(app, action))
 
 
 def displayed_key(app: App[Any], action: Action) -> str:
@@ -114,4 +119,23 @@ def displayed_key(app: App[Any], action: Action) -> str:
     if keys is None:
         key = action.display or action.key.split(",")[0]
         return "bksp" if key == "⌫" and app_services(app).is_plain else key  # its ASCII form, <, is another key
+    return _display_first(app, keys)
+
+
+def key_of_id(app: App[Any], action_id: str) -> str:
+    """Return the key to show for the action or the pane's binding with this id, or "" if there is none."""
+    if action := BY_ID.get(action_id):
+        return displayed_key(app, action)
+    from app.ui.bindings.pane_keys import pane_bindings_by_id  # imports every pane, which the menu does not need
+
+    binding = pane_bindings_by_id().get(action_id)
+    if binding is None:
+        return ""
+    keys = app_services(app).key_overrides.get(action_id)
+    if keys is None:
+        return binding.key_display or _display_first(app, binding.key)
+    return _display_first(app, keys)
+
+
+def _display_first(app: App[Any], keys: str) -> str:
     return app.get_key_display(Binding(keys.split(",")[0] or PALETTE_KEY, ""))

@@ -77,7 +77,7 @@ def _read_keys(file: TomlFile, entries: dict[str, Assignment]) -> dict[str, str]
     for name, entry in entries.items():
         warnings: Sequence[str]
         if name not in bindings.action_ids and name not in ALIASES:
-            fix = suggest_fix(name, [*bindings.action_ids, "hjkl"], "press ? to list the actions")
+            fix = suggest_fix(name, [*bindings.action_ids, "hjkl"], "the help lists the actions")
             warnings = [f"unknown action {name!r}; {fix}"]
         elif not isinstance(entry.value, str) or not entry.value:
             warnings = [f'{name} must be a key in quotes, such as "x" or "x,f5"']

@@ -80,7 +80,11 @@ class Keystrokes:
         return self._task is None or self._task.done()
 
     def takes(self, event: UserInput) -> bool:
-        """Return whether `event` belongs in the queue. Pointer movement and scrolling only must not overtake it."""
+        """Return whether `event` must be queued.
+
+        Keys, pastes and mouse buttons always are. Pointer movement and scrolling are queued only while earlier input
+        is being handled, so that all input stays in order.
+        """
         return isinstance(event, Key | Paste | MouseDown | MouseUp) or not self.is_done
 
     def put(self, event: UserInput) -> None:

@@ -133,7 +133,7 @@ STACKED_BAR = ChartGuide(
 CALL_LIST = ChartGuide(
     "List of calls",
     "Each row is a call, and the bars share one time axis. Press {stage} and select a call with the arrow keys. "
-    "`enter` opens it, and {filter} filters the list.",
+    "{inspect} opens it, and {filter} filters the list.",
     {
         "✓ ✗": "the call succeeded, or failed",
         "◌ →": "it is still open, or expects no reply",

@@ -329,7 +329,7 @@ class ControlHeading(Struct, frozen=True):
 
     omits: tuple[str, ...] = ()  # the faults that it leaves out; empty unless it keeps earlier ones
     problem: tuple[str, ...] = ()  # why it has no values
-    key: str = ""  # the key that opens it beside the run
+    can_open: bool = False  # whether a key opens it beside the run
 
     @property
     def label(self) -> str:

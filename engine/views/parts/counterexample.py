@@ -66,4 +66,6 @@ def operation_details(sim: Simulation, one: Operation) -> Words:
     """Return the client, the invocation time and the latency of the operation `one`."""
     took = f"answered {brief_duration(one.returned - one.invoked)} later" if one.returned >= 0 else "never answered"
     who = f"{sim.name_of(one.client)} invoked it at {brief_duration(one.invoked)}, {took}"
-    return Words(f"#{one.number} {one}", ((who, "plain"), ("w shows which messages led to the answer", "dim")))
+    return Words(
+        f"#{one.number} {one}", ((who, "plain"), ("Its causal trace shows which messages led to the answer", "dim"))
+    )

@@ -51,9 +51,9 @@ def call_key(sim: Simulation, number: int) -> str:
 
 
 def fault_refusal(row: CallRow) -> str:
-    """Return why no fault can choose the calls like `row`, or an empty string."""
+    """Return why no fault can choose the calls like `row`, or an empty string. Keys are named by action id."""
     if row.name in _UNNAMED:
-        return "This message has no method, so no fault can choose it. Select a call, or press esc and then i."
+        return "This message has no method, so no fault can choose it. Select a call, or press {peel} and then {own}."
     if " /oauth/" in row.name:
         return "Faults do not apply to the requests of a login."
     return ""

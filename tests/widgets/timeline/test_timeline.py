@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
-from textual.app import App, ComposeResult
+from textual.app import ComposeResult
 from textual.events import MouseScrollDown, MouseScrollUp
 from textual.message import Message
 from textual.pilot import Pilot
@@ -20,6 +20,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.panes import BranchView, KeyEvent, TimelineView
 from tests.support.app import resize
 from tests.support.paths import ROOT
+from tests.support.widgets import DefaultKeysApp
 from widgets.kit.glyphs import POSITION
 from widgets.kit.text import line_cells
 from widgets.timeline.branch_layout import branch_rows
@@ -27,6 +28,7 @@ from widgets.timeline.drawing import TimelineRenderer, key_event_at
 from widgets.timeline.marks import RANKS, KeyEventIndex, TimeScale, rank, single_cell
 from widgets.timeline.timeline import Timeline
 
+KEY_OF = DefaultKeysApp().key_of
 SECOND = 1_000_000
 WIDTHS = (60, 80, 120, 200)
 
@@ -59,7 +61,7 @@ TREE = TimelineView(at(140), 3, (FIRST_BRANCH, SECOND_BRANCH, THIRD_BRANCH, FOUR
 def drawn(view: TimelineView, width: int, max_rows: int = 4, **options: Any) -> list[str]:
     return [
         "".join(text for text, _ in line).rstrip()
-        for line in TimelineRenderer().compose(view, width, max_rows, **options).lines
+        for line in TimelineRenderer(KEY_OF).compose(view, width, max_rows, **options).lines
     ]
 
 
@@ -129,7 +131,7 @@ def test_the_current_branch_its_ancestors_and_the_newest_get_rows_first() -> Non
 
 def test_a_branch_with_a_hidden_parent_shows_their_shared_history() -> None:
     assert drawn(TREE, 61, 1)[0].startswith(" ▸3 ├━━━━━!━━━!━━┿ loss 20▌───┤ 140.0s of 160.0s")
-    picture = TimelineRenderer().compose(TREE, 60, 1)
+    picture = TimelineRenderer(KEY_OF).compose(TREE, 60, 1)
     assert [mark.index for _, mark in sorted(picture.bars[0].marks.items())] == [10, 150, 160]
 
 
@@ -145,7 +147,7 @@ def test_the_most_important_key_event_of_a_column_is_drawn() -> None:
     for count in (10, 8, 6, 5):
         view = TimelineView(at(100), 1, (BranchView(1, 0, 0, at(100), (), crowd[:count]),))
         best = max(crowd[:count], key=lambda item: (-rank(item.tone), item.index))
-        assert list(TimelineRenderer().compose(view, 80, 1).bars[0].marks.values()) == [best]
+        assert list(TimelineRenderer(KEY_OF).compose(view, 80, 1).bars[0].marks.values()) == [best]
 
 
 def test_the_focused_timeline_shows_key_hints() -> None:
@@ -202,7 +204,7 @@ def timelines(draw: st.DrawFn) -> TimelineView:
 @settings(deadline=None)
 @given(timelines(), st.integers(20, 220), st.integers(1, 5), st.booleans())
 def test_any_timeline_fits_any_width(view: TimelineView, width: int, max_rows: int, focused: bool) -> None:
-    picture = TimelineRenderer().compose(view, width, max_rows, focused=focused)
+    picture = TimelineRenderer(KEY_OF).compose(view, width, max_rows, focused=focused)
     assert len(picture.lines) == len(picture.bars) == min(max_rows, len(view.branches))
     assert [line_cells(line) for line in picture.lines] == [width] * len(picture.lines)
     assert view.current in [bar.row.number for bar in picture.bars]
@@ -248,9 +250,9 @@ def test_columns_and_times_round_trip(width: int, span: int, data: st.DataObject
 @settings(deadline=None)
 @given(timelines(), timelines(), st.integers(20, 120))
 def test_the_cache_does_not_affect_the_result(earlier: TimelineView, later: TimelineView, width: int) -> None:
-    renderer = TimelineRenderer()
+    renderer = TimelineRenderer(KEY_OF)
     renderer.compose(earlier, width, 4)
-    assert renderer.compose(later, width, 4) == TimelineRenderer().compose(later, width, 4)
+    assert renderer.compose(later, width, 4) == TimelineRenderer(KEY_OF).compose(later, width, 4)
 
 
 # Mouse and keys
@@ -263,7 +265,7 @@ REQUEST_FIELDS: dict[type[Message], tuple[str, ...]] = {
 }
 
 
-class Host(App[None]):
+class Host(DefaultKeysApp):
     CSS_PATH = ROOT / "styles" / "panes.tcss"
     ENABLE_COMMAND_PALETTE = False
     AUTO_FOCUS = None

@@ -104,7 +104,10 @@ class _TreeNavigator(Navigator[Tree]):
     """The page keys move the selection, and the zoom keys or a click on the selected node expand and collapse."""
 
     def hint(self, viewport: Viewport, items: Sequence[Hotspot]) -> str:
-        return "`↑` `↓` select · `←` `→` collapse, expand · `<` `>` all"
+        return (
+            "{stage.up} {stage.down} select · {stage.left} {stage.right} collapse, expand"
+            " · {stage.farther} {stage.nearer} all"
+        )
 
     def move(self, part: Tree, shown: Shown, dx: int, dy: int) -> Viewport:
         return navigate(part, shown.viewport._replace(selected=shown.cursor), dx, dy)

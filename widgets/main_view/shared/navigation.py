@@ -35,9 +35,9 @@ class Navigator(Generic[P]):
     """Whether enter opens the selected item with `open`. If not, it lists the item's causes."""
 
     def hint(self, viewport: Viewport, items: Sequence[Hotspot]) -> str:
-        """Return a short description of the keys that currently apply, with each key in backticks."""
+        """Return a short description of the keys that currently apply, in the markup of `hint_line`."""
         if viewport.selected:
-            return "`esc` deselects"
+            return "{stage.let-go} deselects"
         return "arrows select" if items else ""
 
     def move(self, part: P, shown: Shown, dx: int, dy: int) -> Viewport:

@@ -55,14 +55,14 @@ class RunAlerts:
         driver, held = self._run.driver, max(len(sim.holds.held) for sim in self._run.sims)
         if held >= self._held_limit and not driver.paused:
             driver.paused = True
-            text = f"{held:,} messages and timers are held in memory. Type :unhold to release them."
-            self._host.inform(text, title="Paused")
+            text = f"{held:,} messages and timers are held in memory."
+            self._host.inform(text, advice="Press {command} and type “unhold” to release them.", title="Paused")
         self._held_limit = (held // HELD_PER_PAUSE + 1) * HELD_PER_PAUSE
 
     def _check_stop_condition(self) -> None:
         """Report the `stop when` condition that has paused the run."""
         stop = self._run.sim.stops.last
         if stop is not None and stop is not self._last_stop:
-            text = f"{stop.condition}, after event {format_count(stop.event)}. Press space to resume."
-            self._host.inform(text, title="Stopped")
+            text = f"{stop.condition}, after event {format_count(stop.event)}."
+            self._host.inform(text, advice="Press {pause} to resume.", title="Stopped")
         self._last_stop = stop

@@ -22,7 +22,7 @@ from widgets.main_view.pane import MainViewPane
 
 REFRESH_INTERVAL_S = 0.25
 FIND_HINT = "Type a text to find in this call"
-FIND_KEYS = "`enter` finds it  ·  `}` and `{` find the next and the previous"
+FIND_KEYS = "`enter` finds it  ·  {call.match-next} and {call.match-before} find the next and the previous"
 
 
 class _CallKeys(KeyHints):

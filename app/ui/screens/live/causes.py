@@ -107,7 +107,7 @@ class CauseController:
         elif item is not None and item.kind == "violation" and traced is None:
             self._explain_violation(violated(run.sim, item.key))
         elif target is None or (item is not None and item.kind == "pending" and item.key.startswith("timer")):
-            self._host.app.push_screen(InspectScreen(run, self._playback, self._selection.agent))
+            self._host.app.push_screen(InspectScreen(self._host, run, self._playback, self._selection.agent))
         elif traced is not None:
             self._list_traced_causes(traced)
         elif item is not None and (details := self._message_details(item)):

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from app.runs.live.session import play_command
-from app.ui.bindings.actions import BY_ID
 from app.ui.screens.interfaces import app_services
-from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.commands import CommandController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.selection import SelectionController, summarize_event
@@ -46,10 +44,8 @@ class ClipboardController:
         try:
             link = write_link(app_services(self._host.app).site, session.scenario, session.params, runs)
         except SwarmscopeError as error:
-            key = displayed_key(self._host.app, BY_ID["save"])
-            self._host.refuse(
-                f"Cannot copy a link: {error}. To save a recording that you can share, press {key}.", timeout=10
-            )
+            advice = "To save a recording that you can share, press {save}."
+            self._host.refuse(f"Cannot copy a link: {error}.", advice=advice, timeout=10)
         else:
             self._host.app.copy_to_clipboard(link)
 

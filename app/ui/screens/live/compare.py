@@ -33,6 +33,7 @@ class CompareScreen(MultiRunScreen):
     """Two `branches` at the same virtual time, of which the one with the index `selected` is selected first."""
 
     ACTIONS = COMPARE
+    READ_ONLY_ADVICE = "Press {peel} to return to the run."
     BINDINGS = bindings(COMPARE_ONLY)
 
     playback: ComparePlaybackController
@@ -117,10 +118,10 @@ class CompareScreen(MultiRunScreen):
     action_reset = action_vary = action_try_recommendation = action_command
 
     def action_save(self) -> None:
-        self.refuse("Cannot save a comparison. Press esc, then save the run with all its branches.")
+        self.refuse("Cannot save a comparison.", advice="Press {peel}, then save the run with all its branches.")
 
     def action_export(self) -> None:
-        self.refuse("Cannot export a comparison. Press esc, then export the current branch.")
+        self.refuse("Cannot export a comparison.", advice="Press {peel}, then export the current branch.")
 
 
 def create_comparison(live: LiveScreen, number: int | None) -> CompareScreen:

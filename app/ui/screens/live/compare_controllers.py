@@ -90,11 +90,14 @@ class ComparePlaybackController(PlaybackController):
     def step(self) -> None:
         """Run one event of the leading branch, and the earlier events of the other one."""
         if not self._driver.step():
-            self._host.inform("Both branches have ended. Press esc to return to the run and continue it.")
+            self._host.inform("Both branches have ended.", advice="Press {peel} to return to the run and continue it.")
         self._host.draw(everything=True)
 
     def step_by(self, unit: str, direction: int) -> None:
-        self._host.inform("In a comparison, . and , step by one event, and [ and ] go to key events.")
+        self._host.inform(
+            advice="In a comparison, {step} and {back} step by one event, "
+            "and {landmark-before} and {landmark-next} go to key events."
+        )
 
     def go_to_key_event(self, direction: int) -> None:
         """Go to the nearest key event of either branch."""
@@ -135,7 +138,8 @@ class ComparePlaybackController(PlaybackController):
         if number in numbers:
             self._show_side(numbers.index(number))
         else:
-            self._host.refuse(f"Branch {number} is not in this comparison. Press esc, then d, to compare it.")
+            advice = "Press {peel}, then {compare}, to compare it."
+            self._host.refuse(f"Branch {number} is not in this comparison.", advice=advice)
 
 
 class CompareCauseController(CauseController):

@@ -16,8 +16,6 @@ from app.runs.control_run.recovery import HarmSign
 from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.control_run.wording import list_faults
 from app.runs.live.driver import SLICE
-from app.ui.bindings.actions import BY_ID
-from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.commands.in_words import selectors_in_words
@@ -65,7 +63,7 @@ class ControlRunController:
                 controls.follow(SLICE)  # the run has advanced since the last idle time
             self._update_snapshot(controls, with_chart=frame.metrics is not None)
         if frame.metrics is not None and has_time and not (self._snapshot and self._snapshot.recovery.is_final):
-            heading = heading_of(controls.compared[-1], displayed_key(self._host.app, BY_ID["compare"]))
+            heading = heading_of(controls.compared[-1], can_open=True)
             rows = with_current_control(frame.metrics, controls, heading, self._run.framer.quoted_metrics)
             has_stopped = self._snapshot is not None and self._snapshot.recovery.sign is HarmSign.STOPPED
             frame = replace(frame, metrics=without_compared_delays(rows) if has_stopped else rows)

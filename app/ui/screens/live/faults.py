@@ -57,9 +57,12 @@ class FaultController:
         self._commands = commands
 
     def crash(self) -> None:
-        if self._host.refuse_if_read_only() or self._filters.refuse_if_agent_hidden():
-            return
-        name = self._selection.agent_name
+        """Crash the selected agent."""
+        if not (self._host.refuse_if_read_only() or self._filters.refuse_if_agent_hidden()):
+            self.crash_agent(self._selection.agent_name)
+
+    def crash_agent(self, name: str) -> None:
+        """Crash the agent with this name, or say why that is not possible."""
         if all(self._is_down_on_each_side(name)):
             self._host.refuse(f"Cannot crash {name}: already down.")
         else:
@@ -71,13 +74,20 @@ class FaultController:
             return
         name, down = self._selection.agent_name, down_agents(self._run.sims)
         if len(down) == 1 and name not in down:
-            self._commands.run_and_draw(f"restart {quote(down[0])}")
-        elif self._filters.refuse_if_agent_hidden():
-            return
-        elif any(self._is_down_on_each_side(name)):
+            self.restart_agent(down[0])
+        elif not self._filters.refuse_if_agent_hidden():
+            self.restart_agent(name)
+
+    def restart_agent(self, name: str) -> None:
+        """Restart the agent with this name, or say why that is not possible."""
+        if any(self._is_down_on_each_side(name)):
             self._commands.run_and_draw(f"restart {quote(name)}")
+        elif any(sim.lifecycle.is_frozen(sim.ids[name]) for sim in self._run.sims if name in sim.ids):
+            reason = f"Cannot restart {name}: it is frozen, not down. The command “thaw {quote(name)}” resumes it."
+            self._host.refuse(reason, advice="Press {command} to type a command.")
         else:
-            hint = f" Select one of the {len(down):,} agents that are down." if down else ""
+            down = down_agents(self._run.sims)
+            hint = f" Select one of the {len(down):,} agents that are down." if len(down) > 1 else ""
             self._host.refuse(f"Cannot restart {name}: already running.{hint}")
 
     def _is_down_on_each_side(self, name: str) -> list[bool]:

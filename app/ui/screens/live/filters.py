@@ -13,6 +13,7 @@ from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.view_filter import filter_view
 from widgets.agents.grid import AgentGrid
+from widgets.kit.clickable import with_keys
 from widgets.kit.line_list import LineList
 from widgets.kit.text import format_count
 from widgets.metrics.charts import MetricCharts
@@ -60,8 +61,12 @@ class FilterController:
         if not text:
             return view
         view, hidden, total = filter_view(view, text.casefold())
-        summary = f"{format_count(hidden)} of {format_count(total)} hidden" if total else "{ } select matches"
-        self._panes.by_number[number].filter_summary = f"/{text}  {summary}"
+        pane = self._panes.by_number[number]
+        if total:
+            summary = f"{format_count(hidden)} of {format_count(total)} hidden"
+        else:
+            summary = with_keys("{match-before} {match-next} select matches", pane.key_of)
+        pane.filter_summary = f"/{text}  {summary}"
         return view
 
     def clear(self) -> bool:
@@ -141,7 +146,7 @@ class FilterController:
             return False
         text = self.texts[self._layout.current]
         name = self._selection.agent_name
-        self._host.refuse(f'The filter "{text}" hides the selected agent, {name}. Press esc to clear it.')
+        self._host.refuse(f'The filter "{text}" hides the selected agent, {name}.', advice="Press {peel} to clear it.")
         return True
 
     def _hides_selected_agent(self) -> bool:

@@ -6,8 +6,6 @@ from collections.abc import Callable
 
 from app.runs.live.findings import LiveFindings
 from app.runs.rewinding.history import History
-from app.ui.bindings.actions import BY_ID
-from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.filters import FilterController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout import LayoutController
@@ -82,8 +80,7 @@ class FindingsController:
             self._pane.corner = f"analyzing {analysis.progress:.0%}"
             driver.wake()
         elif self._recommendation() is not None and not self._run.is_side_by_side:
-            key = displayed_key(self._host.app, BY_ID["try"])
-            self._pane.set_hint(f"`{key}` tries the recommendation", f"`{key}` tries it")
+            self._pane.set_hint("{try} tries the recommendation", "{try} tries it")
         else:
             self._pane.corner = ""
 
@@ -119,8 +116,7 @@ class FindingsController:
     def try_recommendation(self, vary: Callable[[str, str], None]) -> None:
         """Pass the parameter and the value of a recommendation to `vary`, or say why there is none."""
         if not self.is_active:
-            key = displayed_key(self._host.app, BY_ID["findings"])
-            self._host.inform(f"Press {key} to see the findings, then try one of their recommendations.")
+            self._host.inform(advice="Press {findings} to see the findings, then try one of their recommendations.")
         elif (finding := self._recommendation()) is None:
             self._host.inform("There is no recommendation for this run so far.")
         else:

@@ -10,6 +10,7 @@ if TYPE_CHECKING:
 
     from app.runs.live.command_forms import CommandForm
     from app.ui.screens.dialog import Dialog
+    from app.ui.screens.live.faults import FaultController
     from app.ui.screens.live.prompt_bar import PromptBar
     from app.ui.screens.live.tutorial import TutorialController
     from engine.base.commands.vocabulary import Command
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 class ScreenHost(Protocol):
     """The screen that owns a controller."""
 
+    faults: FaultController
     tutorial: TutorialController | None
     """The running tutorial. It becomes None when the user leaves the tutorial."""
 
@@ -35,11 +37,15 @@ class ScreenHost(Protocol):
     def open_command_form(self, form: CommandForm) -> None:
         """Ask for the arguments of a command, and run it."""
 
-    def inform(self, text: str, *, title: str = "", timeout: float | None = None) -> None:
-        """Replace the notifications with `text`, which stays for `timeout` seconds."""
+    def inform(self, text: str = "", *, advice: str = "", title: str = "", timeout: float | None = None) -> None:
+        """Replace the notifications with `text` and `advice`, which stay for `timeout` seconds.
 
-    def refuse(self, reason: str, *, timeout: float | None = None) -> None:
-        """Replace the notifications with a warning that says why something was not done."""
+        `text` is shown as it is. `advice` names keys by their actions, as in `Press {branch}`, so it must not contain
+        a user's text.
+        """
+
+    def refuse(self, reason: str = "", *, advice: str = "", timeout: float | None = None) -> None:
+        """Replace the notifications with a warning that says why something was not done. See `inform` for `advice`."""
 
     def refuse_if_read_only(self) -> bool:
         """Return True, and warn the user, if the run cannot be changed."""

@@ -5,14 +5,16 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from msgspec.structs import replace
+from textual import events
 from textual.app import ComposeResult
 from textual.containers import Vertical
 from textual.screen import ModalScreen
 
-from app.ui.bindings.actions import INSPECT, bindings
+from app.ui.bindings.actions import BY_ID, FAULTS, INSPECT, LIVE, bindings
 from app.ui.screens.help.scenario_sections import Topic
 from app.ui.screens.help.screen import HelpScreen
-from app.ui.screens.key_hints import KeyHints
+from app.ui.screens.key_hints import KeyHints, bound_keys
+from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.playback import PlaybackController
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.viewdata.panes import Inspection, Item, StateChange
@@ -23,6 +25,11 @@ from engine.views.state import state_of
 from widgets.inspector.pane import Inspector
 
 REFRESH_INTERVAL_S = 0.25
+AGENT_FAULTS = (
+    BY_ID["crash"]._replace(help="Crash the inspected agent; only its durable state survives"),
+    BY_ID["restart"]._replace(help="Restart the inspected agent"),
+)
+"""The actions of the live screen that also work in the inspector, on the agent in its first column."""
 
 
 class _EarlierState(NamedTuple):
@@ -44,8 +51,9 @@ class InspectScreen(ModalScreen[None]):
 
     BINDINGS = bindings(INSPECT)
 
-    def __init__(self, run: ShownRun, playback: PlaybackController, agent: int) -> None:
+    def __init__(self, host: ScreenHost, run: ShownRun, playback: PlaybackController, agent: int) -> None:
         super().__init__()
+        self._host = host
         self._shown_run = run
         self._playback = playback
         self._agent = agent
@@ -163,10 +171,35 @@ class InspectScreen(ModalScreen[None]):
 
     def action_help(self) -> None:
         topic = Topic(type(self._shown_run.scenario), self._shown_run.sims, "Close the inspector to use these keys.")
-        self.app.push_screen(HelpScreen(INSPECT, topic, pane=Inspector))
+        actions = INSPECT if self._shown_run.driver.runs.refusal else (*INSPECT, *AGENT_FAULTS)
+        self.app.push_screen(HelpScreen(actions, topic, pane=Inspector))
 
     def action_close(self) -> None:
         self.dismiss()
+
+    # Faults
+
+    async def on_key(self, event: events.Key) -> None:
+        """Answer a fault key of the live screen, unless the inspector has its own use for that key."""
+        action = next((one for one in LIVE if one.group == FAULTS and event.key in bound_keys(self.app, one)), None)
+        if action is None or event.key in self.active_bindings:
+            return
+        event.stop()
+        if any(action.id == one.id for one in AGENT_FAULTS):
+            await self.run_action(action.action)
+        elif not self._host.refuse_if_read_only():
+            advice = f"Press {BY_ID['inspect.close'].target} to close it, then {action.target}."
+            self._host.refuse(f"“{action.label}” is not available in the inspector.", advice=advice)
+
+    def action_crash(self) -> None:
+        if not self._host.refuse_if_read_only():
+            self._host.faults.crash_agent(self._shown_run.agent_name(self._agent))
+            self._show()
+
+    def action_restart(self) -> None:
+        if not self._host.refuse_if_read_only():
+            self._host.faults.restart_agent(self._shown_run.agent_name(self._agent))
+            self._show()
 
     # Time
 

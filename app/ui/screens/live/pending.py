@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from app.ui.bindings.actions import BY_ID
-from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.causes import CauseController
 from app.ui.screens.live.commands import CommandController
 from app.ui.screens.live.dialogs.edit_message import EditMessageDialog
@@ -146,7 +144,7 @@ class PendingController:
     def explain_escape(self) -> None:
         """Name the key that ends manual mode. Escape does not, because that would release what the user holds."""
         if self.is_manual and not self._run.driver.runs.refusal:
-            self._host.inform(f"Press {self._key('manual')} to leave manual mode and release all messages and timers.")
+            self._host.inform(advice="Press {manual} to leave manual mode and release all messages and timers.")
 
     def _is_start_due(self) -> bool:
         sim = self._run.driver.sim
@@ -170,7 +168,7 @@ class PendingController:
         elif find_pending(self._run.sim, number) is None:
             self._host.inform(f"m{number} has arrived or is lost. These messages and timers are still pending.")
         else:
-            self._host.inform(f"m{number} is not in this list. Press {self._key('filter')} to filter by its receiver.")
+            self._host.inform(f"m{number} is not in this list.", advice="Press {filter} to filter by its receiver.")
 
     def _undo_arrival(self, number: int) -> None:
         """Rewind to just before the message arrived, if it did so between its last drawing and the click."""
@@ -208,6 +206,8 @@ class PendingController:
         target = self._commands_for(item, verb)
         if verb == "deliver":
             self._deliver(target)
+        elif verb == "hold" and self.is_manual:
+            self._host.refuse("Manual mode holds everything.", advice="Press {manual} to leave it.")
         elif verb == "edit":
             self._open_edit_dialog(item, target)
         else:
@@ -224,8 +224,6 @@ class PendingController:
             raise CommandError("Only the messages and timers of the first side can be changed.")
         if item.is_timer and verb in MESSAGE_VERBS:
             raise CommandError(f"Cannot {verb} a timer. Fire it or hold it instead.")
-        if verb == "hold" and self.is_manual:
-            raise CommandError(f"Manual mode holds everything. Press {self._key('manual')} to leave it.")
         return EventCommands(sim, event, by_number=self._is_real_time or self._run.is_side_by_side)
 
     def _deliver(self, target: EventCommands) -> None:
@@ -266,6 +264,3 @@ class PendingController:
         if (name := text.partition(" ")[0]) in self._commands.specs:
             raise CommandError(f"This key needs the command {name}, which the scenario replaces with its own.")
         self._commands.run(text)
-
-    def _key(self, action_id: str) -> str:
-        return displayed_key(self._host.app, BY_ID[action_id])

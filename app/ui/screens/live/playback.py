@@ -11,10 +11,8 @@ from app.runs.live.side_by_side_frames import RunsFramer
 from app.runs.live.steps import Stepper
 from app.runs.rewinding.history import History
 from app.runs.rewinding.lookahead import Lookahead
-from app.ui.bindings.actions import BY_ID
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.help.screen import HelpScreen
-from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.dialogs.branches import ChooseBranchDialog, NewBranchDialog, describe_branch
 from app.ui.screens.live.dialogs.go_to import GoToDialog
 from app.ui.screens.live.host import ScreenHost
@@ -29,10 +27,10 @@ from engine.views.headline import overdue_headline
 from engine.views.messages.lanes import typical_flight_time_s
 from widgets.kit.text import format_seconds
 
-ONLY_ONE_BRANCH = "There is only one branch. Press n, or rewind and inject a fault, to start another."
+ONLY_ONE_BRANCH = "There is only one branch. Press {branch}, or rewind and inject a fault, to start another."
 NOTHING_TO_COMPARE = (
-    "There is only one branch, and no fault. Press {key} to compare with another value of a parameter, "
-    "inject a fault, or press n to start another branch."
+    "There is only one branch, and no fault. Press {same} to compare with another value of a parameter, "
+    "inject a fault, or press {branch} to start another branch."
 )
 RECOVERED = "The run has recovered from its last fault. To compare it, rewind into the fault period."
 NO_EARLIER_KEY_EVENT = "No earlier key event. This is the start of the run."
@@ -122,7 +120,8 @@ class PlaybackController:
         return restore
 
     def speed_up(self) -> None:
-        self.set_speed((self._driver.speed or 1.0) * 2)
+        """Double the speed. Max speed stays as it is."""
+        self.set_speed(None if self._driver.speed is None else self._driver.speed * 2)
 
     def slow_down(self) -> None:
         """Halve the speed, or go from max speed to real time."""
@@ -174,7 +173,9 @@ class PlaybackController:
         elif sim.declared.phases:
             self._step_to(PhaseFilter(sim.declared.phases, sim), direction, "No phase starts")
         else:
-            self._host.inform(f"{self._run.scenario.title} has no phases. Press o to run to the next note.")
+            self._host.inform(
+                f"{self._run.scenario.title} has no phases.", advice="Press {noted-next} to run to the next note."
+            )
         self._host.draw(everything=True)
 
     def _step_to(self, step_filter: StepFilter, direction: int, not_found: str) -> None:
@@ -182,7 +183,8 @@ class PlaybackController:
         if direction > 0:
             self._steps.step_forward_by(step_filter, lambda search: self._report_failed_search(not_found, search))
         elif not self._steps.step_back_by(step_filter):
-            self._host.inform(f"{not_found} earlier in the trace. Press [ or home to go further back.", timeout=5)
+            advice = "Press {landmark-before} or {start} to go further back."
+            self._host.inform(f"{not_found} earlier in the trace.", advice=advice, timeout=5)
 
     def go_to_key_event(self, direction: int) -> None:
         self._host.app.clear_notifications()  # the status line describes the event
@@ -266,14 +268,15 @@ class PlaybackController:
     def _start_branch(self, later_commands: Sequence[ScheduledCommand]) -> None:
         self._driver.branch_off(later_commands)
         number = self._driver.history.branch.number
-        self._host.inform(f"Branch {number} starts here. Press x to switch branches, or d to compare.", timeout=6)
+        advice = "Press {switch} to switch branches, or {compare} to compare."
+        self._host.inform(f"Branch {number} starts here.", advice=advice, timeout=6)
         self._host.draw(everything=True)
 
     def switch_to_next_branch(self) -> None:
         history = self._driver.history
         numbers = sorted(history.tree.branches)
         if len(numbers) < 2:
-            self._host.refuse(ONLY_ONE_BRANCH)
+            self._host.refuse(advice=ONLY_ONE_BRANCH)
         else:
             self.switch_to_branch(numbers[(numbers.index(history.branch.number) + 1) % len(numbers)])
 
@@ -294,8 +297,7 @@ class PlaybackController:
                 choices[number] = describe_branch(branch)
         if not choices:
             has_recovered = any(period.end is not None for period in history.sim.fault_log.periods[-1:])
-            vary_key = displayed_key(self._host.app, BY_ID["same"])
-            self._host.refuse(RECOVERED if has_recovered else NOTHING_TO_COMPARE.format(key=vary_key))
+            self._host.refuse(advice=RECOVERED if has_recovered else NOTHING_TO_COMPARE)
         elif len(choices) == 1:
             on_chosen(*choices)
         else:

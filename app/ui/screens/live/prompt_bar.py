@@ -15,6 +15,7 @@ from textual.message import Message
 from textual.suggester import Suggester
 from textual.widgets import Input, Static
 
+from app.ui.screens.interfaces import app_services
 from app.ui.screens.key_hints import hint_content
 from engine.base.commands.completion import last_word
 from engine.base.errors import CommandError
@@ -162,7 +163,7 @@ class PromptBar(Vertical):
     ) -> None:
         super().__init__(id=id, classes="bar")
         self._label = label
-        self._hint = Content.assemble(f"{hint}  ·  ", hint_content(keys))
+        self._hint = Content.assemble(f"{hint}  ·  ", hint_content(keys, app_services(self.app).key_of))
         self._completer = completer
         self._prefix = prefix
         self._status = status

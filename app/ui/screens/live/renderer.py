@@ -37,7 +37,10 @@ from widgets.kit.drawing import Drawing
 from widgets.messages.traffic.trails import Pace
 
 PERIOD_BEHIND_DIALOG = 10  # frames; a dialog in front makes each frame expensive
-FRAMES_PER_DRAW_AT_MAX_SPEED = 4  # it draws all parts at once, which otherwise take this many frames
+FRAMES_PER_DRAW_AT_MAX_SPEED = 4
+"""At other speeds the panes take turns, and a round takes this many frames. A draw at max speed updates all panes, so
+it counts as a whole round.
+"""
 
 
 class FrameRenderer:
@@ -247,10 +250,6 @@ class FrameRenderer:
         pace = Pace.at(driver.speed, sim.declared.default_speed, is_paused=driver.paused)
         is_first, self._has_shown_main_view = not self._has_shown_main_view, True
         for pane, side_view in zip(panes, views, strict=True):
-            if is_first:
-                focus_key, zoom_key = (displayed_key(self._host.app, BY_ID[name]) for name in ("stage", "zoom"))
-                pane.zoom_keys = focus_key, zoom_key
-                self._panes.metrics.zoom_key = zoom_key
             pane.show(side_view, is_playing=not driver.paused, pace=pace)
         if is_first and panes[0].takes_focus:  # which depends on what it shows
             self._host.app.call_later(self._layout.go_to_pane, MAIN_VIEW)

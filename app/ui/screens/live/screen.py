@@ -19,7 +19,6 @@ from app.ui.screens.dialog import Dialog
 from app.ui.screens.help.scenario_sections import Topic
 from app.ui.screens.help.screen import HelpScreen
 from app.ui.screens.interfaces import app_services
-from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.action_list import ActionListController
 from app.ui.screens.live.action_wording import LAYOUT_KEYWORDS, VIEW_HELP
 from app.ui.screens.live.alerts import RunAlerts
@@ -61,6 +60,8 @@ from engine.views.framing import Framer
 from scenarios.registry import is_file_name
 from widgets.agents.pane import AgentsPane
 from widgets.events import EventsPane
+from widgets.kit.clickable import with_keys
+from widgets.kit.pane import FOCUS_ACTIONS
 from widgets.main_view.pane import MainViewBody
 from widgets.messages.log import LogPane
 from widgets.messages.network import NetworkPane
@@ -72,9 +73,6 @@ from widgets.metrics.pane import MetricsPane
 from widgets.status.header import HeaderBar
 from widgets.timeline.timeline import Timeline
 
-TUTORIAL_PANE_NAMES = ("stage", "agents", "messages", "metrics", "story")
-"""The names that tutorial steps use for the panes 1 to 5."""
-
 
 class LiveScreen(SizedScreen):
     """Shows a run in five panes. It is the `ScreenHost` of its controllers."""
@@ -82,6 +80,8 @@ class LiveScreen(SizedScreen):
     ACTIONS = LIVE
     AUTO_FOCUS = ""  # the layout decides which pane gets the focus
     BINDINGS = bindings(LIVE)
+    READ_ONLY_ADVICE = ""
+    """Follows the reason why the run cannot be changed."""
 
     tutorial: TutorialController | None
 
@@ -131,8 +131,8 @@ class LiveScreen(SizedScreen):
         self.tutorial = open_tutorial(
             driver,
             session,
-            dict(zip(TUTORIAL_PANE_NAMES, panes.by_number.values(), strict=True)),
-            partial(displayed_key, self.app),
+            {FOCUS_ACTIONS[number]: pane for number, pane in panes.by_number.items()},
+            app.key_of,
             self._select_for_tutorial,
             self.pane_layout.reveal,
         )
@@ -264,18 +264,22 @@ class LiveScreen(SizedScreen):
     def open_command_form(self, form: CommandForm) -> None:
         self.faults.open_command_form(form)
 
-    def inform(self, text: str, *, title: str = "", timeout: float | None = None) -> None:
+    def inform(self, text: str = "", *, advice: str = "", title: str = "", timeout: float | None = None) -> None:
         self.app.clear_notifications()
-        self.notify(text, title=title, timeout=timeout, markup=False)
+        self.notify(self._notice(text, advice), title=title, timeout=timeout, markup=False)
 
-    def refuse(self, reason: str, *, timeout: float | None = None) -> None:
+    def refuse(self, reason: str = "", *, advice: str = "", timeout: float | None = None) -> None:
         self.app.clear_notifications()
-        self.notify(reason, title="Action not possible", severity="warning", timeout=timeout, markup=False)
+        notice = self._notice(reason, advice)
+        self.notify(notice, title="Action not possible", severity="warning", timeout=timeout, markup=False)
+
+    def _notice(self, text: str, advice: str) -> str:
+        return " ".join(filter(None, (text, with_keys(advice, app_services(self.app).key_of))))
 
     def refuse_if_read_only(self) -> bool:
         reason = self.driver.runs.refusal
         if reason:
-            self.refuse(reason)
+            self.refuse(reason, advice=self.READ_ONLY_ADVICE)
         return bool(reason)
 
     def draw(self, *, everything: bool = False) -> None:

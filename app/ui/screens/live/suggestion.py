@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Callable
+from functools import partial
 
 from app.runs.live.driver import SLICE
-from app.ui.bindings.actions import BY_ID
 from app.ui.guides.markup import spans, with_parameters
 from app.ui.guides.trial import Verdict
 from app.ui.guides.walkthrough import SKIP_AHEAD, Walkthrough
+from app.ui.screens.interfaces import app_services
 from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.footer import Caption
 from app.ui.screens.live.host import ScreenHost
@@ -17,6 +18,7 @@ from app.ui.screens.live.panes import LivePanes
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.errors import CommandError
+from widgets.kit.clickable import with_keys
 from widgets.kit.glyphs import NO, YES
 from widgets.kit.text import cells
 
@@ -60,11 +62,11 @@ class SuggestionController:
         if self._host.refuse_if_read_only():
             return
         if self._host.tutorial:
-            self._host.refuse(f"A tutorial is running. Press {self._key('tour.leave')} to leave it first.")
+            self._host.refuse("A tutorial is running.", advice="Press {tour.leave} to leave it first.")
         elif not self._has_faults:
             self._host.inform("This run has no suggested faults.")
         elif not self.walkthrough.offer:
-            self._host.inform(f"No suggested fault is left. Press {self._key('over')} to reset the run.")
+            self._host.inform("No suggested fault is left.", advice="Press {over} to reset the run.")
         else:
             self._host.app.clear_notifications()
             self._is_caption_dismissed = False
@@ -110,7 +112,7 @@ class SuggestionController:
             return None
         step, verdict = effect
         effect_text = with_parameters(step.effect, self._driver.sim.params)
-        pieces = spans(effect_text, lambda action: self._key(action.id), self.walkthrough.target)
+        pieces = spans(effect_text, partial(displayed_key, self._host.app), self.walkthrough.target)
         text = " ".join("".join([span.text for span in pieces]).split())
         if advice := self._advice(verdict):
             text = f"{advice} Expected: {text}"
@@ -119,15 +121,12 @@ class SuggestionController:
     def _advice(self, verdict: Verdict) -> str:
         """Return what the user can do about an effect that was not seen, or an empty string."""
         if verdict == "finished" and self._run.is_demo:
-            return f"The run had finished; press {self._key('over')} to reset it."
+            return with_keys("The run had finished; press {over} to reset it.", app_services(self._host.app).key_of)
         if verdict == "finished":
             return f"The run had finished; try the demo (swarmscope play {self._name})."
         if verdict == "missed" and not self._run.is_demo:
             return f"This may need the demo's parameters (swarmscope play {self._name})."
         return ""
-
-    def _key(self, action_id: str) -> str:
-        return displayed_key(self._host.app, BY_ID[action_id])
 
     def _time_limit(self, seconds: float) -> Callable[[], bool]:
         """Return a function that is true for the next `seconds`."""

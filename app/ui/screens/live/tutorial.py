@@ -15,10 +15,11 @@ from app.runs.live.tutorials.bookmark import BookmarkWriter
 from app.runs.live.tutorials.presenter import tutorial_view
 from app.runs.live.tutorials.progress import mark_completed, next_tutorial
 from app.runs.live.tutorials.runner import TutorialRunner
-from app.ui.bindings.actions import BY_ID, LIVE, UNDO_ID, Action
+from app.ui.bindings.actions import BY_ID, LIVE, UNDO_ID
 from engine.base.viewdata.tutorial import KeyHint
 from engine.declarations.decorators import Experiment
 from scenarios.registry import find
+from widgets.kit.clickable import KeyOf, with_keys
 from widgets.kit.drawing import Drawing
 from widgets.kit.pane import Pane
 from widgets.tutorial import COMPACT_HEIGHT, PANEL_WIDTH, STRIP_HEIGHT, TutorialPane
@@ -42,7 +43,7 @@ class TutorialController:
         session: Session,
         tutorial: Experiment,
         panes: Mapping[str, Pane],
-        key_of: Callable[[Action], str],
+        key_of: KeyOf,
         select: Callable[[int], None],
         show_pane: Callable[[Pane], None],
     ) -> None:
@@ -63,7 +64,7 @@ class TutorialController:
         self.runner = TutorialRunner(driver.runs, tutorial, self._pause_after_jump)
         if session.bookmark is not None:
             self.runner.resume(session.bookmark)
-            self._notice = f"Resumed. {key_of(BY_ID['over'])} starts over."
+            self._notice = with_keys("Resumed. {over} starts over.", key_of)
         driver.paused = was_paused or self.runner.must_stay_paused
 
     def _pause_after_jump(self) -> None:
@@ -133,8 +134,7 @@ class TutorialController:
                 drawing.dimmed = is_visible and other != name
 
     def _key_hint(self, action_id: str, label: str = "") -> KeyHint:
-        action = BY_ID[action_id]
-        return self._key_of(action), label or action.label.lower()
+        return self._key_of(action_id), label or BY_ID[action_id].label.lower()
 
     def _step_keys(self) -> tuple[KeyHint, ...]:
         """Return the keys that the user should press next."""
@@ -325,7 +325,7 @@ def open_tutorial(
     driver: Driver,
     session: Session,
     panes: Mapping[str, Pane],
-    key_of: Callable[[Action], str],
+    key_of: KeyOf,
     select: Callable[[int], None],
     show_pane: Callable[[Pane], None],
 ) -> TutorialController | None:

@@ -56,8 +56,8 @@ class EntryDetails(Vertical):
         self._command = Static(id="menu-command")
         self._command_text = ""
         self._shows_keys = True
-        self._tutorials = ItemGrid("Tutorials", self._displayed_key("menu.tutorials"), "List", id="menu-tutorials")
-        self._parameters = ItemGrid("Parameters", self._displayed_key("menu.parameters"), "Edit", id="menu-parameters")
+        self._tutorials = ItemGrid("Tutorials", "{menu.tutorials} List", id="menu-tutorials")
+        self._parameters = ItemGrid("Parameters", "{menu.parameters} Edit", id="menu-parameters")
 
     def compose(self) -> ComposeResult:
         yield self._description_pane
@@ -158,7 +158,7 @@ class EntryDetails(Vertical):
 
     def _hint(self, action_id: str) -> Content:
         action = BY_ID[action_id]
-        key = self._displayed_key(action_id)
+        key = displayed_key(self.app, action)
         return clickable_content(action.target, (key, "b $accent"), f" {action.label}  ")
 
     def _choose_parts(self) -> None:
@@ -171,9 +171,6 @@ class EntryDetails(Vertical):
             grid.display = height >= MIN_HEIGHT_FOR_GRIDS and not is_editing
         self._tutorials.set_max_rows(height // 7)
         self._parameters.set_max_rows(height // 10)
-
-    def _displayed_key(self, action_id: str) -> str:
-        return displayed_key(self.app, BY_ID[action_id])
 
 
 def _tutorial_items(launcher: Launcher) -> list[GridItem]:

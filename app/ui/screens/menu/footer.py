@@ -52,7 +52,7 @@ class MenuFooter(KeyHints):
             super()._fill_line(line, width)
         else:
             hints = [f"`{key}` {label}" for key, label in self._field_keys() if len(key) > 1]  # a character is typed
-            line += hint_line((" " * GAP_CELLS).join(hints))
+            line += hint_line((" " * GAP_CELLS).join(hints), self.key_of)
 
     def _hints(self) -> list[Hint]:
         """Omit the actions that need an entry, unless the selected entry supports them."""

@@ -38,10 +38,10 @@ class ItemGrid(Pane):
             self.grid = grid
             self.name = name
 
-    def __init__(self, title: str, key: str, label: str, *, id: str) -> None:
+    def __init__(self, title: str, key_hint: str, *, id: str) -> None:
         self._rows = _Rows()
         super().__init__(self._rows, title=title, id=id, classes="-fitted")
-        self._key_hint = f"`{key}` {label}"
+        self._key_hint = key_hint
         self.show_key(is_shown=True)
 
     def show_key(self, *, is_shown: bool) -> None:

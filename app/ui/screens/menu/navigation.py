@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
 
-from app.ui.bindings.actions import BY_ID, Action
 from app.ui.screens.menu.entries import EntrySource
 from app.ui.screens.menu.scenarios_tab import ScenarioSource
+from widgets.kit.clickable import KeyOf
 
 SCENARIOS_TAB = "Scenarios"
 TUTORIALS_TAB = "Tutorials"
@@ -30,9 +29,9 @@ class Navigation:
     `key_of` returns the key of an action.
     """
 
-    def __init__(self, key_of: Callable[[Action], str]) -> None:
-        self._open_key = key_of(BY_ID["menu.open"])
-        self._tabs = {SCENARIOS_TAB: Location(SCENARIOS_TAB, ScenarioSource(key_of))}
+    def __init__(self, key_of: KeyOf) -> None:
+        self._key_of = key_of
+        self._tabs = {SCENARIOS_TAB: Location(SCENARIOS_TAB, ScenarioSource(lambda action: key_of(action.id)))}
         self._parent: Location | None = None
         self.current = self._tabs[SCENARIOS_TAB]
 
@@ -72,4 +71,4 @@ class Navigation:
             return CourseSource()
         from app.ui.screens.menu.saved_runs_tab import SavedRunSource
 
-        return SavedRunSource(self._open_key)
+        return SavedRunSource(self._key_of)

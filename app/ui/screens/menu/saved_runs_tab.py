@@ -10,16 +10,17 @@ from app.runs.live.recent import RecentRun, format_age, recent_runs
 from app.ui.screens.menu.entries import MenuEntry, Section, matches
 from app.ui.screens.menu.launchers import SavedRunLauncher
 from scenarios.inputs.access import is_visitor
+from widgets.kit.clickable import KeyOf, with_keys
 
 SCRIPT_LINES = 3  # commands of a run's script that the heading shows
 HINTS = (("menu.go-on", "Replay"), ("menu.compare", "Compare"), ("menu.open", "Open file"))
 
 
 class SavedRunSource:
-    """Lists the saved runs by day. `open_key` is the key that opens a file."""
+    """Lists the saved runs by day. `key_of` returns the key of an action."""
 
-    def __init__(self, open_key: str) -> None:
-        self._open_key = open_key
+    def __init__(self, key_of: KeyOf) -> None:
+        self._key_of = key_of
 
     def sections(self, query: str) -> list[Section]:
         now = time.time()
@@ -38,10 +39,8 @@ class SavedRunSource:
             )
         if is_visitor():
             return "No saved runs yet. Runs appear here after you leave them, until you close this tab."
-        return (
-            "No saved runs yet. Runs appear here after you leave them.\n"
-            f"Press {self._open_key} to open a recording or a sweep folder."
-        )
+        advice = with_keys("Press {menu.open} to open a recording or a sweep folder.", self._key_of)
+        return f"No saved runs yet. Runs appear here after you leave them.\n{advice}"
 
 
 def _menu_entry(run: RecentRun) -> MenuEntry:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import cached_property, partial
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 import anyio
@@ -61,7 +61,7 @@ class MenuScreen(SizedScreen):
 
     def __init__(self) -> None:
         super().__init__()
-        self._navigation = Navigation(partial(displayed_key, self.app))
+        self._navigation = Navigation(app_services(self.app).key_of)
         self._scenario_rows = least_rows(self._navigation.current.source.sections(""))
         self._unfiltered_height = 0
         self._query = ""

@@ -55,7 +55,7 @@ class SweepScreen(SizedScreen):
         yield DialogKeys()
 
     def on_mount(self) -> None:
-        self.query_one("#sweep-points", Pane).set_hint("`enter` opens the run nearest to the median")
+        self.query_one("#sweep-points", Pane).set_hint("{list.open} opens the run nearest to the median")
         self.focus_default()
         self._highlight(0)
 

@@ -9,7 +9,7 @@ from typing import Any
 from textual.app import App
 
 from app.runs.live.command_forms import CommandForm
-from app.runs.live.follower import FollowingDriver
+from app.runs.live.follower import PAST_IS_FIXED, FollowingDriver
 from app.runs.live.session import Session
 from app.runs.real_programs.realtime.run import RealTimeRun, Source
 from app.ui.bindings.actions import LIVE, REAL_TIME, UNDO_ID, bindings
@@ -25,7 +25,7 @@ from scenarios.real_programs.proxy.calls import fault_refusal
 from scenarios.real_programs.proxy.scenario import ProxiedTraffic
 
 NO_RESET = "A run with real programs cannot be reset. Quit, and give the command again."
-NO_STEP = "This is the present, and real programs cannot run one event at a time. Press space to resume."
+NO_STEP = "This is the present, and real programs cannot run one event at a time."
 FAULT_ACTIONS: dict[str, type[vocabulary.Command]] = {
     "crash": vocabulary.Crash,
     "restart": vocabulary.Restart,
@@ -143,9 +143,11 @@ class RealTimeScreen(LiveScreen):
         return True
 
     def _run_fault_action(self, action_id: str, action: Callable[[], None]) -> None:
-        """Call `action`, or say why the source cannot apply this kind of fault."""
+        """Call `action`, or say why this kind of fault cannot be applied now."""
         if reason := self._live.source.refusal(FAULT_ACTIONS[action_id]):
             self.refuse(reason)
+        elif self._live.is_live and not self._follower.is_at_present and not self.driver.runs.refusal:
+            self.refuse(PAST_IS_FIXED, advice="Press {end} to return there.")
         else:
             action()
 
@@ -186,8 +188,8 @@ class RealTimeScreen(LiveScreen):
             super().action_list_actions()
         elif self.refuse_if_read_only():
             return
-        elif reason := fault_refusal(call.row):
-            self.refuse(reason)
+        elif advice := fault_refusal(call.row):
+            self.refuse(advice=advice)
         else:
             self.commands.open_dialog(BreakCallDialog(call.row, is_http=scenario.is_http))
 
@@ -204,7 +206,7 @@ class RealTimeScreen(LiveScreen):
     def action_step(self) -> None:
         if self._follower.is_at_present:
             self.driver.paused = True
-            self.inform(NO_STEP)
+            self.inform(NO_STEP, advice="Press {pause} to resume.")
         else:
             super().action_step()
 

@@ -228,6 +228,7 @@ def test_a_scenarios_own_command_is_part_of_the_language(
         (["run", "RELAY", "--events", "-1"], "--events"),
         (["run", "RELAY", "--evnts", "1"], "(see swarmscope run --help)"),
         (["run"], "SCENARIO"),
+        (["run-1.swarm"], "'run-1.swarm' is a recording; write swarmscope replay run-1.swarm"),
         (["ruin"], "No such command 'ruin'"),
         (["gossip"], "'gossip' is a scenario; write swarmscope play gossip, or swarmscope run gossip"),
         (["play", "RELAY", "--speed", "0"], "'0' is not a valid speed"),

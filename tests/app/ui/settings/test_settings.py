@@ -101,7 +101,7 @@ def test_keys_may_be_written_as_they_are_typed(write: Write, text: str, key: str
     ("section", "line", "warning"),
     [
         ("keys", "crahs = 'x'", "unknown action 'crahs'; did you mean crash?"),
-        ("keys", "xyzzy = 'x'", "unknown action 'xyzzy'; press ? to list the actions"),
+        ("keys", "xyzzy = 'x'", "unknown action 'xyzzy'; the help lists the actions"),
         ("keys", "'list.lost' = 'G'", "unknown action 'list.lost'; did you mean list.last?"),
         ("keys", "heal = 7", 'heal must be a key in quotes, such as "x" or "x,f5"'),
         ("keys", "heal = ''", 'heal must be a key in quotes, such as "x" or "x,f5"'),

@@ -104,8 +104,8 @@ class CallNavigator(Navigator[CallList]):
 
     def hint(self, viewport: Viewport, items: Sequence[Hotspot]) -> str:
         if viewport.selected:
-            return "`enter` opens · `/` filters · `esc` follows"
-        return "`↑` `↓` select · `/` filters" if items else ""
+            return "{inspect} opens · {filter} filters · {stage.let-go} follows"
+        return "{stage.up} {stage.down} select · {filter} filters" if items else ""
 
     def move(self, part: CallList, shown: Shown, dx: int, dy: int) -> Viewport:
         window = CallWindow(part, shown.viewport)

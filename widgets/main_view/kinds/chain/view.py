@@ -162,7 +162,7 @@ class _BlockNavigator(Navigator[Chain]):
     def hint(self, viewport: Viewport, items: Sequence[Hotspot]) -> str:
         if viewport.selected:
             return super().hint(viewport, items)
-        return "arrows select a block · `<` `>` zoom · page keys scroll"
+        return "arrows select a block · {stage.farther} {stage.nearer} zoom · page keys scroll"
 
     def move(self, part: Chain, shown: Shown, dx: int, dy: int) -> Viewport:
         return shown.viewport._replace(selected=OrderedTree(part).neighbour(shown.viewport.selected, dx, dy))

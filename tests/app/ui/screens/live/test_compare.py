@@ -163,7 +163,7 @@ def test_a_comparison_changes_neither_the_run_nor_its_branches() -> None:
     pair.go_to(0)
     pair.go_to_end()
     for timed in ("crash a-01", "at 20s heal"):
-        with pytest.raises(CommandError, match="commands are disabled in a comparison; press esc"):
+        with pytest.raises(CommandError, match=REFUSED):
             pair.apply(command(timed))
     with pytest.raises(CommandError, match=REFUSED):
         pair.branch_off()
@@ -463,7 +463,7 @@ async def test_keys_that_would_change_the_run_are_refused() -> None:
         for key in ("c", "r", "p", "h", "l", "b", "i", ":", "n", "R", "ctrl+r"):
             pilot.app.clear_notifications()
             await press(pilot, key)
-            assert toasts(pilot.app) == [REFUSED], key
+            assert toasts(pilot.app) == [f"{REFUSED} Press esc to return to the run."], key
             assert live(pilot.app) is both
         await press(pilot, "s")
         assert "Cannot save a comparison" in toasts(pilot.app)[-1]
