@@ -61,6 +61,7 @@ from engine.views.events import (
 )
 from engine.views.fault_notes import expiry_line, fault_index
 from engine.views.faults import agent_marks, side_labels
+from engine.views.frame_inputs import DEFAULT_INPUTS, FrameInputs
 from engine.views.headline import DISPLAY_TIME_S, end_reason, headline
 from engine.views.messages.drops import without_past_drops
 from engine.views.messages.exchanges import exchange_matrix
@@ -95,7 +96,7 @@ PARTS = ("agents", "network", "exchanges", "sequence", "log", "pending", "main_v
 
 
 class Framer:
-    """Builds the views of one run."""
+    """Builds the views of one run. It keeps only caches: the state of the screen arrives as `FrameInputs`."""
 
     def __init__(self, sim: Simulation) -> None:
         self.sim = sim
@@ -108,75 +109,55 @@ class Framer:
         self._echoed = 0  # the event of the last command that got its line
         self._expired = 0  # the time (µs) of the last line about the end of a fault's duration
         self._restores = 0  # `sim.restores` when those lines were built
-        self.watched: int | None = None
-        """The agent whose messages the sequence diagram always includes."""
         self.raised: dict[str, BaseException] = {}
         """The first exception that `narrate` raised for each note kind."""
         self._attributes = AttributeTable(sim)
         self._draws_network = False  # whether the latest main view did
         self._colours_agents = False
         self._network: NetworkView | None = None
-        self.reuses_slow_parts = False
-        """Whether the invariants, the faults and the agents' states in the network view are reused from the last
-        frame, because the other panes still show that moment.
-        """
         self._checks: dict[str, Any] = {}
-        self.only = ""
-        """A text that an agent's name must contain for a lane in the sequence diagram, and that filters the pending
-        view; empty for all.
-        """
         self.causes: tuple[Cause, ...] = ()
         """The causal trace of the selection, as set by `trace_back`."""
-        self.is_playing = False
-        """Whether the run is playing, so that the next frame will show a later time."""
-        self.speed = 0.0
-        """The virtual seconds per real second at which the run plays; 0 for the scenario's default."""
         self._paused_on: Headline | None = None  # the command at which the run was paused, until it plays again
-        self.has_tutorial = False
-        """Whether a tutorial is open. The run is then not shown as over."""
-        self.hides_theory = False
-        """Whether the user is being asked for a prediction. Theoretical values are then hidden."""
-        self.quoted_metrics: tuple[str, ...] = ()
-        """The metrics that a tutorial quotes. They show their whole-run values, as its text does."""
-        self.is_zoomed = False
-        """Whether the main view fills the screen."""
-        self.main_view_size = (0, 0)
-        """The columns and rows of the main view, without its title bar."""
 
-    def frame(self, parts: Collection[str] = PARTS, *, about: str = "", chosen: str = "") -> Frame:
+    def frame(
+        self, parts: Collection[str] = PARTS, inputs: FrameInputs = DEFAULT_INPUTS, *, about: str = "", chosen: str = ""
+    ) -> Frame:
         """Return a frame with the requested `parts`. `chosen` is the key of the main view's selected item."""
         sim = self.sim
-        main_view = self.main_view(chosen) if "main_view" in parts else None  # the agents and the network need it
+        main_view = (
+            self.main_view(chosen, inputs) if "main_view" in parts else None
+        )  # the agents and the network need it
         return Frame(
-            status=self.status(about),
-            agents=self.agents() if "agents" in parts else None,
-            network=self.network() if "network" in parts else None,
+            status=self.status(inputs, about),
+            agents=self.agents(inputs) if "agents" in parts else None,
+            network=self.network(inputs) if "network" in parts else None,
             exchanges=exchange_matrix(sim, self.layout()) if "exchanges" in parts else None,
-            sequence=sequence(sim, self.watched, self.only) if "sequence" in parts else None,
+            sequence=sequence(sim, inputs.watched, inputs.message_filter) if "sequence" in parts else None,
             log=self.log() if "log" in parts else None,
-            pending=pending_view(sim, self.only) if "pending" in parts else None,
+            pending=pending_view(sim, inputs.message_filter) if "pending" in parts else None,
             main_view=main_view,
-            metrics=self.metrics() if "metrics" in parts else None,
-            events=self._event_lines_with_roles() if "events" in parts else None,
-            headline=self.headline() if "headline" in parts else None,
+            metrics=self.metrics(inputs) if "metrics" in parts else None,
+            events=self._event_lines_with_roles(inputs) if "events" in parts else None,
+            headline=self.headline(inputs) if "headline" in parts else None,
         )
 
-    def headline(self) -> Headline:
+    def headline(self, inputs: FrameInputs = DEFAULT_INPUTS) -> Headline:
         """Return the text of the status line."""
         lines = self.event_lines()
         return headline(
             self.sim,
             lines[-1] if lines else None,
-            ignore_end=self.has_tutorial,
-            is_playing=self.is_playing,
-            command=self.command_headline(),
+            ignore_end=inputs.has_tutorial,
+            is_playing=inputs.is_playing,
+            command=self.command_headline(inputs),
         )
 
-    def command_headline(self) -> Headline | None:
+    def command_headline(self, inputs: FrameInputs = DEFAULT_INPUTS) -> Headline | None:
         """Return the headline of a recent command. While the run is paused, a step or a seek away from it ends that."""
         sim = self.sim
-        command = command_headline(sim, self.speed or sim.declared.default_speed)
-        if command is None or self.is_playing:
+        command = command_headline(sim, inputs.speed or sim.declared.default_speed)
+        if command is None or inputs.is_playing:
             self._paused_on = None
         elif (sim.events, sim.now) == (command.index, sim.series.latest_commands[-1].time):
             self._paused_on = command
@@ -184,12 +165,12 @@ class Framer:
             return None
         return command
 
-    def status(self, about: str = "") -> StatusView:
+    def status(self, inputs: FrameInputs = DEFAULT_INPUTS, about: str = "") -> StatusView:
         """Return the data for the header and the status line. `about` replaces the default description of the run."""
         sim = self.sim
-        if not self.reuses_slow_parts or not self._checks:
+        if not inputs.reuses_slow_parts or not self._checks:
             self._checks = {}  # if the check raises, do not reuse stale results in later frames
-            self._checks = self._run_checks()
+            self._checks = self._run_checks(inputs)
         return StatusView(
             scenario=sim.scenario.name,
             title=sim.scenario.title,
@@ -200,10 +181,10 @@ class Framer:
             **self._checks,
         )
 
-    def _run_checks(self) -> dict[str, Any]:
+    def _run_checks(self, inputs: FrameInputs) -> dict[str, Any]:
         report = self.sim.invariants()
-        answer_time = round(DISPLAY_TIME_S * (self.speed or self.sim.declared.default_speed) * SECOND)
-        over = "" if self.has_tutorial and not self.sim.failure_count else end_reason(self.sim)
+        answer_time = round(DISPLAY_TIME_S * (inputs.speed or self.sim.declared.default_speed) * SECOND)
+        over = "" if inputs.has_tutorial and not self.sim.failure_count else end_reason(self.sim)
         return {
             "holding": sum(one["holds"] is True for one in report),
             "broken": tuple(one["name"] for one in report if one["holds"] is False and one["kind"] == "safety"),
@@ -211,14 +192,14 @@ class Framer:
                 one["name"] for one in report if not one["holds"] and (one["kind"] != "safety" or one["holds"] is None)
             ),
             "over": "" if over and unsettled_invariant(self.sim) else over,
-            "faults": active_faults(self.sim, answers_since=self.sim.now - answer_time, is_plain=self.has_tutorial),
+            "faults": active_faults(self.sim, answers_since=self.sim.now - answer_time, is_plain=inputs.has_tutorial),
         }
 
-    def agents(self) -> AgentsView:
+    def agents(self, inputs: FrameInputs = DEFAULT_INPUTS) -> AgentsView:
         """Return one row for each agent that has not left."""
         sim = self.sim
         rows = tuple(sorted([self.row(agent) for agent in sim.present()], key=lambda row: not row.is_first))
-        columns = [replace(one, is_secondary=False) if self.has_tutorial else one for one in sim.scenario.columns]
+        columns = [replace(one, is_secondary=False) if inputs.has_tutorial else one for one in sim.scenario.columns]
         view = AgentsView(tuple(columns), rows, side_labels(sim), agent_marks(sim), self._colours_agents)
         return with_version_column(sim, view)
 
@@ -261,11 +242,11 @@ class Framer:
     def _lane_builder(self) -> LaneBuilder:
         return LaneBuilder(self.sim)
 
-    def network(self) -> NetworkView:
+    def network(self, inputs: FrameInputs = DEFAULT_INPUTS) -> NetworkView:
         """Return the network view, with the latest messages."""
         sim = self.sim
         before, layout = self._network, self.layout()
-        reusable = before if self.reuses_slow_parts and before and before.layout is layout else None
+        reusable = before if inputs.reuses_slow_parts and before and before.layout is layout else None
         # Reused states agree with those in the other panes.
         nodes = reusable.nodes if reusable else tuple([self._network_node(agent) for agent in sim.present()])
         news = reusable.news if reusable else sim.declared.news(sim)  # its count has to agree with the main view's
@@ -281,7 +262,7 @@ class Framer:
             causes=self._causes_so_far(),
             news=news,
             faults=self._lane_builder.faults,
-            is_picture_in_main_view=self._draws_network and not self.is_zoomed and all(self.main_view_size),
+            is_picture_in_main_view=self._draws_network and not inputs.is_zoomed and all(inputs.main_view_size),
             colours_agents=self._colours_agents,
             lanes=lanes,
             retained_from=self._lane_builder.retained_from,
@@ -298,10 +279,10 @@ class Framer:
         tone, label = sim.declared.node_style(sim, sim.agents[agent])
         return NetworkNode(agent, sim.names[agent], sim.health(agent), tone, label)
 
-    def trace_back(self, key: str, index: int, find: Find) -> None:
+    def trace_back(self, key: str, index: int, find: Find, inputs: FrameInputs = DEFAULT_INPUTS) -> None:
         """Compute the causal trace of the main view's item or the agent `key`, or else of the event `index`."""
         try:
-            view = self._scenario_main_view()
+            view = self._scenario_main_view(inputs)
         except SCENARIO_ERRORS:  # the main view reports the error itself
             view = StageView("", ())
         parts = (default_diagram(self.sim),) if view is None else view.parts
@@ -319,13 +300,13 @@ class Framer:
         """Return the steps of the causal trace, except those that lie in the future after a rewind."""
         return tuple([cause for cause in self.causes if cause.sent <= self.sim.now])
 
-    def main_view(self, chosen: str = "") -> StageView:
+    def main_view(self, chosen: str = "", inputs: FrameInputs = DEFAULT_INPUTS) -> StageView:
         """Return the main view.
 
         A consistency violation and the details of the item `chosen` replace plots and texts. A violation also replaces
         secondary sequence diagrams, unless a causal trace is shown.
         """
-        view = self._scenario_main_view() or self._default_main_view()
+        view = self._scenario_main_view(inputs) or self._default_main_view(inputs)
         self._draws_network = any(part.draws_network for part in view.parts)
         self._colours_agents = any(part.colours_agents for part in view.parts[:1])
         detail = self._details(view, chosen) if chosen else None
@@ -337,26 +318,26 @@ class Framer:
         if extra_parts:
             rest = tuple([part for part in view.parts if not part.yields_to_details])
             view = replace(view, parts=(*rest, *extra_parts))
-        view = main_view_without_theory(view) if self.hides_theory else view
+        view = main_view_without_theory(view) if inputs.hides_theory else view
         return replace(view, causes=self._causes_so_far()) if self.causes else view
 
-    def _default_main_view(self) -> StageView:
+    def _default_main_view(self, inputs: FrameInputs) -> StageView:
         """Return a sequence diagram above the agents' attributes.
 
         If the Agents pane has columns for them, or there are none, the description and the experiments replace them.
         """
         scenario = self.sim.scenario
         diagram = default_diagram(self.sim, {cause.number for cause in self.causes if cause.number})
-        if table := None if scenario.columns else self._attributes.build(self.main_view_size[0]):
+        if table := None if scenario.columns else self._attributes.build(inputs.main_view_size[0]):
             return StageView(scenario.title, (replace(diagram, is_compact=True), table))
         texts = (declared_by(scenario).description, *scenario.sources)
         lines: list[tuple[str, Tone]] = [(text, "plain") for text in texts if text]
         lines += [(f"Try: {experiment.title}. {experiment.watch}", "accent") for experiment in scenario.experiments]
         return StageView(scenario.title, (diagram, Words(scenario.title, tuple(lines))))
 
-    def _scenario_main_view(self) -> StageView | None:
+    def _scenario_main_view(self, inputs: FrameInputs) -> StageView | None:
         view = self.sim.declared.stage(self.sim)
-        return view and (view.zoomed() if self.is_zoomed else view.for_pane(*self.main_view_size))
+        return view and (view.zoomed() if inputs.is_zoomed else view.for_pane(*inputs.main_view_size))
 
     def _details(self, view: StageView, key: str) -> Words | None:
         """Return the details of the item `key` from the scenario, from its part of `view`, or from the engine."""
@@ -365,17 +346,19 @@ class Framer:
         details = sim.declared.detail(sim, key) or next(from_parts, None) or detail_of(sim, key)
         return with_stop_time(sim, sim.ids[key], details) if details and key in sim.ids else details
 
-    def metrics(self) -> tuple[MetricView, ...]:
+    def metrics(self, inputs: FrameInputs = DEFAULT_INPUTS) -> tuple[MetricView, ...]:
         """Return the rows of the Metrics pane."""
-        metrics = with_whole_run(self.sim, self.sim.declared.metric_views(self.sim), self.quoted_metrics)
-        return metrics_without_theory(metrics) if self.hides_theory else metrics
+        metrics = with_whole_run(self.sim, self.sim.declared.metric_views(self.sim), inputs.quoted_metrics)
+        return metrics_without_theory(metrics) if inputs.hides_theory else metrics
 
-    def main_views(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
+    def main_views(
+        self, chosen: Sequence[str], inputs: FrameInputs = DEFAULT_INPUTS, *, whole: bool = False
+    ) -> tuple[StageView, ...]:
         """Return the main view of each displayed run, given the selected key of each.
 
         `whole` says whether several runs have room for their full views.
         """
-        return tuple(map(self.main_view, chosen))
+        return tuple([self.main_view(key, inputs) for key in chosen])
 
     def log(self) -> LogView:
         """Return the event log."""
@@ -391,10 +374,12 @@ class Framer:
         self._update_event_lines()
         return self._story.lines_since(event)
 
-    def _event_lines_with_roles(self) -> tuple[NarrationLine, ...]:
+    def _event_lines_with_roles(self, inputs: FrameInputs) -> tuple[NarrationLine, ...]:
         """Return the lines with their roles in the latest fault. A tutorial quotes the newest lines, and gets none."""
         self._update_event_lines()
-        return self._event_lines.lines() if self.has_tutorial else self._story.with_roles(self._event_lines.by_key())
+        if inputs.has_tutorial:
+            return self._event_lines.lines()
+        return self._story.with_roles(self._event_lines.by_key())
 
     def _update_event_lines(self) -> None:
         sim = self.sim

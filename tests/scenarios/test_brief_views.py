@@ -8,6 +8,7 @@ from itertools import pairwise
 import pytest
 
 from app.runs.live.side_by_side_frames import SidesFramer
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
@@ -189,9 +190,7 @@ def test_the_drawn_cells_agree_with_the_run_for_many_seeds(name):
 
 def test_zooming_gives_each_side_its_own_chart():
     framer = SidesFramer(*demo_sides("delegation", 1))
-    framer.is_zoomed = True
-    framer.frame([])
-    assert [view.title for view in framer.main_views(["", ""])] == [
+    assert [view.title for view in framer.main_views(["", ""], FrameInputs(is_zoomed=True))] == [
         "Central: Gantt chart",
         "Hierarchy: Delegation tree",
     ]
@@ -254,8 +253,8 @@ def test_a_wide_pane_shows_more_and_does_not_ask_to_be_zoomed(name, height, adde
 
 def test_a_table_that_fills_a_large_pane_keeps_its_hint():
     framer = Framer(launch(find("membership"), {"agents": 20}, 1))
-    framer.main_view_size = 200, 23
-    assert len(framer.main_view().parts) == 1 and framer.main_view().zoomed_parts
+    view = framer.main_view(inputs=FrameInputs(main_view_size=(200, 23)))
+    assert len(view.parts) == 1 and view.zoomed_parts
 
 
 def test_each_security_check_is_named_above_its_column():

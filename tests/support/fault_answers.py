@@ -12,6 +12,7 @@ from app.runs.live.side_by_side_frames import SidesFramer
 from app.ui.screens.live.command_entries import CommandEntries
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
@@ -28,7 +29,7 @@ class Demo:
         self.sims = [history.sim for history in self.runs.histories]
         self.specs = {spec.name: spec for spec in self.runs.scenario.commands}
         self.framer = Framer(self.sim) if len(self.sims) == 1 else SidesFramer(self.runs.scenario, *self.sims)
-        self.framer.is_playing, self.framer.speed = True, self.driver.speed
+        self.inputs = FrameInputs(is_playing=True, speed=self.driver.speed)
         is_single = len(self.sims) == 1 and has_control_runs(self.sim)
         self.controls = ControlRuns(self.driver.history) if is_single else None
 
@@ -67,7 +68,7 @@ class Demo:
         return self.controls.snapshot(self.controls.compared[-1])
 
     def headline(self):
-        own, snapshot = self.framer.frame(("headline",)).headline, self.snapshot()
+        own, snapshot = self.framer.frame(("headline",), self.inputs).headline, self.snapshot()
         return with_costs(own, self.controls, snapshot, None) if self.controls and self.sim.fault_log.periods else own
 
     def status(self):

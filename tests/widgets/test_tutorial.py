@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from app.runs.live.tutorials.presenter import tutorial_view
 from engine.base.viewdata.main_view import Spread
 from engine.base.viewdata.tutorial import Choice, TutorialView
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.registry import find, names
@@ -76,15 +77,14 @@ def test_theory_is_hidden_while_a_question_is_open() -> None:
     framer = Framer(launch("gossip", {"agents": 20}, 7, "", record=True))
     framer.sim.run(until=1.0)
 
-    def theories() -> list[object]:
-        frame = framer.frame(("main_view", "metrics"))
+    def theories(inputs: FrameInputs) -> list[object]:
+        frame = framer.frame(("main_view", "metrics"), inputs)
         assert frame.main_view is not None and frame.metrics is not None
         drawn = [part.theory for part in frame.main_view.parts if isinstance(part, Spread) and part.theory]
         return [*drawn, *[one.theory for one in frame.metrics if one.theory]]
 
-    assert theories()
-    framer.hides_theory = True
-    assert not theories()
+    assert theories(FrameInputs())
+    assert not theories(FrameInputs(hides_theory=True))
 
 
 @pytest.mark.integration
@@ -95,7 +95,7 @@ async def test_a_question_holds_the_run_until_it_is_answered() -> None:
         while not controller.runner.is_asking:
             controller.advance(screen.commands.run)
         screen.draw()
-        assert screen.driver.paused and screen.run.framer.hides_theory
+        assert screen.driver.paused and screen.run.frame_inputs.hides_theory
         await pilot.press("2")
         assert not screen.driver.paused
         assert tutorial_view(controller.runner).choices[1].is_chosen

@@ -10,6 +10,7 @@ from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import AgentRow, AgentsView, Frame, MetricView, NarrationLine, StatusView
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.views.badges import active_faults
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from engine.views.messages.exchanges import exchange_matrix
 from engine.views.messages.pending import pending_view
@@ -41,40 +42,42 @@ class PartialFrame(NamedTuple):
     errors: dict[str, BaseException]
 
 
-def build_frame(framer: Framer, parts: Collection[str], selected: str, previous: StatusView | None) -> PartialFrame:
+def build_frame(
+    framer: Framer, parts: Collection[str], inputs: FrameInputs, selected: str, previous: StatusView | None
+) -> PartialFrame:
     """Build a frame with `parts`. `selected` is the key of the item that is selected in the main view.
 
     If the status cannot be built, it repeats the invariants of the `previous` status.
     """
     try:
         with raise_if_stuck(lambda: True):
-            frame = framer.frame(parts, chosen=selected)
+            frame = framer.frame(parts, inputs, chosen=selected)
         for part in parts:
             _check_type(part, getattr(frame, part))
     except SCENARIO_ERRORS:
-        return _build_each_part(framer, parts, selected, previous)
+        return _build_each_part(framer, parts, inputs, selected, previous)
     return PartialFrame(frame, {})
 
 
 def _build_each_part(
-    framer: Framer, parts: Collection[str], selected: str, previous: StatusView | None
+    framer: Framer, parts: Collection[str], inputs: FrameInputs, selected: str, previous: StatusView | None
 ) -> PartialFrame:
     builders: dict[str, Callable[[], Any]] = {
-        "agents": framer.agents,
-        "network": framer.network,
+        "agents": lambda: framer.agents(inputs),
+        "network": lambda: framer.network(inputs),
         "exchanges": lambda: exchange_matrix(framer.sim, framer.layout()),
-        "sequence": lambda: sequence(framer.sim, framer.watched, framer.only),
+        "sequence": lambda: sequence(framer.sim, inputs.watched, inputs.message_filter),
         "log": framer.log,
-        "pending": lambda: pending_view(framer.sim, framer.only),
-        "main_view": lambda: framer.main_view(selected),
-        "metrics": framer.metrics,
+        "pending": lambda: pending_view(framer.sim, inputs.message_filter),
+        "main_view": lambda: framer.main_view(selected, inputs),
+        "metrics": lambda: framer.metrics(inputs),
         "events": framer.event_lines,
-        "headline": framer.headline,
+        "headline": lambda: framer.headline(inputs),
     }
     views: dict[str, Any] = {}
     errors: dict[str, BaseException] = {}
     try:
-        status = framer.status()
+        status = framer.status(inputs)
     except SCENARIO_ERRORS as error:
         errors["status"] = error
         status = _fallback_status(framer, previous)

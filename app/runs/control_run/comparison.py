@@ -17,6 +17,7 @@ from app.runs.rewinding.history import History
 from engine.base.errors import CommandError
 from engine.base.viewdata.formatting import NO_FAULT
 from engine.base.viewdata.panes import AgentsView, MetricView
+from engine.views.frame_inputs import DEFAULT_INPUTS, FrameInputs
 
 
 class RunAndControl(TwoBranches):
@@ -57,11 +58,11 @@ class ControlFramer(BranchesFramer):
         super().__init__(runs)
         self._runs = runs
 
-    def agents(self) -> AgentsView:
+    def agents(self, inputs: FrameInputs = DEFAULT_INPUTS) -> AgentsView:
         """Return the agents of the selected side."""
-        return self._selected_framer.agents()
+        return self._selected_framer.agents(inputs)
 
-    def metrics(self) -> tuple[MetricView, ...]:
+    def metrics(self, inputs: FrameInputs = DEFAULT_INPUTS) -> tuple[MetricView, ...]:
         """Return the run's metrics with the control's column, whichever side is selected."""
         run = self.sims[0]
         rows = tuple(run.declared.metric_views(run))

@@ -50,7 +50,7 @@ def with_current_control(rows: Rows, controls: ControlRuns, heading: ControlHead
 def with_control(rows: Rows, control: ControlRun, heading: ControlHeading, quoted: tuple[str, ...] = ()) -> Rows:
     """Return the run's `rows` with the values of `control`.
 
-    The metrics in `quoted` cover the whole run, as in `Framer.quoted_metrics`.
+    The metrics in `quoted` cover the whole run, as in `FrameInputs.quoted_metrics`.
     """
     if control.problem:
         return _with_problem(rows, heading, control.problem)

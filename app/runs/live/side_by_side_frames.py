@@ -25,6 +25,7 @@ from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.causal_chains import Find, last_change_of_agent
+from engine.views.frame_inputs import DEFAULT_INPUTS, FrameInputs
 from engine.views.framing import PARTS, Framer
 from engine.views.headline import headline
 from engine.views.metrics import with_whole_run
@@ -65,42 +66,33 @@ class RunsFramer(Framer):
             (index_of_run, framer) for index_of_run, framer in enumerate(self.framers) if index_of_run != self.shown
         ]
 
-    def frame(self, parts: Collection[str] = PARTS, *, about: str = "", chosen: str = "") -> Frame:
+    def frame(
+        self, parts: Collection[str] = PARTS, inputs: FrameInputs = DEFAULT_INPUTS, *, about: str = "", chosen: str = ""
+    ) -> Frame:
         """Return the requested parts. The main view is the selected run's; `main_views` returns all of them."""
-        for framer in self.framers:
-            framer.watched = self.watched
-            framer.only = self.only
-            framer.reuses_slow_parts = self.reuses_slow_parts
-            framer.is_playing = self.is_playing
-            framer.speed = self.speed
-            framer.has_tutorial = self.has_tutorial
-            framer.hides_theory = self.hides_theory
-            framer.is_zoomed = self.is_zoomed
-            framer.main_view_size = self.main_view_size
-            framer.quoted_metrics = self.quoted_metrics
         return replace(
-            self._selected_framer.frame([part for part in parts if part not in COMBINED]),
-            status=self.status(),
-            agents=self.agents() if "agents" in parts else None,
-            metrics=self.metrics() if "metrics" in parts else None,
+            self._selected_framer.frame([part for part in parts if part not in COMBINED], inputs),
+            status=self.status(inputs),
+            agents=self.agents(inputs) if "agents" in parts else None,
+            metrics=self.metrics(inputs) if "metrics" in parts else None,
             events=self.event_lines() if "events" in parts else None,
-            headline=self.headline() if "headline" in parts else None,
+            headline=self.headline(inputs) if "headline" in parts else None,
         )
 
     def layout(self) -> Layout:
         """Return the positions of the selected run's agents."""
         return self._selected_framer.layout()
 
-    def network(self) -> NetworkView:
+    def network(self, inputs: FrameInputs = DEFAULT_INPUTS) -> NetworkView:
         """Return the network of the selected run."""
-        return self._selected_framer.network()
+        return self._selected_framer.network(inputs)
 
-    def status(self, about: str = "") -> StatusView:
+    def status(self, inputs: FrameInputs = DEFAULT_INPUTS, about: str = "") -> StatusView:
         """Return the events and invariants of all runs.
 
         The faults are those of the selected run, followed by each kind of fault that only another run has.
         """
-        each = [framer.status() for framer in self.framers]
+        each = [framer.status(inputs) for framer in self.framers]
         broken = [f"{label}: {name}" for label, one in zip(self.labels, each, strict=True) for name in one.broken]
         faults: dict[str, ActiveFault] = {}
         for run in (self.shown, *[index for index, _ in self._other_framers]):
@@ -120,10 +112,10 @@ class RunsFramer(Framer):
         """Return the label for the badge of `fault`, which the run with the index `run` has."""
         return "" if run == self.shown else self.names[run]
 
-    def agents(self) -> AgentsView:
+    def agents(self, inputs: FrameInputs = DEFAULT_INPUTS) -> AgentsView:
         """Return the agents of the selected run, with a further column for their state in each other run."""
-        view = self._selected_framer.agents()
-        states = [{row.name: row.state for row in framer.agents().rows} for _, framer in self._other_framers]
+        view = self._selected_framer.agents(inputs)
+        states = [{row.name: row.state for row in framer.agents(inputs).rows} for _, framer in self._other_framers]
         padding = ("",) * len(view.columns)
         rows = [
             replace(row, cells=(*(row.cells + padding)[: len(padding)], *[state.get(row.name, "") for state in states]))
@@ -165,11 +157,13 @@ class RunsFramer(Framer):
         index_of_run, other, counterpart = namesakes[which]
         return replace(other.inspect(counterpart), run=self.labels[index_of_run])
 
-    def main_views(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
+    def main_views(
+        self, chosen: Sequence[str], inputs: FrameInputs = DEFAULT_INPUTS, *, whole: bool = False
+    ) -> tuple[StageView, ...]:
         """Return the main view of each run, reduced to its comparable parts and the selection's details unless `whole`
         is set.
         """
-        views = [one.main_view(key) for one, key in zip(self.framers, chosen, strict=True)]
+        views = [one.main_view(key, inputs) for one, key in zip(self.framers, chosen, strict=True)]
         return tuple(
             map(_view_with_label, views, self.headings)
             if whole
@@ -187,15 +181,15 @@ class RunsFramer(Framer):
         """Return the parts of `view` that can be compared with another protocol's, or else its first part."""
         return tuple([part for part in view.parts if part.is_comparable]) or view.parts[:1]
 
-    def trace_back(self, key: str, index: int, find: Find) -> None:
+    def trace_back(self, key: str, index: int, find: Find, inputs: FrameInputs = DEFAULT_INPUTS) -> None:
         """Trace the selection in the selected run, and the agent of the same name in the others."""
-        self._selected_framer.trace_back(key, index, find)
+        self._selected_framer.trace_back(key, index, find, inputs)
         self.causes = self._selected_framer.causes
         for _, other in self._other_framers:
             other.causes = ()
             counterpart = other.sim.ids.get(key)
             if counterpart is not None and self.causes:
-                other.trace_back(key, last_change_of_agent(other.sim.trace, counterpart), other.sim.trace.event)
+                other.trace_back(key, last_change_of_agent(other.sim.trace, counterpart), other.sim.trace.event, inputs)
 
     def forget_causes(self) -> None:
         """Clear the causal trace in all runs."""
@@ -207,16 +201,18 @@ class RunsFramer(Framer):
         """The titles above the main views."""
         return self.labels
 
-    def headline(self) -> Headline:
+    def headline(self, inputs: FrameInputs = DEFAULT_INPUTS) -> Headline:
         """Return the highest-ranking headline of any run, with that run's label."""
         # Use the highest default speed, or the key events of a slow side would flash by.
-        speed = max(sim.declared.default_speed for sim in self.sims) if self.is_playing else 0
+        speed = max(sim.declared.default_speed for sim in self.sims) if inputs.is_playing else 0
         times = [max([given.time for given in sim.series.latest_commands[-1:]], default=0) for sim in self.sims]
         headlines = []
         for label, framer, lines, time in zip(self.labels, self.framers, self.event_lines_by_run(), times, strict=True):
             latest = lines[-1] if lines else None
-            command = framer.command_headline() if time == max(times) else None  # a command may go to only some runs
-            own = headline(framer.sim, latest, is_playing=self.is_playing, speed=speed, command=command)
+            command = (
+                framer.command_headline(inputs) if time == max(times) else None
+            )  # a command may go to only some runs
+            own = headline(framer.sim, latest, is_playing=inputs.is_playing, speed=speed, command=command)
             headlines.append((label, own))
         label, best = max(headlines, key=lambda item: item[1].rank)
         if all(one.texts == best.texts for _, one in headlines):
@@ -225,7 +221,7 @@ class RunsFramer(Framer):
         self.reported = self.labels.index(label)
         return replace(best, texts=tuple([_prefix_label(label, text) for text in best.texts]))
 
-    def metrics(self) -> tuple[MetricView, ...]:
+    def metrics(self, inputs: FrameInputs = DEFAULT_INPUTS) -> tuple[MetricView, ...]:
         """Return the rows of the Metrics pane."""
         raise NotImplementedError
 
@@ -265,9 +261,9 @@ class SidesFramer(RunsFramer):
         self.compares_metrics = False
         """Whether Metrics shows the key metrics of every side instead of all metrics of the selected one."""
 
-    def status(self, about: str = "") -> StatusView:
+    def status(self, inputs: FrameInputs = DEFAULT_INPUTS, about: str = "") -> StatusView:
         """Return the status of all sides, under the name of the combined scenario."""
-        return replace(super().status(), scenario=self._whole.name, title=self._whole.title)
+        return replace(super().status(inputs), scenario=self._whole.name, title=self._whole.title)
 
     def _fault_label(self, fault: ActiveFault, run: int, statuses: Sequence[StatusView]) -> str:
         """Name the side unless all sides have the fault, since a side without it would seem to tolerate it."""
@@ -276,17 +272,18 @@ class SidesFramer(RunsFramer):
             return f"{self.names[run]} only"
         return "" if alike.count(fault.named) == len(statuses) else self.names[run]
 
-    def headline(self) -> Headline:
+    def headline(self, inputs: FrameInputs = DEFAULT_INPUTS) -> Headline:
         """Return the comparison of the sides, unless one side has a higher-ranking headline."""
         return max(
-            [*declared_by(self._whole).compare_sides(self.sims), super().headline()], key=lambda headline: headline.rank
+            [*declared_by(self._whole).compare_sides(self.sims), super().headline(inputs)],
+            key=lambda headline: headline.rank,
         )
 
-    def metrics(self) -> tuple[MetricView, ...]:
+    def metrics(self, inputs: FrameInputs = DEFAULT_INPUTS) -> tuple[MetricView, ...]:
         """Return the metrics of the selected side, or the key metrics of all sides in alternation."""
         if not self.compares_metrics:
             side = self._sides[self.shown]
-            views = sorted(self._selected_framer.metrics(), key=lambda view: view.name not in side.metric_names)
+            views = sorted(self._selected_framer.metrics(inputs), key=lambda view: view.name not in side.metric_names)
             return tuple([replace(view, name=f"{side.label} {view.name}") for view in views])
         shown = [
             (index_of_run, replace(view, name=f"{side.label} {view.name}", label=f"{side.label}: {view.label}"))
@@ -295,7 +292,7 @@ class SidesFramer(RunsFramer):
                 with_whole_run(
                     sim,
                     [one for one in sim.declared.metric_views(sim) if one.name in side.metric_names],
-                    self.quoted_metrics,
+                    inputs.quoted_metrics,
                 )
             )
         ]

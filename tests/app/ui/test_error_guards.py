@@ -18,6 +18,7 @@ from app.base.recovery.safe_frames import build_frame
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.live.screen import LiveScreen
+from engine.views.frame_inputs import DEFAULT_INPUTS
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from tests.support.app import (
@@ -168,7 +169,7 @@ async def test_a_pane_recovers_when_its_view_stops_raising(broken: Callable[[str
 def test_system_exit_in_a_view_is_reported_like_any_exception(broken: Callable[[str, str], str]) -> None:
     for method, part in (("stage", "main_view"), ("agent_row", "agents"), ("finished", "status")):
         sim = launch(broken(method, "raise SystemExit"), {"agents": 4}, 1)
-        frame, failed = build_frame(Framer(sim), ("main_view", "agents"), "", None)
+        frame, failed = build_frame(Framer(sim), ("main_view", "agents"), DEFAULT_INPUTS, "", None)
         assert list(failed) == [part]
         assert describe_error(failed[part]).message == "SystemExit"
         assert frame.main_view or frame.agents

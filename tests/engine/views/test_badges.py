@@ -3,6 +3,7 @@
 import pytest
 
 from engine.base.viewdata.panes import Headline
+from engine.views.frame_inputs import DEFAULT_INPUTS, FrameInputs
 from engine.views.framing import Framer
 from tests.support.demos import recorded_demo
 from widgets.status.line import compose_status
@@ -14,8 +15,10 @@ def framer_at(seconds, script, name="pbft"):
     return Framer(sim)
 
 
-def status_line(framer, width=120):
-    line = compose_status(framer.status().faults, Headline(("A sentence about the run",), "warn", 30), "", "", width)
+def status_line(framer, width=120, inputs=DEFAULT_INPUTS):
+    line = compose_status(
+        framer.status(inputs).faults, Headline(("A sentence about the run",), "warn", 30), "", "", width
+    )
     return " ".join("".join([text for text, _ in line]).split()).removesuffix(" A sentence about the run")
 
 
@@ -58,5 +61,4 @@ def test_a_spike_has_a_badge_and_then_a_line_for_its_end():
 
 def test_a_tutorial_keeps_its_status_line():
     framer = framer_at(1, "spike x2 for 5s; crash w-1; at 3s restart w-1", "scaling")
-    framer.has_tutorial = True
-    assert status_line(framer) == "✕ w-1 crashed"
+    assert status_line(framer, inputs=FrameInputs(has_tutorial=True)) == "✕ w-1 crashed"

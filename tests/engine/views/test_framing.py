@@ -61,7 +61,7 @@ def test_the_status_line() -> None:
     for _ in range(2):
         sim.agent(0).ctx.note("scandal", by="p-1")
     sim.apply("leave p-3")
-    status = framer.status("a test")
+    status = framer.status(about="a test")
     assert (status.holding, status.broken, status.about) == (0, ("no scandal",), "a test")
     assert framer.status().about.startswith("2 agents")
 

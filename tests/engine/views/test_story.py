@@ -3,6 +3,7 @@
 import pytest
 
 from engine.base.plural import abbreviate_list
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import MAX_EVENT_LINES, Framer
 from tests.support.demos import recorded_demo
 
@@ -79,8 +80,7 @@ def test_lines_have_no_roles_before_a_fault_or_in_a_tutorial():
     framer = framer_of("raft", "at 0.5s crash leader")
     assert not story(lines_at(framer, 0.4))
     assert story(lines_at(framer, 1))
-    framer.has_tutorial = True
-    assert not story(lines_at(framer, 1))
+    assert not story(framer.frame(["events"], FrameInputs(has_tutorial=True)).events)
 
 
 @pytest.mark.integration

@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from tests.app.runs.control_run.support import history_of
 from tests.scenarios.knowledge.support import asserts, run_graph
@@ -13,10 +14,10 @@ from widgets.main_view.layout import compose
 
 def drawn(sim, traced="", *, is_zoomed=False):
     framer = Framer(sim)
-    framer.is_zoomed = is_zoomed
+    inputs = FrameInputs(is_zoomed=is_zoomed)
     if traced:
-        framer.trace_back(traced, 0, sim.trace.event)
-    view = framer.main_view()
+        framer.trace_back(traced, 0, sim.trace.event, inputs)
+    view = framer.main_view(inputs=inputs)
     picture = compose(view.parts, 78, 12, Viewport(causes=view.causes))
     return "\n".join(" ".join("".join(text for text, _ in line).split()) for line in picture.lines)
 

@@ -15,6 +15,7 @@ from engine.base.viewdata.panes import SequenceArrow, SequenceItem, SequenceLane
 from engine.base.viewdata.passages import Fate
 from engine.runtime.events import Kind
 from engine.simulation import Simulation
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from engine.views.messages.sequence import ITEMS, LANES, sequence
 from tests.support.app import resize
@@ -131,8 +132,7 @@ def test_a_filter_leaves_lanes_only_to_agents_with_the_text() -> None:
 def test_the_framer_builds_the_sequence_only_on_request() -> None:
     framer = Framer(puppet_run(2))
     assert framer.frame({"log"}).sequence is None
-    framer.watched = 1
-    view = framer.frame({"sequence"}).sequence
+    view = framer.frame({"sequence"}, FrameInputs(watched=1)).sequence
     assert view is not None and view.chosen == (1,)
 
 

@@ -83,7 +83,7 @@ class CauseController:
     def _number_causes(self, target: TraceTarget) -> None:
         """Number the causes of `target` in the panes, or list them if no visible pane has anything to number."""
         panes, framer = self._panes, self._run.framer
-        framer.trace_back(target.key, target.event, self._run.find_event)
+        self._run.trace_back(target.key, target.event)
         causes = framer.causes
         if causes and causes[-1].is_proof:
             target = target._replace(description=f"the proof of {causes[-1].thing}")
@@ -150,7 +150,7 @@ class CauseController:
         if not self.NUMBERS_IN_PANES:
             self.explain(target.event, target.description)
             return
-        self._run.framer.trace_back(target.key, target.event, self._run.find_event)
+        self._run.trace_back(target.key, target.event)
         self._list_traced_causes(target)
         self._run.framer.forget_causes()
 

@@ -64,7 +64,7 @@ class ControlRunController:
             self._update_snapshot(controls, with_chart=frame.metrics is not None)
         if frame.metrics is not None and has_time and not (self._snapshot and self._snapshot.recovery.is_final):
             heading = heading_of(controls.compared[-1], can_open=True)
-            rows = with_current_control(frame.metrics, controls, heading, self._run.framer.quoted_metrics)
+            rows = with_current_control(frame.metrics, controls, heading, self._run.frame_inputs.quoted_metrics)
             has_stopped = self._snapshot is not None and self._snapshot.recovery.sign is HarmSign.STOPPED
             frame = replace(frame, metrics=without_compared_delays(rows) if has_stopped else rows)
         if frame.network is not None and self._snapshot and self._snapshot.state in ("recovered", "on pace"):

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
-from msgspec.structs import replace
-
-from app.runs.live.command_forms import CommandForm, LinkForm, form_with, is_keyword
+from app.runs.live.command_forms import CommandForm, LinkForm, is_keyword
 from app.runs.live.fault_settings import names_in
 from app.ui.guides.repairs import count_partitions, down_agents, link_resets
-from app.ui.screens.dialog import CommandDialog
 from app.ui.screens.live.commands import CommandController
-from app.ui.screens.live.dialogs.byzantine import ByzantineDialog, is_listed
+from app.ui.screens.live.dialogs.byzantine import ByzantineDialog
 from app.ui.screens.live.dialogs.command_form import CommandFormDialog
 from app.ui.screens.live.dialogs.links import LinkDialog
 from app.ui.screens.live.dialogs.partition import PartitionDialog
@@ -19,22 +17,12 @@ from app.ui.screens.live.filters import FilterController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
-from engine.base.commands import vocabulary
-from engine.base.commands.grammar import parse, parse_selector
-from engine.base.commands.selection import REST
-from engine.base.commands.values import Selector, quote
-from engine.base.commands.vocabulary import Command, ScheduledCommand
+from app.ui.screens.live.tutorial_forms import TutorialForms
+from engine.base.commands.grammar import parse_selector
+from engine.base.commands.values import quote
 from engine.declarations.authoring.overrides import declared_by
 from engine.runtime.observers.fault_kinds import HONEST
 
-LinkCommand = (
-    vocabulary.SetLatency
-    | vocabulary.SetLoss
-    | vocabulary.SetDuplicate
-    | vocabulary.SetReorder
-    | vocabulary.SetBandwidth
-)
-PREFILLED_NOTICE = "Filled in by the tutorial: press enter"
 ALL_LINKS = LinkForm()
 MAX_EXAMPLE_AGENTS = 2
 
@@ -49,12 +37,14 @@ class FaultController:
         selection: SelectionController,
         filters: FilterController,
         commands: CommandController,
+        tutorial_forms: TutorialForms,
     ) -> None:
         self._host = host
         self._run = run
         self._selection = selection
         self._filters = filters
         self._commands = commands
+        self._tutorial_forms = tutorial_forms
 
     def crash(self) -> None:
         """Crash the selected agent."""
@@ -121,17 +111,12 @@ class FaultController:
         selected = self._selection.agent_name
         if selected not in names:
             selected = names[0]
-        expected = self._expected_command()
-        match expected:
-            case vocabulary.Partition((side, other)) | vocabulary.OneWay(side, other) if self._is_split(side, other):
-                one_way = isinstance(expected, vocabulary.OneWay)
-                self._open_prefilled(PartitionDialog(names, selected, self._names_in(side), one_way=one_way))
-            case vocabulary.Partition() | vocabulary.OneWay():
-                self._open_prefilled(None)
-            case _ if ticked:
-                self._commands.open_dialog(PartitionDialog(names, selected, ticked, duration=duration))
-            case _:
-                self._commands.open_dialog(self._default_partition_dialog(names, selected, duration))
+        if self._tutorial_forms.open_partition(names, selected):
+            return
+        if ticked:
+            self._commands.open_dialog(PartitionDialog(names, selected, ticked, duration=duration))
+        else:
+            self._commands.open_dialog(self._default_partition_dialog(names, selected, duration))
 
     def _default_partition_dialog(self, names: list[str], selected: str, duration: str) -> PartitionDialog:
         """Return the dialog with the scenario's partition preselected, or with halves if that leaves a side empty."""
@@ -149,10 +134,7 @@ class FaultController:
         if self._host.refuse_if_read_only():
             return
         sims = list(dict.fromkeys([self._run.sim, *self._run.sims]))
-        expected = self._expected_command()
-        if isinstance(expected, LinkCommand):
-            self._open_prefilled(LinkDialog(sims, _link_form_of(expected)))
-        else:
+        if not self._tutorial_forms.open_link_fault(sims):
             self._commands.open_dialog(LinkDialog(sims, form))
 
     def open_dialog_for_link(self, first: int, second: int) -> None:
@@ -171,11 +153,7 @@ class FaultController:
         modes = scenario.misbehaviours
         who = quote(self._selection.agent_name) if who is None else who
         named = names_in(parse_selector(who), sims)
-        expected = self._expected_command()
-        if isinstance(expected, vocabulary.Byzantine) and (
-            not is_listed(expected.mode, modes) or set(named).isdisjoint(self._names_in(expected.who))
-        ):
-            self._open_prefilled(None)
+        if self._tutorial_forms.open_unlisted_byzantine_fault(named):
             return
         if not modes:
             self._host.inform(f"{scenario.title} has no Byzantine faults. Use crash, freeze or slow.")
@@ -190,12 +168,9 @@ class FaultController:
         if not applicable and current == HONEST:
             self._host.inform(f"{who} has no Byzantine faults. {self._byzantine_advice()}")
             return
-        mode = expected.mode if isinstance(expected, vocabulary.Byzantine) else highlighted
-        dialog = ByzantineDialog(who, current, applicable, mode, duration=duration, names=self._agent_names())
-        if isinstance(expected, vocabulary.Byzantine):
-            self._open_prefilled(dialog if is_listed(expected.mode, applicable) else None)
-        else:
-            self._commands.open_dialog(dialog)
+        create_dialog = partial(ByzantineDialog, who, current, applicable, duration=duration, names=self._agent_names())
+        if not self._tutorial_forms.open_byzantine_fault(applicable, create_dialog):
+            self._commands.open_dialog(create_dialog(highlighted))
 
     def _byzantine_advice(self) -> str:
         """Return the sentence that says which agents can become Byzantine. It names a role only if all of it can."""
@@ -220,54 +195,3 @@ class FaultController:
             self._commands.run_and_draw(form.command())
         else:
             self._commands.open_dialog(CommandFormDialog(form, self._agent_names()))
-
-    # Tutorials
-
-    def open_expected_command(self) -> bool:
-        """Open the form of the scenario's command that the tutorial step asks for. Return False if it asks for none."""
-        expected = self._expected_command()
-        if not isinstance(expected, vocabulary.ScenarioCommand) or self._run.driver.runs.refusal:
-            return False
-        spec = self._commands.specs[expected.name]
-        is_offered = spec in declared_by(self._run.scenario).user_command_specs()
-        self._open_prefilled(CommandFormDialog(form_with(spec, expected.args)) if is_offered else None)
-        return True
-
-    def _expected_line(self) -> ScheduledCommand | None:
-        """Return the command that the current tutorial step asks for, with its time if it has one."""
-        tutorial = self._host.tutorial
-        return parse(tutorial.expected_command, self._commands.specs) if tutorial else None
-
-    def _expected_command(self) -> Command | None:
-        line = self._expected_line()
-        return line.command if line else None
-
-    def _open_prefilled(self, dialog: CommandDialog | None) -> None:
-        """Open `dialog`, which gives the step's command. If no dialog can give it, open the prompt with its text."""
-        line = self._expected_line()
-        assert line is not None
-        if dialog is None or line.has_trigger:
-            self._commands.open_prompt(str(line))
-        else:
-            dialog.top_notice = PREFILLED_NOTICE
-            self._commands.open_dialog(dialog)
-
-    def _is_split(self, side: Selector, other: Selector) -> bool:
-        """Return whether `side` names some of the agents, and `other` all the rest."""
-        sim = self._run.sim
-        ticked = set(self._names_in(side))
-        rest = {sim.names[agent] for agent in sim.present()} - ticked
-        return bool(ticked and rest) and (REST in other.items or set(self._names_in(other)) == rest)
-
-    def _names_in(self, selector: Selector) -> list[str]:
-        """Return the agents that `selector` names, or none if it picks any at random."""
-        if any(item.count is not None or item.share is not None for item in selector.items):
-            return []
-        return names_in(selector, [self._run.sim])
-
-
-def _link_form_of(command: LinkCommand) -> LinkForm:
-    """Return the values with which the link dialog gives `command`."""
-    field, _, value = str(replace(command, links=None)).partition(" ")
-    links = command.links
-    return LinkForm(field, value, str(links.left), str(links.right), links.both) if links else LinkForm(field, value)

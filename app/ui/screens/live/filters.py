@@ -10,7 +10,6 @@ from app.ui.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAG
 from app.ui.screens.live.panes import LivePanes
 from app.ui.screens.live.prompt_bar import PromptBar
 from app.ui.screens.live.selection import SelectionController
-from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.view_filter import filter_view
 from widgets.agents.grid import AgentGrid
 from widgets.kit.clickable import with_keys
@@ -30,13 +29,11 @@ class FilterController:
     def __init__(
         self,
         host: ScreenHost,
-        run: ShownRun,
         panes: LivePanes,
         layout: LayoutController,
         selection: SelectionController,
     ) -> None:
         self._host = host
-        self._run = run
         self._panes = panes
         self._layout = layout
         self._selection = selection
@@ -85,7 +82,6 @@ class FilterController:
         if number == AGENTS:
             self._panes.agents.set_filter(text)
         elif number == MESSAGES:
-            self._run.framer.only = text
             self._panes.messages.set_filter(text)
         self._host.draw(everything=True)
 

@@ -31,6 +31,7 @@ from engine.base.duration import NEVER
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import Frame, Headline, MetricView, StatusView
 from engine.views.events import with_older_key_events
+from engine.views.frame_inputs import FrameInputs
 from engine.views.headline import BROKEN, FAILED, STALLED
 from engine.views.messages.counts import with_message_counts
 from widgets.kit.drawing import Drawing
@@ -111,7 +112,8 @@ class FrameRenderer:
         parts = self._choose_parts(everything=everything, is_behind_dialog=is_behind_dialog)
         shows_status = STATUS in parts
         parts.discard(STATUS)
-        self._configure_framer(shows_run_state=shows_status)
+        self._run.frame_inputs = self._frame_inputs(shows_run_state=shows_status)
+        self._configure_panes(self._run.frame_inputs)
         if shows_status:
             with self._show_errors_in(self._panes.timeline):
                 self._panes.timeline.show(self._odds.add_curve(self._playback.timeline_history.view()))
@@ -161,20 +163,26 @@ class FrameRenderer:
             parts.update(panes.messages.visible_views)
         return parts
 
-    def _configure_framer(self, *, shows_run_state: bool) -> None:
-        """Pass the state of the driver, the selection and the tutorial to the framer and the panes."""
-        driver, framer, panes, tutorial = self._run.driver, self._run.framer, self._panes, self._host.tutorial
-        is_predicting = tutorial is not None and tutorial.runner.is_asking
-        framer.reuses_slow_parts = not shows_run_state
-        framer.watched = self._selection.marked_agent
-        framer.is_playing = not driver.paused
-        framer.speed = driver.effective_speed
-        framer.has_tutorial = tutorial is not None
-        framer.hides_theory = is_predicting
-        framer.quoted_metrics = tutorial.runner.quoted_metrics if tutorial else ()
-        framer.is_zoomed = self._layout.is_zoomed
-        framer.main_view_size = self._layout.main_view_size
-        self._metric_detail.hides_other_seeds = is_predicting
+    def _frame_inputs(self, *, shows_run_state: bool) -> FrameInputs:
+        """Return the state of the driver, the selection, the layout and the tutorial, as a frame needs it."""
+        driver, tutorial = self._run.driver, self._host.tutorial
+        return FrameInputs(
+            watched=self._selection.marked_agent,
+            message_filter=self._filters.texts.get(MESSAGES, ""),
+            reuses_slow_parts=not shows_run_state,
+            is_playing=not driver.paused,
+            speed=driver.effective_speed,
+            has_tutorial=tutorial is not None,
+            hides_theory=tutorial is not None and tutorial.runner.is_asking,
+            quoted_metrics=tutorial.runner.quoted_metrics if tutorial else (),
+            is_zoomed=self._layout.is_zoomed,
+            main_view_size=self._layout.main_view_size,
+        )
+
+    def _configure_panes(self, inputs: FrameInputs) -> None:
+        """Pass the state of the driver, the selection and the tutorial to the panes."""
+        driver, panes, tutorial = self._run.driver, self._panes, self._host.tutorial
+        self._metric_detail.hides_other_seeds = inputs.hides_theory
         panes.metrics.pin(tutorial.runner.metrics if tutorial else ())
         play_time_s = None if driver.paused else self._frame_number * driver.frame
         for throttle in (panes.metrics.charts.throttle, panes.agents.throttle):
@@ -187,7 +195,7 @@ class FrameRenderer:
     def _build(self, parts: Collection[str]) -> tuple[Frame, dict[str, BaseException]]:
         """Return a frame with `parts`, and the exception of each part that could not be built."""
         run = self._run
-        frame, errors = build_frame(run.framer, parts, self._panes.main_view.selected, self._status)
+        frame, errors = build_frame(run.framer, parts, run.frame_inputs, self._panes.main_view.selected, self._status)
         if frame.events is not None and not run.is_side_by_side:
             lines = with_older_key_events(frame.events, run.sim.trace, run.driver.history.branch.key_events)
             frame = replace(frame, events=lines)
@@ -245,7 +253,8 @@ class FrameRenderer:
         panes = self._panes.main_views
         views: tuple[StageView, ...] = (view,)
         if len(panes) > 1:
-            views = self._run.framer.main_views([pane.selected for pane in panes], whole=self._layout.shows_all_parts)
+            selected = [pane.selected for pane in panes]
+            views = self._run.framer.main_views(selected, self._run.frame_inputs, whole=self._layout.shows_all_parts)
         driver = self._run.driver
         pace = Pace.at(driver.speed, sim.declared.default_speed, is_paused=driver.paused)
         is_first, self._has_shown_main_view = not self._has_shown_main_view, True

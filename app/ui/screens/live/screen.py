@@ -48,6 +48,7 @@ from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.suggestion import SuggestionController
 from app.ui.screens.live.tutorial import TutorialController, open_tutorial
+from app.ui.screens.live.tutorial_forms import TutorialForms
 from app.ui.screens.live.undo import undo_latest_action
 from app.ui.screens.palette import theme_entries, unbound_entries
 from app.ui.screens.replay_report import ReplayReportDialog
@@ -99,9 +100,10 @@ class LiveScreen(SizedScreen):
 
         self.pane_layout = self._create_layout()
         self.selection = SelectionController(self, run, panes, self.pane_layout)
-        self.filters = FilterController(self, run, panes, self.pane_layout, self.selection)
+        self.filters = FilterController(self, panes, self.pane_layout, self.selection)
         self.commands = CommandController(self, run, app.command_history)
-        self.faults = FaultController(self, run, self.selection, self.filters, self.commands)
+        self._tutorial_forms = TutorialForms(self, run, self.commands)
+        self.faults = FaultController(self, run, self.selection, self.filters, self.commands, self._tutorial_forms)
         self.suggestions = SuggestionController(self, run, panes, self.selection)
         self.clipboard = ClipboardController(self, run, self.selection, self.commands)
         self.playback = self._create_playback()
@@ -485,7 +487,7 @@ class LiveScreen(SizedScreen):
         self.faults.open_byzantine_dialog()
 
     def action_list_actions(self) -> None:
-        if not self.faults.open_expected_command():
+        if not self._tutorial_forms.open_scenario_command():
             self.search_actions()
 
     def action_next_fault(self) -> None:

@@ -15,6 +15,7 @@ from engine.declarations.params import all_file_parameters, named_values, read_p
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
+from engine.views.frame_inputs import DEFAULT_INPUTS
 from engine.views.framing import Framer
 from scenarios.presets import DEMO, presets_of
 from scenarios.registry import REAL_TIME_SCENARIOS
@@ -27,6 +28,8 @@ class ShownRun:
         self.driver = driver
         self.session = session
         self.framer = framer
+        self.frame_inputs = DEFAULT_INPUTS
+        """The inputs of the latest frame."""
 
     @property
     def sim(self) -> Simulation:
@@ -108,6 +111,10 @@ class ShownRun:
 
     def agent_name(self, agent: int) -> str:
         return self.sim.names[agent]
+
+    def trace_back(self, key: str, index: int) -> None:
+        """Compute the causal trace of the item `key` in the main view as it is drawn, or else of the event `index`."""
+        self.framer.trace_back(key, index, self.find_event, self.frame_inputs)
 
     def find_event(self, index: int) -> TraceEvent | None:
         """Return the event with this index. An event that is older than the trace is recovered from the history."""

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from engine.views.headline import COMMANDED
 from scenarios.catalog import CATALOG
@@ -15,7 +16,9 @@ DEMOS = [item.name for item in CATALOG]
 
 
 def status_at_80_columns(demo):
-    return "".join(part[0] for part in compose_status(demo.framer.status().faults, demo.headline(), "", "", 80))
+    return "".join(
+        part[0] for part in compose_status(demo.framer.status(demo.inputs).faults, demo.headline(), "", "", 80)
+    )
 
 
 @pytest.mark.integration
@@ -43,7 +46,7 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
         demo.play(0.2)
         headline = demo.headline()
         if command in with_badge:
-            assert demo.framer.status().faults, command
+            assert demo.framer.status(demo.inputs).faults, command
         else:
             assert headline.rank >= COMMANDED, f"{command}: {headline.texts}"
             assert "normal speed" not in headline.texts[0], command
@@ -78,7 +81,7 @@ def test_a_command_stays_for_three_seconds_at_the_speed_of_the_run():
     assert demo.status().startswith("Command “put")
     demo.play(0.2)
     assert "leads term" in demo.status()
-    demo.framer.speed = 4 * demo.driver.speed
+    demo.inputs = FrameInputs(is_playing=True, speed=4 * demo.driver.speed)
     assert demo.status().startswith("Command “put")
 
 

@@ -32,7 +32,7 @@ FIXED_KEYS = {
     "app/ui/screens/live/dialogs/action_list.py": {"↓"},
     "app/ui/screens/live/dialogs/partition.py": {"space"},
     "app/ui/screens/live/dialogs/script.py": {"ctrl+s"},
-    "app/ui/screens/live/faults.py": {"enter"},
+    "app/ui/screens/live/tutorial_forms.py": {"enter"},
     "app/ui/screens/live/filters.py": {"enter", "esc"},
     "app/ui/screens/live/prompt_bar.py": {"tab", "esc"},
     "app/ui/settings/loader.py": {"ctrl+p"},

@@ -7,6 +7,7 @@ import pytest
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
 from engine.declarations.scenario import Scenario
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.launch import launch
 
@@ -37,9 +38,9 @@ class Lamps(Scenario):
         return Lamp()
 
 
-def table_at(framer, time):
+def table_at(framer, time, width=0):
     framer.sim.run(until=time)
-    table = framer.main_view().parts[1]
+    table = framer.main_view(inputs=FrameInputs(main_view_size=(width, 20 if width else 0))).parts[1]
     lines = ["  ".join([cell.key or "".join(text for text, _ in cell.pieces) for cell in row]) for row in table.rows]
     return [re.split(" {2,}", line.strip()) for line in lines]
 
@@ -66,11 +67,10 @@ def test_the_first_frame_of_a_late_moment_finds_the_changes_without_touching_the
 @pytest.mark.parametrize("width", [41, 120])
 def test_a_collection_shows_its_contents_in_the_free_width(width):
     framer = Framer(launch(Lamps, {}, 1, record=True))
-    framer.main_view_size = width, 20
     for agent in framer.sim.agents:
         agent.jobs = {number: "failed" if number == 5 else "done" for number in range(8)}
         agent.log = list(range(50))
-    rows = table_at(framer, 0.5)
+    rows = table_at(framer, 0.5, width)
     assert "jobs 1 × failed (5), 7 × done" in rows[3]
     assert rows[1][2].startswith("50 entries") and rows[1][2].endswith(", 48, 49") == (width == 120)
     assert all(len("  ".join(row)) <= width for row in rows)
@@ -78,16 +78,14 @@ def test_a_collection_shows_its_contents_in_the_free_width(width):
 
 def test_an_empty_column_gives_its_width_to_the_full_ones():
     framer = Framer(launch(Lamps, {}, 1, record=True))
-    framer.main_view_size = 50, 20
     lamp = framer.sim.agents[0]
     lamp.copying, lamp.status = ["first", "second", "third", "fourth"], {"A": "owned", "B": "sealed", "C": "erasing"}
-    assert table_at(framer, 0.1)[1][2] != "A: owned, B: sealed, C: erasing"
+    assert table_at(framer, 0.1, 50)[1][2] != "A: owned, B: sealed, C: erasing"
     lamp.copying, lamp.status = [], {"A": "owned", "B": "sealed", "C": "copy"}
-    assert table_at(framer, 0.2)[1] == ["a", "none", "A: owned, B: sealed, C: copy"]
+    assert table_at(framer, 0.2, 50)[1] == ["a", "none", "A: owned, B: sealed, C: copy"]
 
 
 def test_a_narrow_column_of_statuses_shows_them_without_their_keys():
     framer = Framer(launch(Lamps, {}, 1, record=True))
-    framer.main_view_size = 26, 20
     framer.sim.agents[0].status = {"A": "owned", "B": "sealed"}
-    assert table_at(framer, 0.1)[1] == ["a", "owned, sealed"]
+    assert table_at(framer, 0.1, 26)[1] == ["a", "owned, sealed"]

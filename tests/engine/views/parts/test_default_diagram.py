@@ -6,6 +6,7 @@ import pytest
 
 from engine.declarations.describe import kind_of
 from engine.runtime.events import KIND, MESSAGE
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from engine.views.messages.traffic import FATES
 from engine.views.parts.default_diagram import default_diagram
@@ -115,9 +116,8 @@ def run(scenario, until, script="", seed=1):
 
 
 def drawn(sim, width=200, height=16):
-    framer = Framer(sim)
-    framer.main_view_size = width, height
-    return ["".join([text for text, _ in line]) for line in compose(framer.main_view().parts, width, height).lines]
+    view = Framer(sim).main_view(inputs=FrameInputs(main_view_size=(width, height)))
+    return ["".join([text for text, _ in line]) for line in compose(view.parts, width, height).lines]
 
 
 def lane(lines, name):

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from engine.base.tone import Health
 from engine.base.viewdata.panes import News
 from engine.base.viewdata.passages import Cause
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from tests.support import views as make
 from tests.support.demos import demo, watch
@@ -87,8 +88,9 @@ def test_there_is_no_picture_beside_a_main_view_that_has_one():
     sim = demo("gossip")
     watch(sim, 2)
     framer, has_picture = Framer(sim), []
-    for framer.main_view_size, framer.is_zoomed in ((118, 18), False), ((0, 0), False), ((118, 18), True):
-        has_picture.append(bool(divide(framer.frame(["main_view", "network"]).network, *LARGE).picture))
+    for size, is_zoomed in ((118, 18), False), ((0, 0), False), ((118, 18), True):
+        frame = framer.frame(["main_view", "network"], FrameInputs(main_view_size=size, is_zoomed=is_zoomed))
+        has_picture.append(bool(divide(frame.network, *LARGE).picture))
     assert has_picture == [False, True, True]
 
 

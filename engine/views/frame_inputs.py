@@ -1,0 +1,37 @@
+"""The state of the screen on which a frame depends."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+
+class FrameInputs(Struct, frozen=True, kw_only=True):
+    """Everything besides the run that decides what a frame shows. The defaults describe a paused run."""
+
+    watched: int | None = None
+    """The agent whose messages the sequence diagram always includes."""
+    message_filter: str = ""
+    """A text that an agent's name must contain for a lane in the sequence diagram, and that filters the pending view;
+    empty for all.
+    """
+    reuses_slow_parts: bool = False
+    """Whether the invariants, the faults and the agents' states in the network view are reused from the last frame,
+    because the other panes still show that moment.
+    """
+    is_playing: bool = False
+    """Whether the run is playing, so that the next frame will show a later time."""
+    speed: float = 0.0
+    """The virtual seconds per real second at which the run plays; 0 for the scenario's default."""
+    has_tutorial: bool = False
+    """Whether a tutorial is open. The run is then not shown as over."""
+    hides_theory: bool = False
+    """Whether the user is being asked for a prediction. Theoretical values are then hidden."""
+    quoted_metrics: tuple[str, ...] = ()
+    """The metrics that a tutorial quotes. They show their whole-run values, as its text does."""
+    is_zoomed: bool = False
+    """Whether the main view fills the screen."""
+    main_view_size: tuple[int, int] = (0, 0)
+    """The columns and rows of the main view, without its title bar."""
+
+
+DEFAULT_INPUTS = FrameInputs()
