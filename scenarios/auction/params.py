@@ -170,6 +170,11 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
                 "English auctions overlap and open bids fill the slots, so fewer contractors bid and prices rise; "
                 f"try {remedy}"
             )
+        if (self.mode, self.rule, self.bids, self.stated_bids) == ("contract-net", "first-price", "truthful", ""):
+            warnings.append(
+                "with rule=first-price, the contractors still bid their costs, so winners earn nothing; "
+                "try bids=equilibrium"
+            )
         return tuple(warnings)
 
     def _english_slots(self) -> int:

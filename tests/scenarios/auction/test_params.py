@@ -12,6 +12,7 @@ from scenarios.auction.params import AuctionParams
     ("params", "warning", "remedy"),
     [
         ({"bids": "equilibrium"}, "the equilibrium bid is the truthful one", {"rule": "first-price"}),
+        ({"rule": "first-price"}, "still bid their costs", {"bids": "equilibrium"}),
         ({"rule": "english"}, "prices rise; try capacity=10", {"capacity": 10}),
         ({"rule": "english", "gap": 0.0, "tasks": 200}, "try mode=single-item", {"mode": "single-item"}),
         ({"mode": "single-item", "capacity": 3}, "capacity=3 has no effect", {"mode": "contract-net"}),
