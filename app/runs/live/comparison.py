@@ -159,6 +159,10 @@ class TwoBranches(Runs):
         self.shared_prefix = find_shared_prefix(*self.sides, self._common_positions, self.search_limit)
         self._common_positions = tuple([side.position for side in self.sides])
 
+    def describe_divergence(self, width: int) -> str:
+        """Return the status line's sentence about the divergence, in at most `width` characters."""
+        return self.shared_prefix.describe_in_one_line(self.names, width)
+
     @property
     def search_limit(self) -> int:
         """The event up to which to search for the divergence; NEVER for the ends of the branches."""

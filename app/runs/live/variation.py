@@ -13,7 +13,7 @@ from app.runs.live.session import Session
 from app.runs.rewinding.executed import cancel_positions, without_commands
 from app.runs.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
-from engine.base.duration import brief_duration
+from engine.base.duration import NEVER, brief_duration, format_duration
 from engine.base.errors import abbreviate
 from engine.declarations.scenario import Scenario
 from scenarios.launch import launch, read_script
@@ -21,6 +21,7 @@ from scenarios.presets import with_changes
 
 ORIGINAL, VARIATION = "original", "variation"
 MAX_LABEL_LENGTH = 24  # characters of the label that names the change
+ONE_SEED_CAVEATS = ("this is one seed, and others may give another result", "one seed; others may differ", "one seed")
 
 
 class TimedCommand(NamedTuple):
@@ -109,10 +110,21 @@ class TwoVariations(TwoBranches):
 
     def __init__(self, left: History, right: History, clock: Callable[[], float], label: str, known: int) -> None:
         self._known = known  # the number of events that the original run had reached
+        self._change = label
         super().__init__(left, right, clock)
         self.labels, self.names = (ORIGINAL, f"{VARIATION} ({label})"), (ORIGINAL, VARIATION)
         known_warnings = left.sim.parameter_warnings
         self.warnings = tuple([text for text in right.sim.parameter_warnings if text not in known_warnings])
+
+    def describe_divergence(self, width: int) -> str:
+        """Name the change and the time of the divergence, and say that one seed shows no general rule."""
+        if self.shared_prefix.moment == NEVER:
+            return super().describe_divergence(width)
+        head = f"Diverged at {format_duration(self.shared_prefix.moment)} ({self._change})"
+        left, right = self.sides
+        caveats = ONE_SEED_CAVEATS if left.sim.seed == right.sim.seed else ()
+        texts = [f"{head} · {caveat}" for caveat in caveats]
+        return next((text for text in texts if len(text) <= width), abbreviate(head, width))
 
     @property
     def search_limit(self) -> int:

@@ -77,7 +77,7 @@ class ComparePlaybackController(PlaybackController):
                 (f"No divergence up to {brief_duration(shared.compared)} · {warnings[0]}", warnings[0]), "warn", rank=0
             )
         widths = range(self._host.app.size.width - 3, MIN_DIVERGENCE_CELLS, -4)
-        texts = [shared.describe_in_one_line(self._branches.names, width) for width in widths]
+        texts = [self._branches.describe_divergence(width) for width in widths]
         return Headline(tuple(dict.fromkeys(texts)) or ("",), "accent", rank=0)
 
     def toggle_pause(self) -> None:

@@ -12,8 +12,9 @@ from app.ui.screens.live.compare import CompareScreen
 from app.ui.screens.live.dialogs.vary import VaryDialog
 from engine.base.commands.grammar import parse
 from engine.base.commands.vocabulary import ScheduledCommand
-from engine.base.duration import NEVER, SECOND
+from engine.base.duration import NEVER, SECOND, format_duration
 from engine.base.errors import ParameterError
+from scenarios.auction.contractor import Contractor
 from scenarios.launch import launch
 from scenarios.registry import find
 from tests.support.app import Clock, choose_action, live, open_live_screen, press, screen_text, settle, toasts
@@ -188,3 +189,33 @@ async def test_the_search_finds_the_form_under_what_if():
     async with open_live_screen() as (_, pilot):
         await choose_action(pilot, "what if")
         assert isinstance(pilot.app.screen, VaryDialog)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
+@pytest.mark.parametrize(("name", "value", "change"), [("mode", "pull", "mode=pull"), ("seed", "4", "seed 4")])
+async def test_the_status_line_names_the_change_and_leaves_the_first_events_to_w(size, name, value, change):
+    async with open_live_screen(find("gossip").presets["demo"], size=size, seed=3) as (screen, pilot):
+        screen.driver.history.advance(5 * SECOND, NEVER)
+        pilot.app.show_parameter_variation(screen, name, value)
+        await settle(pilot)
+        shared = live(pilot.app).branches.shared_prefix
+        status_line = screen_text(pilot.app).splitlines()[1]
+        assert f"Diverged at {format_duration(shared.moment)} ({change})" in status_line
+        assert ("one seed" in status_line) == (name != "seed")
+        assert "original" not in status_line
+        await press(pilot, "W")
+        assert shared.left in toasts(pilot.app)[-1] and shared.right in toasts(pilot.app)[-1]
+
+
+@pytest.mark.integration
+async def test_a_change_to_first_price_says_that_the_bids_stay_the_same():
+    async with open_live_screen(find("auction").presets["demo"], scenario="auction", seed=24) as (screen, pilot):
+        screen.driver.history.advance(10 * SECOND, NEVER)
+        pilot.app.show_parameter_variation(screen, "rule", "first-price")
+        await settle(pilot)
+        contractors = live(pilot.app).branches.sides[1].sim.alive(Contractor)
+        assert any(one.delivered_count for one in contractors)
+        assert [one.profit for one in contractors] == pytest.approx([0] * len(contractors))
+        [notice] = toasts(pilot.app)
+        assert "still bid their costs" in notice and "bids=equilibrium" in notice
