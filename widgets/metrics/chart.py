@@ -33,11 +33,16 @@ def draw_chart(
 
     If `cursor_ink` is given, the first column shows the selection cursor in that ink.
     """
-    sheet = Sheet(width, height - title_height)
     title = [fit_line(line, width) for line in _title_lines(metric, width, title_height, cursor_ink)]
+    return title + draw_plot(metric, tone, width, height - title_height)
+
+
+def draw_plot(metric: MetricView, tone: Tone, width: int, height: int) -> list[Line]:
+    """Return a chart without a title."""
+    sheet = Sheet(width, height)
     if not metric.series:
         _draw_value(sheet, clean(metric.value))
-        return title + sheet.lines()
+        return sheet.lines()
     low, high = _value_range(metric)
     top, bottom = _scale_label(metric, high), _scale_label(metric, low)
     scale_width = max(len(top), len(bottom))
@@ -49,7 +54,7 @@ def draw_chart(
     area.dot(metric.rival_series, "warn!", 1)
     area.line(control_line(metric))
     area.mark(metric.marks, metric.span)
-    return title + sheet.lines()
+    return sheet.lines()
 
 
 def _draw_value(sheet: Sheet, value: str) -> None:

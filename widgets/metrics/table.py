@@ -13,7 +13,7 @@ from engine.base.viewdata.panes import ControlHeading, MetricView
 from widgets.kit.glyphs import CURSOR, DIFFERS, EQUAL
 from widgets.kit.line_list import LineList
 from widgets.kit.text import Line, cells, clean, clip, clip_lines, first_fitting, fit, fit_line, line_cells, wrap
-from widgets.metrics.chart import draw_chart
+from widgets.metrics.chart import draw_plot
 from widgets.metrics.charts import AREA_TONE, has_changed
 from widgets.metrics.columns import (
     COMPARISON_SIGN_WIDTH,
@@ -137,12 +137,7 @@ class MetricTable(LineList):
         caveat = luck_caveat(self._metrics) if header and selected is None else ()
         texts = [_fitting(caveat, width)] if caveat else []
         if selected is None and not texts and free >= MIN_PLOT_HEIGHT and width >= MIN_PLOT_WIDTH:
-            plotted = next(filter(has_changed, self._metrics), None)
-            return (
-                []
-                if plotted is None or plotted.rival
-                else draw_chart(replace(plotted, marks=()), AREA_TONE, width, free)
-            )
+            return _draw_history(self._metrics, width, free)
         if selected is not None:
             lines = wrap(clean(selected.description), max(10, width - 1))
             texts += clip_lines(lines, max(1, height // 4, free - len(texts)), width - 1)
@@ -204,6 +199,17 @@ class MetricTable(LineList):
     def draw_footer(self, y: int, width: int) -> Line:
         """Return a line of the notes or of the description."""
         return self._footer_lines[y]
+
+
+def _draw_history(metrics: Sequence[MetricView], width: int, height: int) -> list[Line]:
+    """Plot the first recent rate or delay that has changed, if there is one. Its row already has its value."""
+    metric = next((metric for metric in metrics if metric.window and has_changed(metric)), None)
+    if metric is None or metric.rival:
+        return []
+    unit = "" if metric.is_share or not metric.unit else f" ({clean(metric.unit)})"
+    name = f"{clean(metric.label)}{unit}"
+    title = _fitting((f"{name} over time", name), width - 1)
+    return [[(f" {title}", "dim")], *draw_plot(replace(metric, marks=()), AREA_TONE, width, height - 1)]
 
 
 def _divider(widths: Widths) -> str:

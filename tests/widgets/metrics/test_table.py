@@ -1,0 +1,26 @@
+"""The plot in the spare rows of the table of metrics."""
+
+import pytest
+
+from engine.base.duration import NEVER, SECOND
+from scenarios.registry import find
+from tests.support.app import open_live_screen, screen_text, settle, within
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "plotted"), [("auction", "task wait"), ("scaling", "latency p95"), ("gossip", "time to all")]
+)
+async def test_spare_rows_plot_a_recent_delay_and_repeat_no_value(name, plotted):
+    async with open_live_screen(find(name).presets["demo"], scenario=name, seed=5) as (screen, pilot):
+        screen.driver.history.advance(20 * SECOND, NEVER)
+        screen.draw(everything=True)
+        await settle(pilot)
+        lines = within(screen.panes.metrics, screen_text(pilot.app).splitlines())
+        metrics = screen.sim.declared.metric_views(screen.sim)
+    [title] = [line.strip("│ ") for line in lines if "over time" in line]
+    assert title == f"{plotted} (s) over time"
+    assert next(metric for metric in metrics if metric.label == plotted).window
+    for metric in metrics:
+        ends = [line.partition(f" {metric.label} ")[2] for line in lines]
+        assert sum([metric.value in end for end in ends]) <= 1, metric.label
