@@ -59,8 +59,8 @@ FIRST = Experiment(
     name="first",
     title="Your first five minutes",
     watch=(
-        "Watch a rumour reach every agent, and learn the controls. Step back, crash an agent from the list of "
-        "actions, start a second rumour, and see the agent catch up after a restart."
+        "Watch an update reach every agent, and learn the controls. Step back, crash an agent from the list of "
+        "actions, publish a second update, and see the agent catch up after a restart."
     ),
     params={"agents": 40},
     script="at 5s crash a-01\nat 6s rumour a-02 the bridge is closed\nat 12s restart a-01",
@@ -68,14 +68,14 @@ FIRST = Experiment(
     strict=True,
     steps=(
         Step(
-            goal="the rumour spreads",
+            goal="the update spreads",
             text=(
-                "a-01 has a rumour. About once a second, each agent exchanges rumours with a random peer. The curve "
+                "a-01 has an update. About once a second, each agent exchanges updates with a random peer. The curve "
                 "counts those that have heard it."
             ),
             when="coverage >= 100%",
             seen=(
-                "After {took}, all {agents} agents know the rumour. Nobody broadcast it: each informed agent passed it "
+                "After {took}, all {agents} agents know the update. Nobody broadcast it: each informed agent passed it "
                 "on."
             ),
         ),
@@ -103,16 +103,16 @@ FIRST = Experiment(
             look="messages",
         ),
         Step(
-            goal="start a rumour",
-            text="a-02 is selected. Start a new rumour there.",
+            goal="publish an update",
+            text="a-02 is selected. Publish a new update there. The command for that is “rumour”.",
             when="rumour",
-            seen="{who} started the rumour {key}. The curve starts again from one agent.",
+            seen="{who} published the update {key}. The curve starts again from one agent.",
             command="rumour a-02 the bridge is closed",
             select="a-02",
             accepts="rumour a-02 *",
         ),
         Step(
-            goal="follow the rumour",
+            goal="follow the update",
             text="One agent is down, and no agent has a list of those that are up.",
             when="all-know",
             seen="Every running agent heard it, about as fast as before. Any peer could deliver it.",
@@ -123,7 +123,7 @@ FIRST = Experiment(
         ),
         Step(
             goal="restart a-01",
-            text="a-01 is selected again. It missed the rumour. The list of actions starts with its repair: Restart.",
+            text="a-01 is selected again. It missed the update. The list of actions starts with its repair: Restart.",
             when="all-know-again",
             seen="{who} caught up {took} after its restart, through an ordinary exchange with a peer.",
             command="restart a-01",
