@@ -65,10 +65,11 @@ def _by_importance(lines: Sequence[NarrationLine], start: int) -> tuple[list[int
     summary = [position for position in current if lines[position].is_summary][:1]
     detection = [position for position in having("detection") if position in current]
     recovery = [position for position in having("recovery") if position in current]
-    essential = [notable[0], *having("failure")[-1:], *having("fault"), *summary, changes[0], *detection]
+    lead = having("outcome") or notable[:1]
+    essential = [*lead, *having("failure")[-1:], *having("fault"), *summary, changes[0], *detection]
     if not summary:  # otherwise its whole text matters more
         essential += recovery
-    further = [*recovery, *having("command")[:1], len(lines) - 1, *changes]
+    further = [notable[0], *recovery, *having("command")[:1], len(lines) - 1, *changes]
     return essential, [*summary, *essential, *further, *notable, *newest_first]
 
 

@@ -78,12 +78,15 @@ class Note(Struct, frozen=True):
         tone: `plain`, `good`, `bad`, `warn`, `accent` or `dim`. Give routine work the tone `dim` and a text without
             numbers. The Events pane then keeps one line for it, with a count.
         shown_if: The name of a parameter. The texts then appear only in runs in which it is true.
+        is_outcome: Whether the note says how a fault or an attack has turned out. A full Events pane keeps the latest
+            such line in view, before the lines about the attack's progress.
     """
 
     event_text: ClassVar[str] = ""
     key_event: ClassVar[str] = ""
     tone: ClassVar[Tone] = "plain"
     shown_if: ClassVar[str] = ""
+    is_outcome: ClassVar[bool] = False
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)

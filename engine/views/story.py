@@ -1,8 +1,9 @@
 """Finds the lines of Events that tell the story of the latest fault: the fault, its detection and the recovery.
 
 The record of faults decides which lines report a fault or a repair. The other roles follow from a line's tone, from
-whether it is a key event or names a faulty agent, and from how often the run reports the same thing anyway. Roles
-decide which lines a full pane keeps in view, and which ones explain the status line.
+whether it is a key event or names a faulty agent, and from how often the run reports the same thing anyway. Only an
+outcome is declared, by its note. Roles decide which lines a full pane keeps in view, and which ones explain the status
+line.
 """
 
 from __future__ import annotations
@@ -20,8 +21,9 @@ from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine, StoryRole
+from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.notes import ENGINE_NOTE_KINDS
+from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.views.fault_notes import fault_index, start_line
@@ -79,6 +81,7 @@ class Story:
         self._sim = sim
         self._period = 0  # the number of periods that began before the latest line
         self._faults = 0
+        self._outcome: _Topic | None = None  # of the newest line that says how the latest fault has turned out
         self._latest: dict[_Topic, tuple[Hashable, NarrationLine]] = {}  # the newest line on each topic, oldest first
         self._steps: dict[Hashable, _Step] = {}
         self._without_fault: Counter[_Topic] = Counter()  # the lines outside all periods
@@ -102,6 +105,7 @@ class Story:
             self._add_step(key, _Step(line, "failure", topic, True, self._faults, spans))
         elif spans := spans or (self._claim_spans(line.index) if is_answer else []):
             self._faults += 1
+            self._outcome = None
             self._add_step(key, _Step(line, "fault", topic, True, self._faults, spans))
         elif is_repair and (is_answer or topic.kind in ENGINE_NOTE_KINDS):
             self._add_step(key, _Step(line, "repair", topic, True, self._faults))
@@ -128,7 +132,7 @@ class Story:
             for key, step in self._steps.items()
             if (step.role == "failure" and not step.spans) or any(span.number in lasting for span in step.spans)
         }
-        self._period, self._faults = number, 0
+        self._period, self._faults, self._outcome = number, 0, None
         self._latest, self._since_fault, self._since_change = {}, Counter(), set()
 
     def _is_main_line(self, line: NarrationLine, topic: _Topic) -> bool:
@@ -151,6 +155,8 @@ class Story:
         self._subjects[note.kind] = _subject_of(note)
         self._latest.pop(topic, None)
         self._latest[topic] = key, line
+        if isinstance(note.data, Note) and declared_by(note.data).is_outcome:
+            self._outcome = topic
         if topic not in self._since_change:
             self._since_change.add(topic)
             self._add_step(key, _Step(line, "notable", topic, self._is_key_event(note), self._faults))
@@ -233,6 +239,9 @@ class Story:
         roles = {key: role for key, role in roles.items() if role != "notable" or key not in routine}
         if news := [topic for topic in self._latest if not self._is_routine(topic)]:
             roles.setdefault(self._latest_decision(news[-1]), "notable")
+        if self._outcome is not None:
+            key, _ = self._latest[self._outcome]
+            roles[key] = "outcome"
         return roles
 
     def _latest_decision(self, topic: _Topic) -> Hashable:

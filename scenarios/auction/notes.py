@@ -208,6 +208,7 @@ class Barred(Recurring):
     lasts: int  # µs
     key_event = "⊘ {who} bars {contractor}"
     tone = "warn"
+    is_outcome = True
 
     display = NoteDisplay(
         Field("trust", "the contractor's trust score, from 0 to 1"),
@@ -358,6 +359,7 @@ class Distrusts(Recurring):
     per = "other"
     event_text = "{who} stops trading with {other}, which failed {task} and earlier tasks."
     tone = "warn"
+    is_outcome = True
 
     display = NoteDisplay(Field("peer", "the agent that it stops trading with", "other", "agent"))
 

@@ -364,6 +364,7 @@ class Shunned(Note):
     other: AgentId
     event_text = "Half of the agents distrust and avoid {other}."
     tone = "warn"
+    is_outcome = True
     shown_if = "trust"
 
     display = NoteDisplay(Field("peer", "the peer with a bad reputation", "other", "agent"))

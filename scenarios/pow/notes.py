@@ -123,6 +123,7 @@ class Defrauded(CountedNote):
     event_text = "Double spend succeeded: payment {payment} was reverted after {who} shipped."
     key_event = "! {who} loses payment {payment}"
     tone = "bad"
+    is_outcome = True
 
 
 # --- attacks --------------------------------------------------------------------------------------

@@ -360,6 +360,7 @@ class Ejected(Note):
     pace: int
     key_event = "⊘ {worker} ejected"
     tone = "warn"
+    is_outcome = True
 
     display = NoteDisplay(
         REASON, Field("slowdown", "its run times relative to the expected ones", "pace", _format_factor)

@@ -99,3 +99,9 @@ async def test_the_pane_lists_every_line_while_the_user_reads_it():
         assert pane.has_focus_within and "Show all" not in text()
         assert "r0 crashed" in pane.children[0].selected_line.text
         assert "r0 crashed" in pane.children[0].line_text(0)
+
+
+def test_an_outcome_takes_the_place_of_the_newest_notable_line():
+    lines = lines_of("fault", "detection", "outcome", "notable", "routine")
+    assert shown(lines, 3) == ["fault", "detection", "outcome"]
+    assert shown(lines, 4) == ["fault", "detection", "outcome", "notable"]

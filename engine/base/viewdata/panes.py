@@ -300,7 +300,7 @@ class LogView(Struct, frozen=True):
     total: int  # events since the start, of which the last len(lines) are kept
 
 
-StoryRole = Literal["", "fault", "ended", "repair", "command", "failure", "detection", "recovery", "notable"]
+StoryRole = Literal["", "fault", "ended", "repair", "command", "failure", "detection", "recovery", "outcome", "notable"]
 """A line's part in the story of the latest fault. A `fault` is active, and a routine line has no role."""
 
 

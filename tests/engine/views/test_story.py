@@ -6,6 +6,7 @@ from engine.base.plural import abbreviate_list
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import MAX_EVENT_LINES, Framer
 from tests.support.demos import recorded_demo
+from widgets.event_folding import fold
 
 
 def lines_at(framer, seconds):
@@ -112,3 +113,24 @@ def test_the_story_does_not_end_with_a_withdrawal_that_was_reversed():
     lines = lines_at(framer_of("knowledge", "at 7.3s crash a1", 1521), 17)
     last = [line.text for line in lines if line.role][-1]
     assert "infers bike has-part bell" in last and "no longer" not in last
+
+
+DOUBLE_SPEND = "at 30s hashpower miner-1 51%\nat 30s double-spend miner-1 miner-2 2"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "seconds", "kind", "words"),
+    [
+        ("pow", 31, DOUBLE_SPEND, 120, "defrauded", "Double spend succeeded"),
+        ("auction", 21, "at 4s byzantine c-01 defaulter", 30, "barred", "m-1 bars c-01"),
+    ],
+)
+def test_three_rows_keep_the_outcome_of_an_attack_until_the_next_fault(name, seed, script, seconds, kind, words):
+    framer = framer_of(name, script, seed)
+    lines = lines_at(framer, seconds)
+    [note] = [note for note in framer.sim.trace.notes if note.kind == kind]
+    kept = [lines[position] for position in fold(lines, 3, 100)]
+    assert [line.time for line in kept if words in line.text] == [note.time]
+    framer.sim.apply("loss 1%")
+    assert "outcome" not in story(lines_at(framer, seconds + 1))
