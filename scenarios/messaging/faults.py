@@ -20,7 +20,7 @@ class DropsAcks(Misbehaviour):
     name: str = "ungrateful"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
-        return None if isinstance(message, (messages.Receipt, messages.Done)) else message
+        return None if isinstance(message, (messages.Receipt, messages.Done, messages.Idle)) else message
 
 
 class SendsTwice(Misbehaviour):

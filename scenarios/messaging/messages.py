@@ -181,6 +181,33 @@ class Done(Message):
     )
 
 
+class Poll(Message):
+    """A broker's question whether a worker is idle, with the tasks that it has assigned to that worker."""
+
+    task_ids: tuple[Id, ...]
+
+    display = MessageDisplay(
+        "PollWorker",
+        Field("tasks", "the tasks that the worker has not reported as done", "task_ids", format_ids, optional=True),
+        short_label="Poll",
+        rule="Reply if no task is running.",
+    )
+
+
+class Idle(Message):
+    """An idle worker's reply to a `Poll`. It repeats the ids, so that it does not apply to later assignments."""
+
+    task_ids: tuple[Id, ...]
+
+    display = MessageDisplay(
+        "WorkerIdle",
+        Field("tasks", "the tasks of the poll", "task_ids", format_ids, optional=True),
+        short_label="Idle",
+        rule="Free the prefetch slots of these tasks, and dispatch the next queued tasks. These tasks are requeued "
+        "only at their visibility timeout.",
+    )
+
+
 class Bundle(Message):
     """A batch of messages in one transmission."""
 

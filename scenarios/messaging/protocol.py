@@ -22,11 +22,12 @@ PROTOCOL = ProtocolSpec(
     Sends(STAGES, "endpoint", m.Returned),
     Sends("endpoint", "endpoint", m.Question, m.Answer, m.WhoKnows),
     Sends("endpoint", "broker", m.Subscriptions),
-    Sends("broker", "endpoint", m.Task),
+    Sends("broker", "endpoint", m.Task, m.Poll),
     Reply(m.Receipt, to=(m.Letter, m.Returned, m.Bundle)),
     Reply(m.Answer, to=(m.Question, m.Bundle)),
     Reply(m.IKnow, to=m.WhoKnows, key="topic"),
     Reply(m.Done, to=m.Task, key="id", deferred=True),
+    Reply(m.Idle, to=m.Poll, key="task_ids"),
     Change(2, m.ReceiptV2, "an ack also repeats the previous acks", replaces=m.Receipt, compatible=True),
     Change(2, m.Frame, "messages travel in frames with a checksum", replaces=m.Bundle, compatible=False),
 )
