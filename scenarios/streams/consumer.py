@@ -42,6 +42,7 @@ from scenarios.streams.schema_registry import FIRST_VERSION
 
 PROCESS = "process"
 MAX_ATTEMPTS = 3  # on a poison record
+LOSSY_FLUSH_TICKS = 10  # the commit interval on a network that loses messages
 
 Phase = Literal["joining", "stable", "revoking", "left"]
 
@@ -110,6 +111,7 @@ class Consumer(Client):
         self.unflushed: Offsets = {}  # processed, but the results may not be acknowledged yet
         self.committable: Offsets = {}
         self.is_flushing = False
+        self.unflushed_ticks = 0  # since all results were last acknowledged
         self.seek_number = 0
         self.reader_version = FIRST_VERSION
         self.schemas = {FIRST_VERSION: config.schema}
@@ -129,8 +131,7 @@ class Consumer(Client):
     def tick(self) -> None:
         super().tick()
         config = self._config
-        # Under load the producer is never empty by chance, so processing pauses until it is.
-        self.is_flushing = self.producer.buffered > 0
+        self.flush_if_due()
         self.request_missing_schema()
         if self.phase == "left":
             return
@@ -148,6 +149,15 @@ class Consumer(Client):
         else:
             heartbeat = Heartbeat(self.member_epoch, self.generation, self.offsets_to_commit(), self.seek_number)
             self.ctx.send(config.coordinator, heartbeat)
+
+    def flush_if_due(self) -> None:
+        """Pause processing until all results are acknowledged, as Kafka Streams does before each commit.
+
+        Under load the producer is never empty by chance. A lost message extends the pause by a retry, so the consumer
+        pauses less often after a loss.
+        """
+        self.unflushed_ticks = self.unflushed_ticks + 1 if self.producer.buffered else 0
+        self.is_flushing = self.unflushed_ticks >= (LOSSY_FLUSH_TICKS if self.producer.lossy_ticks else 1)
 
     # Membership
 
@@ -279,6 +289,7 @@ class Consumer(Client):
         """Do whatever has become possible: finish a flush, continue a rebalance, or start on the next record."""
         if not self.producer.buffered:
             self.is_flushing = False
+            self.unflushed_ticks = 0
             if self.unflushed:
                 self.committable |= self.unflushed
                 self.unflushed = {}

@@ -14,6 +14,7 @@ from scenarios.streams.records import Record
 
 MAX_BATCH_RECORDS = 500
 RETRY_TICKS = 2  # The first tick may come right after the request, so a retry waits for at least one whole tick.
+LOSS_MEMORY_TICKS = 60
 
 
 class PendingBatch(Struct):
@@ -21,6 +22,7 @@ class PendingBatch(Struct):
 
     request: Produce
     ticks: int = 0
+    retries: int = 0  # after a timeout, to the current leader
 
 
 class Producer:
@@ -36,6 +38,7 @@ class Producer:
         self.buffered = 0  # the records that are queued or in flight
         self.queues: dict[str, list[Record]] = {}
         self.in_flight: dict[str, PendingBatch] = {}
+        self.lossy_ticks = 0  # counts down from the latest sign of a lost message
 
     def send(self, ctx: Context, metadata: Metadata, partition: str, record: Record) -> None:
         """Send `record` to `partition`, now or with the next batch."""
@@ -50,13 +53,17 @@ class Producer:
         pending = self.in_flight.get(response.partition)
         if pending is not None and pending.request.sequence == response.sequence:
             ctx.note(notes.Acknowledged(pending.request, response.end))
+            if pending.retries == 1:  # One retry repairs a lost message. An outage takes more.
+                self.lossy_ticks = LOSS_MEMORY_TICKS
             self._complete(ctx, metadata, pending.request)
 
     def retry_overdue(self, ctx: Context, metadata: Metadata) -> None:
         """Count a tick, and resend the batches whose request or response may have been lost."""
+        self.lossy_ticks = max(0, self.lossy_ticks - 1)
         for pending in list(self.in_flight.values()):
             pending.ticks += 1
             if pending.ticks >= RETRY_TICKS:
+                pending.retries += 1
                 self._transmit(ctx, metadata, pending)
 
     def follow_leaders(self, ctx: Context, old: Metadata, new: Metadata) -> None:
@@ -64,6 +71,7 @@ class Producer:
         for partition, pending in list(self.in_flight.items()):
             known = old.partitions.get(partition)
             if known is None or known.leader_epoch != new.partitions[partition].leader_epoch:
+                pending.retries = 0
                 self._transmit(ctx, new, pending)
 
     def _start_batch(self, ctx: Context, metadata: Metadata, partition: str, records: tuple[Record, ...]) -> None:
