@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import ClassVar
+from typing import ClassVar, NamedTuple
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import MetricView
@@ -15,8 +15,22 @@ from scenarios.streams import accounting, cluster, notes, theory
 from scenarios.streams.config import Config
 
 
-def ownership_changes(sim: Simulation) -> dict[int, tuple[int, ...]]:
-    """Return a table that maps a partition's index to its latest owner, the one before, and the time of the change."""
+class OwnerChange(NamedTuple):
+    """The latest change of a partition's owner. At the first assignment, the owner is also the previous owner."""
+
+    owner: int
+    previous_owner: int
+    time: int  # µs
+
+
+def latest_owner_change(sim: Simulation, partition: str) -> OwnerChange | None:
+    """Return the latest change of the owner of `partition`, or None if it has never been assigned."""
+    row = _owner_changes(sim).get(cluster.config_of(sim).partition_index[partition])
+    return None if row is None else OwnerChange(*row)
+
+
+def _owner_changes(sim: Simulation) -> dict[int, tuple[int, ...]]:
+    """Return the table with the fields of each `OwnerChange`, by the index of its partition."""
     return sim.meters.tables.setdefault("ownership", {})
 
 
@@ -109,13 +123,15 @@ class StreamsMetrics(Scenario):
 
     @hears(notes.Rebalanced)
     def count_moves(self, sim: Simulation, noted: Noted[notes.Rebalanced]) -> None:
-        changes = ownership_changes(sim)
         for consumer, member in cluster.coordinator(sim).group.members.items():
             for partition in member.assigned:
-                index = self.config.partition_index[partition]
-                previous, *_ = changes.setdefault(index, (consumer, consumer, noted.time))
-                if previous != consumer:
-                    changes[index] = consumer, previous, noted.time
+                latest = latest_owner_change(sim, partition)
+                if latest is not None and latest.owner == consumer:
+                    continue
+                previous_owner = consumer if latest is None else latest.owner
+                change = OwnerChange(owner=consumer, previous_owner=previous_owner, time=noted.time)
+                _owner_changes(sim)[self.config.partition_index[partition]] = tuple(change)
+                if latest is not None:
                     sim.meters.count("moved")
         theory.record_group_size(sim, noted.data.members)
 

@@ -32,7 +32,7 @@ from scenarios.streams.consumer import Consumer
 from scenarios.streams.controller import Controller
 from scenarios.streams.coordinator import Coordinator
 from scenarios.streams.log import PartitionLog
-from scenarios.streams.metrics import ownership_changes
+from scenarios.streams.metrics import latest_owner_change
 from scenarios.streams.orchestrator import Orchestrator
 from scenarios.streams.schema_registry import FIRST_VERSION, Registry
 
@@ -183,11 +183,9 @@ def _input_strip(sim: Simulation, partition: str, owners: Mapping[str, Consumer]
     strip = replace(
         strip, processed=processed, owner=owner.id, owner_name=owner.name, owner_health=sim.health(owner.id)
     )
-    change = ownership_changes(sim).get(cluster.config_of(sim).partition_index[partition])
-    if change is not None:
-        _, previous, time = change
-        if previous != owner.id and sim.now - time < MOVE_SHOWN_FOR:
-            return replace(strip, previous_owner=sim.names[previous])
+    change = latest_owner_change(sim, partition)
+    if change is not None and change.previous_owner != owner.id and sim.now - change.time < MOVE_SHOWN_FOR:
+        return replace(strip, previous_owner=sim.names[change.previous_owner])
     return strip
 
 
