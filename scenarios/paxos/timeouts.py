@@ -1,6 +1,7 @@
 """A proposer's timeout, which grows on a network that is slower than the parameter `latency`.
 
 A proposer waits ten times `latency` for a quorum. If promises keep arriving later, it waits three measured round trips.
+A prompt quorum of promises, or a promptly chosen value, restores the timeout.
 """
 
 from __future__ import annotations
@@ -45,3 +46,12 @@ class AdaptiveTimeout(Struct):
             self.late_since = now  # One pause, such as a freeze, delays all earlier ballots. Wait for a later one.
         elif started_at >= self.late_since:
             self.duration = TIMEOUT_ROUND_TRIPS * round_trip
+
+    def record_chosen_value(self, elapsed: int) -> None:
+        """Restore a lengthened timeout if a value was chosen promptly, `elapsed` after its first attempt.
+
+        A stable leader and a fast ballot need no promises, so `record_promise` alone would never restore it.
+        """
+        if elapsed < self.minimum < self.duration:
+            self.duration = self.minimum
+            self.late_since = None

@@ -4,6 +4,7 @@ import pytest
 
 from scenarios.launch import launch
 from scenarios.paxos.proposer import Proposer
+from tests.support.demos import demo
 
 GOAL = "every value is chosen and learned"
 
@@ -34,6 +35,18 @@ def test_the_timeout_shrinks_when_the_network_recovers():
     assert proposer.quorum_timeout == 6_000_000
     sim.run(until=15)
     assert proposer.quorum_timeout == 500_000
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("variant", ["multi", "flexible", "fast"])
+def test_the_timeout_also_shrinks_in_variants_that_need_no_more_promises(variant):
+    sim = demo("paxos", variant=variant)
+    sim.apply("at 1s latency 500ms")
+    sim.run(until=10)
+    assert max(proposer.quorum_timeout for proposer in sim.alive(Proposer)) == 3_000_000
+    sim.apply("latency default")
+    sim.run(until=30)
+    assert {proposer.quorum_timeout for proposer in sim.alive(Proposer)} == {500_000}
 
 
 def test_one_pause_does_not_lengthen_the_timeout():
