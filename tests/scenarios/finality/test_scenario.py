@@ -57,6 +57,11 @@ def block_tree(sim: Simulation) -> Chain:
     return next(part for part in main_view(sim).parts if isinstance(part, Chain))
 
 
+def tip_holders(sim: Simulation) -> list[list[int]]:
+    """Return the ids of the nodes at each tip of the block tree."""
+    return sorted(sorted(tip.agents) for tip in block_tree(sim).tips)
+
+
 def unbroken(sim: Simulation) -> bool:
     """Return whether all invariants hold within five seconds, which lets in-flight messages arrive."""
     for _ in range(5):
@@ -420,9 +425,11 @@ def test_without_a_quorum_one_waits_and_the_other_forks_and_heals(seed: int) -> 
     assert at_heal["height"] == before["height"]
     assert after["height"] > at_heal["height"] + 20
     assert {block.status for block in block_tree(voting).blocks} == {"canonical"}
-    before, at_heal, after = metrics_at(mining, 59, 149, 400)
+    before, at_heal = metrics_at(mining, 59, 149)
     assert at_heal["height"] > before["height"]
-    assert len(block_tree(mining).tips) >= 1
+    assert tip_holders(mining) == [[0, 1, 2, 3], [4, 5, 6]]
+    [after] = metrics_at(mining, 400)
+    assert tip_holders(mining) == [[0, 1, 2, 3, 4, 5, 6]]
     assert after["reorgs"] >= before["reorgs"] + 3
     assert after["max_reorg_depth"] >= 1
     assert any(block.status == "stale" for block in block_tree(mining).blocks)
