@@ -149,7 +149,7 @@ def test_percentiles_are_values_that_were_measured() -> None:
 @pytest.mark.integration
 def test_work_is_timed_without_the_collector() -> None:
     seen: list[bool] = []
-    assert cpu_seconds(lambda: seen.append(gc.isenabled())) >= 0.0
+    cpu_seconds(lambda: seen.append(gc.isenabled()))
     assert seen == [False]
     assert gc.isenabled() and gc.get_freeze_count() == 0
 

@@ -19,6 +19,7 @@ from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.registry import find
 from swarmscope import Agent, simulate
+from tests.support.commands import try_command
 from tests.support.invariants import violated
 from tests.support.paths import ROOT
 
@@ -141,8 +142,8 @@ def test_one_leader_is_elected_after_random_faults(seed: int) -> None:
     sim = launch(ELECTION, {"agents": draws.between(2, 9)}, seed)
     for command in [*(draws.choice(FAULTS) for _ in range(draws.between(3, 25))), *HEALED]:
         sim.run_to(sim.now + draws.choice([0, 50_000, 1_000_000, 5_000_000]))
-        with suppress(CommandError):  # nobody to thaw, no leader to crash
-            sim.apply(command)
+        try_command(sim, command)  # nobody to thaw, no leader to crash
+    assert len(sim.user_commands) >= len(HEALED)
     sim.run(until=sim.seconds + 60)
     assert agreed(sim)
     assert violated(sim) == []

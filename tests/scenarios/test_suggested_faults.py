@@ -165,3 +165,4 @@ def test_a_run_has_suggestions_however_many_agents_have_left(name, direction):
         with suppress(CommandError):  # some agents cannot leave
             runs[-1].apply(f"leave {agent}")
         assert suggested_faults(kind, runs)
+    assert len(runs[-1].present()) < len(runs[-1].names)

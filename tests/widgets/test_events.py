@@ -25,7 +25,7 @@ async def test_the_newest_sentence_stays_visible() -> None:
         assert isinstance(body, LineList)
         lines = screen(body)
         assert any(line.split()[:2] == ["60.0s", "✗"] for line in lines)
-        assert max(map(len, lines)) <= 38
+        assert " ".join(lines).split().count("word") == 30
 
 
 @pytest.mark.integration

@@ -6,16 +6,19 @@ from typing import Any
 
 import pytest
 
-from engine.base.errors import CommandError
 from engine.base.streams import Stream
+from engine.runtime.events import MESSAGE, NUMBER
+from engine.runtime.execution.matching import pending_messages
 from engine.simulation import Simulation
 from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
+from tests.support.commands import try_command
 from tests.support.invariants import violations
 
 pytestmark = pytest.mark.integration
 
 STEPS = 26
+NUMERIC_FIELDS = ("amount", "price", "round", "term", "sent", "share", "cost", "lasts", "step", "called")
 BREAKS_SAFETY = ("pretender", "greedy")  # on purpose
 MODES = ["honest", *(one.name for one in Auction.misbehaviours if one.name not in BREAKS_SAFETY)]
 SETTINGS: list[dict[str, Any]] = [
@@ -37,9 +40,9 @@ def anything(sim: Simulation, draws: Stream, *, clocks: bool) -> str:
         f"crash {one}",
         f"crash {one}",
         f"restart {one}",
-        f"restart {other}",
+        "restart *",
         f"freeze {one}",
-        f"thaw {one}",
+        "thaw *",
         "join 1",
         "join 1 manager",
         f"leave {one}",
@@ -59,25 +62,23 @@ def anything(sim: Simulation, draws: Stream, *, clocks: bool) -> str:
     ]
     if clocks:
         commands += [f"skew {one} +2s", f"skew {one} -30%", f"skew {other} +30%", f"skew {one} -1s"]
-    if len(sim.calendar):
-        numbers = [event[1] for event in sim.calendar][:20]
-        commands += [f"{verb} m{draws.choice(numbers)}" for verb in ("drop", "deliver", "duplicate")]
-        if clocks:  # and other nonsense
-            field = draws.choice(
-                ["amount", "price", "round", "term", "sent", "share", "cost", "lasts", "step", "called"]
-            )
-            commands += [f"edit m{draws.choice(numbers)} {field}={draws.choice(['0', '-1', '3', '1e300', '0.5'])}"] * 6
+    if in_flight := pending_messages(sim):
+        event = draws.choice(in_flight)
+        commands += [f"{verb} m{event[NUMBER]}" for verb in ("drop", "deliver", "duplicate")]
+        fields = [name for name in NUMERIC_FIELDS if hasattr(event[MESSAGE], name)]
+        if clocks and fields:  # and other nonsense
+            value = draws.choice(["0", "-1", "3", "1e300", "0.5"])
+            commands += [f"edit m{event[NUMBER]} {draws.choice(fields)}={value}"] * 6
     return draws.choice(commands)
 
 
 def disturb(sim: Simulation, seed: int, *, clocks: bool = False) -> None:
     draws = Stream(seed, "fuzz")
+    applied = 0
     for _ in range(STEPS):
         sim.run(events=draws.between(5, 60))
-        try:
-            sim.apply(anything(sim, draws, clocks=clocks))
-        except CommandError:
-            continue
+        applied += try_command(sim, anything(sim, draws, clocks=clocks))
+    assert applied > STEPS / 2
 
 
 def failures(sim: Simulation) -> list[str]:
@@ -95,10 +96,7 @@ def test_no_disturbance_makes_an_agent_fail_or_doubles_an_award(which: int) -> N
         sim.apply("loss 0%")
         for agent in sim.present():
             for verb in ("thaw", "restart"):
-                try:
-                    sim.apply(f"{verb} {sim.names[agent]}")
-                except CommandError:
-                    continue
+                try_command(sim, f"{verb} {sim.names[agent]}")
             sim.apply(f"byzantine {sim.names[agent]} honest")
         sim.run(until=sim.seconds + 200)
         assert not failures(sim), failures(sim)[0]
@@ -110,11 +108,14 @@ def test_no_disturbance_makes_an_agent_fail_or_doubles_an_award(which: int) -> N
 
 @pytest.mark.parametrize("which", range(len(SETTINGS)))
 def test_clocks_that_jump_make_no_agent_fail(which: int) -> None:
+    words: set[str] = set()
     for seed in range(3):
         sim = launch("auction", SETTINGS[which], seed)
         disturb(sim, 1000 + 100 * which + seed, clocks=True)
         sim.run(events=2000)
         assert not failures(sim), failures(sim)[0]
+        words.update(" ".join(sim.user_commands).split())
+    assert {"skew", "edit"} <= words
 
 
 @pytest.mark.parametrize("which", range(len(SETTINGS)))

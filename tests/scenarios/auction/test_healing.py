@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.trader import Trader
 from scenarios.launch import launch
+from tests.support.commands import try_command
 
 SETTINGS: list[dict[str, Any]] = [
     {},
@@ -31,18 +31,13 @@ def disturbed(which: int, seed: int) -> Simulation:
         one, other = draws.choice(sim.names), draws.choice(sim.names)
         faults = [f"crash {one}", f"restart {other}", f"freeze {one}", f"thaw {other}", f"partition {one},{other} | *",
                   "heal", "loss 20%", "loss 0%"]  # fmt: skip
-        try:
-            sim.apply(draws.choice(faults))
-        except CommandError:
-            continue
+        try_command(sim, draws.choice(faults))
+    assert len(sim.user_commands) >= 3
     sim.apply("heal")
     sim.apply("loss 0%")
     for name in sim.names:
         for verb in ("thaw", "restart"):
-            try:
-                sim.apply(f"{verb} {name}")
-            except CommandError:
-                continue
+            try_command(sim, f"{verb} {name}")
     sim.run(until=sim.seconds + 400)
     return sim
 

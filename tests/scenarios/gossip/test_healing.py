@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import Any
 
 import pytest
 
-from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.launch import launch
+from tests.support.commands import try_command
 
 SEEDS = 60
 CONVERGENCE_TIMEOUT_S = 200.0  # seconds after the heal
@@ -25,11 +24,6 @@ FAULTS = (
 HEALED = (
     "heal", "loss 0%", "latency 25ms..75ms", "duplicate 0%", "reorder 0%", "thaw *", "slow * 1x", "byzantine * honest",
 )  # fmt: skip
-
-
-def try_to(sim: Simulation, command: str) -> None:
-    with suppress(CommandError):  # nobody to thaw, no network to heal
-        sim.apply(command)
 
 
 def after_many_faults(seed: int) -> Simulation:
@@ -48,20 +42,21 @@ def after_many_faults(seed: int) -> Simulation:
         sim.run_to(sim.now + draws.choice([0, 10_000, 300_000, 1_000_000, 3_000_000]))
         live = [one for one in sim.alive() if isinstance(one, Gossiper)]
         if draws.below(4) or not live:
-            try_to(sim, draws.choice(FAULTS))
+            try_command(sim, draws.choice(FAULTS))
             continue
         publisher = draws.choice(live)
         new = not publisher.facts or draws.below(3)
-        try_to(
+        try_command(
             sim,
             f"rumour {publisher.name} news"
             if new
             else f"update {publisher.name} {draws.choice([*publisher.facts])} {number}",
         )
+    assert sim.user_commands
     for command in HEALED:
-        try_to(sim, command)
+        try_command(sim, command)
     if draws.below(2):
-        try_to(sim, "restart *")
+        try_command(sim, "restart *")
     return sim
 
 

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import pytest
 
-from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from tests.scenarios.scaling.support import SETTINGS, random_command, undo_faults
+from tests.support.commands import try_command
 
 
 def play(sim: Simulation, draws: Stream, steps: int) -> None:
     for _ in range(steps):
         sim.run_to(sim.now + draws.between(1, 3_000_000))
-        try:
-            sim.apply(random_command(draws))
-        except CommandError:
-            continue
+        try_command(sim, random_command(draws))
 
 
 def look(sim: Simulation) -> None:
@@ -37,6 +34,7 @@ def test_random_commands_break_nothing(number: int, seed: int) -> None:
     sim, twin = launch("scaling", params, seed), launch("scaling", params, seed)
     draws = Stream(seed, f"fuzz/{number}")
     play(sim, draws, 15)
+    assert len(sim.user_commands) >= 8
     look(sim)
     middle = sim.checkpoint()
     position = draws.position

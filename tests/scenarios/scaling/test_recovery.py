@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import Any
 
 import pytest
 from msgspec.structs import fields
 from msgspec.structs import replace as changed
 
-from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.scaling import cluster, messages
 from scenarios.scaling.manager import Manager
 from tests.scenarios.scaling.support import SETTINGS, random_command, undo_faults
+from tests.support.commands import try_command
 
 SECOND = 1_000_000
 POISSON = {"arrivals": "poisson", "horizon": 60}
@@ -56,8 +55,8 @@ def test_the_indexes_match_the_records_after_each_event(number: int) -> None:
             for one in managers(sim):
                 if sim.lifecycle.is_up(one.id):
                     assert not stale_indexes(one), sim.now
-        with suppress(CommandError):
-            sim.apply(random_command(draws))
+        try_command(sim, random_command(draws))
+    assert len(sim.user_commands) >= 6
 
 
 def test_a_reused_draining_worker_gets_queued_tasks() -> None:
@@ -123,8 +122,8 @@ def test_the_pool_recovers_after_all_faults_are_undone(seed: int) -> None:
     quiet.finish()
     for _ in range(6):
         sim.run_to(sim.now + draws.between(SECOND, 8 * SECOND))
-        with suppress(CommandError):
-            sim.apply(random_fault(draws))
+        try_command(sim, random_fault(draws))
+    assert sim.user_commands
     undo_faults(sim)
     sim.finish(until=900)
     metrics = sim.metrics()

@@ -3,7 +3,6 @@
 import json
 import pickle
 import random
-from contextlib import suppress
 
 import pytest
 
@@ -14,6 +13,7 @@ from scenarios.streams.assignors import ASSIGNORS
 from scenarios.streams.schema_input import DEFAULT_SCHEMA
 from tests.scenarios.streams import planted
 from tests.scenarios.streams.support import agent, lost_commands, notes, run, stored_commands
+from tests.support.commands import try_command
 from tests.support.demos import demo, partition_command
 from tests.support.invariants import violated
 from tests.support.planted import Planted, with_fault
@@ -182,8 +182,8 @@ def run_with_random_faults(seed):
     sim = launch("streams", {**params, "partitions": 3, "records": 60, "rate": 4, "session_timeout": 1.5}, seed)
     for _ in range(15):
         sim.run(until=sim.seconds + 2 * rng.random())
-        with suppress(CommandError):
-            sim.apply(rng.choice(FAULTS))
+        try_command(sim, rng.choice(FAULTS))
+    assert len(sim.user_commands) >= 5
     for command in list(repair_commands(sim)):
         sim.apply(command)
     sim.finish()

@@ -113,6 +113,7 @@ def test_a_rewind_changes_nothing_and_the_recording_and_the_link_verify(
     name: str, params: dict[str, Any], seed: int, tmp_path: Path
 ) -> None:
     user = User(name, params, seed, rewinds=True)
+    assert user.driver.sim.user_commands
     assert user.state == User(name, params, seed, rewinds=False).state
     user.save(tmp_path / "run.swarm")
     assert check(read(str(tmp_path / "run.swarm"))).report.is_clean

@@ -199,7 +199,7 @@ def test_random_actions_rewinds_and_undos(name, seed, tmp_path, run_cli):
     driver, end = open_driver(session), 6 * SECOND
     recording = LiveRecording(driver, session, pytest.fail)
     recording.start(str(tmp_path / "run.swarm"))
-    expected = []
+    expected, undone = [], 0
     for _ in range(40):
         move, agent = rng.choice(["command", "command", "undo", "seek", "step", "branch"]), rng.choice(driver.sim.names)
         if move == "seek":
@@ -209,6 +209,7 @@ def test_random_actions_rewinds_and_undos(name, seed, tmp_path, run_cli):
         elif move == "undo" and expected:
             driver.undo()
             assert (state(driver), future(driver, end)) == expected.pop()
+            undone += 1
         elif move != "undo":
             before = state(driver), future(driver, end)
             texts = [f"crash {agent}", "restart *", "loss 20%", "join", f"at 5s freeze {agent}", "cancel"]
@@ -217,6 +218,7 @@ def test_random_actions_rewinds_and_undos(name, seed, tmp_path, run_cli):
             except CommandError:
                 continue
             expected.append(before)
+    assert undone
     recording.end()
     run_cli(f"replay {recording.file} --verify")
 
