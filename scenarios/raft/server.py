@@ -62,6 +62,7 @@ class Server(Agent):
         self.match_index: dict[int, int] = {}
         self.inflight: dict[int, list[int]] = {}  # by follower: the last index of each unacknowledged request
         self.probing: set[int] = set()  # followers whose match index is not known yet
+        self.snapshot_sent_at: dict[int, int] = {}  # by follower: when the latest snapshot was sent to it
         self.last_ack: dict[int, int] = {}  # by follower: the send time of the latest request that it answered
         self.term_start_index = 0  # the index of this leader's no-op entry
         self.pending_reads: list[reads.PendingRead] = []
@@ -226,6 +227,7 @@ class Server(Agent):
         self.match_index = {}
         self.inflight = {}
         self.probing = set()
+        self.snapshot_sent_at = {}
         self.last_ack = {}
         self.term_start_index = self.log.last + 1
         self.pending_reads = []
@@ -280,8 +282,9 @@ class Server(Agent):
         """Send each of `peers` the entries that it lacks, as far as the pipeline allows (thesis §10.2)."""
         request = None
         for peer in peers:
-            max_inflight = 1 if peer in self.probing else self.params.pipeline
-            while self.next_index[peer] <= self.log.last and len(self.inflight[peer]) < max_inflight:
+            while self.next_index[peer] <= self.log.last and len(self.inflight[peer]) < (
+                1 if peer in self.probing else self.params.pipeline  # A snapshot starts probing.
+            ):
                 request = self.send_append(peer, request)
 
     def send_append(self, peer: int, request: AppendEntries | None = None) -> AppendEntries | None:
@@ -331,10 +334,11 @@ class Server(Agent):
             return
         if response.sent > self.last_ack[peer]:
             self.last_ack[peer] = response.sent
-        if response.success:
-            self.record_match(peer, response.index)
-        elif peer not in self.probing or response.index == self.next_index[peer] - 1:  # Otherwise it is stale.
-            self.decrement_next_index(peer, response)
+        if not self.is_stale(peer, response):
+            if response.success:
+                self.record_match(peer, response.index)
+            else:
+                self.decrement_next_index(peer, response)
         if self.pending_reads:
             reads.answer_ready_reads(self)
         # A commit above may have removed the peer, or this leader, from the cluster.
@@ -342,6 +346,16 @@ class Server(Agent):
             self.replicate_to(peer)
 
     on_heard = on_appended
+
+    def is_stale(self, peer: int, response: Appended) -> bool:
+        """Return whether `response` answers a request that a later snapshot or probe has superseded.
+
+        As in etcd, an acknowledgement ends the wait for a snapshot only if the log can continue from it.
+        """
+        precedes_snapshot = response.sent < self.snapshot_sent_at.get(peer, -NEVER)
+        if response.success:
+            return precedes_snapshot and response.index < self.log.start
+        return precedes_snapshot or (peer in self.probing and response.index != self.next_index[peer] - 1)
 
     def record_match(self, peer: int, index: int) -> None:
         """Record that the log of `peer` matches up to `index`, and commit what a quorum has."""
@@ -555,7 +569,7 @@ class Server(Agent):
             "started_at restarted_at "
             "leader_clock deadline",
             "duration": "min_election_timeout max_election_timeout election_timeout heartbeat_interval",
-            "agent: time": "last_ack",
+            "agent: time": "last_ack snapshot_sent_at",
         },
     )
     renamed_attributes = former_names.SERVER

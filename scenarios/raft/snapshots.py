@@ -25,6 +25,7 @@ def send_snapshot(leader: Server, peer: int) -> None:
     leader.next_index[peer] = leader.snapshot.index + 1
     leader.inflight[peer] = [leader.snapshot.index]
     leader.probing.add(peer)
+    leader.snapshot_sent_at[peer] = leader.ctx.steady
 
 
 def on_install_snapshot(server: Server, leader: int, request: InstallSnapshot) -> None:

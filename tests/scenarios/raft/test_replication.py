@@ -180,3 +180,36 @@ def test_a_probe_follows_the_hint_and_goes_back_at_least_one_entry(hint: int, fi
     leader = follower_with(1, 1, 1)
     win_election(leader)
     assert ranges(receive(leader, 1, m.Appended(2, False, 3, 0, hint, 1))) == [(first, 4)]
+
+
+def leader_that_sent_a_snapshot() -> Any:
+    """Return a leader with the entries 5 to 7, just after it sent follower 2 the snapshot at index 6."""
+    leader = new_leader(snapshot_every=4)
+    write(leader, 1, 2, 3, 4, 5, 6)
+    acknowledge(leader, 1, index=6)
+    wait(leader, MILLISECOND)
+    assert types_of(receive(leader, 2, m.Appended(1, False, 7, 0, 1, 1))) == [m.InstallSnapshot]
+    assert (leader.log.start, leader.snapshot.index) == (4, 6)
+    return leader
+
+
+@pytest.mark.parametrize(("index", "sent"), [(3, []), (4, [(7, 7)])])
+def test_an_old_acknowledgement_ends_the_wait_for_a_snapshot_only_if_the_log_continues_from_it(
+    index: int, sent: list[tuple[int, int]]
+) -> None:
+    assert ranges(receive(leader_that_sent_a_snapshot(), 2, m.Appended(1, True, index, 0))) == sent
+
+
+@pytest.mark.parametrize(("age", "sent"), [(1, []), (0, [m.InstallSnapshot])])
+def test_a_snapshot_is_sent_again_only_if_a_later_request_is_rejected(age: int, sent: list[type]) -> None:
+    leader = leader_that_sent_a_snapshot()
+    assert types_of(receive(leader, 2, m.Appended(1, False, 6, leader.ctx.steady - age, 1, 1))) == sent
+
+
+def test_a_snapshot_pauses_a_pipeline_that_has_room() -> None:
+    leader = new_leader(snapshot_every=4, pipeline=2)
+    for serial in range(1, 9):
+        write(leader, serial)
+        acknowledge(leader, 1)
+    assert leader.snapshot.index < leader.log.last
+    assert types_of(acknowledge(leader, 2, index=3)) == [m.InstallSnapshot]

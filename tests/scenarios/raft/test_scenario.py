@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -18,6 +19,7 @@ from scenarios.raft.cluster import current_leader, servers
 from scenarios.raft.messages import Snapshot, Vote
 from scenarios.raft.tutorials import FIGURE_8_SCRIPT
 from scenarios.raft.views import agent_row, logs_view, main_view
+from swarmscope import simulate
 from tests.scenarios.raft.support import TIMEOUT, Cluster
 from tests.support.invariants import violated
 from widgets.main_view.layout import compose
@@ -176,19 +178,31 @@ OPTIONS: dict[str, tuple[Any, ...]] = {
 }
 
 
+@pytest.mark.parametrize("fault", sorted(set(FAULTS)))
+def test_each_of_the_random_faults_can_be_applied(fault: str) -> None:
+    sim = launch("raft", {"rate": 0}, 1)
+    sim.run(until=1)
+    crashed, frozen, follower, other = [one.name for one in servers(sim) if one is not current_leader(sim)]
+    for earlier in (f"crash {crashed}", f"freeze {frozen}", f"partition {crashed} | *", "loss 1%"):
+        sim.apply(earlier)
+    sim.apply(fault.format(follower, other, frozen))
+    assert len(sim.commands) == 5
+
+
 @pytest.mark.parametrize("seed", [*range(6), *[pytest.param(seed, marks=pytest.mark.slow) for seed in range(6, 100)]])
 def test_random_faults_never_violate_safety(seed: int) -> None:
     rng = Stream(seed, "harm")
     sim = launch(
         "raft", {name: rng.choice(values) for name, values in OPTIONS.items()} | {"clients": 3, "rate": 30}, seed
     )
+    applied = 0
     for _ in range(25):
         sim.run(until=sim.seconds + 0.6 * rng.uniform())
         names = [sim.names[agent] for agent in sim.present() if sim.lifecycle.roles[agent] == "server"]
-        try:
+        with suppress(CommandError):  # for example, there is no leader to crash
             sim.apply(rng.choice(FAULTS).format(*[rng.choice(names) for _ in range(3)]))
-        except CommandError:
-            continue
+            applied += 1
+    assert applied >= 10
     assert not violated(sim, "safety", undecided=True)
     assert not sim.failures
 
@@ -425,3 +439,18 @@ def test_refusals_of_an_earlier_election_do_not_end_a_candidacy() -> None:
     sim.apply("then deliver request-vote-reply s2,s3 > s1")
     sim.run(until=0)
     assert (candidate.raft_state, candidate.term) == ("leader", 2)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", [1, 3])
+def test_a_thawed_follower_gets_one_snapshot(seed: int) -> None:
+    sim = simulate("raft", seed=seed, until=13, script="at 1s freeze s2\nat 12s thaw s2", preset="demo")
+    assert sim.metrics()["snapshots_sent"] == 1
+    assert servers(sim)[1].commit_index >= max(server.commit_index for server in servers(sim)) - 5
+
+
+def test_clients_stop_after_the_given_number_of_requests() -> None:
+    sim = launch("raft", {"requests": 5, "rate": 50, "clients": 2}, 1)
+    sim.run(until=3)
+    assert sim.over == "all 5 requests are answered"
+    assert [(client.serial, "next" in client.ctx.timers) for client in sim.agents[-2:]] == [(3, False), (2, False)]
