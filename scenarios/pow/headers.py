@@ -35,7 +35,6 @@ class PendingHeader(Struct):
 
     record: BlockRecord
     peers: list[int]
-    has_child: bool = False
 
 
 class PendingHeaders(dict[bytes, PendingHeader]):
@@ -51,13 +50,11 @@ class PendingHeaders(dict[bytes, PendingHeader]):
         if len(self) >= MAX_PENDING_HEADERS:
             return False
         self[record.id] = PendingHeader(record, [peer])
-        if record.parent in self:
-            self[record.parent].has_child = True
         return True
 
     def has_child(self, block_id: bytes) -> bool:
         """Return whether another pending header builds on `block_id`."""
-        return block_id in self and self[block_id].has_child
+        return block_id in self and any(pending.record.parent == block_id for pending in self.values())
 
     def most_work_header(self) -> BlockRecord | None:
         """Return the header with the most work, preferring the first received."""

@@ -122,13 +122,12 @@ class PowMetrics(Scenario):
             if not _was_just_reported(sim, data):
                 times = sim.meters.count(f"reorgs of {data.depth}")
                 node = miner(sim, noted.agent)
-                by_work = (
-                    node.fork_choice_key(node.tree.tip)[0]
-                    == node.fork_choice_key(node.tree.records[node.reorgs[-1].left])[0]
-                )
+                old_priority, old_work = node.fork_choice_key(node.tree.records[node.reorgs[-1].left])
+                new_priority, new_work = node.fork_choice_key(node.tree.tip)
                 _count_reverted_blocks(sim, node, data.depth)
-                kind = notes.Reorg if by_work else notes.Overruled
-                sim.note(noted.agent, kind(times, data.left, data.joined, data.depth, data.height))
+                kind = notes.Reorg if new_priority == old_priority else notes.Overruled
+                reorg = kind(times, data.left, data.joined, data.depth, data.height, has_more_work=new_work > old_work)
+                sim.note(noted.agent, reorg)
 
     @hears(notes.RefusedBlock)
     def report_rejected_block(self, sim: Simulation, noted: Noted[notes.RefusedBlock]) -> None:

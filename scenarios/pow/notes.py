@@ -315,14 +315,18 @@ class Reorg(CountedNote):
     joined: str
     depth: int
     height: int
+    has_more_work: bool = False  # False if an attacker turned honest, and gave up a private branch with equal work
     key_event = "↶ reorg of {many} at {height}"
 
     display = NoteDisplay(
-        Field("oldTip", "the tip before the switch", "left"), Field("newTip", "the tip after the switch", "joined")
+        Field("oldTip", "the tip before the switch", "left"),
+        Field("newTip", "the tip after the switch", "joined"),
+        hidden=("has_more_work",),
     )
 
     def get_event_text(self) -> str:
-        return "Reorg on {who}: {left} → {joined}, depth {depth}."
+        reason = ", because that branch has more work" if self.has_more_work else ""
+        return f"Reorg on {{who}}: {{left}} → {{joined}}, depth {{depth}}{reason}."
 
     @property
     def many(self) -> str:

@@ -87,14 +87,18 @@ class TransferRelay(Struct):
         return transfer_id in node.mempool.waiting or transfer_id in self._confirmed or transfer_id in self._rejected
 
     def tip_changed(self, node: Miner, change: TipChange) -> None:
-        """Remove confirmed transfers from the mempool, and put back reverted ones that are still valid."""
+        """Remove confirmed transfers from the mempool, and put back reverted ones that are still valid.
+
+        A transfer that is in both branches of a reorg stays confirmed.
+        """
         self._rejected.clear()
+        reverted = [transfer for record in reversed(change.undone) for transfer in record.body.transfers]
+        for transfer in reverted:
+            self._confirmed.pop(transfer.id, None)
         for record in change.applied:
             node.mempool.confirmed(record.body.transfers)
             for transfer in record.body.transfers:
                 self._confirmed.put(transfer.id, None)
-        for record in reversed(change.undone):
-            for transfer in record.body.transfers:
-                self._confirmed.pop(transfer.id, None)
-                if not node.mempool.problem(transfer, node.tree.ledger):
-                    node.mempool.add(transfer)
+        for transfer in reverted:
+            if not node.mempool.problem(transfer, node.tree.ledger):
+                node.mempool.add(transfer)

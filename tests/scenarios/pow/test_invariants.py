@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -302,10 +303,9 @@ def random_command(draw: random.Random) -> str:
 
 
 def try_command(sim: Simulation, command: str) -> None:
-    try:
+    """Apply `command` unless it is refused, as is a crash of a node that is already down."""
+    with suppress(CommandError):
         sim.apply(command)
-    except CommandError:
-        assert sim.now >= 0  # for example, crashing a node that is already down
 
 
 @pytest.mark.integration
@@ -331,6 +331,7 @@ def test_no_command_makes_an_agent_fail_or_an_honest_one_break_a_rule(seed: int)
             assert sim.scenario.stage(sim) and sim.scenario.metric_views(sim)
         if step == 20:
             halfway = sim.checkpoint()
+    assert len(sim.commands) >= 15, "too many of the commands were refused"
     failed = [note for note in sim.trace.notes if note.kind in ("failed", "broken")]
     assert not failed and violations(sim, "safety") == {}
     again = launch("pow", params, seed)

@@ -6,6 +6,7 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.declarations.misbehaviour import world_of
+from scenarios.launch import launch
 from scenarios.pow import notes
 from scenarios.pow.messages import GetData, GetHeaders, Inv
 from tests.scenarios.pow.support import (
@@ -109,3 +110,22 @@ def test_a_change_of_strategy_restarts_a_real_search() -> None:
     set_time(node, 100)
     world_of(node).apply(f"byzantine {node.name} selfish")
     assert node.search.candidate.header.time == 100
+
+
+def test_a_miner_can_turn_byzantine_before_it_has_started() -> None:
+    sim = launch("pow", {"miners": 4, "mining": "sampled", "transactions": 0}, 1)
+    sim.apply("byzantine miner-2 selfish")
+    node = sim.agents[1]
+    assert node.visible_tip().id
+    sim.run(until=0)
+    assert node.visible_tip().id == sim.agents[0].tree.root.id and not sim.failures
+
+
+def test_a_reorg_to_a_branch_with_equal_work_does_not_claim_more_work() -> None:
+    node = idle_miner()
+    world_of(node).apply(f"byzantine {node.name} selfish")
+    expire(node, "find")
+    receive_blocks(node, child_of(node, node.tree.root))
+    world_of(node).apply(f"byzantine {node.name} honest")
+    (reorg,) = notes_of(node, notes.Reorg)
+    assert reorg.get_event_text().endswith("depth {depth}.")

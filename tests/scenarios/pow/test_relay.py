@@ -58,6 +58,15 @@ def test_abandoning_a_header_removes_its_descendants() -> None:
     assert best is not None and best.id == b"\x05"
 
 
+def test_a_block_is_announced_if_the_download_of_its_child_was_abandoned() -> None:
+    node = idle_miner(topology="mesh")
+    parent, child = branch_on(node, node.tree.tip, 2)
+    for record in (parent, child):
+        node.downloader.pending_headers.add(record, PEER)
+    node.downloader.abandon_download(child.id)
+    assert receive_blocks(node, parent) == [Inv((parent.id,))] * 2
+
+
 # --- download requests ------------------------------------------------------------------------------
 
 

@@ -104,3 +104,12 @@ def test_a_malformed_transfer_is_refused_without_being_hashed() -> None:
     node = idle_miner()
     node.on_transfer(PEER, replace(payment_to(node), amount=0))
     assert [note.transfer for note in notes_of(node, notes.RefusedTransfer)] == [""]
+
+
+def test_a_transfer_in_both_branches_of_a_reorg_stays_confirmed() -> None:
+    node = idle_miner()
+    genesis, payment = node.tree.tip, payment_to(node)
+    rival = child_of(node, genesis, payment, miner=2)
+    receive_blocks(node, child_of(node, genesis, payment), rival, child_of(node, rival))
+    assert node.tree.is_active(rival) and not node.mempool.waiting
+    assert receive(node, PEER, Inv(transfers=(payment.id,))) == []

@@ -37,7 +37,8 @@ def test_every_block_and_every_reorg_is_reported(seed, script):
                 depths.append(depth)
                 tips = f"{short_id(old[-1])} → {short_id(new[len(old)])}"  # the first block with more work
                 if sim.seconds - reported_at.get(tips, -math.inf) > sim.params.interval:
-                    assert reorgs[:1] == [f"Reorg on {node.name}: {tips}, depth {depth}."], sim.seconds
+                    expected = f"Reorg on {node.name}: {tips}, depth {depth}, because that branch has more work."
+                    assert reorgs[:1] == [expected], sim.seconds
                     reported_at[tips] = sim.seconds
                     del reorgs[0]
             old[:] = new
