@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
+from typing import NamedTuple
 
 from msgspec.structs import replace
 
@@ -40,7 +41,18 @@ TONES: dict[str, Tone] = {
     "late": "dim",
 }
 HELD_STATE_LABELS = {"asking": "offered", "settled": "queued", "working": "running", "giving": "transferring"}
-BoardCandidate = tuple[Task, str, Callable[[], BoardTask]]  # a task, its state, and a function that builds its row
+
+
+class BoardCandidate(NamedTuple):
+    """A task that the board may show. Its row is built only if it is shown."""
+
+    task: Task
+    state: str
+    build_row: Callable[[], BoardTask]
+
+
+def _newest_first(candidates: Iterable[BoardCandidate]) -> list[BoardCandidate]:
+    return sorted(candidates, key=lambda candidate: -candidate.task.number)
 
 
 def _bidding_policy(sim: Simulation) -> str:
@@ -54,9 +66,10 @@ def _bidding_policy(sim: Simulation) -> str:
 def task_board(sim: Simulation) -> Board:
     """Return the open and the recently ended tasks, newest first."""
     params: AuctionParams = sim.params
-    by_id = {task.id: (task.number, state in FINAL_STATES, row) for task, state, row in _board_candidates(sim)}
-    newest = sorted(by_id.values(), key=lambda item: -item[0])
-    open_, ended = ([item for item in newest if item[1] == has_ended] for has_ended in (False, True))
+    by_id = {candidate.task.id: candidate for candidate in _board_candidates(sim)}
+    candidates = _newest_first(by_id.values())
+    open_ = [candidate for candidate in candidates if candidate.state not in FINAL_STATES]
+    ended = [candidate for candidate in candidates if candidate.state in FINAL_STATES]
     title = "Tasks traded among neighbours"
     total = sim.meters.value("tasks_announced")
     closed = sim.meters.value("ended")
@@ -68,8 +81,9 @@ def task_board(sim: Simulation) -> Board:
         title += ", weighted by trust" if cluster.weights_bids(sim) else ""
         total = sum([len(item.tasks) + sum(item.discarded.values()) for item in managers])
         closed = total - len(open_)
-    shown = sorted(open_[:SHOWN_TASKS] + ended[:SHOWN_ENDED], key=lambda item: -item[0])
-    return Board(title, tuple([row() for _, _, row in shown]), total, rising=params.is_sale, closed=closed)
+    shown = _newest_first(open_[:SHOWN_TASKS] + ended[:SHOWN_ENDED])
+    rows = tuple([candidate.build_row() for candidate in shown])
+    return Board(title, rows, total, rising=params.is_sale, closed=closed)
 
 
 def _board_candidates(sim: Simulation) -> Iterator[BoardCandidate]:
@@ -77,16 +91,16 @@ def _board_candidates(sim: Simulation) -> Iterator[BoardCandidate]:
     for manager in cluster.acting_managers(sim):
         ended = [record for record in manager.tasks.values() if record.has_ended]
         for record in manager.open + ended[-SHOWN_ENDED:]:
-            yield record.task, record.state, partial(_record_row, sim, manager, record)
+            yield BoardCandidate(record.task, record.state, partial(_record_row, sim, manager, record))
     for agent in sim.agents:
         if isinstance(agent, Trader):
             for held in agent.held.values():
                 taker = sim.agents[held.to] if held.state == "giving" else None
                 if not (isinstance(taker, Trader) and held.task.id in taker.held):  # else the taker shows it
-                    yield held.task, held.state, partial(_held_task_row, sim, agent, held)
+                    yield BoardCandidate(held.task, held.state, partial(_held_task_row, sim, agent, held))
             for order in list(agent.tasks.values())[-SHOWN_ENDED:]:
                 if order.state != "open":
-                    yield order.task, order.state, partial(_order_row, sim, order)
+                    yield BoardCandidate(order.task, order.state, partial(_order_row, sim, order))
 
 
 def _order_row(sim: Simulation, order: Order) -> BoardTask:

@@ -1,8 +1,19 @@
-"""Tells a slow network from a passing delay, such as an agent that was frozen and answers all its messages at once."""
+"""Decides when a timeout grows, and when it shrinks again.
+
+A slow network differs from a passing delay, such as an agent that was frozen and answers all its messages at once.
+"""
 
 from __future__ import annotations
 
 from msgspec import Struct
+
+FAST_REPLY_DIVISOR = 4  # a reply is fast within the timeout divided by this, so it also fits half the timeout twice
+
+
+def shortened_timeout(timeout: int, round_trip: int, minimum: int) -> int:
+    """Return half of `timeout`, but at least `minimum`, after a fast reply. Otherwise return `timeout`. All are µs."""
+    is_fast = FAST_REPLY_DIVISOR * round_trip <= timeout
+    return max(timeout // 2, min(timeout, minimum)) if is_fast else timeout
 
 
 class LateReplies(Struct):

@@ -200,6 +200,17 @@ class GivenBack(Recurring):
     )
 
 
+class TrustLowered(Note):
+    """A manager lowered its trust in the winner of a failed award."""
+
+    contractor: AgentId
+    trust: float
+    task: str
+    event_text = "{who} halves its trust in {contractor} to {trust:.0%}, because the award of {task} failed."
+
+    display = NoteDisplay(Field("trust", "the contractor's new trust score, from 0 to 1"))
+
+
 class Barred(Recurring):
     """A manager temporarily excluded a contractor whose trust fell too low."""
 

@@ -18,7 +18,9 @@ class TaskRecord(Struct):
     state: messages.State = "waiting"
     round: int = 0
     tries: int = 0  # rounds of bidding so far
-    called: int = 0
+    called: int = 0  # the number of contractors that the latest round was announced to
+    announced_at: int = 0  # when the latest round started, by the manager's clock
+    last_reply_at: int = 0  # when the latest bid or refusal arrived in time
     awaiting: dict[int, None] = {}  # contractors that have not replied yet
     bids: dict[int, messages.Bid] = {}
     refusals: dict[int, messages.Refusal] = {}
@@ -34,7 +36,7 @@ class TaskRecord(Struct):
     extension: int = 0  # µs by which the first lease of the award is extended
     accepted: bool = False
     overdue: bool = False  # the winner far exceeded its promised time, so its lease is not renewed
-    awarded: int = 0
+    awarded: int = 0  # when this manager made or adopted the award, by its own clock
     next_round_at: int = 0
     why: str = ""
     paid: bool = False

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct, field
 
 from scenarios.auction import messages
-from scenarios.auction.late_replies import LateReplies
+from scenarios.auction.late_replies import LateReplies, shortened_timeout
 from scenarios.auction.records import TaskRecord
 
 if TYPE_CHECKING:
@@ -23,14 +23,16 @@ class Replicator(Struct):
     The unconfirmed records and the update number survive a crash. The timeout returns to its initial value.
     """
 
-    copy_timeout: int  # µs between resends; it grows if the network is slower than the parameters say
+    copy_timeout: int  # µs between resends; longer while the network is slower than the parameters say
     unreplicated: dict[str, int] = {}  # task → number of the update that the partner has not confirmed
     update_number: int = 0  # of the latest update
     late_copies: LateReplies = field(default_factory=lambda: LateReplies(LATE_COPIES))
+    initial_timeout: int = 0  # `copy_timeout` at the first start, which a subclass of the manager may have set
 
     def start(self, manager: Manager) -> None:
         """Reset the timeout, and schedule a resend of the records that were unconfirmed at a crash."""
-        self.copy_timeout = manager.params.reply_timeout
+        self.initial_timeout = self.initial_timeout or self.copy_timeout
+        self.copy_timeout = self.initial_timeout
         self.late_copies.reset()
         if self.unreplicated:
             self.start_timer(manager)
@@ -88,9 +90,13 @@ class Replicator(Struct):
         self.copy_timeout = min(self.copy_timeout, limit)
 
     def _adapt_timeout(self, manager: Manager, copied: messages.Copied, *, is_useful: bool) -> None:
-        """Wait longer before a resend if confirmations keep arriving after it: only the latest update counts."""
+        """Lengthen the timeout if confirmations keep arriving after a resend, and shorten it after a fast one.
+
+        A resend makes the earlier confirmation useless, because only the latest update counts.
+        """
         now = manager.ctx.steady
         round_trip = now - copied.sent
+        self.copy_timeout = shortened_timeout(self.copy_timeout, round_trip, self.initial_timeout)
         if is_useful or round_trip < self.copy_timeout:
             self.late_copies.reset()
         elif self.late_copies.record(copied.sent, now):

@@ -393,3 +393,13 @@ def test_a_holding_has_only_the_jobs_of_its_market_and_task() -> None:
     contractor.delivered["y"] = 1
     assert receive(contractor, *ids_of(contractor, "m-2"), messages.Takeover(1, 1)) == [messages.Holding(1, 1, (), ())]
     assert receive(contractor, MANAGER, call_for(contractor, "y")) == [messages.Holding(0, 1, (), ())]
+
+
+@pytest.mark.parametrize(("round", "answer"), [(1, messages.Refusal), (2, messages.Bid), (3, messages.Bid)])
+def test_a_bid_takes_the_slot_of_a_valid_bid_for_the_same_task_unless_its_round_is_older(
+    round: int, answer: type
+) -> None:
+    contractor = idle_agent("c-01", capacity=1)
+    receive(contractor, MANAGER, call_for(contractor, round=2))
+    assert types_of(receive(contractor, MANAGER, call_for(contractor, round=round))) == [answer]
+    assert types_of(receive(contractor, MANAGER, award(round=max(round, 2)))) == [messages.Progress]
