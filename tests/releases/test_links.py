@@ -7,18 +7,31 @@ import pytest
 from app.runs.links.reader import read_link
 from tests.support.paths import RELEASES
 
-LINKS = [
-    pytest.param(link, id=f"{path.parent.name}-{number}")
+LINKS = {
+    f"{path.parent.name}-{number}": link
     for path in sorted(RELEASES.glob("*/links.txt"))
     for number, link in enumerate(path.read_text(encoding="utf-8").splitlines(), 1)
+}
+CORRECTED = [
+    f"{release}-{number}"
+    for release in ("774cd732", "d9b2781f", "5f510ffd", "5c32c1de", "6b2f9c75", "ce7a2ccf", "638bac33", "36653122")
+    for number in (1,)  # `auction` with faults
 ]
+"""The links that replay differently because a result was corrected, by release and line."""
+
 TYPED = [item for path in sorted(RELEASES.glob("*/typed-links.json")) for item in json.loads(path.read_bytes()).items()]
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("link", LINKS)
-def test_a_link_verifies(link, run_cli):
-    assert "the replay matches" in run_cli(f"replay {link} --verify").out
+@pytest.mark.parametrize("name", [name for name in LINKS if name not in CORRECTED])
+def test_a_link_verifies(name, run_cli):
+    assert "the replay matches" in run_cli(f"replay {LINKS[name]} --verify").out
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", CORRECTED)
+def test_a_link_of_a_corrected_protocol_opens_with_a_notice(name, run_cli):
+    assert "differs from the recorded run" in run_cli(f"replay {LINKS[name]} --verify", 1).err
 
 
 @pytest.mark.parametrize(("link", "values"), TYPED, ids=[link for link, _ in TYPED])

@@ -25,6 +25,16 @@ RECORDINGS = sorted(path.relative_to(RELEASES).as_posix() for path in RELEASES.r
 RELEASES_BEFORE_FORMAT_3 = ("fd11aa0", "71bdb66")
 
 CORRECTED = {
+    "b20f924f/recordings/auction-faults.swarm": "auction",
+    "45cc2bf6/recordings/auction-faults.swarm": "auction",
+    "774cd732/recordings/auction-faults.swarm": "auction",
+    "d9b2781f/recordings/auction-faults.swarm": "auction",
+    "5f510ffd/recordings/auction-faults.swarm": "auction",
+    "5c32c1de/recordings/auction-faults.swarm": "auction",
+    "6b2f9c75/recordings/auction-faults.swarm": "auction",
+    "ce7a2ccf/recordings/auction-faults.swarm": "auction",
+    "638bac33/recordings/auction-faults.swarm": "auction",
+    "36653122/recordings/auction-faults.swarm": "auction",
     "fd11aa0/recordings/auction-branches.swarm": "auction",
     "fd11aa0/recordings/auction-faults.swarm": "auction",
     "fd11aa0/recordings/auction-plain.swarm": "auction",
