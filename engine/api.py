@@ -163,3 +163,4 @@ from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.simulation import Simulation
 from engine.views.messages.traffic import spacetime
 from engine.views.parts.lifelines import lifelines
+from engine.views.rows import row_of

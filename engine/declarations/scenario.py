@@ -393,9 +393,9 @@ class Scenario(compat.DeprecatedScenario):
         return b""
 
     def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow | None:
-        """Return the row of `agent` in the Agents pane, with a text in `cells` for each of `columns`.
+        """Return the row of `agent` in the Agents pane. `row_of` takes its cells by the keys of `columns`.
 
-            return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, cells)
+            return row_of(sim, agent, "voting", {"term": agent.term})
 
         With None, the pane shows the agent's title and the attributes that `columns` names.
         """

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
+from engine.base.errors import ScenarioError
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.panes import AgentRow
@@ -19,14 +21,37 @@ def row_of(
     sim: Simulation,
     agent: Agent,
     state: str,
-    *cells: object,
+    cells: Mapping[str, object] | None = None,
+    *,
     tone: Tone = "plain",
     load: float | None = None,
     category: str = "",
 ) -> AgentRow:
-    """Return the row of `agent` with a short `state`, one cell per column of the scenario, and its `load` (0 to 1)."""
-    texts = tuple([str(cell) for cell in cells])
+    """Return the row of `agent` in the Agents pane, for `Scenario.agent_row`.
+
+        return row_of(sim, agent, "voting", {"term": agent.term, "votes": len(agent.votes)})
+
+    `cells` has values by the `key` of their column, and the other columns stay empty. The remaining arguments are
+    those of `AgentRow`.
+
+    Raises:
+        ScenarioError: if no column has one of the keys.
+    """
+    unused = dict(cells or ())
+    texts = tuple([str(unused.pop(column.key, "")) for column in sim.scenario.columns])
+    if unused:
+        _check_keys(sim, unused)
     return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, texts, load, tone, category=category)
+
+
+def _check_keys(sim: Simulation, keys: Iterable[str]) -> None:
+    """Raise ScenarioError unless `keys` name inherited columns. A subclass may drop those, and keep `agent_row`."""
+    inherited = {column.key for base in type(sim.scenario).__mro__ for column in getattr(base, "columns", ())}
+    for key in keys:
+        if key not in inherited:
+            known = ", ".join([column.key for column in sim.scenario.columns])
+            remedy = f"use one of {known}, or add it to `columns`" if known else "add it to `columns`"
+            raise ScenarioError(f"the row has a cell for the unknown column {key!r}; {remedy}")
 
 
 def plain_row(sim: Simulation, agent: Agent) -> AgentRow:

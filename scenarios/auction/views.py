@@ -26,7 +26,7 @@ from scenarios.auction.trader import Trader
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the agent's row in the Agents pane."""
-    cells: tuple[object, ...] = ("",) * 6
+    cells: dict[str, object] = {}
     load = None
     state = "witness"
     if isinstance(agent, Manager):
@@ -38,7 +38,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
             state = "standing by"
         done = len([1 for record in agent.tasks.values() if record.state == "done"])
         done += agent.discarded.get("done", 0)
-        cells = "", "", done, "", "", len(agent.open)
+        cells = {"done": done, "open": len(agent.open)}
     elif isinstance(agent, Worker):
         is_up = sim.lifecycle.is_alive(agent.id)
         trust = 1.0
@@ -59,9 +59,10 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
             load = min(1.0, len(names) / sim.params.capacity)
         works = plural(len(names), "task") if len(names) > 1 else "".join(names)
         distrust = "" if trust >= 1.0 else f"{round(100 * trust, 1):g}%"
-        cells = works, bids or "", agent.delivered_count, format_decimal(agent.profit, 2), distrust, ""
+        profit = format_decimal(agent.profit, 2)
+        cells = {"works": works, "bids": bids or "", "done": agent.delivered_count, "profit": profit, "trust": distrust}
     shown = "idle" if state == "barred" and not _is_barred(sim, agent.id) else state
-    row = row_of(sim, agent, shown, *cells, tone=TONES.get(shown, "dim"), load=load)
+    row = row_of(sim, agent, shown, cells, tone=TONES.get(shown, "dim"), load=load)
     return replace(row, is_first=isinstance(agent, Manager), selector_state="" if shown == state else state)
 
 

@@ -154,12 +154,13 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     controller = controller_of(sim)
     if isinstance(agent, Controller):
         assignee = agent.activation.assignee if agent.activation else None
-        return row_of(sim, agent, "waiting" if assignee is None else f"→ {sim.names[assignee]}", "", "", tone="accent")
+        return row_of(sim, agent, "waiting" if assignee is None else f"→ {sim.names[assignee]}", tone="accent")
     if not isinstance(agent, Source):
-        return row_of(sim, agent, "open" if board_of(sim).contents.is_open else "closed", "", "", tone="accent")
+        return row_of(sim, agent, "open" if board_of(sim).contents.is_open else "closed", tone="accent")
     state = "working" if agent.is_working else "ready" if controller.agenda.get(agent.id) else "idle"
     posted, strikes = sim.meters.value(f"entries by {agent.id}"), controller.strikes.get(agent.id, "")
-    return row_of(sim, agent, state, posted, strikes, tone="good" if agent.is_working else "plain")
+    cells = {"posted": posted, "strikes": strikes}
+    return row_of(sim, agent, state, cells, tone="good" if agent.is_working else "plain")
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

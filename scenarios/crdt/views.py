@@ -166,7 +166,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     held = sum(replica_of(sim, agent.id).clock.values())
     lacks = sim.meters.value("updates") - held
-    return row_of(sim, agent, "behind" if lacks else "current", held, lacks or "", tone="plain" if lacks else "good")
+    cells = {"updates": held, "lacks": lacks or ""}
+    return row_of(sim, agent, "behind" if lacks else "current", cells, tone="plain" if lacks else "good")
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

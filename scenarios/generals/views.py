@@ -279,7 +279,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     else:
         state = "undecided" if agent.campaign.number else "observer"
     received = "" if agent.id == COMMANDER else sum(map(len, agent.campaign.received.values()))
-    return row_of(sim, agent, state, received, tone=ORDER_CELLS[decision].tone)
+    return row_of(sim, agent, state, {"received": received}, tone=ORDER_CELLS[decision].tone)
 
 
 def _round_action(sim: Simulation, number: int) -> str:

@@ -69,19 +69,16 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     receipt = receipts.get(agent.id)
     is_rumour = sim.params.protocol == "rumour"
     state = _state(sim, agent, update, receipts)
-    row = row_of(
-        sim,
-        agent,
-        state,
-        len(agent.facts),
-        len(agent.hot) if is_rumour else "",
-        "" if receipt is None else f"{receipt.received_at / SECOND:.2f}s",
-        len(agent.view),
-        (sim.params.trust and cluster.avoidance_counts(sim)[agent.id]) or "",
-        agent.capability,
-        _held_version(sim, agent, update),
-        tone=node_style(sim, agent)[0],
-    )
+    cells = {
+        "facts": len(agent.facts),
+        "hot": len(agent.hot) if is_rumour else "",
+        "heard": "" if receipt is None else f"{receipt.received_at / SECOND:.2f}s",
+        "known": len(agent.view),
+        "doubts": (sim.params.trust and cluster.avoidance_counts(sim)[agent.id]) or "",
+        "offers": agent.capability,
+        "version": _held_version(sim, agent, update),
+    }
+    row = row_of(sim, agent, state, cells, tone=node_style(sim, agent)[0])
     if len(tally_of(sim).tracked) < 2:
         return row
     # A script selects the same agents whichever update the views follow.

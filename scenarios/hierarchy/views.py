@@ -123,7 +123,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         lead = sim.names[agent.lead]
         state = "acting lead" if agent.is_acting_lead else state
     members = len(agent.team) - (agent.id in agent.team)
-    return row_of(sim, agent, state, text if "/" in text else "", lead, members or "", tone=tone)
+    cells = {"tasks": text if "/" in text else "", "lead": lead, "team": members or ""}
+    return row_of(sim, agent, state, cells, tone=tone)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

@@ -119,7 +119,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     state, category, tone = _state(agent)
     skills = ",".join(agent.skills) if isinstance(agent, RemoteAgent | Adapter) else ""
     version = agent.mcp_version if isinstance(agent, RemoteAgent) else ""
-    return row_of(sim, agent, state, _protocols(agent), skills, version, tone=tone, category=category)
+    cells = {"protocols": _protocols(agent), "skills": skills, "mcp_version": version}
+    return row_of(sim, agent, state, cells, tone=tone, category=category)
 
 
 def _state(agent: Agent) -> tuple[str, str, Tone]:

@@ -219,8 +219,9 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if agent.id not in sizes:
         sizes[agent.id] = len(impact(agent.graph, [agent.name]))
     is_behind = agent.replica.is_behind(_latest_versions(sim))
-    cells = sizes[agent.id] or "", len(agent.graph.proofs), f"{trust_in(agent.id, agent.beliefs.trust):g}"
-    return row_of(sim, agent, "behind" if is_behind else "current", *cells, tone="warn" if is_behind else "good")
+    trust = trust_in(agent.id, agent.beliefs.trust)
+    cells = {"impact": sizes[agent.id] or "", "facts": len(agent.graph.proofs), "trust": f"{trust:g}"}
+    return row_of(sim, agent, "behind" if is_behind else "current", cells, tone="warn" if is_behind else "good")
 
 
 @memoize(knowledge_key)

@@ -75,15 +75,15 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     if not isinstance(agent, Solver):
         state = "collecting" if aggregator_of(sim).open_question else "decided"
-        return row_of(sim, agent, state, "", "", tone="accent")
+        return row_of(sim, agent, state, tone="accent")
     state = "waiting"
     if agent.has_final_answer:
         state = "answered"
     elif agent.is_open and agent.answers:
-        return row_of(sim, agent, f"round {len(agent.answers)}", "", "", category="round")
+        return row_of(sim, agent, f"round {len(agent.answers)}", category="round")
     elif agent.is_open:
         state = "thinking"
-    return row_of(sim, agent, state, "", "")
+    return row_of(sim, agent, state)
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

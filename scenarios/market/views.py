@@ -117,7 +117,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     period = maker_of(sim).period
     if not isinstance(agent, Trader):
         state, category = (f"period {period.number}", "period") if period.is_open else ("closed", "")
-        return row_of(sim, agent, state, "", "", tone="accent", category=category)
+        return row_of(sim, agent, state, tone="accent", category=category)
     goods = agent.account.goods
     order = period.book.side(agent.side).by_trader.get(agent.id)
     state = category = "waiting"
@@ -126,9 +126,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         state = f"{category} {abs(goods):,}"
     elif order is not None:
         state, category = f"{order.side} {order.price}", order.side
-    return row_of(
-        sim, agent, state, agent.limit, agent.account.cash, tone="good" if goods else "plain", category=category
-    )
+    cells = {"limit": agent.limit, "cash": agent.account.cash}
+    return row_of(sim, agent, state, cells, tone="good" if goods else "plain", category=category)
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

@@ -206,10 +206,11 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         if agent.is_in_minority:
             state, tone = "not serving", "bad"
         members = agent.view.size - len(agent.view.dead)  # which includes the suspects
-        return row_of(sim, agent, state, ",".join(agent.advertised), agent.incarnation, members, tone=tone)
+        cells = {"service": ",".join(agent.advertised), "incarnation": agent.incarnation, "live": members}
+        return row_of(sim, agent, state, cells, tone=tone)
     assert isinstance(agent, Client)
     state = "routing" if agent.usable_instances() else "searching"
-    return row_of(sim, agent, state, agent.service, "", "", tone="accent")
+    return row_of(sim, agent, state, {"service": agent.service}, tone="accent")
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

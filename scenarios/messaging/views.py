@@ -75,8 +75,13 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         state = "waiting"
     if agent.dead_letters:
         tone = "warn"
-    cells = (agent.last_number, pending or "", len(agent.received), agent.dead_letters or "")
-    return row_of(sim, agent, state, *cells, tone=tone, category=category)
+    cells = {
+        "begun": agent.last_number,
+        "open": pending or "",
+        "had": len(agent.received),
+        "dead": agent.dead_letters or "",
+    }
+    return row_of(sim, agent, state, cells, tone=tone, category=category)
 
 
 def main_view(sim: Simulation) -> StageView:

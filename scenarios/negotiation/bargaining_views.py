@@ -49,4 +49,4 @@ def bargainer_row(sim: Simulation, bargainer: Bargainer) -> AgentRow:
         state = "thinking" if bargainer.round % 2 == bargainer.id else "waiting"
     held = "" if bargainer.agreement is None else format_percent(bargainer.agreement.share)
     wanted = "" if bargainer.offer is None else format_percent(1 - bargainer.offer.share)
-    return row_of(sim, bargainer, state, held, wanted, tone=tone)
+    return row_of(sim, bargainer, state, {"held": held, "pending": wanted}, tone=tone)

@@ -87,7 +87,7 @@ def process_row(sim: Simulation, process: Process) -> AgentRow:
     state, tone = state_of(sim, process)
     held = format_amounts(process.held) if process.held else ""
     wanted = format_amounts(process.pending.amounts) if process.pending else ""
-    return row_of(sim, process, state, held, wanted, tone=tone)
+    return row_of(sim, process, state, {"held": held, "pending": wanted}, tone=tone)
 
 
 def owner_row(sim: Simulation, owner: Owner) -> AgentRow:
@@ -96,7 +96,7 @@ def owner_row(sim: Simulation, owner: Owner) -> AgentRow:
     state = f"{len(table.queue)} queued" if table.queue else "free" if free == capacity else "in use"
     category = "queued" if table.queue else state
     tone: Tone = "dim" if free == capacity else "plain"
-    return row_of(sim, owner, state, "", "", tone=tone, load=1 - free / capacity, category=category)
+    return row_of(sim, owner, state, tone=tone, load=1 - free / capacity, category=category)
 
 
 def main_view(sim: Simulation, configuration: Configuration) -> StageView:

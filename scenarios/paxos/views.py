@@ -210,12 +210,14 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     assert isinstance(agent, Learner)
     learned = agent.first_slot - 1 + len(agent.chosen)
     if not isinstance(agent, Proposer):
-        return row_of(sim, agent, "listening", "", learned, "", "")
+        return row_of(sim, agent, "listening", {"knows": learned})
     waiting = len(agent.waiting) or ""
     if agent.phase == IDLE:
-        return row_of(sim, agent, "waiting" if agent.waiting else "idle", "", learned, "", waiting, tone="plain")
+        cells = {"knows": learned, "waits": waiting}
+        return row_of(sim, agent, "waiting" if agent.waiting else "idle", cells, tone="plain")
     ballot = _ballot_name(sim, agent.ballot) if sim.lifecycle.is_up(agent.id) else ""
-    return row_of(sim, agent, _PHASE_LABELS[agent.phase], ballot, learned, "", waiting, tone="accent")
+    cells = {"ballot": ballot, "knows": learned, "waits": waiting}
+    return row_of(sim, agent, _PHASE_LABELS[agent.phase], cells, tone="accent")
 
 
 def _acceptor_row(sim: Simulation, acceptor: Acceptor) -> AgentRow:
@@ -225,4 +227,4 @@ def _acceptor_row(sim: Simulation, acceptor: Acceptor) -> AgentRow:
         state = "accepted"
     else:
         state = "idle" if promise == NO_BALLOT else "promised"
-    return row_of(sim, acceptor, state, _ballot_name(sim, promise), "", len(acceptor.accepted), "")
+    return row_of(sim, acceptor, state, {"ballot": _ballot_name(sim, promise), "votes": len(acceptor.accepted)})

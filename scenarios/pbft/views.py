@@ -77,11 +77,15 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     assert isinstance(agent, Replica)
     category, tone = _replica_state(agent)
     state = f"{category} {agent.view}" if category == "to view" else category
-    view = f"→{agent.view}" if agent.view_pending else agent.view
-    head = short_digest(agent.head)[:LABEL_DIGITS] if agent.last_executed else ""
-    queue = len(agent.pending_requests) or ""
-    cells = view, agent.last_executed, agent.last_stable, len(agent.log), queue, head, "", ""
-    return row_of(sim, agent, state, *cells, tone=tone, category=category)
+    cells = {
+        "view": f"→{agent.view}" if agent.view_pending else agent.view,
+        "executed": agent.last_executed,
+        "stable": agent.last_stable,
+        "log": len(agent.log),
+        "waits": len(agent.pending_requests) or "",
+        "head": short_digest(agent.head)[:LABEL_DIGITS] if agent.last_executed else "",
+    }
+    return row_of(sim, agent, state, cells, tone=tone, category=category)
 
 
 def _client_row(sim: Simulation, client: Client) -> AgentRow:
@@ -92,8 +96,8 @@ def _client_row(sim: Simulation, client: Client) -> AgentRow:
         state, category = f"waited {brief_duration(waited)}", "waited"
         tone = "warn" if waited > client.params.max_latency_us else "accent"
     result = client.last_result.partition(":")[0]
-    cells = "", "", "", "", len(client.backlog) or "", "", result, client.completed
-    return row_of(sim, client, state, *cells, tone=tone, category=category)
+    cells = {"waits": len(client.backlog) or "", "answer": result, "completed": client.completed}
+    return row_of(sim, client, state, cells, tone=tone, category=category)
 
 
 def _replica_state(replica: Replica) -> tuple[str, Tone]:

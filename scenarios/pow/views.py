@@ -88,19 +88,15 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     state, tone = _miner_state(agent, cluster.canonical_chain(sim))
     share = cluster.hash_power_shares(sim).get(agent.id, 0.0)
     revenue = cluster.revenue_share(sim, [agent.id])
-    row = row_of(
-        sim,
-        agent,
-        state,
-        f"{100 * share:.3g}%",
-        f"#{tip.height} {short_id(tip.id)}" if tip.id else "genesis",
-        cluster.mined_count(sim, agent),
-        f"{100 * revenue:.0f}%",
-        len(agent.reorgs) or "",
-        len(agent.mempool) or "",
-        tone=tone,
-        category="hiding" if _is_shown_hiding(agent) else state,
-    )
+    cells = {
+        "share": f"{100 * share:.3g}%",
+        "tip": f"#{tip.height} {short_id(tip.id)}" if tip.id else "genesis",
+        "mined": cluster.mined_count(sim, agent),
+        "revenue": f"{100 * revenue:.0f}%",
+        "reorgs": len(agent.reorgs) or "",
+        "pool": len(agent.mempool) or "",
+    }
+    row = row_of(sim, agent, state, cells, tone=tone, category="hiding" if _is_shown_hiding(agent) else state)
     return replace(row, selector_state=_miner_state(agent, cluster.chain_for_selectors(sim))[0])
 
 

@@ -125,15 +125,16 @@ def node_row(sim: Simulation, node: Node) -> AgentRow:
     hints = _hint_count(node)
     state, category = plural(len(node.data), "key"), noun_for(len(node.data), "key")
     cell = plural(hints, "hint") if hints else ""
-    return row_of(sim, node, state, cell, tone="warn" if hints else "plain", category=category)
+    return row_of(sim, node, state, {"activity": cell}, tone="warn" if hints else "plain", category=category)
 
 
 def client_row(sim: Simulation, client: Client) -> AgentRow:
     if client.operation is not None:
         call = client.operation.call
-        return row_of(sim, client, f"{call.name} {call.key}", _last_result(client), tone="accent", category=call.name)
+        cells = {"activity": _last_result(client)}
+        return row_of(sim, client, f"{call.name} {call.key}", cells, tone="accent", category=call.name)
     has_failed = client.last_call is not None and client.last_result is None
-    return row_of(sim, client, "idle", _last_result(client), tone="warn" if has_failed else "dim")
+    return row_of(sim, client, "idle", {"activity": _last_result(client)}, tone="warn" if has_failed else "dim")
 
 
 def _last_result(client: Client) -> str:

@@ -53,13 +53,14 @@ MESSAGE_KINDS = (
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Build the row of a server or client in the Agents pane."""
     if isinstance(agent, Client):
-        return row_of(sim, agent, "waiting" if agent.command else "idle", "", "", "", "", agent.serial)
+        return row_of(sim, agent, "waiting" if agent.command else "idle", {"asked": agent.serial})
     assert isinstance(agent, Server)
     vote = sim.name_of(agent.voted_for) if agent.voted_for != NOBODY else ""
     tone, _ = node_style(sim, agent)
     is_non_voter = agent.raft_state == "follower" and (agent.is_removed or not agent.members.has_vote(agent.id))
     state = "non-voter" if is_non_voter else agent.raft_state
-    return row_of(sim, agent, state, agent.term, agent.log.last, agent.commit_index, vote, "", tone=tone)
+    cells = {"term": agent.term, "log": agent.log.last, "commit": agent.commit_index, "vote": vote}
+    return row_of(sim, agent, state, cells, tone=tone)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

@@ -66,12 +66,17 @@ def _reassignment(sim: Simulation) -> Iterator[Headline]:
 def agent_row(sim: Simulation, agent: Agent, fleet: Fleet) -> AgentRow:
     """Return the agent's row in the Agents pane."""
     if not isinstance(agent, Worker):
-        return row_of(sim, agent, f"{len(scheduler_of(sim).tasks):,} open", *[""] * 4, tone="accent", category="open")
+        return row_of(sim, agent, f"{len(scheduler_of(sim).tasks):,} open", tone="accent", category="open")
     spec = fleet.spec(agent.id)
     state, category, tone = worker_status(sim, agent)
     busy = min(1.0, metrics.busy_time_of(sim, agent.id) / max(1, metrics.elapsed(sim)))
-    cells = f"{busy:.0%}", f"{spec.speed:g}", f"{spec.price:g}", "+".join(spec.capabilities)
-    return row_of(sim, agent, state, *cells, tone=tone, category=category)
+    cells = {
+        "busy": f"{busy:.0%}",
+        "speed": f"{spec.speed:g}",
+        "price": f"{spec.price:g}",
+        "capabilities": "+".join(spec.capabilities),
+    }
+    return row_of(sim, agent, state, cells, tone=tone, category=category)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

@@ -207,9 +207,9 @@ def _mpc_summary(sim: Simulation) -> Words:
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     if isinstance(agent, CompromisedBroker) and agent.attack != "none":
-        return row_of(sim, agent, agent.attack, "", tone="violet")
+        return row_of(sim, agent, agent.attack, tone="violet")
     state, category = _state(agent)
-    return row_of(sim, agent, state, agent.log.size if isinstance(agent, Principal) else "", category=category)
+    return row_of(sim, agent, state, {"log": agent.log.size if isinstance(agent, Principal) else ""}, category=category)
 
 
 def _state(agent: Agent) -> tuple[str, str]:

@@ -97,19 +97,20 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         case Consumer():
             state = CONSUMER_STATES[consumer_state(sim, agent) - 1].meaning
             lag = sum([cluster.lag_of(sim, partition) for partition in agent.partitions]) if agent.partitions else ""
-            return row_of(sim, agent, state, len(agent.partitions), lag, f"v{agent.reader_version}", tone=tone)
+            cells = {"partitions": len(agent.partitions), "lag": lag, "schema": f"v{agent.reader_version}"}
+            return row_of(sim, agent, state, cells, tone=tone)
         case Broker():
             state = "live" if agent.id in cluster.controller(sim).metadata.live_brokers else "fenced"
-            return row_of(sim, agent, state, len(agent.leaders), "", "", tone=tone)
+            return row_of(sim, agent, state, {"partitions": len(agent.leaders)}, tone=tone)
         case Orchestrator():
-            return row_of(sim, agent, "done" if agent.is_done else "producing", "", "", f"v{agent.schema.version}")
+            return row_of(sim, agent, "done" if agent.is_done else "producing", {"schema": f"v{agent.schema.version}"})
         case Coordinator():
             state = "rebalancing" if agent.group.is_rebalancing else "stable" if agent.group.members else "empty"
-            return row_of(sim, agent, state, "", "", "", tone=tone)
+            return row_of(sim, agent, state, tone=tone)
         case Registry():
-            return row_of(sim, agent, sim.params.compatibility, "", "", f"v{agent.latest}")
+            return row_of(sim, agent, sim.params.compatibility, {"schema": f"v{agent.latest}"})
     assert isinstance(agent, Controller)
-    return row_of(sim, agent, "active", "", "", "")
+    return row_of(sim, agent, "active")
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

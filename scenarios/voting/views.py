@@ -95,7 +95,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     poll = chair_of(sim).poll
     if not isinstance(agent, Voter):
-        return row_of(sim, agent, "closed" if poll.counted else "collecting", "", "", tone="accent")
+        return row_of(sim, agent, "closed" if poll.counted else "collecting", tone="accent")
     state = "deciding" if agent.proposal.poll else "waiting"
     if ballot := agent.ballot:
         state = format_ranking(ballot.ranking) if ballot.delegate == agent.id else f"→ {sim.name_of(ballot.delegate)}"
@@ -107,7 +107,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         category = "→"
     elif ballot:
         shown, category = "voted" if state == preference else f"voted {state}", "voted"
-    row = row_of(sim, agent, shown, preference, poll.roll.get(agent.id, 0))
+    row = row_of(sim, agent, shown, {"prefers": preference, "votes": poll.roll.get(agent.id, 0)})
     return replace(row, selector_state=state, category=category)
 
 

@@ -40,19 +40,18 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     orchestrator = orchestrator_of(sim)
     done = sim.meters.value(f"completed by {agent.id}")
     if agent.id == ORCHESTRATOR:
-        return row_of(sim, agent, f"{len(orchestrator.running):,} running", "", "", tone="accent", category="running")
+        return row_of(sim, agent, f"{len(orchestrator.running):,} running", tone="accent", category="running")
     if not isinstance(agent, Worker):
         effects = sim.meters.value("effect-applied")
-        return row_of(
-            sim, agent, plural(effects, "effect"), "", "", tone="accent", category=noun_for(effects, "effect")
-        )
+        return row_of(sim, agent, plural(effects, "effect"), tone="accent", category=noun_for(effects, "effect"))
     if orchestrator.is_declared_dead(agent.id) and sim.events:
-        return row_of(sim, agent, "declared dead", "", done, tone="warn")
+        return row_of(sim, agent, "declared dead", {"done": done}, tone="warn")
     if agent.assignment is None:
         is_voting = bool(agent.ctx.works)
-        return row_of(sim, agent, "voting" if is_voting else "idle", "", done, tone="plain" if is_voting else "dim")
+        cells = {"done": done}
+        return row_of(sim, agent, "voting" if is_voting else "idle", cells, tone="plain" if is_voting else "dim")
     task = agent.assignment.task
-    return row_of(sim, agent, task.state, f"e-{task.execution}", done)
+    return row_of(sim, agent, task.state, {"execution": f"e-{task.execution}", "done": done})
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

@@ -28,6 +28,7 @@ from app.ui.guides.effects import false_claims
 from engine.base.commands.grammar import parse
 from engine.base.commands.selection import suggest
 from engine.base.errors import CommandError, ParameterError, ScenarioError, StateError, SwarmscopeError
+from engine.base.plural import plural
 from engine.base.streams import Stream
 from engine.base.viewdata.guide import FaultToTry
 from engine.declarations.authoring.overrides import declared_by
@@ -45,6 +46,7 @@ from engine.simulation import Simulation
 from engine.tools.hunt.survey import joins_empty_role
 from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
 from engine.views.framing import Framer
+from engine.views.rows import shown_row
 from scenarios.guides import declared_faults
 from scenarios.launch import launch
 
@@ -77,6 +79,7 @@ class Subject(Struct, frozen=True):
     seed: int = 0
     current_run: list[Simulation] = []  # The current run, if there is one.
     judged_runs: list[Evidence] = []  # The runs in which a safety violation would have failed a check.
+    row_warnings: dict[str, str] = {}  # By role: how its rows in the Agents pane differ from the columns.
 
     @property
     def evidence(self) -> Evidence:
@@ -266,6 +269,7 @@ def check_views(subject: Subject) -> Problem | None:
         framer.frame()
         for agent in displayed.present()[index::FRAMES_PER_RUN]:
             framer.inspect(agent)
+        subject.row_warnings.update(_row_warnings(displayed))
     headless.run(events=MAX_EVENTS // FRAMES_PER_RUN * FRAMES_PER_RUN)
     if _digest_and_metrics(displayed) != _digest_and_metrics(headless):
         return Problem(
@@ -273,6 +277,18 @@ def check_views(subject: Subject) -> Problem | None:
             subject.seed,
         )
     return None
+
+
+def _row_warnings(sim: Simulation) -> Iterator[tuple[str, str]]:
+    """Yield the role and a warning for each agent whose row has more or fewer cells than there are columns."""
+    columns = len(sim.scenario.columns)
+    for row in [shown_row(sim, agent) for agent in sim.present()]:
+        if len(row.cells) != columns:
+            yield (
+                row.role,
+                f"agent_row() gives {row.name} {plural(len(row.cells), 'cell')} for {plural(columns, 'column')}, so a "
+                "value may be missing or under the wrong heading; give the cells by key with row_of()",
+            )
 
 
 def check_message_immutability(subject: Subject) -> Problem | None:

@@ -24,7 +24,7 @@ class Column(Struct, frozen=True):
     """A column that the scenario adds to the Agents pane. It appears once it has had a value.
 
     Attributes:
-        key: The attribute that it shows, unless `Scenario.agent_row` supplies the cells.
+        key: The attribute that it shows, or the key of its cell in `row_of`.
         title: Its heading.
         align: The side to which its values are aligned.
         width: Its least width in cells.
@@ -56,7 +56,7 @@ class AgentRow(Struct, frozen=True):
         role: The agent's role.
         health: The agent's health, from `sim.health`.
         state: Its state, in a word or two.
-        cells: A text for each of the scenario's `columns`.
+        cells: A text for each of the scenario's `columns`, in their order. `row_of` takes them by key instead.
         load: Its load from 0 to 1, or None.
         tone: Its colour.
         is_first: Whether it is listed above the other agents, as a coordinator is; constant for an agent.

@@ -12,6 +12,7 @@ from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.messages.traffic import spacetime
+from engine.views.rows import row_of
 from scenarios.real_programs.node.calls import Violation
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.invariants import violations
@@ -26,14 +27,14 @@ COLUMNS = (
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
-    state, counts = "", ("", "")
+    state, counts = "", {}
     if isinstance(agent, Node):
         state = "ready" if agent.is_ready else "starting"
-        counts = f"{agent.lines_read:,}", f"{agent.lines_written:,}"
+        counts = {"in": f"{agent.lines_read:,}", "out": f"{agent.lines_written:,}"}
     elif isinstance(agent, Client):
         state = agent.call.type if agent.call else "idle"
-        counts = f"{agent.succeeded:,}", f"{agent.sent:,}"
-    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, counts)
+        counts = {"in": f"{agent.succeeded:,}", "out": f"{agent.sent:,}"}
+    return row_of(sim, agent, state, counts)
 
 
 def main_view(sim: Simulation) -> StageView:

@@ -14,6 +14,7 @@ from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
+from engine.views.rows import row_of
 from scenarios.real_programs.blind_spots import blind_spot_notes, blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.otlp.spans import ROLES, receiver_of
@@ -28,8 +29,8 @@ COLUMNS = (
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     calls, errors = _totals_by_callee(sim)
-    cells = (f"{calls[agent.id]:,}", f"{errors[agent.id]:,}") if agent.role in ROLES else ("", "")
-    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), agent.role, cells)
+    cells = {"calls": f"{calls[agent.id]:,}", "errors": f"{errors[agent.id]:,}"} if agent.role in ROLES else {}
+    return row_of(sim, agent, agent.role, cells)
 
 
 @memoize()

@@ -10,6 +10,7 @@ from engine.base.viewdata.main_view import MessageKind, StageView
 from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
+from engine.views.rows import row_of
 from scenarios.real_programs.blind_spots import blind_spot_notes
 from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.proxy.endpoint import Endpoint
@@ -35,13 +36,13 @@ PROBLEMS = {
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
-    state, category, counts = "", "", ("", "")
+    state, category, counts = "", "", {}
     if isinstance(agent, Endpoint):
         state, category = (f"{len(agent.calls)} open", "open") if agent.calls else ("idle", "")
-        counts = f"{agent.received:,}", f"{agent.sent:,}"
+        counts = {"in": f"{agent.received:,}", "out": f"{agent.sent:,}"}
     elif isinstance(agent, Proxy):
         state, category = plural(len(agent.rules), "fault"), noun_for(len(agent.rules), "fault")
-    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, counts, category=category)
+    return row_of(sim, agent, state, counts, category=category)
 
 
 def main_view(sim: Simulation) -> StageView:

@@ -15,6 +15,7 @@ from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
+from engine.views.rows import row_of
 from scenarios.real_programs.blind_spots import blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.redis_streams.agents import (
@@ -50,14 +51,14 @@ Owned = list[tuple[PendingKey, PendingEntry]]
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
-    state, cells = "", ("", "")
+    state, cells = "", {}
     if isinstance(agent, Server):
         state = "connected" if agent.is_connected else "unreachable"
     elif agent.role != "producer":
         pending, acked = _pending_by_agent(sim)[agent.id], sim.meters.value(f"acknowledged by {agent.id}")
         state = "" if agent.role == "group" else "working" if pending else "idle"
-        cells = "" if agent.role == "group" else f"{pending:,}", f"{acked:,}"
-    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, cells)
+        cells = {"pending": "" if agent.role == "group" else f"{pending:,}", "acked": f"{acked:,}"}
+    return row_of(sim, agent, state, cells)
 
 
 @memoize()

@@ -197,3 +197,22 @@ def test_the_faults_that_a_scenario_excludes_are_not_injected(monkeypatch, unsaf
     runs = check._run_with_random_faults(Subject("group", Group, {}))
     faults = "\n".join(line for _, script in runs for line in script)
     assert re.search(kept, faults) and not re.search(excluded, faults)
+
+
+POSITIONAL_ROWS = """
+from swarmscope import Agent, AgentRow, Column, Role, Scenario
+
+class Rows(Scenario):
+    roles = (Role("a{}", Agent, count=2),)
+    columns = (Column("x", "x"), Column("y", "y"))
+
+    def agent_row(self, sim, agent):
+        return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), "idle", ("1",) * CELLS)
+"""
+
+
+@pytest.mark.parametrize(("cells", "warnings"), [(1, 1), (2, 0), (3, 1)])
+def test_a_row_with_more_or_fewer_cells_than_columns_is_a_warning(cells, warnings, write, capsys, monkeypatch):
+    monkeypatch.setattr(check, "CHECKS", [one for one in CHECKS if one.find is check.check_views])
+    assert main(["check", str(write("rows.py", POSITIONAL_ROWS.replace("CELLS", str(cells))))]) == 0
+    assert len(re.findall(rf"warning: .* {cells} cells? for 2 columns", capsys.readouterr().err)) == warnings
