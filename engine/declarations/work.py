@@ -91,13 +91,15 @@ class Work(Struct, frozen=True):
         forks: The latest forks, as `ChainFork`, if the work is the blocks of a chain.
         why_missed: The reason, as a clause, why work that a fault has prevented is not done later.
         fork_length: The blocks of the longest branch since the last common one, or 0 without a fork. If it is given,
-            Metrics charts it after a fault.
+            Metrics charts it after a fault that explains a fork.
         is_broadcast: Whether the work is the delivery of each update to every agent. If so, `waiting` must count
             only the updates that running agents have not received. An update that only a crashed agent has missed
             does not count as a delay.
         spread_time: For a broadcast, the name of the distribution in `sim.meters` that has the seconds that each update
             took to reach every agent. If it is given, the chart of a fault compares it in place of `delay`.
         waiting_label: The words after the noun that describe the waiting units, as in "18 tasks not returned".
+        hash_power: The total hash power of the running miners, as a multiple of the initial total. Mining is random, so
+            Metrics compares the blocks after a fault only if this differs, or if the chain stalls.
     """
 
     noun: str
@@ -113,12 +115,15 @@ class Work(Struct, frozen=True):
     is_broadcast: bool = False
     spread_time: str = ""
     waiting_label: str = "unfinished"
+    hash_power: float | None = None
 
     def __post_init__(self) -> None:
         if not isinstance(self.done, int) or not isinstance(self.waiting, int | None):
             raise ScenarioError("Work.done must be a whole number, and Work.waiting a whole number or None")
         if not isinstance(self.fork_length, int | None):
             raise ScenarioError("Work.fork_length must be a whole number or None")
+        if self.hash_power is not None and not (isinstance(self.hash_power, int | float) and self.hash_power >= 0):
+            raise ScenarioError("Work.hash_power must be a number that is not negative, or None")
         if not isinstance(self.harms, tuple | list) or not all(isinstance(one, Harm) for one in self.harms):
             raise ScenarioError("Work.harms must be a tuple of Harm; a single one needs a comma after it")
 

@@ -22,6 +22,7 @@ from scenarios.hybrid.params import HybridParams
 from scenarios.hybrid.protocol import PROTOCOL
 from scenarios.hybrid.tutorials import EXPERIMENTS
 from scenarios.pow.chain import BlockRecord
+from scenarios.pow.cluster import total_hash_power
 from scenarios.pow.forks import latest_forks
 from scenarios.pow.invariants import MAX_WAIT_BLOCKS, count_harms
 from scenarios.pow.miner import Miner
@@ -37,7 +38,17 @@ def measure_work(sim: Simulation) -> Work:
     waiting = 0 if sim.scenario.is_enough(sim) else node.tree.tip.height - node.final.height or None
     gap = (LONGEST_EXPONENTIAL + 2 * (params.min_finality_lag + params.checkpoint_every)) * params.interval
     harms, forks = count_harms(sim), latest_forks(sim)
-    return Work("block", "finalized", node.final.height, waiting, gap, harms, delay="finality delay", forks=forks)
+    return Work(
+        "block",
+        "finalized",
+        node.final.height,
+        waiting,
+        gap,
+        harms,
+        delay="finality delay",
+        forks=forks,
+        hash_power=total_hash_power(sim),
+    )
 
 
 class Hybrid(ProofOfWork):

@@ -15,7 +15,15 @@ from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.pow import notes
 from scenarios.pow.chain import BLOCK_REWARD, INITIAL_BALANCE, MAX_BLOCK_TRANSFERS, short_id, validate_block
-from scenarios.pow.cluster import blocks_behind, burned_reward, canonical_chain, miner, miners, pruned_totals
+from scenarios.pow.cluster import (
+    blocks_behind,
+    burned_reward,
+    canonical_chain,
+    miner,
+    miners,
+    pruned_totals,
+    total_hash_power,
+)
 from scenarios.pow.forks import fork_length, latest_forks
 from scenarios.pow.metrics import REVERTED_BLOCKS
 from scenarios.pow.miner import Miner
@@ -31,7 +39,18 @@ def measure_work(sim: Simulation) -> Work:
     height, waiting = canonical_chain(sim).tip.height, 0 if sim.scenario.is_enough(sim) else None
     gap = LONGEST_EXPONENTIAL * sim.params.interval
     harms, forks, length = count_harms(sim), latest_forks(sim), fork_length(sim)
-    return Work("block", "added to the chain", height, waiting, gap, harms, "propagation", forks, fork_length=length)
+    return Work(
+        "block",
+        "added to the chain",
+        height,
+        waiting,
+        gap,
+        harms,
+        "propagation",
+        forks,
+        fork_length=length,
+        hash_power=total_hash_power(sim),
+    )
 
 
 def count_harms(sim: Simulation) -> tuple[Harm, ...]:

@@ -92,7 +92,7 @@ def table_rows(lines):
 
 def lane_rows(lines):
     """Return the rows of single lanes."""
-    return [row for row in table_rows(lines) if not re.search(r"^total$|\d+ (other|rarer|type)", row.label)]
+    return [row for row in table_rows(lines) if not re.search(r"^total$|\d+ other", row.label)]
 
 
 def loss_sentence(lines):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from enum import Enum, auto
 from typing import NamedTuple
 
 from app.runs.control_run.verdicts import is_beyond_chance
@@ -16,7 +15,6 @@ PACE_WINDOWS = (1, 2, 4, 8, 16)  # the smaller a loss of pace is, the longer it 
 RECENT_STEPS = PACE_WINDOWS[-1] * WINDOW
 BACKLOG_STEPS = 3 * WINDOW  # for which a backlog must stay the same to show that the run keeps pace
 MIN_BACKLOG = 5  # units of work that wait in addition to the control's
-NORMAL_PACE = 0.95  # of the control's
 MIN_FORK = 6  # blocks; healthy demos reach 4
 
 
@@ -36,6 +34,11 @@ class PairedReading(NamedTuple):
     def backlog(self) -> int:
         """The units that wait in addition to the control's."""
         return max(0, self.own.waiting) - max(0, self.normal.waiting)
+
+    @property
+    def hash_power_change(self) -> float:
+        """The fraction by which the run's hash power exceeds the control's. It is negative if the run has less."""
+        return self.own.hash_power / self.normal.hash_power - 1 if self.normal.hash_power else 0.0
 
     def done_since(self, earlier: PairedReading) -> tuple[int, int]:
         """Return the units that the run and the control have completed since the `earlier` reading."""
@@ -98,31 +101,6 @@ def is_slower(readings: Readings, deviations: float) -> bool:
         if is_beyond_chance(normal, own, deviations) and 6 * lost_in_last_third >= normal - own:  # at half the rate
             return True
     return False
-
-
-class RelativePace(Enum):
-    """How fast the run works beside its control."""
-
-    SLOWER = auto()
-    LESS_LOADED = auto()
-    """Slower, although less work waits and none fails, as when a client is down."""
-    NORMAL = auto()
-    FASTER = auto()
-    UNCLEAR = auto()
-
-
-def pace_of(readings: Readings) -> RelativePace:
-    """Return the pace over the last two windows of `readings`, if the last window alone does not contradict it."""
-    now, recent = readings[-1], latest(readings, 2 * WINDOW)
-    own, normal = now.done_since(recent[0])
-    growth = now.gap - latest(readings, WINDOW)[0].gap
-    if is_beyond_chance(normal, own, deviations=1) and growth > 0:
-        is_often_idle = 3 * sum([one.own.waiting == 0 for one in recent]) >= len(recent)
-        has_no_more_work = sum([one.backlog for one in recent]) <= 0 and now.own.harms == recent[0].own.harms
-        return RelativePace.LESS_LOADED if is_often_idle and has_no_more_work else RelativePace.SLOWER
-    if is_beyond_chance(own, normal, deviations=1) and growth < 0:
-        return RelativePace.FASTER
-    return RelativePace.NORMAL if len(readings) > WINDOW and own >= NORMAL_PACE * normal > 0 else RelativePace.UNCLEAR
 
 
 def is_never_idle(readings: Readings) -> bool:

@@ -57,8 +57,7 @@ def with_costs(
             return highest_ranking([headline, verdict])
     if snapshot is None or headline.rank >= ACTED:
         return headline
-    recovery = snapshot.recovery
-    is_old = recovery.is_final and sim.now - snapshot.time > VERDICT_DISPLAY_TIME_S * speed * SECOND
+    is_old = snapshot.recovery.is_final and sim.now - snapshot.time > VERDICT_DISPLAY_TIME_S * speed * SECOND
     if is_old or snapshot.is_outdated:
         return headline
     is_attacked = any(sim.agents[agent].mode != "honest" for agent in sim.lifecycle.misbehaved)
@@ -66,7 +65,7 @@ def with_costs(
     own = Headline(describe_beside_badges(snapshot), snapshot.tone, RECOVERY if is_news else NO_COST)
     if headline.rank < own.rank or (is_news and headline.tone not in ("warn", "bad")):
         return own
-    return _before_warning(own, headline) if is_news and recovery.is_harmed and not snapshot.luck else headline
+    return _before_warning(own, headline) if is_news and snapshot.is_harmed and not snapshot.luck else headline
 
 
 def _before_warning(effect: Headline, warning: Headline) -> Headline:

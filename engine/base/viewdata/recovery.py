@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from engine.base.tone import Tone
 
-RunState = Literal["stalled", "degraded", "recovered", "on pace"]
+RunState = Literal["stalled", "degraded", "recovered"]
 """The state of a run after a fault. At 80 columns, the title bar of Metrics has nine cells for it."""
 
 
@@ -41,7 +41,7 @@ class RecoveryView(Struct, frozen=True):
         end_label: `now`, or the time at which the comparison ended.
         span_label: The time that the chart covers. It replaces `end_label` if the title has no room for that time.
         values: The harms and the delay since `start`, and the waiting work. None if they are not compared.
-        state: The word for the title bar; None while the state is unclear.
+        state: The word for the title bar; None if there is neither harm nor a recovery.
     """
 
     start: int

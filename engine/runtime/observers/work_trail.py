@@ -36,6 +36,10 @@ class WorkPoint(NamedTuple):
     delay_total: int
     """The sum of the distribution `Work.spread_time` or `Work.delay`, in µs."""
     delay_count: int
+    hash_power: int
+    """`Work.hash_power` in millionths; 0 if the scenario has none."""
+    yet_to_act: int
+    """The number of Byzantine agents that have not yet broken the protocol."""
 
 
 _NUMBERS = len(WorkPoint._fields) - 1
@@ -92,6 +96,8 @@ def point_of(sim: Simulation, work: Work) -> WorkPoint:
         fork=int(is_forked) if work.fork_length is None else work.fork_length,
         delay_total=round(min(delays.total * SECOND, NEVER)) if delays else 0,
         delay_count=delays.count if delays else 0,
+        hash_power=round(min((work.hash_power or 0) * 1_000_000, NEVER)),
+        yet_to_act=len(sim.lifecycle.yet_to_act - sim.lifecycle.left),
     )
 
 

@@ -67,7 +67,7 @@ class ControlRunController:
             rows = with_current_control(frame.metrics, controls, heading, self._run.frame_inputs.quoted_metrics)
             has_stopped = self._snapshot is not None and self._snapshot.recovery.sign is HarmSign.STOPPED
             frame = replace(frame, metrics=without_compared_delays(rows) if has_stopped else rows)
-        if frame.network is not None and self._snapshot and self._snapshot.state in ("recovered", "on pace"):
+        if frame.network is not None and self._snapshot and self._snapshot.is_steady:
             faults = replace(frame.network.faults, has_recovered=True)
             frame = replace(frame, network=replace(frame.network, faults=faults))
         if frame.events is not None:

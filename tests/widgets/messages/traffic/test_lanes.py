@@ -36,7 +36,7 @@ def test_two_roles_share_a_heading_above_the_steps_of_the_protocol():
         "← result",
         "→ payment",
     ]
-    assert lines[7].startswith("8 types rarer than cfp")
+    assert lines[7].startswith("8 other types")
 
 
 def test_a_lane_is_lit_while_a_message_travels():
@@ -102,11 +102,11 @@ def test_a_view_change_gets_a_row_and_does_not_move_the_first_lanes(fault):
     assert "VIEW-CHANGE" in labels(framer, SMALL)
 
 
-def test_the_busiest_type_gets_a_row_and_the_others_have_an_upper_bound():
+def test_the_busiest_type_gets_a_row_and_the_others_share_one():
     kinds = ["ask", "bid", "call", "decline", "expire", "ping", "ping", *["vote"] * 6]
     view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(kinds)], now=2_000)
     rows = table_rows(drawn_lines(view, (40, 6)))
-    assert [(row.label, row.amount) for row in rows[-2:]] == [("vote", "3.0/s"), ("3 types rarer than vote", "2.0/s")]
+    assert [(row.label, row.amount) for row in rows[-2:]] == [("vote", "3.0/s"), ("3 other types", "2.0/s")]
 
 
 def test_a_lane_that_loses_messages_gets_a_row_if_no_other_shows_the_loss():
@@ -170,7 +170,7 @@ def test_the_busiest_type_has_a_row_however_small_its_lead(height):
     kinds = [*["ask"] * 9, "bid", "call", "decline", "expire", *["vote"] * 10]
     view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(kinds)], now=2_000)
     rows = table_rows(drawn_lines(view, (28, height)))
-    assert [row.label for row in rows[-2:]] == ["vote", f"{8 - height} rarer types"]
+    assert [row.label for row in rows[-2:]] == ["vote", f"{8 - height} other types"]
 
 
 @pytest.mark.integration
