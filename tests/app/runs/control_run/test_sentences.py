@@ -47,6 +47,10 @@ def plain_work(*run):
     return work_of(history_of(*run).sim)
 
 
+def done_between(name, seed, script, start, end):
+    return plain_work(name, seed, script, end).done - plain_work(name, seed, script, start).done
+
+
 def test_a_pause_counts_from_the_last_answer_as_the_stall_does():
     run = Run("pbft", 1, "at 2s loss 33% r1 - *; at 6s crash r0")
     sentence = run.sentence(11)
@@ -113,8 +117,9 @@ def test_a_fault_after_the_recovery_is_not_blamed_for_the_earlier_outage():
     assert "outage of 2.4 s" in cost_lines(run.controls)[0].text
 
 
-def test_a_client_that_is_down_is_no_lag():
-    assert re.match(r"The load has fallen; \d+ requests fewer", Run("pbft", 1, "at 2s crash c-1").sentence(39.6))
+def test_a_client_that_is_down_leaves_only_the_gap():
+    run = Run("pbft", 1, "at 2s crash c-1")
+    assert run.sentence(39.6) == f"{plain_work('pbft', 1, '', 39.6).done - work_of(run.sim).done} requests behind"
 
 
 def test_a_stopped_chart_is_withdrawn_when_the_gap_grows_again():
@@ -199,9 +204,118 @@ def test_a_fork_that_chance_explains_is_no_cost():
     assert not run.snapshot(75).has_had_effect
 
 
-def test_blocks_are_charted_if_they_are_fewer_than_chance_explains():
-    chart = Run("pow", 9710, "at 45s crash miner-[1-7]").chart(250)
-    assert (chart.own[-1], chart.normal[-1], chart.sentences[0]) == (11, 31, "11 new blocks instead of 31")
+@pytest.mark.parametrize(
+    ("seed", "fault", "change"),
+    [
+        (13440, "crash miner-[1-4]", "down 50%"),
+        (13442, "crash miner-[1-4]", "down 50%"),
+        (1, "freeze miner-1", "down 12.5%"),
+        (1, "slow miner-[1-4] 2x", "down 25%"),
+        (1, "hashpower miner-1 50%", "up 75%"),
+        (7, "crash miner-1,miner-2; at 100s restart *", "was down 25%"),
+    ],
+)
+def test_blocks_are_compared_if_the_hash_power_has_changed(seed, fault, change):
+    script = f"at 50s {fault}"
+    snapshot = Run("pow", seed, script).snapshot(200)
+    chart, end = recovery_view(snapshot), snapshot.time / SECOND
+    own, normal = (done_between("pow", seed, one, 50, end) for one in (script, ""))
+    assert (chart.own[-1], chart.normal[-1]) == (own, normal)
+    assert re.fullmatch(
+        rf"{own} new blocks instead of {normal}( by \S+)?; total hash power {change}", chart.sentences[0]
+    )
+    assert all("mining is random" in title for title in chart.titles)
+
+
+@pytest.mark.parametrize(("seed", "fault"), [(7, "duplicate 20%"), (12212, "loss 50%")])
+def test_blocks_are_not_compared_after_any_other_fault(seed, fault):
+    script = f"at 50s {fault}"
+    chart = Run("pow", seed, script).chart(150)
+    own, normal = (done_between("pow", seed, one, 50, 150) for one in (script, ""))
+    assert own < normal
+    assert (chart.sentences[0], chart.normal, chart.state) == (f"{own} new blocks since t=50s", (), None)
+
+
+def test_a_routine_fork_after_the_heal_is_not_blamed_on_the_partition():
+    run = Run("hybrid", 13215, "at 52.493s partition miner-1,miner-2,v1,v2 | *; at 109.957s heal")
+    sentence, fork = run.sentence(208.48), work_of(run.sim).forks[-1]
+    assert fork.end is None and fork.start > 190 * SECOND
+    assert "reorgs reverted" in sentence and "is forked" not in sentence
+
+
+def test_the_fork_of_a_partition_is_told_until_its_reorg():
+    run = Run("pow", 3, "at 50s partition miner-[1-4] | *; at 110s heal")
+    assert run.sentence(110.1) == f"Fork of {work_of(run.sim).fork_length} blocks"
+
+
+def test_a_run_that_is_still_behind_has_not_resumed_and_has_no_shorter_delay():
+    script = "at 2.491s crash tools"
+    chart = Run("interop", 13103, script).chart(9)
+    gap = done_between("interop", 13103, "", 2.491, 9) - done_between("interop", 13103, script, 2.491, 9)
+    assert chart.sentences == (f"{gap} tasks behind; earlier outage of 3 s", f"{gap} tasks behind")
+    assert [row.label for row in chart.values] == ["tasks unfinished"]
+
+
+def test_a_run_that_has_caught_up_has_recovered_although_its_fault_lasts():
+    run = Run("pbft", 1, "at 3s crash r0")
+    chart = run.chart(8)
+    assert work_of(run.sim).done == plain_work("pbft", 1, "", 8).done and not run.sim.lifecycle.is_up(0)
+    assert (chart.state, chart.sentences[0]) == ("recovered", "Resumed after an outage of 2.1 s; caught up at t=5.7s")
+
+
+def test_a_run_that_is_ahead_has_no_warning():
+    run = Run("workflow", 13210, "at 10.571s partition w-1,w-2,w-3 | *; at 24.914s heal")
+    chart = run.chart(46)
+    lead = work_of(run.sim).done - plain_work("workflow", 13210, "", 46).done
+    assert (chart.sentences[0], chart.state, chart.tone) == (f"{lead} tasks ahead", None, "plain")
+
+
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "seconds"),
+    [("workflow", 13514, "at 10.3s crash w-1,w-2", 39.5), ("generals", 13113, "at 0.442s crash g0", 0.99)],
+)
+def test_a_lasting_fault_whose_gap_grows_later_has_no_reassuring_state(name, seed, script, seconds):
+    chart = Run(name, seed, script).chart(seconds)
+    later_gap = plain_work(name, seed, "", 2 * seconds).done - plain_work(name, seed, script, 2 * seconds).done
+    assert later_gap > chart.normal[-1] - chart.own[-1]
+    assert chart.state is None and "outage" not in chart.sentences[0]
+
+
+@pytest.mark.parametrize(
+    ("seed", "script", "seconds"),
+    [
+        (13219, "at 10.024s partition r1 | *; at 18.34s heal", 41.23),
+        (13522, "at 10.3s partition r1 | *; at 22.3s heal", 49.5),
+    ],
+)
+def test_replicas_that_have_all_updates_after_the_heal_stay_recovered(seed, script, seconds):
+    run = Run("crdt", seed, script)
+    first, last = run.chart(29), run.chart(seconds)
+    assert plain_work("crdt", seed, script, 27.9999).waiting == 0
+    assert first == last and (last.state, last.sentences[0]) == ("recovered", "All live agents up to date at t=28s")
+
+
+def test_gossip_explains_the_versions_that_agents_have_missed():
+    chart = Run("gossip", 8200, "at 10s partition a-0[1-8] | *; at 40s heal").chart(50)
+    missed = chart.normal[-1] - chart.own[-1]
+    assert chart.state == "recovered"
+    assert chart.sentences[0].startswith(f"{missed} fewer updates received by t=42s: agents skipped a version")
+
+
+def test_a_crashed_blackboard_is_behind_by_all_entries_that_the_control_has_posted():
+    chart = Run("blackboard", 13109, "at 12.538s crash board").chart(28.94)
+    before, after = (history_of("blackboard", 13109, "", time).sim.meters.value("entries") for time in (12.538, 28.94))
+    assert (chart.own[-1], chart.normal[-1]) == (0, after - before)
+    assert chart.sentences[0].endswith(f"; {after - before:.0f} entries behind")
+
+
+def test_the_comparison_continues_for_a_window_after_the_first_action_of_an_attacker():
+    run = Run("scaling", 54, "at 10s byzantine w-1 liar")
+    assert not run.snapshot(21.5).recovery.is_final and run.sim.lifecycle.yet_to_act
+    snapshot = run.snapshot(48)
+    (action,) = [note for note in run.sim.trace.notes if note.kind == "byzantine-first-action"]
+    assert snapshot.recovery.is_final and snapshot.time >= action.time + run.sim.meters.window
+    assert snapshot.state is None
 
 
 def test_a_scenario_that_measures_no_work_has_no_snapshot():
@@ -272,16 +386,11 @@ def test_a_chain_that_has_resumed_reports_its_pause_and_its_reorgs():
     assert chart.own[-1] > chart.normal[-1] and (chart.tone, chart.state) == ("plain", None)
 
 
-def test_a_short_fork_does_not_hide_the_missing_blocks():
-    chart = Run("pow", 12212, "at 52.31s loss 50%; at 133.25s loss 0%").chart(156.7)
-    assert all(text.startswith("7 new blocks instead of 18") for text in chart.sentences)
-
-
 @pytest.mark.parametrize(
     ("script", "states"),
     [
-        ("at 3s crash r1,r2; at 7s restart *", [None, "stalled", "degraded", "recovered"]),
-        ("at 3s crash r3", [None, "on pace"]),
+        ("at 3s crash r1,r2; at 7s restart *", [None, "stalled", "degraded", None, "recovered"]),
+        ("at 3s crash r3", [None]),
         ("at 3s byzantine r0,r1 colluder", [None, "degraded", "stalled"]),
     ],
 )
@@ -334,7 +443,7 @@ def test_forks_between_the_readings_are_not_charted_as_no_fork():
     run = Run("pow", 707, "at 46.5s crash miner-1", with_preset(find("pow"), DEMO, {"hashpower": "zipf"}))
     chart = run.chart(105)
     assert any(fork.start > chart.start for fork in work_of(run.sim).forks)
-    assert (chart.titles[-1], chart.own[-1]) == ("blocks added to the chain", 6)
+    assert (chart.titles[-1], chart.own[-1]) == ("blocks (mining is random)", 6)
     assert "may miss forks under 10 s" in Run("pow", 1, "at 20s partition miner-1,miner-2 | *").chart(90).titles[0]
 
 

@@ -8,6 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from app.runs.live import comparison_frames
 from app.runs.live.comparison import REFUSED, SharedPrefix, create_comparison_driver, fork_position
 from app.runs.live.comparison_frames import BranchesFramer
 from app.runs.live.driver import Driver
@@ -18,8 +19,10 @@ from engine.base.commands.grammar import parse
 from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
+from engine.views.framing import Framer
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
+from tests.app.runs.control_run.support import history_of
 from tests.support.app import Clock, forward, live, open_live_screen, press, screen_text, send, settle, toasts
 from tests.support.live_screen import FIRST_END, FORK, SECOND_END, branch_off
 from widgets.kit.text import line_cells
@@ -296,6 +299,15 @@ def test_agents_that_differ_are_marked_and_show_whole_states() -> None:
     pair.go_to_time(FORK - 1)
     alike = BranchesFramer(pair.runs).agents()
     assert not any("≠" in row.state or row.tone == "warn" for row in alike.rows)
+
+
+@pytest.mark.integration
+def test_a_state_that_both_runs_share_has_no_mark() -> None:
+    first, second = (history_of("pbft", seed, "", 5) for seed in (13460, 2))
+    left, right = (Framer(history.sim).agents().rows[1] for history in (first, second))
+    assert (left.state, right.state) == ("backup", "backup") and left.cells != right.cells
+    merged = comparison_frames._merged_row(left, left, right, range(len(left.cells)))
+    assert merged.state == "backup" and any("≠" in cell for cell in merged.cells)
 
 
 @pytest.mark.integration
