@@ -624,3 +624,10 @@ def test_shed_tasks_are_reported_after_saturation_ends() -> None:
     sim.run(until=40)
     assert not cluster.coordinator(sim).degraded
     assert (f"{sim.metrics()['shed']} tasks shed so far", "plain") in views.timelines(sim).notes
+
+
+@pytest.mark.integration
+def test_a_high_recommendation_with_an_empty_queue_is_no_warning() -> None:
+    sim = run(25, "at 10s crash w-1", 13600, **Scaling.presets["demo"])
+    assert cluster.coordinator(sim).sizer.is_capped and sim.metrics()["queue"] == 0
+    assert "warn" not in [tone for _, tone in views._pool_warnings(sim)]

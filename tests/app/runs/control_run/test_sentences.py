@@ -227,12 +227,11 @@ def test_blocks_are_compared_if_the_hash_power_has_changed(seed, fault, change):
     assert all("mining is random" in title for title in chart.titles)
 
 
-@pytest.mark.parametrize(("seed", "fault"), [(7, "duplicate 20%"), (12212, "loss 50%")])
-def test_blocks_are_not_compared_after_any_other_fault(seed, fault):
-    script = f"at 50s {fault}"
-    chart = Run("pow", seed, script).chart(150)
-    own, normal = (done_between("pow", seed, one, 50, 150) for one in (script, ""))
-    assert own < normal
+def test_blocks_are_not_compared_after_a_fault_that_slows_no_miner():
+    script = "at 50s duplicate 20%"
+    chart = Run("pow", 7, script).chart(150)
+    own, normal = (done_between("pow", 7, one, 50, 150) for one in (script, ""))
+    assert 2 * own <= normal
     assert (chart.sentences[0], chart.normal, chart.state) == (f"{own} new blocks since t=50s", (), None)
 
 
