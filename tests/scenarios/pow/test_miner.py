@@ -6,13 +6,13 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.declarations.misbehaviour import world_of
-from scenarios.launch import launch
 from scenarios.pow import notes
 from scenarios.pow.messages import GetData, GetHeaders, Inv
 from tests.scenarios.pow.support import (
     PEER,
     child_of,
     idle_miner,
+    quiet_run,
     receive_blocks,
 )
 from tests.support.handlers import (
@@ -112,13 +112,10 @@ def test_a_change_of_strategy_restarts_a_real_search() -> None:
     assert node.search.candidate.header.time == 100
 
 
-def test_a_miner_can_turn_byzantine_before_it_has_started() -> None:
-    sim = launch("pow", {"miners": 4, "mining": "sampled", "transactions": 0}, 1)
-    sim.apply("byzantine miner-2 selfish")
-    node = sim.agents[1]
-    assert node.visible_tip().id
+def test_a_miner_that_turns_selfish_as_it_joins_has_the_genesis_block_as_its_public_tip() -> None:
+    sim = quiet_run("join", "byzantine miner-5 selfish")
     sim.run(until=0)
-    assert node.visible_tip().id == sim.agents[0].tree.root.id and not sim.failures
+    assert sim.agents[-1].visible_tip().id == sim.agents[0].tree.root.id
 
 
 def test_a_reorg_to_a_branch_with_equal_work_does_not_claim_more_work() -> None:
