@@ -203,6 +203,7 @@ POSITIONAL_ROWS = """
 from swarmscope import Agent, AgentRow, Column, Role, Scenario
 
 class Rows(Scenario):
+    name = "rows"
     roles = (Role("a{}", Agent, count=2),)
     columns = (Column("x", "x"), Column("y", "y"))
 
