@@ -204,6 +204,7 @@ from swarmscope import Agent, AgentRow, Column, Role, Scenario
 
 class Rows(Scenario):
     name = "rows"
+    title = "Rows"
     roles = (Role("a{}", Agent, count=2),)
     columns = (Column("x", "x"), Column("y", "y"))
 
