@@ -11,7 +11,7 @@ from textual.binding import Binding
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT))
 
-from app.ui.bindings.actions import CALL, COMPARE_ONLY, HUNT, INSPECT, LIVE, MENU, REAL_TIME, Action  # noqa: E402
+from app.ui.bindings.actions import CALL, COMPARE_ONLY, HUNT, INSPECT, INSPECT_FAULTS, LIVE, MENU, REAL_TIME, Action  # noqa: E402
 from app.ui.bindings.pane_keys import PANES, pane_bindings  # noqa: E402
 from app.ui.settings.settings import EXAMPLE  # noqa: E402
 
@@ -44,7 +44,7 @@ def keys_page() -> str:
         lines += _table(group, _rows([action for action in LIVE if action.group == group]))
     for heading, pane in PANES.items():
         lines += _table(heading, _bound(pane_bindings(pane)))
-    lines += _table("With the inspector open", _rows(INSPECT))
+    lines += _table("With the inspector open", _rows([*INSPECT, *INSPECT_FAULTS]))
     lines += _table("With an opened call", _rows(CALL))
     lines += _table("Two branches side by side", _rows(COMPARE_ONLY))
     lines += _table("With real programs", _rows(REAL_TIME))

@@ -52,7 +52,7 @@ WINNERS_CRASH = Experiment(
         ),
         Step(
             goal="run to the end",
-            text="There are 40 tasks in total. Press + to speed up the run.",
+            text="There are 40 tasks in total. Speed up the run.",
             when="tasks_done >= 40",
             seen="All {tasks_done} tasks are complete. Awarded again after a lease expired: {tasks_reawarded}.",
             keys="faster",
@@ -111,7 +111,7 @@ STANDBY = Experiment(
         ),
         Step(
             goal="run to the end",
-            text="There are 40 tasks in total. Press + to speed up the run.",
+            text="There are 40 tasks in total. Speed up the run.",
             when="tasks_done >= 40",
             seen="All {tasks_done} tasks are complete, although the manager crashed.",
             keys="faster",
@@ -177,7 +177,7 @@ TWO_MANAGERS = Experiment(
         ),
         Step(
             goal="run to the end",
-            text="There are 40 tasks in total. Press + to speed up the run.",
+            text="There are 40 tasks in total. Speed up the run.",
             when="tasks_done >= 40",
             seen="All {tasks_done} tasks are complete, and no task ever had two contractors at once.",
             keys="faster",
@@ -458,7 +458,7 @@ DEFAULTER = Experiment(
         ),
         Step(
             goal="run to the end",
-            text="There are 60 tasks in total. Press + to speed up the run, and watch who wins them.",
+            text="There are 60 tasks in total. Speed up the run, and watch who wins them.",
             when="tasks_done >= 60",
             seen=(
                 "All {tasks_done} tasks are complete. Other contractors did those of c-01, and c-01 was paid for none."
@@ -511,7 +511,7 @@ SHILL = Experiment(
         ),
         Step(
             goal="many more sales",
-            text="Bidders see only what they pay. Press + to speed up the run.",
+            text="Bidders see only what they pay. Speed up the run.",
             when="tasks_done >= 40 and revenue_mean >= 0.75",
             seen=(
                 "The mean price is {revenue_mean} and rising. No bidder can detect this, because the other bids are "
@@ -569,7 +569,7 @@ NEIGHBOURS = Experiment(
         ),
         Step(
             goal="measure the efficiency",
-            text="There are now 41 tasks in total. Press + to speed up the run.",
+            text="There are now 41 tasks in total. Speed up the run.",
             when="tasks_done >= 41",
             seen=(
                 "The optimal assignment costs {efficiency} of this one. Some tasks got stuck between two more "
@@ -631,7 +631,7 @@ FULL_MESH = Experiment(
         ),
         Step(
             goal="measure the efficiency",
-            text="There are 40 tasks in total. Press + to speed up the run.",
+            text="There are 40 tasks in total. Speed up the run.",
             when="tasks_done >= 40",
             seen="The optimal assignment costs {efficiency} of this one. On a ring, it is about 80%.",
             keys="faster",

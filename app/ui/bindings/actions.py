@@ -602,6 +602,12 @@ BY_ID = {action.id: action for screen in SCREENS for action in screen}
 """The actions of all screens, by id and by alias."""
 BY_ID.update({old: BY_ID[new] for old, new in ALIASES.items() if new in BY_ID})
 
+INSPECT_FAULTS = (
+    BY_ID["crash"]._replace(help="Crash the inspected agent; only its durable state survives"),
+    BY_ID["restart"]._replace(help="Restart the inspected agent"),
+)
+"""The actions of the live screen that also work in the inspector, on the agent in its first column."""
+
 
 def bindings(actions: tuple[Action, ...]) -> list[BindingType]:
     """Return Textual's bindings for `actions`."""

@@ -10,7 +10,7 @@ from textual.app import ComposeResult
 from textual.containers import Vertical
 from textual.screen import ModalScreen
 
-from app.ui.bindings.actions import BY_ID, FAULTS, INSPECT, LIVE, bindings
+from app.ui.bindings.actions import BY_ID, FAULTS, INSPECT, INSPECT_FAULTS, LIVE, bindings
 from app.ui.screens.help.scenario_sections import Topic
 from app.ui.screens.help.screen import HelpScreen
 from app.ui.screens.key_hints import KeyHints, bound_keys
@@ -25,11 +25,6 @@ from engine.views.state import state_of
 from widgets.inspector.pane import Inspector
 
 REFRESH_INTERVAL_S = 0.25
-AGENT_FAULTS = (
-    BY_ID["crash"]._replace(help="Crash the inspected agent; only its durable state survives"),
-    BY_ID["restart"]._replace(help="Restart the inspected agent"),
-)
-"""The actions of the live screen that also work in the inspector, on the agent in its first column."""
 
 
 class _EarlierState(NamedTuple):
@@ -171,7 +166,7 @@ class InspectScreen(ModalScreen[None]):
 
     def action_help(self) -> None:
         topic = Topic(type(self._shown_run.scenario), self._shown_run.sims, "Close the inspector to use these keys.")
-        actions = INSPECT if self._shown_run.driver.runs.refusal else (*INSPECT, *AGENT_FAULTS)
+        actions = INSPECT if self._shown_run.driver.runs.refusal else (*INSPECT, *INSPECT_FAULTS)
         self.app.push_screen(HelpScreen(actions, topic, pane=Inspector))
 
     def action_close(self) -> None:
@@ -185,7 +180,7 @@ class InspectScreen(ModalScreen[None]):
         if action is None or event.key in self.active_bindings:
             return
         event.stop()
-        if any(action.id == one.id for one in AGENT_FAULTS):
+        if any(action.id == one.id for one in INSPECT_FAULTS):
             await self.run_action(action.action)
         elif not self._host.refuse_if_read_only():
             advice = f"Press {BY_ID['inspect.close'].target} to close it, then {action.target}."
