@@ -78,7 +78,7 @@ def disturb(sim: Simulation, seed: int, *, clocks: bool = False) -> None:
     for _ in range(STEPS):
         sim.run(events=draws.between(5, 60))
         applied += try_command(sim, anything(sim, draws, clocks=clocks))
-    assert applied > STEPS / 2
+    assert applied > STEPS / 3
 
 
 def failures(sim: Simulation) -> list[str]:

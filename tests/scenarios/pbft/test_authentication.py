@@ -101,7 +101,7 @@ def test_changing_any_nested_field_invalidates_the_authenticator(kind: type[Any]
             changed = replace(message, **{field.name: other})
             with contextlib.suppress(OverflowError):  # which `is_well_formed` refuses first
                 assert not proven(changed), (field.name, other)
-            count += 1
+                count += 1
     assert count
 
 
