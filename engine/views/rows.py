@@ -37,7 +37,7 @@ def row_of(
     Raises:
         ScenarioError: if no column has one of the keys.
     """
-    unused = dict(cells or ())
+    unused = {**cells} if cells else {}
     texts = tuple([str(unused.pop(column.key, "")) for column in sim.scenario.columns])
     if unused:
         _check_keys(sim, unused)
@@ -64,5 +64,5 @@ def plain_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 def shown_row(sim: Simulation, agent: int) -> AgentRow:
     """Return the row of `agent` as every pane shows it."""
-    instance = sim.agent(agent)
+    instance = sim.agents[agent]
     return without_activity(sim, sim.declared.agent_row(sim, instance) or plain_row(sim, instance))

@@ -78,7 +78,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         "offers": agent.capability,
         "version": _held_version(sim, agent, update),
     }
-    row = row_of(sim, agent, state, cells, tone=node_style(sim, agent)[0])
+    row = row_of(sim, agent, state, cells, tone=_tone(sim, agent, receipts))
     if len(tally_of(sim).tracked) < 2:
         return row
     # A script selects the same agents whichever update the views follow.
@@ -116,10 +116,15 @@ def _state(sim: Simulation, agent: Gossiper, update: Version | None, receipts: R
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     """Colour an agent in the network drawing by whether it has the followed update and whether it spreads it."""
     assert isinstance(agent, Gossiper)
-    if agent.id not in propagation.receipts(sim):
-        return "dim", ""
+    return _tone(sim, agent, propagation.receipts(sim)), ""
+
+
+def _tone(sim: Simulation, agent: Gossiper, receipts: Receipts) -> Tone:
+    """Return the agent's tone, given the `receipts` of the followed update."""
+    if agent.id not in receipts:
+        return "dim"
     update = propagation.followed_update(sim) if agent.hot and sim.lifecycle.is_up(agent.id) else None
-    return "good" if update is not None and update.key in agent.hot else "plain", ""
+    return "good" if update is not None and update.key in agent.hot else "plain"
 
 
 def informed_agents(sim: Simulation) -> News | None:
