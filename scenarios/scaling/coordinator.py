@@ -11,7 +11,7 @@ from scenarios.scaling import messages, notes
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR, LOW, NO_WORKER, NORMAL
 from scenarios.scaling.params import ScalingParams
-from scenarios.scaling.records import Task
+from scenarios.scaling.records import Task, WorkerRecord
 
 SHED_NORMAL_FACTOR = 3  # normal priority is also shed above this multiple of the `shed` threshold
 ACK_DELAY_US = 50 * MILLISECOND  # submissions within this time share one ack
@@ -88,22 +88,12 @@ class Coordinator(Manager):
             workers = sum(lead.capacity for lead in leads)
             self.ctx.note(notes.Degraded(waiting, workers) if self.degraded else notes.Relieved(waiting, self.shed))
 
-    def on_heartbeat(self, sender: int, heartbeat: messages.Heartbeat) -> None:
-        """Also reclaim old tasks that a lead does not list: their assignment or their result was lost."""
-        super().on_heartbeat(sender, heartbeat)
-        lead = self.records.get(sender) if self.has_leads else None
-        if lead is None:
-            return
-        listed = set(heartbeat.holds)
-        for task in list(lead.tasks.values()):
-            if task.id in listed:
-                task.unlisted_since = None
-                continue
-            if task.unlisted_since is None:
-                task.unlisted_since = self.now
-            # A heartbeat can overtake the result, or cross the assignment, so wait for those to arrive.
-            if self.now - task.unlisted_since > self.slack and self.now - task.sent > self.leases.length:
-                self.reclaim_task(lead, task, "its team has no record of it")
+    def recover_task(self, worker: WorkerRecord, task: Task) -> None:
+        """Reclaim an old task that a lead does not list. The lead's workers do not wait for it meanwhile."""
+        if not self.has_leads:
+            super().recover_task(worker, task)
+        elif self.now - task.sent > self.leases.length:
+            self.reclaim_task(worker, task, "its team has no record of it")
 
 
 class Lead(Manager):
@@ -130,7 +120,7 @@ class Lead(Manager):
         """Report the team's utilization, size and open tasks to the coordinator."""
         ready = len(self._ready)
         busy = sum(worker.busy or 0 for worker in self._ready) // max(1, ready)
-        self.ctx.send(COORDINATOR, messages.Heartbeat(busy, ready, self.degraded, tuple(self.open)))
+        self.ctx.send(COORDINATOR, messages.Heartbeat(busy, ready, self.degraded, tuple(self.open), sent=self.now))
         self.ctx.set_timer(("send_heartbeat",), self._heartbeat_interval)
 
     def on_assign(self, sender: int, task: messages.Assign) -> None:

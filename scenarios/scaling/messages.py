@@ -85,7 +85,7 @@ class Ended(Message):
 
 
 class Assign(Message):
-    """The assignment of a task. `turn` is its sequence number at this worker."""
+    """The assignment of a task. `turn` is its sequence number at this worker, or 0 if it is resent."""
 
     task: Number
     work: Work
@@ -167,18 +167,30 @@ class Hello(Message):
 
 
 class Unknown(Message):
-    """The reply to a heartbeat from an unregistered worker."""
+    """The reply to a heartbeat from an unregistered worker. It repeats the heartbeat's `session`."""
 
-    display = MessageDisplay("NotRegistered", short_label="Unknown", rule="Register again, with a new session.")
+    session: Number = 0
+
+    display = MessageDisplay(
+        "NotRegistered",
+        Field("registrationNumber", "the registration that the heartbeat named", "session"),
+        short_label="Unknown",
+        rule="Register again, unless the worker has done so since it sent the heartbeat.",
+    )
 
 
 class Heartbeat(Message):
-    """A heartbeat with the utilization since the last one, in thousandths. The other fields are for leads."""
+    """A heartbeat with the utilization since the last one, in thousandths.
+
+    Only leads set `capacity` and `saturated`, and only workers set `session`.
+    """
 
     busy: Annotated[int, Meta(ge=0, le=1000)]
     capacity: Annotated[int, Meta(ge=0, le=100_000)] = 1  # workers
     saturated: bool = False
-    holds: tuple[int, ...] = ()  # a lead's tasks
+    holds: tuple[int, ...] = ()  # the sender's unfinished tasks; a worker lists them in the order that it runs them
+    session: Number = 0
+    sent: Number = 0  # true time
 
     display = MessageDisplay(
         "Heartbeat",
@@ -195,9 +207,12 @@ class Heartbeat(Message):
             when=lambda message: message.capacity != 1,
         ),
         Field("saturated", "the lead's team is shedding load", optional=True),
-        Field("openTasks", "the unfinished tasks of the lead's team", "holds", count=True, optional=True),
+        Field("openTasks", "the unfinished tasks of the worker or team", "holds", count=True, optional=True),
+        Field("registrationNumber", "counts the worker's registrations", "session", summary=False, optional=True),
+        Field("sentAt", "when the heartbeat was sent", "sent", "time", summary=False),
         rule="Renew the sender's lease, and record its utilization for the autoscaler. Reply NotRegistered to an "
-        "unknown worker. Reclaim old tasks that a lead no longer lists.",
+        "unknown worker. Resend overdue tasks that a worker does not list, and reclaim old ones that a lead does not "
+        "list.",
     )
 
 

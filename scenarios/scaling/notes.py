@@ -80,6 +80,14 @@ class Predicted(Note):
         return f"{{who}} routes task {{task}} to {{worker}}: predicted finish in {times} on the less loaded {{other}}."
 
 
+class Resent(Note):
+    """An assignment is sent again, because it or its result was lost."""
+
+    task: int
+    worker: str
+    event_text = "{who} resends task {task} to {worker}: it is overdue, and not in the worker's heartbeats."
+
+
 class Retry(Note):
     task: int
     worker: str
@@ -371,6 +379,17 @@ class Ejected(Note):
             return "{who} ejects {worker}: its results are overdue."
         pace = format_decimal(self.pace / 1000)
         return f"{{who}} ejects {{worker}}: its tasks take {pace} times as long as expected."
+
+
+class Surplus(Note):
+    """A scale-down removes `worker`. `kept` is the remaining worker that it would have removed next."""
+
+    worker: str
+    kept: str
+    why: str
+    event_text = "{who} removes {worker} rather than {kept}: {why}."
+
+    display = NoteDisplay(Field("kept", "the worker that would have been removed next"), REASON, label="surplus-worker")
 
 
 class SuspectRemoved(Note):

@@ -28,7 +28,15 @@ class Task(Struct):
     sent: int = 0
     start: int = 0  # planned
     end: int = 0  # planned
-    unlisted_since: int | None = None  # from when its lead's heartbeats have omitted it
+    # The remaining fields describe the current attempt.
+    unlisted_since: int | None = None  # from when the heartbeats of its worker or lead have omitted it
+    late_since: int | None = None  # the arrival of its worker's first heartbeat after the planned end
+    is_resent: bool = False
+
+    @property
+    def is_missing(self) -> bool:
+        """Whether the task was resent, and no heartbeat has listed it since."""
+        return self.is_resent and self.unlisted_since is not None
 
 
 class WorkerRecord(Struct):
@@ -41,19 +49,20 @@ class WorkerRecord(Struct):
     kind: int
     speed: int  # thousandths
     free_at: int  # the planned end of its last task
-    tasks: dict[int, Task] = field(default_factory=dict)  # assigned and without a result, oldest first
+    tasks: dict[int, Task] = field(default_factory=dict)  # assigned and without a result, in the planned order
     ends: deque[int] = field(default_factory=deque)  # their planned ends
     pace: int = 1000  # recent task durations, in thousandths of the expected ones
     busy: int | None = None  # its smoothed utilization in this session, in thousandths
     capacity: int = 1
     saturated: bool = False
     session: int = 0
+    registered_at: int = 0  # the start of this session
     assignments: int = 0  # in this session
     done: int = 0
     overdue_streak: int = 0  # consecutive tasks that were reclaimed as overdue
     stalled: bool = False  # whether it is behind the plan, and so gets nothing from the central queue
     is_removed_suspect: bool = False  # whether it was scaled down while suspected, and has been silent since
-    is_heard: bool = True  # false from a restart of the manager until the worker's next heartbeat or registration
+    is_heard: bool = True  # false from a restart of the manager or a change of detector until the worker is heard
 
     def load(self, now: int, slack: int) -> int:
         """Return the planned number of waiting and running tasks, or all unfinished ones if the worker is behind."""
@@ -73,6 +82,31 @@ class WorkerRecord(Struct):
     def is_behind(self, now: int, slack: int) -> bool:
         """Return whether a result is overdue by more than `slack` µs."""
         return bool(self.tasks) and next(iter(self.tasks.values())).end + slack < now
+
+    def is_stalled(self, now: int, slack: int) -> bool:
+        """Return `is_behind`, but ignore missing tasks, which do not occupy the worker."""
+        for task in self.tasks.values():
+            if not task.is_missing:
+                return task.end + slack < now
+        return False
+
+    def replan(self, holds: Sequence[int], now: int, slack: int) -> None:
+        """Plan the tasks in `holds` to run in that order from `now`. Overdue ones stay so, unless they were missing."""
+        free_at = now
+        for task in [self.tasks[task_id] for task_id in holds if task_id in self.tasks]:
+            if task.is_missing or task.end + slack >= now:
+                task.start, task.end = free_at, free_at + task.end - task.start
+                task.late_since = None
+                free_at = task.end
+        self.tasks = dict(sorted(self.tasks.items(), key=lambda item: item[1].end))
+
+    def postpone_tasks(self, now: int) -> None:
+        """Move the whole plan, so that the first task starts at `now`."""
+        delay = now - next(iter(self.tasks.values())).start
+        for task in self.tasks.values():
+            task.start += delay
+            task.end += delay
+            task.late_since = None
 
     def rebuild_ends(self) -> None:
         self.ends = deque(sorted(task.end for task in self.tasks.values()))

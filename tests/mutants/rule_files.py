@@ -30,6 +30,17 @@ RULE_MODULES = {
         "trader",
         "witness",
     ),
-    "scaling": ("adaptive", "client", "coordinator", "forecast", "manager", "policies", "records", "sizing", "worker"),
+    "scaling": (
+        "adaptive",
+        "client",
+        "coordinator",
+        "forecast",
+        "manager",
+        "policies",
+        "records",
+        "removal",
+        "sizing",
+        "worker",
+    ),
     "gossip": ("anti_entropy", "epidemic", "gossiper", "membership", "rounds", "rumour"),
 }

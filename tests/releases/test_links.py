@@ -15,7 +15,7 @@ LINKS = {
 CORRECTED = [
     f"{release}-{number}"
     for release in ("774cd732", "d9b2781f", "5f510ffd", "5c32c1de", "6b2f9c75", "ce7a2ccf", "638bac33", "36653122")
-    for number in (1,)  # `auction` with faults
+    for number in (1, 21)  # `auction` and `scaling` with faults
 ]
 """The links that replay differently because a result was corrected, by release and line."""
 

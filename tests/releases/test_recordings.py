@@ -50,6 +50,18 @@ CORRECTED = {
     "b20f924f/recordings/membership-faults.swarm": "membership",
     "b20f924f/recordings/streams-faults.swarm": "streams",
     "b20f924f/recordings/streams-plain.swarm": "streams",
+    "2338209/recordings/scaling-faults.swarm": "scaling",
+    "b20f924f/recordings/scaling-faults.swarm": "scaling",
+    "45cc2bf6/recordings/scaling-faults.swarm": "scaling",
+    "774cd732/recordings/scaling-faults.swarm": "scaling",
+    "d9b2781f/recordings/scaling-faults.swarm": "scaling",
+    "5f510ffd/recordings/scaling-faults.swarm": "scaling",
+    "5c32c1de/recordings/scaling-faults.swarm": "scaling",
+    "6b2f9c75/recordings/scaling-faults.swarm": "scaling",
+    "ce7a2ccf/recordings/scaling-faults.swarm": "scaling",
+    "638bac33/recordings/scaling-faults.swarm": "scaling",
+    "36653122/recordings/scaling-faults.swarm": "scaling",
+    "36653122/recordings/scaling-pace-corrected.swarm": "scaling",
 }
 """Recordings that replay differently, and their scenario, which the changelog must list as corrected."""
 

@@ -9,7 +9,7 @@ from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
-from scenarios.scaling.messages import NORMAL, Result, Submit
+from scenarios.scaling.messages import NORMAL, Heartbeat, Result, Submit
 from scenarios.scaling.records import WorkerRecord
 from tests.support.handlers import agent_named, receive, set_time, started_run
 
@@ -105,6 +105,11 @@ def submit_at(coordinator: Any, ms: int, *tasks: int) -> list[Any]:
 
 def result_of(task: int, worked_ms: int = 1000, waited_ms: int = 0) -> Result:
     return Result(task, waited_ms * MILLISECOND, worked_ms * MILLISECOND)
+
+
+def heartbeat_at(ms: int, *holds: int) -> Heartbeat:
+    """Return a heartbeat that was sent at the time `ms`, and lists the tasks `holds`."""
+    return Heartbeat(0, holds=holds, sent=ms * MILLISECOND)
 
 
 def single_worker(tasks: int, **params: Any) -> tuple[Any, WorkerRecord]:

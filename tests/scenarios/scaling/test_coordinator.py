@@ -7,7 +7,15 @@ import pytest
 from engine.base.duration import MILLISECOND, SECOND
 from scenarios.scaling import messages, notes
 from scenarios.scaling.messages import COORDINATOR, HIGH, LOW, NORMAL
-from tests.scenarios.scaling.support import busy_coordinator, idle_agent, receive_at, result_of, submit, submit_at
+from tests.scenarios.scaling.support import (
+    busy_coordinator,
+    heartbeat_at,
+    idle_agent,
+    receive_at,
+    result_of,
+    submit,
+    submit_at,
+)
 from tests.support.handlers import expire, notes_of, receive, restarted, sent_during, set_time, timer_delay
 
 
@@ -59,7 +67,7 @@ def test_a_task_is_reclaimed_once_it_is_a_lease_old_and_unlisted_for_the_slack(s
     latest = max(coordinator.leases.length, start + coordinator.slack)
     for time in (start, latest, latest + 1):
         set_time(coordinator, time)
-        receive(coordinator, 1, messages.Heartbeat(0))
+        receive(coordinator, 1, messages.Heartbeat(0, sent=time))
         assert bool(coordinator.records[1].tasks) == (time <= latest)
 
 
@@ -156,10 +164,10 @@ def test_each_assignment_to_a_team_has_its_own_grace_period() -> None:
     coordinator = idle_agent("coordinator", teams=2)
     submit_at(coordinator, 10_000, 1, 2, 3)
     for ms, tasks in ((10_000, [1, 3]), (16_000, [1, 3]), (16_001, [1])):
-        receive_at(coordinator, ms, 1, messages.Heartbeat(0, holds=(1,)))
+        receive_at(coordinator, ms, 1, heartbeat_at(ms, 1))
         assert list(coordinator.records[1].tasks) == tasks
     expire(coordinator, ("requeue", 3))
-    receive_at(coordinator, 30_000, 1, messages.Heartbeat(0, holds=(1,)))
+    receive_at(coordinator, 30_000, 1, heartbeat_at(30_000, 1))
     expire(coordinator, ("check_workers",))
     assert list(coordinator.records[1].tasks) == [1, 3]
 

@@ -82,6 +82,7 @@ def test_a_task_is_reclaimed_a_lease_after_its_plan_and_the_second_ejects_the_wo
     coordinator = busy_coordinator()
     worker, latest = coordinator.records[1], SECOND + LEASE + coordinator.slack
     worker.overdue_streak = streak
+    check_at(coordinator, 2 * SECOND, alive=(1, 2, 3))
     check_at(coordinator, latest, alive=(1, 2, 3))
     assert worker.tasks
     check_at(coordinator, latest + 1)
@@ -196,6 +197,7 @@ def test_the_grace_period_of_a_starting_worker_covers_a_slow_network() -> None:
 def test_only_the_overdue_tasks_leave_the_plan_until_an_ejection_reclaims_all() -> None:
     coordinator, worker = single_worker(10)
     latest = 2 * SECOND + LEASE + coordinator.slack
+    check_at(coordinator, 3 * SECOND, alive=(1,))
     check_at(coordinator, latest, alive=(1,))
     assert (len(worker.tasks), len(worker.ends), worker.free_at, worker.stalled) == (9, 9, 10 * SECOND, True)
     check_at(coordinator, latest + 1)

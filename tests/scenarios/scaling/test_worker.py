@@ -106,7 +106,8 @@ def test_results_and_utilization_count_from_the_receipt_of_a_task_and_the_end_of
         set_time(worker, ms * MILLISECOND)
         sent += expire(worker, timer)
     results = [messages.Result(task, (2 + task) * SECOND, SECOND, worker.id) for task in (1, 2)]
-    assert sent[1:] == [*results, messages.Heartbeat(1000)] and worker.done == 2
+    heartbeat = messages.Heartbeat(1000, holds=(3,), session=1, sent=5501 * MILLISECOND)
+    assert sent[1:] == [*results, heartbeat] and worker.done == 2
 
 
 def test_a_heartbeat_without_elapsed_time_reports_no_utilization() -> None:
