@@ -29,6 +29,11 @@ async def test_keys_pause_crash_and_restart_the_process_and_show_its_standard_er
         await pilot.press("space")
         await until(lambda: status_of(int(log[0])) == "stopped")
         await until(lambda: any("will notice" in notice.message for notice in app._notifications))
+        await pilot.press("comma", "c")
+        await until(lambda: any("Press end to return" in notice.message for notice in app._notifications))
+        assert status_of(int(log[0])) == "stopped"
+        await pilot.press("end")
+        await until(lambda: app.screen.driver.is_at_present)
         await pilot.press("c")
         await until(lambda: status_of(int(log[0])) == "gone")
         await pilot.press("r", "space")
