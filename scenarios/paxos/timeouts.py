@@ -48,7 +48,7 @@ class AdaptiveTimeout(Struct):
             self.duration = TIMEOUT_ROUND_TRIPS * round_trip
 
     def record_chosen_value(self, elapsed: int) -> None:
-        """Restore a lengthened timeout if a value was chosen promptly, `elapsed` after its first attempt.
+        """Restore a lengthened timeout if a value was chosen promptly, `elapsed` after it was submitted.
 
         A stable leader and a fast ballot need no promises, so `record_promise` alone would never restore it.
         """
