@@ -23,23 +23,29 @@ class Variant(NamedTuple):
     commands: tuple[str, ...]
 
 
-def variants(name: str) -> list[Variant]:
-    """Return the demo with each command and Byzantine fault, each experiment, and each value of each choice."""
+def modes(name: str) -> list[dict[str, Any]]:
+    """Return each value of each choice and switch that the demo does not use, as a change of one parameter."""
     kind = find(name)
     demo = kind.presets["demo"]
     network = {spec.name for spec in specs(NetworkParams)}
-    choices = [
+    return [
         {spec.name: value}
         for spec in specs(kind.Params)
         for value in spec.choices or ((not spec.default,) if isinstance(spec.default, bool) else ())
         if spec.name not in network and value != demo.get(spec.name, spec.default)
     ]
+
+
+def variants(name: str) -> list[Variant]:
+    """Return the demo with each command and Byzantine fault, each experiment, and each value of each choice."""
+    kind = find(name)
+    demo = kind.presets["demo"]
     commands = (*[spec.example for spec in kind.commands], *FAULTS)
     found = [
         Variant(demo, commands),
         *[Variant(demo, ("", f"byzantine {{agent}} {mode.name}", "", "")) for mode in kind.misbehaviours],
         *[Variant(experiment.params, commands) for experiment in kind.experiments],
-        *[Variant({**demo, **choice}, commands) for choice in choices],
+        *[Variant({**demo, **mode}, commands) for mode in modes(name)],
     ]
     return [variant for index, variant in enumerate(found) if variant not in found[:index]]
 
