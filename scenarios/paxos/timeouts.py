@@ -23,6 +23,7 @@ class AdaptiveTimeout(Struct):
     duration: int
     pending: dict[int, tuple[int, set[int]]] = field(default_factory=dict)  # by round: its start, and who has promised
     late_since: int | None = None  # when the first of the consecutive late quorums arrived
+    unchosen_since: dict[int, int] = field(default_factory=dict)  # by the number of an own value
 
     def record_prepare(self, round: int, now: int) -> None:
         self.pending[round] = now, set()
@@ -47,11 +48,15 @@ class AdaptiveTimeout(Struct):
         elif started_at >= self.late_since:
             self.duration = TIMEOUT_ROUND_TRIPS * round_trip
 
-    def record_chosen_value(self, elapsed: int) -> None:
-        """Restore a lengthened timeout if a value was chosen promptly, `elapsed` after it was submitted.
+    def record_submission(self, number: int, now: int) -> None:
+        self.unchosen_since[number] = now
+
+    def record_choice(self, number: int, now: int) -> None:
+        """Restore a lengthened timeout if the own value with this number was chosen within the minimum.
 
         A stable leader and a fast ballot need no promises, so `record_promise` alone would never restore it.
         """
-        if elapsed < self.minimum < self.duration:
+        submitted_at = self.unchosen_since.pop(number, None)  # None for a value from before a restart
+        if submitted_at is not None and now - submitted_at < self.minimum < self.duration:
             self.duration = self.minimum
             self.late_since = None
