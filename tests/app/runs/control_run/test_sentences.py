@@ -196,6 +196,7 @@ def test_a_fork_is_told_with_the_depth_of_its_reorg(seed, heal):
     assert forked.startswith("Fork of")
     assert ("without the partition" in forked) == (heal > 100)
     assert f"reorgs reverted up to {deepest} block" in joined
+    assert run.chart(heal + 40).own[-2] < deepest, "the chart shows the end of the fork"
 
 
 def test_a_fork_that_chance_explains_is_no_cost():
