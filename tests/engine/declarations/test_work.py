@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.base.errors import ScenarioError
 from engine.declarations.work import work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
@@ -96,3 +97,9 @@ def test_an_error_in_the_measure_is_kept_and_does_not_affect_the_run(measure):
     sim = run(with_work(measure), 30)
     assert sim.sample_error is not None and not sim.failures
     assert sim.digest == run(Store, 30).digest
+
+
+@pytest.mark.parametrize("value", [-0.5, float("nan"), "half"])
+def test_a_hash_power_that_is_no_amount_is_refused(value):
+    with pytest.raises(ScenarioError, match="hash_power must be a number"):
+        Work("block", "mined", 0, None, hash_power=value)
