@@ -1,9 +1,11 @@
-"""The list of actions and the command controller of a run, without a screen."""
+"""Helpers for the tests of the live screen. `Screenless` has its list of actions and its commands without a screen."""
 
 from functools import cache
 from types import SimpleNamespace
+from typing import Any
 
 from msgspec.structs import replace
+from textual.pilot import Pilot
 
 from app.runs.live.launch import start_session
 from app.runs.live.session import Replay, Session
@@ -14,11 +16,14 @@ from app.runs.recordings.report import ReplayReport
 from app.ui.bindings.actions import LIVE
 from app.ui.screens.live.action_list import ActionListController
 from app.ui.screens.live.commands import CommandController
+from app.ui.screens.live.screen import LiveScreen
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.duration import NEVER, SECOND
+from engine.base.tone import Health
 from engine.views.framing import Framer
 from scenarios.registry import find
-from tests.support.app import Clock
+from tests.support.app import Clock, settle
+from widgets.messages.network import NetworkPane
 
 
 class Recorder:
@@ -85,3 +90,19 @@ def demo_list(scenario, selected=""):
     demo = Screenless(scenario, selected)
     demo.driver.history.advance(NEVER, 50)
     return demo, demo.open_list()
+
+
+def health(screen: LiveScreen, name: str) -> Health:
+    return screen.sim.health(screen.sim.ids[name])
+
+
+def commands(screen: LiveScreen) -> list[str]:
+    """Return the executed commands without their times."""
+    return [
+        text.split(" ", 3)[3] if text.startswith("at event") else text.split(" ", 2)[2] for text in screen.sim.commands
+    ]
+
+
+async def click_network(pilot: Pilot[Any], spot: tuple[int, int], times: int = 1) -> None:
+    await pilot.click(NetworkPane, offset=spot, times=times)
+    await settle(pilot)

@@ -21,7 +21,18 @@ from app.ui.screens.export_progress import QuitDialog
 from app.ui.screens.live.dialogs.export import ExportDialog
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import SECOND, format_duration
-from tests.support.app import choose_action, forward, open_live_screen, press, screen_text, settle, toasts, until, write
+from tests.support.app import (
+    choose_action,
+    forward,
+    live,
+    open_live_screen,
+    press,
+    screen_text,
+    settle,
+    toasts,
+    until,
+    write,
+)
 
 
 @pytest.fixture(autouse=True)
@@ -380,3 +391,13 @@ async def test_all_branches_are_exported_to_shiviz() -> None:
         await press(pilot, "enter")
         await wait_for_exports(pilot)
     assert Path("gossip-7.log").read_text(encoding="utf-8").splitlines()[2] == "=== branch 1 ==="
+
+
+@pytest.mark.integration
+async def test_key_export() -> None:
+    async with open_live_screen() as (screen, pilot):
+        forward(screen, 60)
+        await press(pilot, "e")
+        assert isinstance(screen.app.screen, ExportDialog)
+        await press(pilot, "escape")
+        assert live(screen.app) is screen

@@ -5,8 +5,23 @@ from __future__ import annotations
 import pytest
 from textual.widgets import Checkbox, Input
 
+from app.ui.screens.live.dialogs.byzantine import ByzantineDialog
+from app.ui.screens.live.dialogs.partition import PartitionDialog
+from engine.base.tone import Health
 from engine.views.badges import active_faults
-from tests.support.app import NARROW, choose_action, open_live_screen, press, screen_text, settle, toasts
+from tests.app.ui.screens.live.support import commands, health
+from tests.support.app import (
+    NARROW,
+    choose_action,
+    forward,
+    live,
+    open_live_screen,
+    press,
+    screen_text,
+    settle,
+    toasts,
+    write,
+)
 
 pytestmark = pytest.mark.integration
 
@@ -101,3 +116,104 @@ async def test_the_advice_names_agents_if_only_some_of_a_role_can_be_byzantine(m
             monkeypatch.setattr(type(mode), "suits", lambda _, agent: agent.name != "a-01")
         await press(pilot, "b")
         assert toasts(screen.app) == ["a-01 has no Byzantine faults. Select a-02 or a-03."]
+
+
+async def test_key_crash() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "2", "down", "c")
+        assert health(screen, "a-02") == Health.CRASHED
+        assert commands(screen) == ["crash a-02"]
+        assert "a-02 ✕ crashed" in screen_text(screen.app)
+
+
+async def test_key_crash_refuses_an_agent_that_is_down() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "c", "c")
+        [sentence] = toasts(screen.app)
+        assert sentence == "Cannot crash a-01: already down."
+        assert commands(screen) == ["crash a-01"]
+
+
+async def test_key_restart() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "c", "r")
+        assert health(screen, "a-01") == Health.UP
+        assert commands(screen) == ["crash a-01", "restart a-01"]
+
+
+async def test_key_partition() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "p")
+        assert isinstance(screen.app.screen, PartitionDialog)
+        await press(pilot, "enter")
+        assert live(screen.app) is screen
+        assert commands(screen) == ["partition a-01,a-02,a-03 | a-04,a-05,a-06"]
+        assert "PARTITIONED 3|3" in screen_text(screen.app)
+
+
+async def test_key_heal() -> None:
+    async with open_live_screen() as (screen, pilot):
+        screen.run_command("partition a-01 | a-02")
+        await press(pilot, "h")
+        assert not screen.sim.network.cuts
+        assert commands(screen)[-1] == "heal"
+
+
+async def test_key_heal_is_refused_without_a_partition() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "h")
+        assert toasts(screen.app) == ["Nothing to heal: the network is not partitioned."]
+        assert screen.sim.commands == []
+
+
+async def test_key_links() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "l", *"20ms", "tab", *"12.5", "enter")
+        assert live(screen.app) is screen
+        assert commands(screen) == ["latency 20ms", "loss 12.5%"]
+
+
+async def test_key_misbehave() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "b")
+        assert isinstance(screen.app.screen, ByzantineDialog)
+        await press(pilot, "down", "enter")
+        mode = screen.sim.scenario.misbehaviours[1].name
+        assert commands(screen) == [f"byzantine a-01 {mode}"]
+        assert health(screen, "a-01") == Health.BYZANTINE
+
+
+async def test_key_misbehave_offers_the_faults_of_the_agents_role() -> None:
+    async with open_live_screen({"clients": 1}, scenario="pbft") as (screen, pilot):
+        await press(pilot, "2", *["down"] * 4, "b", "enter")
+        assert commands(screen) == ["byzantine c-1 two-faced"]
+
+
+async def test_fault_keys_never_target_an_agent_that_the_filter_hides() -> None:
+    async with open_live_screen() as (screen, pilot):
+        forward(screen, 20)
+        await press(pilot, "2")
+        await write(pilot, "/a-03")
+        await press(pilot, "enter", "c")
+        assert screen.sim.commands[-1].endswith("crash a-03")
+
+
+async def test_fault_keys_are_refused_if_the_filter_hides_all_agents() -> None:
+    async with open_live_screen() as (screen, pilot):
+        forward(screen, 20)
+        await press(pilot, "2")
+        await write(pilot, "/nobody")
+        await press(pilot, "enter", "c")
+        assert not screen.sim.commands
+        assert toasts(screen.app)[-1] == 'The filter "nobody" hides the selected agent, a-01. Press esc to clear it.'
+
+
+async def test_fault_keys_target_the_agent_selected_in_the_main_view() -> None:
+    async with open_live_screen({}, scenario="scaling") as (screen, pilot):
+        screen.sim.run(until=5)
+        screen.draw(everything=True)
+        await press(pilot, "1", "right", "right")
+        chosen = screen.panes.main_view.selected
+        assert chosen in screen.sim.ids
+        await press(pilot, "c")
+        assert screen.sim.commands[-1].endswith(f"crash {chosen}")

@@ -21,11 +21,13 @@ from engine.views.framing import Framer
 from engine.views.state import MAX_ENTRIES, MAX_NESTED_ENTRIES
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find, names
-from tests.support.app import forward, live, open_live_screen, press, screen_text
+from tests.app.ui.screens.live.support import click_network
+from tests.support.app import forward, live, open_live_screen, press, screen_text, settle
 from tests.support.engine import Parcel, puppet_run
 from tests.support.paths import ROOT
 from widgets.inspector.pane import Inspector
 from widgets.inspector.value_diff import pair_items
+from widgets.messages.network import NetworkPane
 
 EXAMPLES = sorted(str(path) for path in (ROOT / "docs" / "examples").glob("*.py"))
 AWHILE = {"auction": 20.0, "pow": 90.0, "finality": 90.0, "scaling": 20.0}
@@ -211,3 +213,38 @@ async def test_the_inspector_lists_its_keys_at_the_bottom() -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "enter")
         assert all(action.label in screen_text(screen.app) for action in INSPECT)
+
+
+async def test_key_inspect() -> None:
+    async with open_live_screen() as (screen, pilot):
+        forward(screen, 10)
+        await press(pilot, "2", "down")
+        for pane in "12345":
+            await press(pilot, pane, "enter")
+            assert isinstance(screen.app.screen, InspectScreen), pane
+            assert screen.app.screen.query_one(Inspector).agent == 1
+            await press(pilot, "right_square_bracket")
+            assert screen.app.screen.query_one(Inspector).agent == 2
+            await press(pilot, "escape")
+            assert live(screen.app) is screen
+
+
+@pytest.mark.integration
+async def test_the_inspector_closes_when_its_agent_is_gone() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "enter")
+        screen.run_command("leave a-01")
+        inspecting = screen.app.screen
+        assert isinstance(inspecting, InspectScreen)
+        inspecting._show()
+        await settle(pilot)
+        assert live(screen.app) is screen
+
+
+@pytest.mark.integration
+async def test_a_double_click_on_an_agent_inspects_it() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "f2", "f2")  # the layout with a large Messages pane
+        network = screen.query_one(NetworkPane)
+        await click_network(pilot, network.positions[3], times=2)
+        assert isinstance(screen.app.screen, InspectScreen)

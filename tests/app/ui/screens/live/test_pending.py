@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import pytest
@@ -11,7 +12,19 @@ from app.ui.bindings.keymap import KeyBindings
 from app.ui.screens.live.screen import LiveScreen
 from engine.runtime.execution.matching import pending_messages
 from scenarios.registry import find
-from tests.support.app import open_live_screen, play_to, press, screen_state, screen_text, settle, toasts, write
+from tests.app.ui.screens.live.support import click_network, commands
+from tests.support.app import (
+    forward,
+    open_live_screen,
+    play_to,
+    press,
+    screen_state,
+    screen_text,
+    settle,
+    toasts,
+    write,
+)
+from widgets.messages.network import NetworkPane
 
 MINERS = {"miners": 3, "transactions": 0}
 TWO_REQUESTS = {"clients": 2, "requests": 2}
@@ -162,3 +175,32 @@ async def test_leaving_manual_mode_restores_the_pause_the_view_the_focus_and_the
         before = screen_state(screen)
         await press(pilot, "u", "backspace")
         assert screen_state(screen) == before
+
+
+@pytest.mark.integration
+async def test_key_manual() -> None:
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "u")
+        assert screen.panes.messages.pending.has_focus and screen.driver.paused
+        await press(pilot, "u")
+        assert commands(screen) == ["hold *", "hold timers", "unhold"]
+
+
+@pytest.mark.integration
+async def test_a_click_on_a_message_selects_it_for_the_keys_of_the_pending_view() -> None:
+    async with open_live_screen({"agents": 6, "topology": "star", "latency": 1}) as (screen, pilot):
+        await press(pilot, "3", "z")
+        sim = forward(screen, 1)
+        while not (moving := screen.run.framer.network().moving):
+            sim.step()
+        sim.run_to((moving[0].sent + moving[0].due) // 2)
+        screen.draw(everything=True)
+        await settle(pilot)
+        network = screen.query_one(NetworkPane)
+        lines = [network.draw_line(y).text for y in range(network.size.height)]
+        spot = next((head.start(), y) for y, text in enumerate(lines) if (head := re.search("[▶◀▲▼]", text)))
+        await click_network(pilot, spot)
+        number = screen.panes.messages.selected_pending.number
+        await press(pilot, "x")
+        [dropped] = [message for message in screen.run.framer.network().moving if message.number == number]
+        assert dropped.fate == "lost"
