@@ -84,7 +84,7 @@ def _with_counterpart(row: MetricView, counterpart: MetricView | None, since: in
 
 def _with_problem(rows: Rows, heading: ControlHeading, problem: str) -> Rows:
     brief = "too large to compare" if problem == TOO_LARGE else "cannot compare"
-    heading = replace(heading, problem=(problem, f"{NO_FAULT}: {brief}", brief), key="")
+    heading = replace(heading, problem=(problem, f"{NO_FAULT}: {brief}", brief), can_open=False)
     return tuple(
         [
             replace(row, control=UNKNOWN, control_heading=heading, help=f"{problem}; {row.help or row.name}")
