@@ -40,7 +40,7 @@ async def test_key_cause() -> None:
         forward(screen, 20)
         await press(pilot, "c", "W")
         assert isinstance(screen.app.screen, WhyScreen)
-        assert "a-01" in screen_text(screen.app)
+        assert "Why: a-01 crashed" in screen_text(screen.app)
 
 
 @pytest.mark.integration

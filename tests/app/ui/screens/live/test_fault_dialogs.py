@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from textual.geometry import Region
 from textual.pilot import Pilot
 from textual.widgets import Input, OptionList, Static
 
@@ -12,10 +13,10 @@ from app.ui.screens.dialog import Dialog
 from app.ui.screens.live.dialogs.command_form import CommandFormDialog
 from app.ui.screens.live.dialogs.links import LinkDialog
 from app.ui.screens.live.dialogs.partition import PartitionDialog
+from app.ui.screens.sized import MIN_HEIGHT, MIN_WIDTH
 from engine.base.tone import Health
 from tests.app.ui.screens.live.support import click_network, commands, health
 from tests.support.app import (
-    NARROW,
     choose_action,
     forward,
     live,
@@ -219,13 +220,25 @@ async def test_a_click_on_a_delivered_trail_opens_the_dialog_of_its_link() -> No
 
 
 @pytest.mark.integration
-async def test_every_dialog_fits_its_frame() -> None:
+@pytest.mark.parametrize(
+    ("opening_keys", "invalid_keys"),
+    [("p", "2 space enter"), ("l", "x enter"), ("b", ""), ("i r u m enter", "backspace enter")],
+)
+async def test_every_dialog_fits_its_frame(opening_keys: str, invalid_keys: str) -> None:
     """The buttons and the error of each dialog are visible at the smallest supported size."""
-    async with open_live_screen({"agents": 40}, size=NARROW) as (screen, pilot):
-        for key in ("p", "l", "b", "i r u m enter"):
-            await press(pilot, *key.split())
-            dialog = screen.app.screen
-            assert isinstance(dialog, Dialog)
-            box = dialog.query_one("#dialog").region
-            assert box.contains_region(dialog.query_one("#accept").region), key
-            await press(pilot, "escape")
+
+    def check_visible(*selectors: str) -> None:
+        box = dialog.query_one("#dialog")
+        assert Region(0, 0, MIN_WIDTH, MIN_HEIGHT).contains_region(box.region)
+        for selector in selectors:
+            region = dialog.query_one(selector).region
+            assert region.area and box.content_region.contains_region(region), selector
+
+    async with open_live_screen({"agents": 40}, size=(MIN_WIDTH, MIN_HEIGHT)) as (screen, pilot):
+        await press(pilot, *opening_keys.split())
+        dialog = screen.app.screen
+        assert isinstance(dialog, Dialog)
+        check_visible("#accept", "#cancel")
+        if invalid_keys:
+            await press(pilot, *invalid_keys.split())
+            check_visible("#dialog-error", "#accept", "#cancel")

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import Any
 
 import pytest
+from textual.app import App
 
 from engine.base.tone import Health
 from tests.app.ui.screens.live.support import commands, health
@@ -16,9 +18,17 @@ from tests.support.app import (
     screen_text,
     settle,
     toasts,
+    within,
     write,
 )
 from widgets.agents.pane import AgentsPane
+from widgets.inspector.pane import Inspector
+
+
+def inspector_text(app: App[Any]) -> str:
+    """Return the text of the open inspector, without the panes behind it."""
+    return "\n".join(within(app.screen.query_one(Inspector), screen_text(app).splitlines()))
+
 
 BARE = """\
 from swarmscope import SECOND, Agent, Scenario
@@ -78,10 +88,11 @@ async def test_a_run_with_a_thousand_agents_is_shown() -> None:
         screen.draw(everything=True)
         await press(pilot, "2", "end", "c", "1", "v", "v", "3", "v")
         await press(pilot, "p", "enter")
-        assert commands(screen)[0].startswith("crash a-")
+        crash, _ = commands(screen)
+        assert crash.startswith("crash a-")
         assert len(screen.sim.reachability().groups) >= 2
         await press(pilot, "comma")
-        assert commands(screen) == commands(screen)[:1]
+        assert commands(screen) == [crash]
 
 
 @pytest.mark.integration
@@ -93,15 +104,16 @@ async def test_a_scenario_without_views_gets_default_views(
         screen.sim.run(until=5.0)
         screen.draw(everything=True)
         await settle(pilot)
-        for number in range(1, 6):
+        for number, text in enumerate(("Sequence diagram", "n3 up", "No messages", "messages sent", "No events"), 1):
             await press(pilot, str(number))
-            assert "bare" in screen_text(screen.app)
+            lines = within(screen.panes.by_number[number], screen_text(screen.app).splitlines())
+            assert text in " ".join(" ".join(lines).split()), number
         await press(pilot, "b")
         assert toasts(screen.app) == ["Nothing but agents has no Byzantine faults. Use crash, freeze or slow."]
         await press(pilot, "i")
         assert "Freeze" in screen_text(screen.app) and "breaks the protocol" not in screen_text(screen.app)
         await press(pilot, "escape", "2", "enter")
-        assert "count" in screen_text(screen.app)
+        assert "count" in inspector_text(screen.app)
 
 
 @pytest.mark.integration
@@ -114,7 +126,7 @@ async def test_an_agent_that_raises_is_shown_as_failed(relay: str) -> None:
         assert "failed" in screen_text(screen.app)
         assert "stumbled" in screen.run.framer.event_lines()[-1].text
         await press(pilot, "2", "down", "enter")
-        assert "stumbled" in screen_text(screen.app)
+        assert "stumbled" in inspector_text(screen.app)
 
 
 @pytest.mark.integration

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-import re
+from collections.abc import Callable
+from functools import wraps
 
 import pytest
 
@@ -22,19 +23,35 @@ from tests.support.app import (
     open_live_screen,
     press,
     screen_text,
+    send,
+    settle,
     toasts,
     until,
     write,
 )
-from tests.support.paths import ROOT
 
 
-def test_every_key_of_the_live_screen_has_a_test() -> None:
-    sources = [path.read_text(encoding="utf-8") for path in (ROOT / "tests" / "app").rglob("test_*.py")]
-    tests = [name for source in sources for name in re.findall(r"def (test_key_\w+)", source)]
-    for action in LIVE:
-        name = f"test_key_{action.id.replace('-', '_').replace('.', '_')}"
-        assert any(test == name or test.startswith(f"{name}_") for test in tests), action.id
+@pytest.mark.integration
+async def test_every_key_calls_the_method_of_its_action(monkeypatch: pytest.MonkeyPatch) -> None:
+    calls: list[str] = []
+
+    def recorder(method: str) -> Callable[..., None]:
+        @wraps(getattr(screen, f"action_{method}"))  # Textual passes only the arguments that the signature has
+        def record(*arguments: object) -> None:
+            calls.append(f"{method}({', '.join(map(repr, arguments))})" if arguments else method)
+
+        return record
+
+    async with open_live_screen() as (screen, pilot):
+        for method in {action.action.partition("(")[0] for action in LIVE}:
+            monkeypatch.setattr(screen, f"action_{method}", recorder(method))
+        screen.set_focus(None)  # a pane that has the focus takes some keys, such as enter
+        for action in LIVE:
+            for key in action.key.split(","):
+                calls.clear()
+                send(pilot, key)
+                await settle(pilot, 1)
+                assert calls == [action.action], key
 
 
 @pytest.mark.integration

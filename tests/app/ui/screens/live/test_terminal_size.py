@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from textual.geometry import Region
 
 from tests.support.app import (
     NARROW,
@@ -68,6 +69,7 @@ async def test_a_small_terminal_shows_the_status_line_the_main_view_and_the_sele
 async def test_zoom_keeps_the_status_line_in_a_small_terminal() -> None:
     async with open_live_screen(size=NARROW) as (screen, pilot):
         status = screen_text(screen.app).splitlines()[1]
+        assert "update f1" in status
         await press(pilot, "1", "z")
         assert screen_text(screen.app).splitlines()[1] == status
         assert screen.query_one(MainViewPane).outer_size == (80, 20)
@@ -75,13 +77,15 @@ async def test_zoom_keeps_the_status_line_in_a_small_terminal() -> None:
 
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(60, 18), (80, 24), (100, 30), (120, 40), (200, 60)])
-async def test_no_line_is_wider_than_the_terminal(size: tuple[int, int]) -> None:
+async def test_every_pane_and_bar_is_inside_the_terminal(size: tuple[int, int]) -> None:
     async with open_live_screen({"agents": 40}, size=size) as (screen, pilot):
         forward(screen, 100)
         await settle(pilot)
-        lines = screen_text(screen.app).splitlines()
-        assert len(lines) == size[1]
-        assert all(len(line) <= size[0] for line in lines)
+        terminal = Region(0, 0, *size)
+        shown = [widget for widget in (*screen.children, *screen.query(Pane)) if widget.display]
+        assert any(isinstance(widget, Pane) for widget in shown)
+        for widget in shown:
+            assert widget.region.area and terminal.contains_region(widget.region), widget
 
 
 @pytest.mark.integration
