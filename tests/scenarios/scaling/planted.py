@@ -38,9 +38,12 @@ class ExpectsOneResult(Coordinator):
 
 
 class TrustsForEver(Coordinator):
-    """never checks the health of its workers"""
+    """never checks its workers or their lists of tasks"""
 
     def check_workers(self) -> None:
+        pass
+
+    def reconcile_tasks(self, worker: WorkerRecord, heartbeat: messages.Heartbeat) -> None:
         pass
 
 
