@@ -34,7 +34,7 @@ EXEMPTIONS = {
 
 
 class Run(NamedTuple):
-    """One side of a scenario's demo, with the parameter that selects a mode."""
+    """A side of a scenario's demo, with the parameter that selects a mode."""
 
     scenario: str
     side: int
