@@ -21,14 +21,19 @@ SEED = 1
 CHEAPER = {"mining": "sampled"}  # Real hashes take most of the time of a run.
 
 EXEMPTIONS = {
+    ("auction", "open_bids"): "An expired bid fills no slot, and is discarded with its task.",
     ("finality", "votes_requested_at"): "As in hybrid.",
     ("gossip", "missed_replies"): "The count for a peer lasts until the next exchange with that peer.",
+    ("hybrid", "hidden"): "As in pow.",
     ("hybrid", "votes_requested_at"): "It has one time for each peer that the node has ever asked for votes.",
     ("membership", "_status_since"): "It has one time for each member whose status has ever changed.",
     ("messaging", "lines"): "An order that has lost a part waits in a bounded buffer, and blocks nothing.",
     ("paxos", "first_proposed_at"): "Log truncation discards these times.",
     ("paxos", "promises"): "The promises for the latest ballot stay until the next ballot.",
-    ("security", "response"): "Each queued request gets one response, which the broker relays and its replay doubles.",
+    ("pow", "hidden"): "An attacker keeps its private branch until it wins or gives up.",
+    ("scaling", "retired_sessions"): "It has the last session of each worker that was ever told to leave.",
+    ("security", "call"): "Clients work off their backlog, and the compromised broker relays and replays each request.",
+    ("security", "response"): "Each of those requests gets one response, which the broker relays.",
 }
 """The findings that are not bugs, by scenario and name of the finding, with the reason."""
 
