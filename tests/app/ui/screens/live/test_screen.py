@@ -109,7 +109,9 @@ async def test_keys_do_nothing_behind_a_dialog() -> None:
         for key in ("p", "l", "b", "i", "question_mark", "enter"):
             await press(pilot, key)
             assert screen.app.screen is not screen, key
-            await press(pilot, "c", "h", "R", "f", "m")
+            if key != "enter":  # the inspector has its own key to crash the agent that it shows
+                await press(pilot, "c")
+            await press(pilot, "h", "R", "f", "m")
             assert (screen.sim.commands, screen.sim.events) == ([], 10), key
             assert screen.driver.speed is not None
             await press(pilot, "escape")
