@@ -72,7 +72,7 @@ def test_a_restarted_worker_does_nothing_until_it_has_started_up() -> None:
     world_of(worker).run(until=0.001)
     worker = restarted(worker)
     receive(worker, COORDINATOR, assignment(7, 1))
-    assert receive(worker, COORDINATOR, messages.Unknown()) == [] and worker.task is None
+    assert receive(worker, COORDINATOR, messages.Unknown(worker.session)) == [] and worker.task is None
     assert timer_delay(worker, "ready") == 3 * SECOND
     assert expire(worker, "ready") == [messages.Hello(0, 1000, 5, afresh=True)]
 
