@@ -71,9 +71,12 @@ class _SpanIndex:
 
 
 class FaultLog:
-    """The faults of a replay. It must receive each note at once, and may receive the events later."""
+    """The faults of a replay. It must receive each note at once, and may receive the events later.
 
-    def __init__(self, sim: Simulation) -> None:
+    With `with_earlier_faults`, `disturbance_of` also names the faults that began before the position of `sim`.
+    """
+
+    def __init__(self, sim: Simulation, *, with_earlier_faults: bool = False) -> None:
         self._sim = sim
         self.commands: dict[int, c.Command] = {}
         """The user's commands by event index, except those that only end a fault."""
@@ -81,8 +84,8 @@ class FaultLog:
         """The script line of each of the user's commands. It may name a message that the command has by number."""
         self.disturbances: dict[int, Disturbance] = {}
         sim.fault_log.spans.max_ended = NEVER
-        self._first_event = sim.events
-        self._index = _SpanIndex(sim, sim.events)
+        self._first_event = 0 if with_earlier_faults else sim.events
+        self._index = _SpanIndex(sim, self._first_event)
         self._message_faults: dict[int, int] = {}  # message number → the index of its command
         self._duplications: dict[int, int] = {}  # the same for `duplicate`, which another command may follow
         self._copies: dict[_Identity, int] = {}  # the delivered messages, with the fault that may deliver each again
@@ -168,9 +171,13 @@ class FaultLog:
     # Their effects on messages
 
     def on_message(self, index: int, event: Event) -> None:
-        if disturbance := self._disturbance(index, event):
-            verb, fault = disturbance[0], self._command_of(disturbance[1])
-            self.disturbances[index] = Disturbance(verb, fault if fault in self.commands else 0)
+        if found := self.disturbance_of(index, event):
+            self.disturbances[index] = found if found.fault in self.commands else found._replace(fault=0)
+
+    def disturbance_of(self, index: int, event: Event) -> Disturbance | None:
+        """Return what a fault did to the message `event`, if anything. Pass each message once, in their order."""
+        found = self._disturbance(index, event)
+        return None if found is None else Disturbance(found[0], self._command_of(found[1]))
 
     def _disturbance(self, index: int, event: Event) -> tuple[Verb, int] | None:
         own_fault = self._message_faults.get(event[NUMBER], 0)

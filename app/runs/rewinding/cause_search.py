@@ -1,0 +1,211 @@
+"""Finds the fault that caused a line of Events, with short replays that repair one fault each.
+
+The replays start just before the event, and then twice as early each time. Any change shifts the later random draws, so
+a long replay can lose the event by luck. A fault is therefore named only if
+
+- the replay that repairs it lacks the event, and delivers a message that the fault really withheld,
+- with other draws, the event is still gone after the repair, and still there without it, and
+- no other fault passes these tests at the same distance from the event.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from enum import IntEnum
+
+from app.runs.rewinding.history import History
+from app.runs.rewinding.repair_replays import Experiment, Fault, Outcome, RepairReplays, Steps, can_repair
+from engine.base.duration import MILLISECOND, NEVER
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.notes import ENGINE_NOTE_KINDS, Note, tone_of
+from engine.runtime.events import SOURCE, TARGET, TIME
+from engine.runtime.execution.holds import HoldRule
+from engine.runtime.topology.latency import quantiles
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.cause import Cause
+from engine.tools.explanation.missing import MissingMessage, missing_messages, named_agents, texts_of
+from engine.views.events import lines_of_event
+
+FIRST_LOOKBACK = 8  # median latencies
+MAX_FAULTS = 12  # the latest ones
+MIN_CONFIRMATIONS = 2  # by other draws
+MAX_CONFIRMATIONS = 4
+MAX_DRAWS = 6
+MAX_MESSAGE_TYPES = 4  # each takes a replay
+
+
+class Likeness(IntEnum):
+    """How closely the notes of a replay resemble the real one."""
+
+    NONE = 0
+    SAME_KIND = 1
+    SAME_AGENTS = 2
+    SAME_ITEMS = 3  # such as the task or the block
+
+
+def search_for(history: History, index: int, text: str) -> CauseSearch | None:
+    """Return the search for the event `index`. If the event has several lines, `text` begins with the one to explain.
+
+    Return None for a fault itself, for an event before the first fault, and for a routine event. An event is routine
+    unless it is a warning, or a highlight of a kind that did not occur before the first fault.
+    """
+    sim = history.sim
+    faults = [span.start.event for span in sim.fault_log.spans.between(0, NEVER) if span.start.command]
+    first_fault = min(faults, default=index)
+    if first_fault >= index:
+        return None
+    try:
+        lines = lines_of_event(sim, index)
+    except SCENARIO_ERRORS:  # the Events pane reports a failing `narrate`
+        return None
+    lines = [(note, line) for note, line in lines if text.startswith(line.text.removesuffix("."))] or lines
+    lines = [(note, line) for note, line in lines if note.kind not in ENGINE_NOTE_KINDS]
+    for note, line in lines:
+        if line.tone in ("warn", "bad"):
+            return CauseSearch(history, note, first_fault, is_warning=True)
+    for note, line in lines:
+        if line.tone == "accent" and not any(one.kind == note.kind for one in sim.trace.notes if one.index < first_fault):
+            return CauseSearch(history, note, first_fault, is_warning=False)
+    return None
+
+
+class CauseSearch:
+    """Searches for the cause of `note` on the current branch of `history`, which stays where it is.
+
+    A note that is no warning may be routine. It gets a cause only if the repair removes all notes of its kind.
+    """
+
+    def __init__(self, history: History, note: Noted, first_fault: int, *, is_warning: bool) -> None:
+        self.cause: Cause | None = None
+        """The result, once `steps` is exhausted. None means that the cause is unknown."""
+        self.is_warning = is_warning
+        self._history = history
+        self._note = note
+        self._first_fault = first_fault
+        self._named = named_agents(history.sim, note)
+
+    def steps(self) -> Iterator[None]:
+        """Run the replays, and yield after each few events."""
+        with suppress():  # a replay can fail where the run did not
+            self._replays = RepairReplays(self._history, self._note, self._is_repeat)
+            yield
+            self._real = yield from self._replays.record_run(self._first_fault)
+            self._items = self._real.items_of(self._note)
+            for faults in self._suspects():
+                if causes := (yield from self._search_among(faults)):
+                    self.cause = causes[0] if len(causes) == 1 else None
+                    return
+
+    def _suspects(self) -> tuple[list[Fault], list[Fault]]:
+        """Return the faults that lie between the agents of the note, and then the others."""
+        agents = self._named | {self._note.agent}
+        close: list[Fault] = []
+        others: list[Fault] = []
+        for index, fault in list(self._real.faults.items())[-MAX_FAULTS:]:
+            withheld = self._real.withheld.get(index, ())
+            is_close = any(span.agent in self._named for span in fault) or any(
+                one.event[SOURCE] in agents and one.event[TARGET] in agents for one in withheld
+            )
+            (close if is_close else others).append(fault)
+        return close, others
+
+    def _search_among(self, faults: Sequence[Fault]) -> Steps[list[Cause]]:
+        """Return the causes that the shortest successful replays show."""
+        tried: set[tuple[int, int]] = set()
+        for doublings, moment in enumerate(self._repair_times()):
+            causes = []
+            for position, fault in enumerate(faults):
+                start = max(moment, fault[0].start.time)
+                if (position, start) not in tried and can_repair(fault, start):
+                    tried.add((position, start))
+                    if cause := (yield from self._test(Experiment(start, fault), doublings)):
+                        causes.append(cause)
+            if causes:
+                return causes
+        return []
+
+    def _repair_times(self) -> Iterator[int]:
+        """Yield ever earlier times (µs), back to the start of the record. They are round, as the answer names one."""
+        delays = quantiles(self._replays.sim.network.configured.latency)
+        lookback = max(MILLISECOND, FIRST_LOOKBACK * delays[len(delays) // 2])
+        while True:
+            unit = 10 ** (len(str(lookback)) - 1)
+            moment = (self._note.time - lookback) // unit * unit
+            yield max(moment, self._real.start)
+            if moment <= self._real.start:
+                return
+            lookback *= 2
+
+    def _test(self, repair: Experiment, doublings: int) -> Steps[Cause | None]:
+        """Return the cause if `repair` removes the note, and luck does not explain that."""
+        fault = repair.repaired
+        outcome = yield from self._replays.replay(repair)
+        if not outcome.is_complete or any(map(self._is_repeat, outcome.notes)):
+            return None
+        withheld = [one for one in self._real.withheld.get(fault[0].start.event, ()) if one.event[TIME] >= repair.start]
+        missing = missing_messages(self._note, self._named, self._items, fault, withheld, outcome.events)
+        yield
+        if not missing:
+            return None
+        # Unless a missing message is about the note's item, the repair may only have replaced that item by another.
+        is_indirect = bool(self._items) and not any(one.is_about_item for one in missing)
+        wanted = Likeness.SAME_AGENTS if is_indirect else Likeness.SAME_ITEMS
+        wanted = wanted if self.is_warning else Likeness.SAME_KIND
+        confirmations = min(max(MIN_CONFIRMATIONS, doublings), MAX_CONFIRMATIONS)  # a long replay depends more on luck
+        other_draws = repair._replace(redraws_agents=is_indirect)
+        if not (yield from self._is_confirmed(other_draws, self._likeness(outcome), wanted, confirmations)):
+            return None
+        return Cause(fault, repair.start, (yield from self._needed_message(repair, missing, wanted)))
+
+    def _is_confirmed(self, repair: Experiment, left: Likeness, wanted: Likeness, confirmations: int) -> Steps[bool]:
+        """Return whether, with other draws, the fault gives notes that are more like the real one than any repair does.
+
+        `left` is the likeness after the first repair. A repair that leaves `wanted` has failed. Each draw in which the
+        fault gives no such note takes another confirmation.
+        """
+        kept: list[Likeness] = []
+        while left < wanted:
+            hits = sum([likeness > left for likeness in kept])
+            needed = confirmations + len(kept) - hits
+            if hits >= needed or needed - hits > MAX_DRAWS - len(kept):
+                return hits >= needed
+            draw = repair._replace(draw=len(kept) + 1)
+            kept.append(self._likeness((yield from self._replays.replay(draw._replace(repaired=())))))
+            outcome = yield from self._replays.replay(draw)
+            left = max(left, self._likeness(outcome)) if outcome.is_complete else wanted
+        return False
+
+    def _needed_message(
+        self, repair: Experiment, missing: Sequence[MissingMessage], wanted: Likeness
+    ) -> Steps[MissingMessage]:
+        """Return the first of the `missing` messages whose type brings the note back if it is withheld again.
+
+        If any of several types is enough, such as any sign of life, return the first of all.
+        """
+        by_label: dict[str, list[MissingMessage]] = {}
+        for message in missing:
+            by_label.setdefault(message.label, []).append(message)
+        if len(by_label) > 1:
+            for label, messages in list(by_label.items())[:MAX_MESSAGE_TYPES]:
+                senders = frozenset([one.event[SOURCE] for one in messages])
+                receivers = frozenset([one.event[TARGET] for one in messages])
+                hold = HoldRule("", name=label, senders=senders, receivers=receivers)
+                outcome = yield from self._replays.replay(repair._replace(hold=hold))
+                if self._likeness(outcome) >= min(wanted, Likeness.SAME_AGENTS):
+                    return messages[0]
+        return missing[0]
+
+    def _likeness(self, outcome: Outcome) -> Likeness:
+        return max(map(self._likeness_of, outcome.notes), default=Likeness.NONE)
+
+    def _is_repeat(self, other: Noted) -> bool:
+        return self._likeness_of(other) is Likeness.SAME_ITEMS
+
+    def _likeness_of(self, other: Noted) -> Likeness:
+        note = self._note
+        if isinstance(note.data, Note) and tone_of(other.data) != tone_of(note.data):
+            return Likeness.NONE
+        if named_agents(self._replays.sim, other) != self._named or not (self._named or other.agent == note.agent):
+            return Likeness.SAME_KIND
+        return Likeness.SAME_ITEMS if self._items <= texts_of(other) else Likeness.SAME_AGENTS
