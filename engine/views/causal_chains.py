@@ -83,7 +83,7 @@ def first_event_about(trace: Trace, key: str) -> int:
         )
     for note in trace.notes if key else ():
         for name, value in note.data.items():
-            if (name == field and str(value) == number) if field else _refers_to(value, key):
+            if (name == field and str(value) == number) if field else refers_to(value, key):
                 return note.index
     return 0
 
@@ -100,7 +100,7 @@ def first_message_about(trace: Trace, key: str) -> int:
     return 0
 
 
-def _refers_to(value: object, key: str) -> bool:
+def refers_to(value: object, key: str) -> bool:
     """Return whether the note field `value` refers to `key`: exactly, or as a prefix or suffix of a long id."""
     if not isinstance(value, str) or len(value) < MIN_ID_LENGTH:
         return value == key
@@ -111,17 +111,16 @@ def describe_cause(event: TraceEvent, find: Find, *, first: bool = False, messag
     """Describe one event of a causal chain in a sentence, without its time.
 
     `message` replaces the event's summary, and `reason` says why a message did not arrive. For the `first` event, the
-    sentence says that the trace starts there or that its cause is unknown.
+    sentence says when its timer was set, or that its cause has left the trace.
     """
     text = _describe_event(event, message or event.summary, reason)
     if not first:
         return text
     if _is_root(event):
-        text += ": start of the trace"
         if event.kind == "timer" and event.cause and (setting := find(event.cause)):
-            text += f"; the timer was set at {_format_seconds(setting.time)}"
-        elif event.kind == "start" and event.cause:
-            text += f"; event {event.cause:,} added this agent"
+            return f"{text}, {brief_duration(event.time - setting.time)} after it was set"
+        if event.kind == "start" and event.cause:
+            return f"{text}; event {event.cause:,} added this agent"
         return text
     if event.cause is not None:
         return f"{text}; its cause, event {event.cause:,}, is no longer in the trace"
@@ -150,7 +149,3 @@ def _describe_event(event: TraceEvent, summary: str, reason: str) -> str:
                 f"{summary} from {peer} does not reach {who}: {reason}, "
                 f"sent {brief_duration(event.time - event.sent)} before"
             )
-
-
-def _format_seconds(micros: int) -> str:
-    return f"{micros / 1_000_000:,.3f}s"

@@ -8,6 +8,7 @@ from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
 from scenarios.pow.attack_headlines import attack_headlines
 from scenarios.pow.forks import competing_trees, fork_height_of
+from scenarios.pow.notes import Fork
 
 FORK_RANK = 45
 
@@ -29,4 +30,11 @@ def _fork_headlines(sim: Simulation) -> Iterator[Headline]:
     since = " since" if len(trees) == 2 else ", the first split after"
     brief = f"Fork: {len(trees)} branches{since} height {fork_height:,}"
     full = f"{brief} ({', '.join(longer)} and {shortest} blocks); the most work wins"
-    yield Headline((full, brief, "Fork"), "warn", FORK_RANK, "heal" if sim.network.cuts else "")
+    answer = "heal" if sim.network.cuts else ""
+    yield Headline((full, brief, "Fork"), "warn", FORK_RANK, answer, _event_of_fork(sim, fork_height + 1))
+
+
+def _event_of_fork(sim: Simulation, height: int) -> int:
+    """Return the event in which a miner found the latest rival block at `height`, or 0 if the trace lacks it."""
+    notes = (note for note in reversed(sim.trace.notes) if isinstance(note.data, Fork))
+    return next((note.index for note in notes if note.data.height == height), 0)

@@ -23,9 +23,10 @@ from engine.runtime.events import SOURCE, TARGET, TIME
 from engine.runtime.execution.holds import HoldRule
 from engine.runtime.topology.latency import quantiles
 from engine.runtime.trace.trace import Noted
-from engine.tools.explanation.cause import Cause
-from engine.tools.explanation.missing import MissingMessage, missing_messages, named_agents, texts_of
-from engine.views.events import lines_of_event
+from engine.simulation import Simulation
+from engine.tools.explanation.cause import Cause, describe_cause_of_event
+from engine.tools.explanation.missing import MissingMessage, any_mentions, missing_messages, named_agents, texts_of
+from engine.views.events import is_silent, lines_of_event
 
 FIRST_LOOKBACK = 8  # median latencies
 MAX_FAULTS = 12  # the latest ones
@@ -55,6 +56,8 @@ def search_for(history: History, index: int, text: str) -> CauseSearch | None:
     first_fault = min(faults, default=index)
     if first_fault >= index:
         return None
+    if not _has_notes_since(sim, index):
+        sim = history.simulation_at(index)
     try:
         lines = lines_of_event(sim, index)
     except SCENARIO_ERRORS:  # the Events pane reports a failing `narrate`
@@ -65,9 +68,16 @@ def search_for(history: History, index: int, text: str) -> CauseSearch | None:
         if line.tone in ("warn", "bad"):
             return CauseSearch(history, note, first_fault, is_warning=True)
     for note, line in lines:
-        if line.tone == "accent" and not any(one.kind == note.kind for one in sim.trace.notes if one.index < first_fault):
-            return CauseSearch(history, note, first_fault, is_warning=False)
+        if line.tone == "accent" and _has_notes_since(sim, 0):
+            usual = {one.kind for one in sim.trace.notes if one.index < first_fault}
+            return None if note.kind in usual else CauseSearch(history, note, first_fault, is_warning=False)
     return None
+
+
+def _has_notes_since(sim: Simulation, index: int) -> bool:
+    """Return whether the trace still has all notes of the event `index`."""
+    notes = sim.trace.notes
+    return notes.total <= len(notes) or notes[0].index < index
 
 
 class CauseSearch:
@@ -84,6 +94,11 @@ class CauseSearch:
         self._note = note
         self._first_fault = first_fault
         self._named = named_agents(history.sim, note)
+
+    @property
+    def answer(self) -> str:
+        """The sentences about the cause, or an empty string if it is unknown."""
+        return describe_cause_of_event(self._history.sim, self.cause) if self.cause else ""
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield after each few events."""
@@ -149,14 +164,15 @@ class CauseSearch:
         if not missing:
             return None
         # Unless a missing message is about the note's item, the repair may only have replaced that item by another.
-        is_indirect = bool(self._items) and not any(one.is_about_item for one in missing)
-        wanted = Likeness.SAME_AGENTS if is_indirect else Likeness.SAME_ITEMS
+        wanted = Likeness.SAME_ITEMS if any(one.is_about_item for one in missing) else Likeness.SAME_AGENTS
         wanted = wanted if self.is_warning else Likeness.SAME_KIND
+        # A replay without any of the items has taken another course, so the agents' own luck has changed as well.
+        has_diverged = bool(self._items) and not any_mentions(outcome.events.values(), self._items)
         confirmations = min(max(MIN_CONFIRMATIONS, doublings), MAX_CONFIRMATIONS)  # a long replay depends more on luck
-        other_draws = repair._replace(redraws_agents=is_indirect)
-        if not (yield from self._is_confirmed(other_draws, self._likeness(outcome), wanted, confirmations)):
+        left = self._likeness(outcome)
+        if not (yield from self._is_confirmed(repair._replace(redraws_agents=has_diverged), left, wanted, confirmations)):
             return None
-        return Cause(fault, repair.start, (yield from self._needed_message(repair, missing, wanted)))
+        return Cause(fault, repair.start, (yield from self._needed_message(repair, missing, left)))
 
     def _is_confirmed(self, repair: Experiment, left: Likeness, wanted: Likeness, confirmations: int) -> Steps[bool]:
         """Return whether, with other draws, the fault gives notes that are more like the real one than any repair does.
@@ -177,11 +193,12 @@ class CauseSearch:
         return False
 
     def _needed_message(
-        self, repair: Experiment, missing: Sequence[MissingMessage], wanted: Likeness
+        self, repair: Experiment, missing: Sequence[MissingMessage], left: Likeness
     ) -> Steps[MissingMessage]:
         """Return the first of the `missing` messages whose type brings the note back if it is withheld again.
 
-        If any of several types is enough, such as any sign of life, return the first of all.
+        `left` is the likeness after the `repair`. If any of several types is enough, such as any sign of life, return
+        the first of all.
         """
         by_label: dict[str, list[MissingMessage]] = {}
         for message in missing:
@@ -192,7 +209,7 @@ class CauseSearch:
                 receivers = frozenset([one.event[TARGET] for one in messages])
                 hold = HoldRule("", name=label, senders=senders, receivers=receivers)
                 outcome = yield from self._replays.replay(repair._replace(hold=hold))
-                if self._likeness(outcome) >= min(wanted, Likeness.SAME_AGENTS):
+                if self._likeness(outcome) > left:
                     return messages[0]
         return missing[0]
 
@@ -206,6 +223,8 @@ class CauseSearch:
         note = self._note
         if isinstance(note.data, Note) and tone_of(other.data) != tone_of(note.data):
             return Likeness.NONE
+        if is_silent(other.data) and not is_silent(note.data) and other.data.get("times", 0) < note.data.get("times", 1):
+            return Likeness.NONE  # such as the first announcement of a task, where only a repeated one is a warning
         if named_agents(self._replays.sim, other) != self._named or not (self._named or other.agent == note.agent):
             return Likeness.SAME_KIND
         return Likeness.SAME_ITEMS if self._items <= texts_of(other) else Likeness.SAME_AGENTS

@@ -43,6 +43,11 @@ class Explainer:
         """The replayed share of the events, from 0 to 1."""
         return (self.sim.events - self._log.skipped) / max(1, self.symptom.index - self._log.skipped)
 
+    @property
+    def needed_faults(self) -> list[int]:
+        """The events of the faults that the replays so far have shown to be needed."""
+        return [fault for fault, is_needed in self._fault_replays.needed.items() if is_needed]
+
     def replay(self) -> Iterator[None]:
         """Replay the run up to the symptom."""
         copy = None

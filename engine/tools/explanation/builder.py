@@ -45,7 +45,10 @@ class ViolationReport(NamedTuple):
     remark: str
     """The final states, and what the summary leaves out."""
     selected: frozenset[int] = frozenset()
-    """The indices of the marked events: the evidence in a complete list, and otherwise the faults and the symptom."""
+    """The indices of the marked events: the evidence in a complete list, and otherwise the faults and the symptom.
+
+    If a fault was needed, those that were not are unmarked.
+    """
     summary_scope: str = ""
     """A sentence that says which events the summary has."""
     details_scope: str = ""
@@ -65,11 +68,12 @@ def explain(log: RunLog, needed: Mapping[int, bool], *, with_list: bool = True) 
     if draft.omitted_faults and not listing.is_complete:
         draft.remarks.append(f"The summary omits {plural(len(draft.omitted_faults), 'other command')}.")
     is_selection = bool(listing.lines) and not listing.is_complete
+    needless = {fault for fault, is_needed in needed.items() if not is_needed} if any(needed.values()) else set()
     return ViolationReport(
         summary=_in_order(log, evidence | listing.lines),
         details=_in_order(log, draft.details | longer.lines | evidence | listing.lines),
         remark=" ".join([*draft.remarks, *_describe_limits(log)]),
-        selected=frozenset(_faults_and_symptoms(draft) if is_selection else evidence),
+        selected=frozenset(_faults_and_symptoms(draft) if is_selection else evidence) - needless,
         summary_scope=listing.scope,
         details_scope=longer.scope,
         times=log.times,

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from itertools import chain
 from typing import Literal, NamedTuple
 
-from engine.declarations.describe import summary_of
+from msgspec import Struct
+from msgspec.structs import astuple
+
 from engine.declarations.labels import label_of
 from engine.declarations.notes import Note, agent_id_fields
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, TIME, Event, Kind
@@ -17,8 +19,11 @@ from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.tools.explanation.faults import FaultLog, Verb
+from engine.views.causal_chains import refers_to
 
 MAX_SEARCHED_EVENTS = 1_000
+MAX_DEPTH = 3  # such as an envelope, its message, and a list in that
+MAX_ENTRIES = 16  # of a list in a message
 
 _WITHHOLDING: frozenset[Verb] = frozenset({"dropped", "queued", "delayed"})
 _SILENCING = frozenset({FaultKind.CRASH, FaultKind.FREEZE, FaultKind.DEPARTURE})
@@ -78,11 +83,8 @@ class RealEvents:
         """Return the texts of `note` that recent messages mention, such as a task or a block. Call this at the end."""
         sim = self._sim
         texts = texts_of(note).difference(sim.names)
-        if not texts:
-            return texts
-        recent = [event for _, event in sim.trace.ring.newest(MAX_SEARCHED_EVENTS) if event[KIND] <= Kind.HELD]
-        summaries = "\n".join([summary_of(event[MESSAGE]) for event in recent])
-        return frozenset([text for text in texts if _mentions(summaries, text)])
+        recent = [event for _, event in sim.trace.ring.newest(MAX_SEARCHED_EVENTS)]
+        return frozenset([text for text in texts if any_mentions(recent, [text])])
 
     def _add(self, index: int, event: Event) -> None:
         if _is_between_agents(event):
@@ -118,7 +120,7 @@ def missing_messages(
     """
 
     def has_item(event: Event) -> bool:
-        return any(_mentions(summary_of(event[MESSAGE]), item) for item in items)
+        return any_mentions([event], items)
 
     delivered = _concerning(note, replayed)
     counts = Counter(map(_route_of, delivered))
@@ -146,9 +148,20 @@ def missing_messages(
     return sorted(found, key=rank)
 
 
-def _mentions(summary: str, item: str) -> bool:
-    """Return whether `summary` has `item` as a word. `t-1` is not part of `t-12`."""
-    return item in summary and bool(re.search(rf"(?<![\w-]){re.escape(item)}(?![\w-])", summary))
+def any_mentions(events: Iterable[Event], items: Collection[str]) -> bool:
+    """Return whether a message among `events` has one of `items` in a field. An item can be the end of a hash."""
+    messages = {id(event[MESSAGE]): event[MESSAGE] for event in events if items and event[KIND] <= Kind.HELD}
+    texts = chain.from_iterable(map(_texts_in, messages.values()))
+    return any(refers_to(item, text) for text in texts for item in items)
+
+
+def _texts_in(value: object, depth: int = MAX_DEPTH) -> Iterator[str]:
+    """Yield the texts and the hashes in `value`, down to `depth` levels of records and collections."""
+    if isinstance(value, str | bytes):
+        yield value if isinstance(value, str) else value.hex()
+    elif depth and isinstance(value, Struct | tuple | list):
+        for part in astuple(value) if isinstance(value, Struct) else value[:MAX_ENTRIES]:
+            yield from _texts_in(part, depth - 1)
 
 
 def _concerning(note: Noted, events: Mapping[int, Event]) -> list[Event]:

@@ -6,9 +6,10 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import chain
 
-from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.rewinding.cause_search import CauseSearch, search_for
 from app.runs.rewinding.explainer import Explainer
-from app.ui.screens.live.fault_story import latest_story, story_dialog
+from app.ui.screens.live.fault_story import latest_story, story_steps
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.inspector import InspectScreen
 from app.ui.screens.live.layout_presets import MAIN_VIEW, MESSAGES
@@ -18,7 +19,7 @@ from app.ui.screens.live.playback import PlaybackController
 from app.ui.screens.live.selection import SelectedItem, SelectionController, TraceTarget
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.violation import ViolationScreen
-from app.ui.screens.live.why import WhyScreen, narrate_event
+from app.ui.screens.live.why import StoryScreen, WhyScreen, narrate_event
 from engine.base.tone import Tone
 from engine.base.viewdata.countdown_text import has_bar
 from engine.base.viewdata.main_view import Words
@@ -203,7 +204,14 @@ class CauseController:
         return next(filter(None, chain(lines, marks, notes)), sim.events)
 
     def _show_story(self, lines: Sequence[NarrationLine], subject: str, context: Sequence[str] = ()) -> None:
-        self._host.app.push_screen(story_dialog(self._run.history, lines, subject, context), self._go_to_chosen_event)
+        faults = {line.index for line in lines if line.role == "fault"}
+        title = f"Events since the {'first fault' if len(faults) > 1 else 'fault'} · {subject}"
+        steps = story_steps(self._run.history, lines)
+        dialog = StoryScreen(self._run.sim, steps, title, context, self._search_for, self._dialog_for)
+        self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
+    def _search_for(self, index: int, text: str) -> CauseSearch | None:
+        return search_for(self._run.history, index, text) if has_control_runs(self._run.sim) else None
 
     def _explain_violation(self, symptom: Symptom) -> None:
         export = self._host.export_trace if self.CAN_EXPORT else None
@@ -254,6 +262,11 @@ class CauseController:
 
     def explain(self, index: int, description: str = "", events: list[TraceEvent] | None = None) -> None:
         """Open the dialog with the causes of the event `index`: `events`, or by default its causal chain."""
+        if dialog := self._dialog_for(index, description, events):
+            self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
+    def _dialog_for(self, index: int, description: str, events: list[TraceEvent] | None = None) -> WhyScreen | None:
+        """Return the dialog for `explain`, or say why there is none."""
         run = self._run
         events = events or self._chain_to(index)
         if not events:
@@ -262,11 +275,11 @@ class CauseController:
                 if index
                 else f"Cannot trace {description or 'this'}: it has not happened yet, or is older than the trace."
             )
-            return
+            return None
         self._panes.messages.sequence.causal_path = [event.index for event in events]
         description = description or ". ".join(narrate_event(run.sim, events[-1])) or f"event {format_count(index)}"
-        dialog = WhyScreen(run.sim, events, run.find_event, description, self._host.export_trace)
-        self._host.app.push_screen(dialog, self._go_to_chosen_event)
+        search = self._search_for(events[-1].index, description)
+        return WhyScreen(run.sim, events, run.find_event, description, self._host.export_trace, search)
 
     def _chain_to(self, index: int) -> list[TraceEvent]:
         """Return the causal chain of the event `index`.

@@ -1,4 +1,4 @@
-"""Builds the dialog that lists what has happened since a fault."""
+"""Builds the list of what has happened since a fault."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from app.runs.control_run.sentences import summarize
 from app.runs.rewinding.history import History
 from app.ui.screens.live.cause_list import ListedStep
 from app.ui.screens.live.shown_run import ShownRun
-from app.ui.screens.live.why import StoryScreen
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.views.fault_notes import describe_active_faults
@@ -54,8 +53,8 @@ def latest_story(run: ShownRun, headline: Headline, controls: ControlRuns | None
     return FaultStory(lines, context) if lines else None
 
 
-def story_dialog(history: History, lines: Sequence[NarrationLine], subject: str, context: Sequence[str]) -> StoryScreen:
-    """Return the dialog for the story in `lines`. The sentences of `context` follow the title."""
+def story_steps(history: History, lines: Sequence[NarrationLine]) -> list[ListedStep]:
+    """Return the entries of the list for the story in `lines`."""
     faults = list(dict.fromkeys([line.index for line in lines if line.role in ("fault", "ended")]))
     steps = []
     for (event, time, role), group in groupby(lines, attrgetter("index", "time", "role")):
@@ -65,8 +64,7 @@ def story_dialog(history: History, lines: Sequence[NarrationLine], subject: str,
         if role in ("fault", "ended") and event in faults[-MAX_REVISITED_FAULTS:]:
             own[-1] = own[-1]._replace(detail=_failure_after(history, event))
         steps += own
-    heading = f"The main events since the {'first fault' if len(faults) > 1 else 'fault'}:"
-    return StoryScreen(history.sim, steps, subject, [*context, heading])
+    return steps
 
 
 def _failure_after(history: History, event: int) -> str:

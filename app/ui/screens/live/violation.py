@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from typing import ClassVar
 
-import anyio
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.containers import Vertical
@@ -15,14 +13,12 @@ from textual.widgets import Static
 from app.runs.rewinding.explainer import Explainer
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.live.cause_list import event_step
-from app.ui.screens.live.why import PADDING_CELLS, EventListScreen
+from app.ui.screens.live.why import PADDING_CELLS, REPLAYING, EventListScreen
 from engine.base.duration import seconds
 from engine.tools.explanation.builder import ExplainedEvent, ViolationReport
 from engine.tools.explanation.plain_text import event_lines
 from widgets.kit.text import clean, clip, wrap
 
-SLICE_S = 0.03  # of replaying, between two checks for keys
-PAUSE_S = 0.001
 MAX_DETAIL_ROWS = 4
 FIXED_ROWS = 3  # the border and the title
 
@@ -33,7 +29,7 @@ class ViolationScreen(EventListScreen):
     BINDINGS: ClassVar[list[BindingType]] = [Binding("w", "toggle_details", "Details", id="why.details")]
 
     def __init__(self, explainer: Explainer, export: Callable[[Sequence[int]], None] | None = None) -> None:
-        super().__init__(explainer.sim, [], f"{explainer.symptom.title}: {explainer.symptom.detail}", export)
+        super().__init__(explainer.sim, [], f"Why: {explainer.symptom.title}: {explainer.symptom.detail}", export)
         self._explainer = explainer
         self._explanation = ViolationReport((), (), "")
         self._shows_details = False
@@ -58,33 +54,34 @@ class ViolationScreen(EventListScreen):
     async def _replay(self) -> None:
         """Show the evidence as soon as it is known, and then mark the faults that were needed."""
         explainer = self._explainer
-        if not await self._run_steps(explainer.replay(), lambda: f"Replaying the run: {explainer.progress:.0%}"):
+        if not await self._run_steps(explainer.replay(), self._show_progress):
             return
         self._explanation = explainer.report()
-        self._show()
-        if await self._run_steps(explainer.replay_without_faults(), lambda: "Replaying the run without each fault…"):
+        self._show(starts_over=True)
+        start = self._causes.position
+        if await self._run_steps(explainer.replay_without_faults(), lambda: self._show_remark(REPLAYING)):
             self._explanation = explainer.report()
-            self._show()
+            self._show(starts_over=self._causes.position == start and not self._shows_details)
 
-    async def _run_steps(self, steps: Iterator[None], status: Callable[[], str]) -> bool:
-        """Run `steps` in slices, and show their `status`. Return False if the dialog is closed first."""
-        slice_end = time.perf_counter() + SLICE_S
-        for _ in steps:
-            if time.perf_counter() >= slice_end:
-                if (remark := status()) != self._explanation.remark:
-                    self._explanation = self._explanation._replace(remark=remark)
-                    self._fit_height()
-                await anyio.sleep(PAUSE_S)
-                if self not in self.app.screen_stack:  # Textual removes the widgets before it cancels the worker.
-                    return False
-                slice_end = time.perf_counter() + SLICE_S
-        return True
+    def _show_progress(self) -> None:
+        self._show_remark(f"Replaying the run: {self._explainer.progress:.0%}")
 
-    def _show(self) -> None:
-        """Show the summary or the details. The cursor starts on the first relevant event, and then stays on its own."""
+    def _show_remark(self, remark: str) -> None:
+        if remark != self._explanation.remark:
+            self._explanation = self._explanation._replace(remark=remark)
+            self._fit_height()
+
+    def _show(self, *, starts_over: bool = False) -> None:
+        """Show the summary or the details.
+
+        The cursor stays on its event. With `starts_over`, it goes to the first fault that was needed, or else to the
+        first relevant event.
+        """
         steps, relevant = self._steps, self._explanation.selected
-        is_new = not self._events
-        current = min(relevant, default=0) if is_new else self._events[self._causes.position].index
+        if starts_over or not self._events:
+            current = min(self._explainer.needed_faults or relevant, default=0)
+        else:
+            current = self._events[self._causes.position].index
         self._events = [step.event for step in steps]
         position = next((at for at, event in enumerate(self._events) if event.index >= current), 0)
         self._show_events(
@@ -93,7 +90,7 @@ class ViolationScreen(EventListScreen):
             relevant if len(relevant) < len(steps) else set(),
             self._explanation.times,
         )
-        if is_new:  # the events before it are mostly routine
+        if starts_over:  # the events before it are mostly routine
             self.call_after_refresh(lambda: self._causes.scroll_rows(self._causes.cursor or 0))
 
     @property

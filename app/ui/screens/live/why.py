@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence, Set
+import time
+from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import suppress
 from typing import ClassVar
 
+import anyio
 from textual import on
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
@@ -13,8 +15,10 @@ from textual.containers import Vertical
 from textual.screen import ModalScreen
 from textual.widgets import Static
 
+from app.runs.rewinding.cause_search import CauseSearch
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.live.cause_list import CauseList, ListedStep, event_step
+from engine.base.duration import brief_duration
 from engine.base.viewdata.panes import SequenceArrow
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.trace.trace import TraceEvent
@@ -34,6 +38,10 @@ MAX_TITLE_ROWS = 3
 MIN_DIAGRAM_ROWS = 3
 BORDER_CELLS = 2
 PADDING_CELLS = 4  # with the border
+SLICE_S = 0.008  # of replaying, between two checks for keys
+PAUSE_S = 0.001
+REPLAYING = "Replaying the run without each fault…"
+UNKNOWN_CAUSE = "The cause is unknown: no replay showed that one fault was needed."
 
 
 def narrate_event(sim: Simulation, event: TraceEvent) -> list[str]:
@@ -46,7 +54,7 @@ def narrate_event(sim: Simulation, event: TraceEvent) -> list[str]:
 class EventListScreen(ModalScreen[int | None]):
     """Events as a diagram and a list. The result is the index of an event to go to, or None. The run continues.
 
-    `events` are oldest first, and `subject` says what they explain. `export` receives their indices; without it, they
+    `events` are oldest first, and `title` says what they explain. `export` receives their indices; without it, they
     cannot be exported.
     """
 
@@ -60,13 +68,13 @@ class EventListScreen(ModalScreen[int | None]):
         self,
         sim: Simulation,
         events: list[TraceEvent],
-        subject: str,
+        title: str,
         export: Callable[[Sequence[int]], None] | None = None,
     ) -> None:
         super().__init__()
         self._sim = sim
         self._events = events
-        self._subject = subject
+        self._heading = title
         self._export = export
         self._context_lines: Sequence[str] = ()  # the sentences below the title
         self._diagram = SequencePane(detail=False, id="why-diagram")
@@ -89,6 +97,31 @@ class EventListScreen(ModalScreen[int | None]):
         self._diagram.can_focus = False
         self._causes.focus()
 
+    async def _run_steps(self, steps: Iterator[None], after_slice: Callable[[], None] | None = None) -> bool:
+        """Run `steps` in slices, between which keys are handled. Return False if the dialog is closed first."""
+        slice_end = 0.0  # the dialog is drawn first
+        for _ in steps:
+            if time.perf_counter() >= slice_end:
+                if after_slice is not None:
+                    after_slice()
+                await anyio.sleep(PAUSE_S)
+                if self not in self.app.screen_stack:  # Textual removes the widgets before it cancels the worker.
+                    return False
+                slice_end = time.perf_counter() + SLICE_S
+        return True
+
+    def _start_search(self, search: CauseSearch, preface: Sequence[str] = ()) -> None:
+        """Run `search` while the dialog is open. Its answer follows the `preface`, and replaces the list of faults."""
+        faults, self._context_lines = self._context_lines, [*preface, REPLAYING]
+
+        async def answer() -> None:
+            if await self._run_steps(search.steps()):
+                unknown = [*preface, UNKNOWN_CAUSE, *faults] if search.is_warning else faults
+                self._context_lines = [*preface, search.answer] if search.cause else unknown
+                self._fit_height()
+
+        self.run_worker(answer())
+
     def _show_events(
         self,
         steps: Sequence[ListedStep],
@@ -108,7 +141,7 @@ class EventListScreen(ModalScreen[int | None]):
     def _fit_height(self) -> None:
         """Make the box no taller than its content. A long list leaves half of the rows to the diagram."""
         width, height = max(1, self.size.width - PADDING_CELLS), self.size.height - 1
-        title = clip_lines(wrap(clean(f"Why: {self._subject}"), width), MAX_TITLE_ROWS, width)
+        title = clip_lines(wrap(clean(self._heading), width), MAX_TITLE_ROWS, width)
         context = [row for sentence in self._context_lines for row in wrap(clean(sentence), width)]
         context = list(clip_lines(tuple(context), max(1, height // 2), width))
         self.query_one("#why-title", Static).update("\n".join(title))
@@ -147,7 +180,7 @@ class EventListScreen(ModalScreen[int | None]):
         self._causes.go_to(position)
 
     def action_copy(self) -> None:
-        self.app.copy_to_clipboard(self.get_selected_text() or f"Why: {self._subject}\n{self._list_text()}")
+        self.app.copy_to_clipboard(self.get_selected_text() or f"{self._heading}\n{self._list_text()}")
 
     def _list_text(self) -> str:
         return "\n".join([*map(clean, self._context_lines), self._causes.text])
@@ -164,7 +197,10 @@ class EventListScreen(ModalScreen[int | None]):
 
 
 class WhyScreen(EventListScreen):
-    """A chain of causes, below the faults that were active at its end. `find_event` looks up earlier causes."""
+    """A chain of causes, below the fault that `search` finds, or else the faults that were active at its end.
+
+    `find_event` looks up earlier causes.
+    """
 
     BINDINGS: ClassVar[list[BindingType]] = [Binding("w", "extend", "Further back", id="why.further")]
 
@@ -175,12 +211,16 @@ class WhyScreen(EventListScreen):
         find_event: Find,
         subject: str,
         export: Callable[[Sequence[int]], None] | None = None,
+        search: CauseSearch | None = None,
     ) -> None:
-        super().__init__(sim, events, subject, export)
+        super().__init__(sim, events, f"Why: {subject}", export)
+        self._search = search
         self._find_event = find_event
         self._context_lines = describe_faults_at(sim, events[-1].index, events[-1].time)
 
     def on_mount(self) -> None:
+        if self._search is not None:
+            self._start_search(self._search)
         self._show(len(self._events) - 1)
 
     def _show(self, position: int) -> None:
@@ -214,12 +254,42 @@ class WhyScreen(EventListScreen):
 
 
 class StoryScreen(EventListScreen):
-    """The `steps` since a fault, below the sentences of `context`. They are not a chain, so they have no diagram."""
+    """The `steps` since a fault. They are not a chain, so they have no diagram.
 
-    def __init__(self, sim: Simulation, steps: Sequence[ListedStep], subject: str, context: Sequence[str]) -> None:
-        super().__init__(sim, [], subject)
+    Above them is the cause of the latest warning if `search_for` finds it, and otherwise the sentences of `context`.
+    `dialog_for` returns the dialog with the causes of one step.
+    """
+
+    BINDINGS: ClassVar[list[BindingType]] = [Binding("w", "extend", "Why", id="why.further")]
+
+    def __init__(
+        self,
+        sim: Simulation,
+        steps: Sequence[ListedStep],
+        title: str,
+        context: Sequence[str],
+        search_for: Callable[[int, str], CauseSearch | None],
+        dialog_for: Callable[[int, str], WhyScreen | None],
+    ) -> None:
+        super().__init__(sim, [], title)
         self._steps = steps
         self._context_lines = context
+        self._search_for = search_for
+        self._dialog_for = dialog_for
 
     def on_mount(self) -> None:
+        for step in reversed(self._steps):
+            if step.tone in ("warn", "bad") and (search := self._search_for(step.event, step.text)):
+                self._start_search(search, [f"Latest warning, at t={brief_duration(step.time)}: {step.text}"])
+                break
         self._show_events(self._steps, position=0)
+
+    def action_extend(self) -> None:
+        """Open the causes of the step under the cursor. Going to one of their events closes this list too."""
+        step = self._steps[self._causes.position]
+        if dialog := self._dialog_for(step.event, step.text.removesuffix(".")):
+            self.app.push_screen(dialog, self._close_at)
+
+    def _close_at(self, event: int | None) -> None:
+        if event is not None:
+            self.dismiss(event)
