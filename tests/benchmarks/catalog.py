@@ -18,6 +18,7 @@ BENCHMARKS = {
     "max_speed": "max speed on the screen, relative to a headless run, in three demos",
     "pace": "the speed that the featured demos reach at half of max speed",
     "under_fault": "key-to-screen latency and max speed while a fault is active",
+    "why": "the search for the cause of an event, and keys meanwhile",
     "demos": "CPU use and terminal output of the five featured demos, 120x40",
     "idle": "CPU use and output while paused",
     "start": "startup time",

@@ -1,8 +1,8 @@
 """Builds runs with one guilty and one innocent fault, in which the cause of a warning follows from the construction.
 
 The guilty fault caused a warning if the run with only that fault has one like it, and if no run without that fault has
-a note of its kind, whatever the draws. A line is routine if the run without faults has lines of its kind, and if it is
-no warning or the only fault is harmless.
+a warning of its kind in that time, whatever the draws. A line is routine if the run without faults has lines of its
+kind, and if it is no warning or the only fault is harmless.
 """
 
 from collections import Counter
@@ -11,7 +11,7 @@ from random import Random
 from time import perf_counter, process_time
 
 from app.runs.rewinding.cause_search import search_for
-from app.runs.rewinding.history import History
+from app.runs.rewinding.history import History, run_safely
 from engine.base.duration import NEVER, SECOND
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import KIND, NOBODY, SOURCE, TARGET, Kind
@@ -22,26 +22,35 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 
 GUILTY_KINDS = ("link loss", "agent loss", "heavy loss", "latency", "partition", "crash", "freeze")
-DRAWS = 4
+DRAWS = 3
+RARE_FORKS = {"latency": 0.02}  # in the demo of pow, a fork proves no fault
 LINES_PER_RUN = 3
 
 
-def history_of(name, seed, script, until, params=None):
-    """Return the history of a demo that has run `script` up to `until` seconds."""
+def demo_with(name, seed, script, params=None):
     kind = find(name)
     sim = launch_sides(kind, with_preset(kind, DEMO, params or {}), seed)[1]
     for line in script:
         sim.apply(line)
-    history = History(sim, perf_counter)
+    return sim
+
+
+def history_of(name, seed, script, until, params=None):
+    """Return the history of a demo that has run `script` up to `until` seconds."""
+    history = History(demo_with(name, seed, script, params), perf_counter)
     while history.advance(round(until * SECOND), 2_048):
         history.take_checkpoint()
     return history
 
 
-def lines_of(sim):
-    """Return the scenario's notes that have a line in Events, each with that line."""
-    notes = [note for note in sim.trace.notes if note.kind not in ENGINE_NOTE_KINDS]
+def lines_of(sim, since=0):
+    """Return the scenario's notes that have a line in Events, from `since` seconds on, each with that line."""
+    notes = [note for note in sim.trace.notes if note.kind not in ENGINE_NOTE_KINDS and note.time > since * SECOND]
     return [(note, line) for note in notes if (line := event_line(sim, sim.trace.describe_note(note)))]
+
+
+def warnings_of(sim, since=0):
+    return [(note, line) for note, line in lines_of(sim, since) if line.tone in ("warn", "bad")]
 
 
 def cause_of(history, note, line):
@@ -79,11 +88,12 @@ class Trial:
 
     def __init__(self, name, seed, kind, *, is_repaired):
         self.name, self.seed = name, seed
+        self.params = RARE_FORKS if name == "pow" and seed % 3 else {}
         self.random = random = Random(f"{name} {seed} {kind}")
         second = find(name).default_speed  # of watching
         self.until = 30 * second
-        self.plain = history_of(name, seed, [], self.until).sim
-        first_agents = len(history_of(name, seed, [], 0).sim.names)
+        self.plain = self.run([])
+        first_agents = len(demo_with(name, seed, [], self.params).names)
         events = [event for event in self.plain.trace.ring if event[KIND] <= Kind.ENVELOPE]
         links = [(one[SOURCE], one[TARGET]) for one in events if one[SOURCE] not in (one[TARGET], NOBODY)]
         links = [link for link in links if max(link) < first_agents]
@@ -94,59 +104,67 @@ class Trial:
             "link loss": (f"loss 100% {sender} > {receiver}", f"loss {usual_loss} {sender} > {receiver}"),
             "agent loss": (f"loss 100% * - {sender}", f"loss {usual_loss} * - {sender}"),
             "heavy loss": (f"loss 80% {sender} - {receiver}", f"loss {usual_loss} {sender} - {receiver}"),
-            "latency": (f"latency {15 * latency:.3f}s", "latency default"),
+            "latency": (f"latency {max(15 * latency, second):.3f}s", "latency default"),
             "partition": (f"partition {sender} | *", "heal"),
             "crash": (f"crash {sender}", f"restart {sender}"),
             "freeze": (f"freeze {sender}", f"thaw {sender}"),
         }[kind]
-        start = random.uniform(5, 10) * second
+        self.start = start = round(random.uniform(5, 10) * second, 3)
         self.guilty = [f"at {start:.3f}s {fault}"]
         if is_repaired:
             self.guilty.append(f"at {start + random.uniform(5, 12) * second:.3f}s {repair}")
         harmless = ["duplicate 10%", "reorder 5%"] + ([] if kind == "latency" else [f"latency {latency:.3f}s"])
         other = [f"crash {bystander}", f"loss 10% {bystander} - {receiver}", f"slow {bystander} 1.5x"]
         self.harmless = [f"at {random.uniform(3, 12) * second:.3f}s {random.choice(harmless)}"]
-        self.innocent = [f"at {random.uniform(3, 12) * second:.3f}s {random.choice([*other, random.choice(harmless)])}"]
+        innocent_start = round(random.uniform(3, 12) * second, 3) + 0.0005  # never the time of the guilty fault
+        self.innocent = [f"at {innocent_start:.4f}s {random.choice([*other, random.choice(harmless)])}"]
 
     def run(self, script):
-        return history_of(self.name, self.seed, script, self.until)
+        sim = demo_with(self.name, self.seed, script, self.params)
+        run_safely(sim, round(self.until * SECOND), NEVER)
+        return sim
+
+    def history(self, script):
+        return history_of(self.name, self.seed, script, self.until, self.params)
 
     def sample(self, lines):
         return self.random.sample(lines, min(LINES_PER_RUN, len(lines)))
 
     def add_to(self, score):
         """Ask why about some warnings that the guilty fault caused, and about some routine lines."""
-        both = self.run([*self.guilty, *self.innocent])
-        usual = {note.kind for note in self.plain.trace.notes}
-        without = [self.run([*self.innocent, f"at 0s reseed {draw}"]).sim for draw in range(1, DRAWS)]
-        possible = usual | {note.kind for sim in [self.run(self.innocent).sim, *without] for note in sim.trace.notes}
-        alone = self.run(self.guilty).sim
-        caused = {(note.kind, named_agents(alone, note)) for note in alone.trace.notes if note.kind not in possible}
-        lines = lines_of(both.sim)
-        warnings = [pair for pair in lines if pair[1].tone in ("warn", "bad")]
-        for note, line in self.sample([one for one in warnings if self._key(both, one[0]) in caused]):
+        both = self.history([*self.guilty, *self.innocent])
+        for note, line in self.sample(self._caused_warnings(both.sim)):
             began = process_time()
             cause = cause_of(both, note, line)
             score.cpu_seconds.append(process_time() - began)
-            is_guilty = cause and self.guilty[0].startswith(f"at {cause.fault[0].start.time / SECOND:.3f}s")
-            outcome = "guilty" if is_guilty else "innocent" if cause else "unknown"
-            score.add(outcome, self._describe([*self.guilty, *self.innocent], line))
-        self._add_routine(score, both, [one for one in lines if one not in warnings and one[0].kind in usual])
-        harmless = self.run(self.harmless)
-        routine = [one for one in lines_of(harmless.sim) if one[0].kind in usual]
-        self._add_routine(score, harmless, [one for one in routine if one[1].tone in ("warn", "bad")] or routine)
+            is_guilty = cause and cause.fault[0].start.time == round(self.start * SECOND)
+            score.add("guilty" if is_guilty else "innocent" if cause else "unknown", self._describe(both, line))
+        usual = {(note.kind, line.tone) for note, line in lines_of(self.plain)}
+        lines = [pair for pair in lines_of(both.sim, self.start) if pair[1].tone not in ("warn", "bad")]
+        self._add_routine(score, both, lines, usual)
+        harmless = self.history(self.harmless)
+        lines = warnings_of(harmless.sim, self.start) or lines_of(harmless.sim, self.start)
+        self._add_routine(score, harmless, lines, usual)
 
-    def _add_routine(self, score, history, lines):
-        first_fault = history.sim.fault_log.spans.between(0, NEVER)[:1]
-        for note, line in self.sample([one for one in lines if all(one[0].time > f.start.time for f in first_fault)]):
-            outcome = "routine blamed" if cause_of(history, note, line) else "routine"
-            score.add(outcome, self._describe(history.sim.commands, line))
+    def _caused_warnings(self, both):
+        alone = self.run(self.guilty)
+        caused = {(note.kind, named_agents(alone, note)) for note, _ in warnings_of(alone, self.start)}
+        found = [
+            pair for pair in warnings_of(both, self.start) if (pair[0].kind, named_agents(both, pair[0])) in caused
+        ]
+        for draw in range(DRAWS if found else 0):
+            without = self.run([*self.innocent, f"at 0s reseed {draw}"] if draw else self.innocent)
+            possible = {note.kind for sim in (without, self.plain) for note, _ in warnings_of(sim, self.start)}
+            found = [(note, line) for note, line in found if note.kind not in possible]
+        return found
 
-    def _key(self, history, note):
-        return note.kind, named_agents(history.sim, note)
+    def _add_routine(self, score, history, lines, usual):
+        for note, line in self.sample([(note, line) for note, line in lines if (note.kind, line.tone) in usual]):
+            score.add("routine blamed" if cause_of(history, note, line) else "routine", self._describe(history, line))
 
-    def _describe(self, script, line):
-        return f"{self.name}, seed {self.seed}, {'; '.join(script)}: {line.time / SECOND:.3f}s {line.text}"
+    def _describe(self, history, line):
+        script = "; ".join(history.sim.commands)
+        return f"{self.name} {self.params}, seed {self.seed}, {script}: {line.time / SECOND:.3f}s {line.text}"
 
 
 def score_of(names, seeds):

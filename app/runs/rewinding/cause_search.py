@@ -102,7 +102,7 @@ class CauseSearch:
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield after each few events."""
-        with suppress():  # a replay can fail where the run did not
+        with suppress(*SCENARIO_ERRORS):  # a replay can fail where the run did not
             self._replays = RepairReplays(self._history, self._note, self._is_repeat)
             yield
             self._real = yield from self._replays.record_run(self._first_fault)
@@ -170,7 +170,9 @@ class CauseSearch:
         has_diverged = bool(self._items) and not any_mentions(outcome.events.values(), self._items)
         confirmations = min(max(MIN_CONFIRMATIONS, doublings), MAX_CONFIRMATIONS)  # a long replay depends more on luck
         left = self._likeness(outcome)
-        if not (yield from self._is_confirmed(repair._replace(redraws_agents=has_diverged), left, wanted, confirmations)):
+        if not (
+            yield from self._is_confirmed(repair._replace(redraws_agents=has_diverged), left, wanted, confirmations)
+        ):
             return None
         return Cause(fault, repair.start, (yield from self._needed_message(repair, missing, left)))
 
@@ -195,7 +197,7 @@ class CauseSearch:
     def _needed_message(
         self, repair: Experiment, missing: Sequence[MissingMessage], left: Likeness
     ) -> Steps[MissingMessage]:
-        """Return the first of the `missing` messages whose type brings the note back if it is withheld again.
+        """Return the first of the `missing` messages whose type brings the note back best if it is withheld again.
 
         `left` is the likeness after the `repair`. If any of several types is enough, such as any sign of life, return
         the first of all.
@@ -203,15 +205,17 @@ class CauseSearch:
         by_label: dict[str, list[MissingMessage]] = {}
         for message in missing:
             by_label.setdefault(message.label, []).append(message)
-        if len(by_label) > 1:
-            for label, messages in list(by_label.items())[:MAX_MESSAGE_TYPES]:
-                senders = frozenset([one.event[SOURCE] for one in messages])
-                receivers = frozenset([one.event[TARGET] for one in messages])
-                hold = HoldRule("", name=label, senders=senders, receivers=receivers)
-                outcome = yield from self._replays.replay(repair._replace(hold=hold))
-                if self._likeness(outcome) > left:
-                    return messages[0]
-        return missing[0]
+        best = missing[0]
+        for label, messages in list(by_label.items())[:MAX_MESSAGE_TYPES]:
+            if len(by_label) == 1 or left is Likeness.SAME_ITEMS:
+                break
+            senders = frozenset([one.event[SOURCE] for one in messages])
+            receivers = frozenset([one.event[TARGET] for one in messages])
+            hold = HoldRule("", name=label, senders=senders, receivers=receivers)
+            likeness = self._likeness((yield from self._replays.replay(repair._replace(hold=hold))))
+            if likeness > left:
+                best, left = messages[0], likeness
+        return best
 
     def _likeness(self, outcome: Outcome) -> Likeness:
         return max(map(self._likeness_of, outcome.notes), default=Likeness.NONE)
@@ -223,7 +227,11 @@ class CauseSearch:
         note = self._note
         if isinstance(note.data, Note) and tone_of(other.data) != tone_of(note.data):
             return Likeness.NONE
-        if is_silent(other.data) and not is_silent(note.data) and other.data.get("times", 0) < note.data.get("times", 1):
+        if (
+            is_silent(other.data)
+            and not is_silent(note.data)
+            and other.data.get("times", 0) < note.data.get("times", 1)
+        ):
             return Likeness.NONE  # such as the first announcement of a task, where only a repeated one is a warning
         if named_agents(self._replays.sim, other) != self._named or not (self._named or other.agent == note.agent):
             return Likeness.SAME_KIND

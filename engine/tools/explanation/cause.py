@@ -16,7 +16,7 @@ from engine.tools.explanation.missing import MissingMessage
 
 
 class Cause(NamedTuple):
-    """The spans of a `fault` up to the event, the time (µs) at which a replay `repaired` it, and a missing `message`."""
+    """The spans of a `fault`, the time (µs) at which a replay `repaired` it, and the `message` that was missing."""
 
     fault: Sequence[FaultSpan]
     repaired: int

@@ -132,7 +132,9 @@ def missing_messages(
         for event in delivered
         if (span := silent.get(event[SOURCE])) and span.start.time < event[SENT] < min(span.end_time, note.time)
     ]
-    found = [one._replace(is_about_item=_route_of(one.event) in routes_of_items and has_item(one.event)) for one in found]
+    found = [
+        one._replace(is_about_item=_route_of(one.event) in routes_of_items and has_item(one.event)) for one in found
+    ]
 
     def rank(message: MissingMessage) -> tuple[bool, bool, bool, bool, int]:
         event = message.event

@@ -288,8 +288,12 @@ class StoryScreen(EventListScreen):
         """Open the causes of the step under the cursor. Going to one of their events closes this list too."""
         step = self._steps[self._causes.position]
         if dialog := self._dialog_for(step.event, step.text.removesuffix(".")):
-            self.app.push_screen(dialog, self._close_at)
+            self.query_one("#why-box").visible = False  # it would show around a smaller dialog
+            self.app.push_screen(dialog, self._return_from_step)
 
-    def _close_at(self, event: int | None) -> None:
-        if event is not None:
+    def _return_from_step(self, event: int | None) -> None:
+        if event is None:
+            self.query_one("#why-box").visible = True
+            self._causes.focus()
+        else:
             self.dismiss(event)

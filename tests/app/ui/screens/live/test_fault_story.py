@@ -1,11 +1,14 @@
 """`W` and `w` name the faults behind the status line and behind a sentence of Events."""
 
+import asyncio
 from contextlib import asynccontextmanager
+from itertools import count
 
 import pytest
 
+from app.runs.rewinding.cause_search import CauseSearch
 from app.ui.screens.live.cause_list import CauseList
-from app.ui.screens.live.why import StoryScreen, WhyScreen
+from app.ui.screens.live.why import REPLAYING, UNKNOWN_CAUSE, StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND
 from scenarios.launch import read_script
 from scenarios.presets import DEMO, with_preset
@@ -37,6 +40,12 @@ def dialog_text(pilot):
     return " ".join(" ".join(row.strip("│▐ ") for row in rows).split())
 
 
+async def answer(pilot):
+    """Return the text of the dialog once its replays have ended."""
+    await until(pilot, lambda: "Replaying the run" not in dialog_text(pilot))
+    return dialog_text(pilot)
+
+
 async def explain_sentence(screen, pilot, is_wanted):
     await press(pilot, "5", "up")
     for _ in range(100):
@@ -50,8 +59,10 @@ async def explain_sentence(screen, pilot, is_wanted):
 async def test_the_story_has_the_fault_its_detection_and_the_recovery():
     async with demo_at("pbft", 1, "at 3s crash r0", 8, NARROW) as (screen, pilot):
         await press(pilot, "W")
-        text = dialog_text(pilot)
-        parts = ["Active fault: r0 crashed, since t=3s", "3.000s", "timed out waiting for r0", "View 1 started"]
+        text = await answer(pilot)
+        assert text.startswith("╭") and "Why" not in text and "Active fault" not in text
+        parts = ["Events since the fault", "Latest warning", "Cause: the crash of r0, since t=3s", "3.000s"]
+        parts += ["timed out waiting for r0", "View 1 started"]
         assert [text.index(part) for part in parts] == sorted(map(text.index, parts))
         await press(pilot, "enter")
         await until(pilot, lambda: screen.sim.now == 3 * SECOND)
@@ -72,7 +83,7 @@ async def test_a_fork_long_after_the_recovery_is_not_part_of_the_story():
         await press(pilot, "W")
         assert isinstance(pilot.app.screen, WhyScreen)
         assert pilot.app.screen.events[-1].time > 570 * SECOND
-        assert "No injected fault was active" in dialog_text(pilot) and "competing with" in dialog_text(pilot)
+        assert "No injected fault was active" in await answer(pilot) and "competing with" in dialog_text(pilot)
 
 
 async def test_the_summary_of_a_fault_opens_its_story():
@@ -82,12 +93,76 @@ async def test_the_summary_of_a_fault_opens_its_story():
         assert "Network partitioned" in dialog_text(pilot) and "Partition healed" in dialog_text(pilot)
 
 
-async def test_a_sentence_is_the_title_and_only_the_faults_of_its_time_follow():
-    script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 14.8s loss 5%"
+async def test_the_cause_follows_the_title_and_replaces_the_other_faults():
+    script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 9s duplicate 5%"
     async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
         line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text)
-        faults = "Active fault: w-1 crashed, since t=8s. Earlier fault: w-2 frozen, from t=2s to t=2.5s."
-        assert f"Why: {line.text.removesuffix('.')} {faults} ─" in dialog_text(pilot)
+        text = await answer(pilot)
+        assert f"Why: {line.text.removesuffix('.')} Cause: the crash of w-1, since t=8s. w-1 sent no Heartbeat" in text
+        assert "duplicate" not in text and "w-2" not in text
+
+
+async def test_an_unknown_cause_stands_above_the_faults_of_the_events_time():
+    script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 8s loss 100% w-1 > *; at 14.8s duplicate 5%"
+    async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text)
+        active = "Active fault: w-1 crashed, since t=8s. Active fault: loss 100% w-1 > *, since t=8s."
+        assert f"{UNKNOWN_CAUSE} {active} Earlier fault: w-2 frozen, from t=2s to t=2.5s. ─" in await answer(pilot)
+
+
+async def test_a_routine_event_keeps_its_chain_and_gets_no_verdict():
+    async with demo_at("pbft", 1, "at 1s crash r3", 3) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: line.tone == "good" and not line.is_summary)
+        text = dialog_text(pilot)
+        assert len(pilot.app.screen.events) > 1
+        assert "Active fault: r3 crashed" in text and REPLAYING not in text and "unknown" not in text
+
+
+async def test_the_dialog_opens_before_the_answer_and_escape_ends_the_search(monkeypatch):
+    steps = []
+    monkeypatch.setattr(CauseSearch, "steps", lambda _: map(steps.append, count()))
+    async with demo_at("pbft", 1, "at 3s crash r0", 8) as (screen, pilot):
+        await press(pilot, "W")
+        await until(pilot, lambda: len(steps) > 1)
+        assert REPLAYING in dialog_text(pilot)
+        await press(pilot, "escape")
+        assert pilot.app.screen is screen
+        taken = len(steps)
+        await asyncio.sleep(0.05)
+        assert len(steps) == taken
+
+
+async def test_w_in_the_list_explains_that_line_and_escape_returns_to_the_list():
+    async with demo_at("auction", 23, "at 4s latency 600ms", 10, NARROW) as (screen, pilot):
+        await press(pilot, "W", "down")
+        story = pilot.app.screen
+        step = story.query_one(CauseList).steps[1]
+        await press(pilot, "w")
+        assert f"Why: {step.text.removesuffix('.')} Cause: latency 600ms on all links" in await answer(pilot)
+        assert "Events since the fault" not in screen_text(pilot.app)
+        await press(pilot, "escape")
+        assert pilot.app.screen is story and "Events since the fault" in screen_text(pilot.app)
+        await press(pilot, "w", "enter")
+        await until(pilot, lambda: pilot.app.screen is screen and screen.sim.events == step.event)
+
+
+async def test_a_fork_in_the_status_line_is_explained_instead_of_an_earlier_attack():
+    script = "at 30s hashpower miner-1 0.51; at 30s double-spend miner-1 miner-2 2"
+    async with demo_at("pow", 31, script, 120) as (screen, pilot):
+        assert screen.renderer.headline.texts[0].startswith("Fork: 2 branches since height 23")
+        await press(pilot, "W")
+        assert "at height 24, competing with" in dialog_text(pilot)
+        assert pilot.app.screen.events[-1].time > 110 * SECOND
+
+
+async def test_a_violation_opens_on_the_fault_that_was_needed():
+    script = "at 5.5s freeze a-09; at 11s thaw a-09; at 17s byzantine a-09 liar"
+    async with demo_at("gossip", 11, script, 23, NARROW) as (_, pilot):
+        await press(pilot, "W")
+        await until(pilot, lambda: "“Needed” means" in dialog_text(pilot))
+        causes = pilot.app.screen.query_one(CauseList)
+        assert causes.steps[causes.position].text == "Fault: byzantine a-09 liar (needed)"
+        assert "Fault: byzantine a-09 liar (needed)" in dialog_text(pilot)
 
 
 async def test_each_step_of_a_chain_has_its_sentence():
@@ -108,7 +183,8 @@ async def test_the_story_is_that_of_the_side_that_the_status_line_names():
     async with demo_at("finality", 1, "at 10s crash node-1,node-2", 60) as (_, pilot):
         await press(pilot, "W")
         text = dialog_text(pilot)
-        assert "Why: PBFT: Stalled" in text and "timed out" in text and "mines" not in text
+        assert "Events since the fault · PBFT: Stalled" in text and REPLAYING not in text
+        assert "timed out" in text and "mines" not in text
 
 
 async def test_a_comparison_explains_its_divergence():

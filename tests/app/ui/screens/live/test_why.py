@@ -14,7 +14,7 @@ from textual.pilot import Pilot
 from app.ui.screens.live.cause_list import CauseList
 from app.ui.screens.live.playback import PlaybackController
 from app.ui.screens.live.why import WhyScreen
-from engine.base.duration import NEVER, SECOND
+from engine.base.duration import NEVER, SECOND, brief_duration
 from engine.base.viewdata.panes import NarrationLine, SequenceArrow
 from engine.runtime.events import IN_FLIGHT
 from engine.runtime.trace.trace import TraceEvent
@@ -54,7 +54,7 @@ def test_a_chain_goes_back_to_the_command_that_began_it() -> None:
     assert [event.kind for event in found] == ["command", "deliver", "deliver", "deliver"]
     assert [event.agent for event in found] == ["", "p-1", "p-2", "p-3"]
     words = describe_chain(found, sim)
-    assert words[0] == "command “tell p-1 begin”: start of the trace"
+    assert words[0] == "command “tell p-1 begin”"
     assert words[2].startswith("p-2 receives do ") and words[2].endswith(" from p-1, sent 1ms before")
 
 
@@ -63,9 +63,8 @@ def test_a_timer_starts_a_chain_and_says_when_it_was_set() -> None:
     found = causal_chain(sim.events, sim.trace.event)
     assert [event.kind for event in found] == ["timer"]
     setting = sim.events - 1
-    assert describe_chain(found, sim) == [
-        "timer “last” of p-3 expires: start of the trace; the timer was set at 0.003s"
-    ]
+    delay = found[0].time - sim.trace.event(setting).time
+    assert describe_chain(found, sim) == [f"timer “last” of p-3 expires, {brief_duration(delay)} after it was set"]
     assert found[0].cause == setting  # the user can continue the trace from there
     assert len(causal_chain(setting, sim.trace.event)) == 4
 
@@ -188,7 +187,7 @@ async def test_the_cursor_moves_in_both_the_diagram_and_the_list() -> None:
         assert why.events[-1].index == last_change_of_agent(screen.sim.trace, screen.selection.agent)
         assert len(why.events) > 1
         text = screen_text(pilot.app)
-        assert "start of the trace" in text and "━" in text and "sent " in text
+        assert "after it was set" in text and "━" in text and "sent " in text
         picture = why.query_one(SequencePane)
         assert picture.selected_event == why.events[-1].index
         await press(pilot, "up")
@@ -287,7 +286,7 @@ async def test_a_line_of_events_is_traced() -> None:
         crash = screen.sim.events
         await press(pilot, "5", "up", "enter")
         assert [event.index for event in why_screen(pilot).events] == [crash]
-        assert "command “crash a-01”: start of the trace" in screen_text(pilot.app)
+        assert "command “crash a-01”" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
@@ -321,7 +320,7 @@ async def test_the_causal_trace_fits_a_small_terminal() -> None:
         box = why_screen(pilot).query_one("#why-box").region
         assert box.contains_region(why_screen(pilot).query_one(CauseList).region)
         assert why_screen(pilot).query_one(CauseList).size.height >= 4
-        assert "start of the trace" in screen_text(pilot.app)
+        assert "after it was set" in screen_text(pilot.app)
 
 
 @pytest.mark.slow

@@ -1,0 +1,141 @@
+"""The search names the fault that caused a warning, and never guesses."""
+
+import pytest
+
+from app.runs.rewinding.cause_search import search_for
+from engine.base.duration import SECOND
+from tests.support.guilty_faults import history_of, lines_of, score_of
+from tests.support.scenarios import NAMES
+
+pytestmark = pytest.mark.integration
+
+FEATURED_AND_RAFT = ("gossip", "auction", "pow", "pbft", "scaling", "raft")
+LOST_REPORTS = "at 3.6s crash s-1; at 3.6s loss 100% c-03 > m-1"
+
+
+def search_of(name, seed, script, until, words):
+    """Return the history of a demo, and the search for the first line with these `words`."""
+    history = history_of(name, seed, script.split("; ") if script else [], until)
+    note, line = next(pair for pair in lines_of(history.sim) if words in pair[1].text)
+    return history, note, search_for(history, note.index, line.text)
+
+
+def finish(search):
+    for _ in search.steps():
+        pass
+    return search.answer
+
+
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "until", "words", "answer"),
+    [
+        (
+            "auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired",
+            "Cause: loss on the link from c-03 to m-1, since t=3.6s. c-03's interim-report did not reach m-1. "
+            "A replay that repairs the link at t=6.5s does not have this event.",
+        ),
+        (
+            "auction", 23, "at 4s latency 600ms", 10, "re-announces t-05",
+            "Cause: latency 600ms on all links, since t=4s. c-03's propose needed 600ms to reach m-1. "
+            "A replay without that fault does not have this event.",
+        ),
+        (
+            "pow", 32, "at 20s latency 5s", 50, "at height 4, competing",
+            "Cause: latency 5s on all links, since t=20s. miner-3's block needed 5s to reach miner-7. "
+            "A replay that repairs the links at t=43s does not have this event.",
+        ),
+        (
+            "pbft", 44, "at 2s loss 100% r0 - r2", 8, "r2 fetched checkpoint 20",
+            "Cause: loss on the link between r0 and r2, since t=2s. r0's PRE-PREPARE did not reach r2. "
+            "A replay that repairs the link at t=6.3s does not have this event.",
+        ),
+        (
+            "scaling", 3, "at 2s duplicate 10%; at 10s freeze w-1; at 18s thaw w-1", 30, "declares w-1 dead",
+            "Cause: the freeze of w-1, since t=10s. w-1 sent no Heartbeat to coordinator in that time. "
+            "A replay without that fault does not have this event.",
+        ),
+    ],
+    ids=["lost report", "late bids", "late block", "lost pre-prepare", "frozen worker"],
+)  # fmt: skip
+def test_the_answer_names_the_fault_the_message_and_the_replay(name, seed, script, until, words, answer):
+    assert finish(search_of(name, seed, script, until, words)[2]) == answer
+
+
+def test_a_user_who_gives_the_repair_at_the_stated_time_gets_no_such_event():
+    _, _, search = search_of("auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired")
+    finish(search)
+    repair = f"at {search.cause.repaired / SECOND}s loss 0% c-03 > m-1"
+    repaired = history_of("auction", 22, [*LOST_REPORTS.split("; "), repair], 9).sim
+    assert len(repaired.commands) == 3
+    assert not [line.text for _, line in lines_of(repaired) if "Lease on t-04 expired" in line.text]
+
+
+def test_repairing_all_links_keeps_the_fault_of_a_single_link():
+    script = "at 1s loss 1%; at 3.6s loss 100% c-03 > m-1"
+    answer = finish(search_of("auction", 22, script, 12, "c-03 stopped reporting")[2])
+    assert answer.startswith("Cause: loss on the link from c-03 to m-1")
+
+
+def test_the_cause_is_unknown_if_either_of_two_faults_is_enough():
+    script = "at 10s crash w-1; at 10s loss 100% w-1 - coordinator"
+    _, _, search = search_of("scaling", 3, script, 20, "suspects w-1")
+    assert (finish(search), search.cause, search.is_warning) == ("", None, True)
+
+
+def test_a_fork_is_not_blamed_on_a_fault_that_only_changed_the_miners_luck():
+    _, _, search = search_of("pow", 8, "at 20s freeze miner-2", 35, "at height 7, competing")
+    assert finish(search) == ""
+
+
+@pytest.mark.parametrize(
+    ("script", "words"),
+    [(LOST_REPORTS, "completes t-0"), (LOST_REPORTS, "t-06 awarded"), ("", "awarded")],
+    ids=["good news", "a usual highlight", "no fault"],
+)
+def test_a_routine_event_has_no_search(script, words):
+    history = history_of("auction", 22, script.split("; ") if script else [], 12)
+    lines = [pair for pair in lines_of(history.sim, since=4) if words in pair[1].text]
+    assert lines and not any(search_for(history, note.index, line.text) for note, line in lines)
+
+
+def test_the_search_leaves_the_run_and_its_branches_as_they_were():
+    history, _, search = search_of("auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired")
+
+    def state():
+        branch = history.branch
+        lists = (branch.given, branch.executed, branch.key_events, history.tree.saved, history.tree.branches)
+        return history.position, history.sim.digest, branch.events, branch.now, [list(one) for one in lists]
+
+    before = state()
+    assert finish(search) and state() == before
+
+
+def assert_meets_targets(score, guilty_share):
+    report = f"{dict(score.counts)}\n" + "\n".join(score.mistakes)
+    print(report)
+    assert score.counts["guilty"] >= guilty_share * score.warnings, report
+    assert score.counts["innocent"] <= 0.01 * score.warnings, report
+    assert score.counts["routine blamed"] <= 0.01 * score.routine_lines, report
+
+
+@pytest.mark.parametrize("name", ["auction", "pbft", "scaling"])
+def test_the_guilty_fault_is_named_in_a_sample(name):
+    score = score_of([name], seeds=[1])
+    assert score.warnings >= 5 and score.routine_lines >= 20
+    assert_meets_targets(score, guilty_share=0.85)
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(1_200)
+def test_the_guilty_fault_is_named_in_the_featured_demos_and_raft():
+    score = score_of(FEATURED_AND_RAFT, seeds=[11, 12, 13, 14])
+    assert score.warnings >= 100
+    assert_meets_targets(score, guilty_share=0.85)
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(1_200)
+def test_no_innocent_fault_is_named_in_the_other_demos():
+    score = score_of([name for name in NAMES if name not in FEATURED_AND_RAFT], seeds=[11])
+    assert score.warnings >= 100
+    assert_meets_targets(score, guilty_share=0.5)
