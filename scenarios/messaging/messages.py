@@ -190,7 +190,8 @@ class Poll(Message):
         "PollWorker",
         Field("tasks", "the tasks that the worker has not reported as done", "task_ids", format_ids, optional=True),
         short_label="Poll",
-        rule="Reply if no task is running.",
+        rule="With exactly-once delivery, report again any of these tasks that is done. Otherwise, reply if no task "
+        "is running.",
     )
 
 

@@ -10,9 +10,10 @@ from engine.simulation import Simulation
 from scenarios.messaging import messages
 from scenarios.messaging.broker import POLLING_PERIOD, Broker
 from scenarios.messaging.endpoint import Endpoint
-from tests.scenarios.messaging.support import play, violations
+from tests.scenarios.messaging.support import play
 from tests.support.demos import demo
 from tests.support.handlers import agent_named, expire, receive, started_run, types_of
+from tests.support.invariants import violations
 
 
 def count_polls(sim: Simulation, seconds: float) -> int:
@@ -96,6 +97,27 @@ def test_only_an_idle_worker_replies_to_a_poll() -> None:
     assert receive(worker, broker, poll) == [messages.Idle((task.id,))]
     receive(worker, broker, task)
     assert receive(worker, broker, poll) == []
+
+
+def test_an_exactly_once_worker_repeats_its_report_when_polled() -> None:
+    sim = started_run("messaging", pattern="queue", rate=0, delivery="exactly-once")
+    worker, broker = agent_named(sim, "a-01"), sim.ids["b-1"]
+    finished, lost = (worker.new_message(messages.ANY_RECEIVER, "a task").convert_to(messages.Task) for _ in range(2))
+    receive(worker, broker, finished)
+    expire(worker, "finish task")
+    assert receive(worker, broker, messages.Poll((finished.id, lost.id))) == [messages.Done(finished.id)]
+    assert receive(worker, broker, messages.Poll((lost.id,))) == [messages.Idle((lost.id,))]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", [1, 2])
+def test_a_lost_report_rarely_reruns_a_task_of_an_exactly_once_queue(seed: int) -> None:
+    sim = demo("messaging", seed, pattern="queue", delivery="exactly-once")
+    sim.run(until=240)
+    metrics = sim.metrics()
+    assert metrics["delivered"] >= 0.98 * metrics["sent"]
+    assert metrics["duplicates"] <= 0.01 * metrics["sent"]
+    assert not violations(sim)
 
 
 def test_an_expired_request_is_no_longer_pending() -> None:
