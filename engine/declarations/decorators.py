@@ -168,7 +168,7 @@ class Experiment(Struct, frozen=True):
         watch: A description of what to watch for.
         params: Parameter values, which override those of a preset.
         script: Commands, one per line.
-        keys: A description of the keys to press.
+        keys: A description of the keys to press, for the help. `{crash}` stands for the user's key for that action.
         steps: The steps of the tutorial.
         seed: The seed of the tutorial.
         speed: Its virtual seconds per second on the screen. With 0, it has the scenario's default.

@@ -14,7 +14,7 @@ WINNERS_CRASH = Experiment(
     ),
     params={"tasks": 40, "deadline": 90.0},
     script="at 4s crash c-01,c-02,c-03,c-04\nat 15s restart c-01,c-02,c-03,c-04",
-    keys="c crashes the selected contractor; a countdown shows when its lease expires",
+    keys="{crash} crashes the selected contractor; a countdown shows when its lease expires",
     seed=30,
     strict=True,
     steps=(
@@ -72,7 +72,7 @@ STANDBY = Experiment(
     ),
     params={"tasks": 40, "deadline": 90.0},
     script="at 4s crash m-1\nat 14s restart m-1",
-    keys="crash s-1 too (c), and tasks wait until one of the two restarts",
+    keys="crash s-1 too ({crash}), and tasks wait until one of the two restarts",
     strict=True,
     steps=(
         Step(
@@ -131,7 +131,7 @@ TWO_MANAGERS = Experiment(
     ),
     params={"tasks": 40, "deadline": 90.0},
     script="at 4s partition m-1,c-01,c-02,c-03 | s-1,w-1,c-04,c-05,c-06,c-07,c-08\nat 16s heal",
-    keys="the agents table shows which manager holds the lease; h heals earlier",
+    keys="the agents table shows which manager holds the lease; {heal} heals earlier",
     strict=True,
     steps=(
         Step(
@@ -197,7 +197,7 @@ SLOW_CLOCKS = Experiment(
     ),
     params={"contractors": 12, "tasks": 100, "gap": 0.25, "capacity": 4, "lease": 1.0, "window": 0.15},
     script="at 2s skew contractor -60%\nat 4s partition c-0[1-7] | *\nat 20s heal",
-    keys="the status line names the violated invariant; w on its event shows the cause",
+    keys="the status line names the violated invariant; {why} on its event shows the cause",
     strict=True,
     steps=(
         Step(
@@ -260,7 +260,7 @@ HONESTY = Experiment(
     ),
     params={"mode": "single-item", "contractors": 4, "tasks": 240},
     script="at 0s deviate c-01 1.4",
-    keys="run it without the script from the menu (m), and compare the profit of c-01",
+    keys="run it without the script from the menu ({menu}), and compare the profit of c-01",
     speed=2.0,
     strict=True,
     steps=(
@@ -343,7 +343,7 @@ LEARNING = Experiment(
     ),
     params={"mode": "single-item", "contractors": 2, "tasks": 800, "rule": "first-price", "gap": 0.2},
     script="at 0s bidding contractor adaptive",
-    keys="speed up with + and watch the mean price fall; with `bidding contractor equilibrium` it nears 0.33",
+    keys="speed up with {faster} and watch the mean price fall; with `bidding contractor equilibrium` it nears 0.33",
     speed=3.0,
     strict=True,
     steps=(
@@ -416,7 +416,7 @@ DEFAULTER = Experiment(
     ),
     params={"tasks": 60, "deadline": 90.0},
     script="at 0s byzantine c-01 defaulter",
-    keys="zoom Agents for the trust column; b gives the selected contractor another Byzantine fault",
+    keys="zoom Agents for the trust column; {misbehave} gives the selected contractor another Byzantine fault",
     speed=2.0,
     strict=True,
     steps=(

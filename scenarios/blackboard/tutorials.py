@@ -33,7 +33,7 @@ SPECIALISTS = Experiment(
             seen="It is solved at {solved_at}. No source calls another, so none of them has missed it.",
         ),
     ),
-    then="Select a digit in the main view, and press w to see the entries that support it.",
+    then="Select a digit in the main view. The action Why then marks the entries that support it.",
 )
 
 RETRACTION = Experiment(

@@ -19,7 +19,7 @@ CRASH = Experiment(
         "later take some over. Both sides finish all 54 tasks."
     ),
     script="at 4s crash w-2",
-    keys="c crashes the selected worker on both sides; compare the metrics of the two runs",
+    keys="{crash} crashes the selected worker on both sides; compare the metrics of the two runs",
     speed=2.0,
     strict=True,
     steps=(
@@ -98,7 +98,7 @@ LATENCY = Experiment(
         "tasks, and it finishes first."
     ),
     script="at 4s latency 1s",
-    keys="the scheduler's workers are idle between tasks; 1 and z show the gaps in a Gantt chart",
+    keys="the scheduler's workers are idle between tasks; {stage} and {zoom} show the gaps in a Gantt chart",
     speed=2.0,
     strict=True,
     steps=(

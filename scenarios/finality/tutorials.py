@@ -27,7 +27,7 @@ CUT = Experiment(
     ),
     params={},
     script="at 60s partition node-[1-4] | node-[5-7]\nat 150s heal",
-    keys="p partitions, h heals; select a block with the arrow keys to see when each node received it",
+    keys="{partition} partitions, {heal} heals; select a block with the arrow keys to see when each node received it",
     strict=True,
     steps=(
         FIRST_PAYMENTS,
@@ -84,7 +84,7 @@ MINORITY = Experiment(
     ),
     params={},
     script="at 60s partition node-[1-5] | node-6,node-7\nat 180s heal",
-    keys="h heals earlier; watch the tips of node-6 and node-7",
+    keys="{heal} heals earlier; watch the tips of node-6 and node-7",
     strict=True,
     steps=(
         FIRST_PAYMENTS,
@@ -139,7 +139,7 @@ CRASH = Experiment(
     ),
     params={},
     script="at 60s crash node-6,node-7\nat 120s crash node-5\nat 240s restart node-5",
-    keys="c crashes the selected node, r restarts it",
+    keys="{crash} crashes the selected node, {restart} restarts it",
     strict=True,
     steps=(
         FIRST_PAYMENTS,

@@ -64,7 +64,7 @@ FIRST = Experiment(
     ),
     params={"agents": 40},
     script="at 5s crash a-01\nat 6s rumour a-02 the bridge is closed\nat 12s restart a-01",
-    keys="space pauses, i lists the actions, and backspace takes one back",
+    keys="{pause} pauses, {own} lists the actions, and {tour.back} takes one back",
     strict=True,
     steps=(
         Step(
@@ -95,8 +95,8 @@ FIRST = Experiment(
             text="a-01 is selected. Open the list of actions, and choose Crash. The list shows each key.",
             when="crash",
             seen=(
-                "{who} is down. Its peers get no answer, and pick another next time. Outside a tutorial, backspace "
-                "undoes a fault."
+                "{who} is down. Its peers get no answer, and pick another next time. Outside a tutorial, you can "
+                "undo a fault."
             ),
             command="crash a-01",
             keys="own",
@@ -130,7 +130,9 @@ FIRST = Experiment(
             keys="own",
         ),
     ),
-    then="To try undo, leave the tutorial and press backspace. The menu's Tutorials tab lists the whole course.",
+    then=(
+        "To try Undo, leave the tutorial and open the list of actions. The menu's Tutorials tab lists the whole course."
+    ),
 )
 
 PARTITION = Experiment(
@@ -143,7 +145,7 @@ PARTITION = Experiment(
     ),
     params={"agents": 40},
     script="at 5s partition a-0*,a-1* | a-2*,a-3*,a-4*\nat 6s rumour a-01 the bridge is closed\nat 15s heal",
-    keys="h heals earlier; select an agent on the ring to see how f2 reached it",
+    keys="{heal} heals earlier; select an agent on the ring to see how f2 reached it",
     strict=True,
     steps=(
         Step(
@@ -211,7 +213,7 @@ CONFLICT = Experiment(
         'at 6s update a-30 f1 "the ferry leaves at two"\n'
         "at 14s heal"
     ),
-    keys="watch the winning version spread around the ring; enter inspects an agent's updates",
+    keys="watch the winning version spread around the ring; {inspect} inspects an agent's updates",
     strict=True,
     steps=(
         Step(
@@ -431,7 +433,7 @@ CRASH = Experiment(
     ),
     params={"agents": 60},
     script="at 4s crash a-4*,a-5*\nat 5s rumour a-01 the bridge is closed\nat 15s restart a-4*,a-5*",
-    keys="r restarts the selected agent earlier",
+    keys="{restart} restarts the selected agent earlier",
     strict=True,
     steps=(
         Step(
@@ -587,7 +589,7 @@ WARNINGS = Experiment(
     ),
     params={"agents": 12, "fanout": 2, "update_interval": 6.0, "share_reputation": True},
     script="at 1s byzantine a-05 silent",
-    keys="5 lists every warning in the Events pane",
+    keys="{story} lists every warning in the Events pane",
 )
 
 BYZANTINE = Experiment(
@@ -601,7 +603,7 @@ BYZANTINE = Experiment(
     ),
     params={"agents": 30},
     script="at 1s byzantine a-05 liar\nat 6s rumour a-05 the bridge is closed",
-    keys="the status line names the violated invariant; w on its event shows the cause",
+    keys="the status line names the violated invariant; {why} on its event shows the cause",
     strict=True,
     steps=(
         Step(

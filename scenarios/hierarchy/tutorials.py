@@ -45,7 +45,7 @@ FAILOVER = Experiment(
     ),
     params={"work": 12.0, "jobs": 2},
     script="at 3s crash lead-1\nat 16s restart lead-1",
-    keys="c crashes the selected lead, and r restarts it; ♛ marks an acting lead",
+    keys="{crash} crashes the selected lead, and {restart} restarts it; ♛ marks an acting lead",
     strict=True,
     steps=(
         Step(
@@ -92,7 +92,7 @@ SLOW_LEAD = Experiment(
     ),
     params={"subtasks": 6, "jobs": 2},
     script="at 0s byzantine lead-1 slow-lead",
-    keys="b makes the selected lead slow; the Events pane lists the tasks that siblings share",
+    keys="{misbehave} makes the selected lead slow; the Events pane lists the tasks that siblings share",
     strict=True,
     steps=(
         Step(

@@ -141,6 +141,6 @@ EXPERIMENTS = (
                 ),
             ),
         ),
-        then="Make a miner with two seats silent (b). The payments stop.",
+        then="Make a miner with two seats silent. The payments stop.",
     ),
 )

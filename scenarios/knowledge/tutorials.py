@@ -51,7 +51,7 @@ INFERENCE = Experiment(
             seen="{change.inferred} inferences are back, with new proofs. Those about c5 are not.",
         ),
     ),
-    then="Press 1, select an inference with the arrow keys, and press w to see its proof.",
+    then="Select an inference in the main view. The action Why then shows its proof.",
 )
 
 TRUST = Experiment(

@@ -98,7 +98,7 @@ TWO_GENERALS = Experiment(
     ),
     params={"agents": 2, "rate": 0.0, "retries": 3},
     script='at 1s partition a-02 > a-01\nat 2s tell a-01 a-02 "we attack at dawn"',
-    keys="h heals the network; Events shows what each general knows",
+    keys="{heal} heals the network; Events shows what each general knows",
     strict=True,
     steps=(
         Step(

@@ -18,7 +18,7 @@ CRASH = Experiment(
     ),
     params=LONG_RUN,
     script="at 3s crash r0\nat 12s restart r0",
-    keys="c crashes the selected replica earlier; the crown moves from r0 to r1",
+    keys="{crash} crashes the selected replica earlier; the crown moves from r0 to r1",
     strict=True,
     steps=(
         Step(
@@ -142,7 +142,7 @@ ONE_LIAR = Experiment(
     ),
     params=LONG_RUN,
     script="at 1s byzantine r2 liar",
-    keys="b makes another replica Byzantine; with two of four, clients accept false replies",
+    keys="{misbehave} makes another replica Byzantine; with two of four, clients accept false replies",
     strict=True,
     steps=(
         Step(
@@ -262,7 +262,7 @@ ONE_TOO_MANY = Experiment(
             ),
         ),
     ),
-    then="With f=2 there are seven replicas, which tolerate two colluders. Set f in the menu (m).",
+    then="With f=2 there are seven replicas, which tolerate two colluders. Set f in the menu.",
 )
 
 HALVES = Experiment(
@@ -275,7 +275,7 @@ HALVES = Experiment(
     ),
     params=LONG_RUN,
     script="at 4s partition r0,r1,c-1 | r2,r3,c-2\nat 12s heal",
-    keys="h heals earlier; in proof of work, both sides would continue",
+    keys="{heal} heals earlier; in proof of work, both sides would continue",
     strict=True,
     steps=(
         Step(
@@ -443,7 +443,7 @@ STATE_TRANSFER = Experiment(
     ),
     params={**LONG_RUN, "checkpoint_interval": 5},
     script="at 2s crash r3\nat 14s restart r3",
-    keys="r restarts it earlier; the agents table shows each replica's stable checkpoint",
+    keys="{restart} restarts it earlier; the agents table shows each replica's stable checkpoint",
     strict=True,
     steps=(
         Step(

@@ -13,7 +13,7 @@ FORK = Experiment(
         "puts at one in seven."
     ),
     params={"latency": 2.0, "latency_model": "constant", "topology": "mesh", "relay": "direct", "blocks": 100},
-    keys="select a block to see when each miner received it; l raises the latency, for more forks",
+    keys="select a block to see when each miner received it; {links} raises the latency, for more forks",
     seed=32,
     strict=True,
     steps=(
@@ -81,7 +81,7 @@ PARTITION = Experiment(
     ),
     params={"transactions": 1.0, "retarget": 0},
     script="at 60s partition miner-1,miner-2,miner-3,miner-4,miner-5 | miner-6,miner-7,miner-8\nat 260s heal",
-    keys="h heals earlier; a longer partition causes a deeper reorg",
+    keys="{heal} heals earlier; a longer partition causes a deeper reorg",
     seed=8,
     speed=10.0,
     strict=True,
@@ -223,7 +223,9 @@ CONFIRMATIONS = Experiment(
         "transactions": 0,
         "blocks": 1500,
     },
-    keys="f runs at max speed; “:double-spend miner-8 miner-1 6” makes the merchant wait for six confirmations",
+    keys=(
+        "{flat-out} runs at max speed; “:double-spend miner-8 miner-1 6” makes the merchant wait for six confirmations"
+    ),
     seed=27,
     speed=10.0,
     strict=True,
@@ -281,7 +283,9 @@ CONFIRMATIONS = Experiment(
             look="metrics",
         ),
     ),
-    then="Give miner-8 more hash power (i, hashpower). With half or more it always wins, however long miner-1 waits.",
+    then=(
+        "Raise miner-8's share with the action hashpower. With half or more it always wins, however long miner-1 waits."
+    ),
 )
 
 SELFISH = Experiment(
@@ -359,7 +363,7 @@ SELFISH = Experiment(
             ),
         ),
     ),
-    then="Give miner-8 20% of the hash power (i, hashpower). Withholding blocks then costs more than it earns.",
+    then="Give miner-8 a share of 20% with the action hashpower. Withholding blocks then costs more than it earns.",
 )
 
 RETARGET = Experiment(
@@ -423,7 +427,7 @@ RETARGET = Experiment(
             figure="blocks_mined",
         ),
     ),
-    then="Crash miner-8 (c), which removes three quarters of the hash power. How long do the next 20 blocks take?",
+    then="Crash miner-8, which removes three quarters of the hash power. How long do the next 20 blocks take?",
 )
 
 ECLIPSE = Experiment(
@@ -436,7 +440,7 @@ ECLIPSE = Experiment(
     ),
     params={"retarget": 0},
     script="at 30s eclipse miner-4 miner-7,miner-8\nat 300s release miner-4",
-    keys="its tip falls behind in the agents table; enter inspects its chain",
+    keys="its tip falls behind in the agents table; {inspect} inspects its chain",
     seed=10,
     speed=10.0,
     strict=True,
@@ -479,7 +483,7 @@ ECLIPSE = Experiment(
             select="miner-4",
         ),
     ),
-    then="Eclipse miner-4 again (i, eclipse), and make it pay miner-1 (i, pay). Does the payment arrive?",
+    then="Use the list of actions to eclipse miner-4 again, and to make it pay miner-1. Does the payment arrive?",
 )
 
 CATCH_UP = Experiment(
@@ -491,7 +495,7 @@ CATCH_UP = Experiment(
     ),
     params={},
     script="at 40s crash miner-5\nat 240s restart miner-5",
-    keys="c crashes and r restarts the selected miner; watch getheaders, headers and block in Messages",
+    keys="{crash} crashes and {restart} restarts the selected miner; watch getheaders, headers and block in Messages",
     seed=6,
     speed=10.0,
     strict=True,
@@ -536,7 +540,7 @@ CATCH_UP = Experiment(
             ),
         ),
     ),
-    then="Crash all miners but one (c). Does the chain stop?",
+    then="Crash all miners but one. Does the chain stop?",
 )
 
 EXPERIMENTS: tuple[Experiment, ...] = (FORK, PARTITION, MAJORITY, CONFIRMATIONS, SELFISH, RETARGET, ECLIPSE, CATCH_UP)

@@ -43,7 +43,7 @@ LEADER = Experiment(
     ),
     params={},
     script="at 2s crash leader\nat 3s restart *",
-    keys="c crashes the selected server; the crown marks the leader",
+    keys="{crash} crashes the selected server; the crown marks the leader",
     strict=True,
     steps=(
         Step(
@@ -113,7 +113,7 @@ MINORITY = Experiment(
     ),
     params={},
     script="at 1s partition leader,c-1 | *\nat 3s heal",
-    keys="p partitions the network, h heals it",
+    keys="{partition} partitions the network, {heal} heals it",
     strict=True,
     steps=(
         Step(
@@ -163,7 +163,7 @@ MINORITY = Experiment(
             command="heal",
         ),
     ),
-    then="With check_quorum=yes, a leader steps down when it cannot reach a majority. Set it in the menu (m).",
+    then="With check_quorum=yes, a leader steps down when it cannot reach a majority. Set it in the menu.",
 )
 
 SPLIT = Experiment(
@@ -209,7 +209,7 @@ SPLIT = Experiment(
             ),
         ),
     ),
-    then="Set election_timeout to 150ms-300ms in the menu (m), and see how rare split votes become.",
+    then="Set election_timeout to 150ms-300ms in the menu, and see how rare split votes become.",
 )
 
 FIGURE_8 = Experiment(
@@ -266,7 +266,7 @@ FIGURE_8 = Experiment(
         ),
     ),
     then=(
-        "Run `swarmscope play raft --experiment figure-8` and give s1 the fault counts-old-terms (b). Which invariant "
+        "Run `swarmscope play raft --experiment figure-8` and give s1 the fault counts-old-terms. Which invariant "
         "fails?"
     ),
 )

@@ -78,7 +78,7 @@ CHOICES = Experiment(
         "routing it is more than twice as long, because some workers are idle while others have a dozen tasks."
     ),
     params={**FIXED, "workers": 50, "arrival_rate": 45.0, "routing": "two-choices", "horizon": 300.0},
-    keys="i, then routing random, removes the choice; zoom Metrics to compare the mean sojourn with theory",
+    keys="{own}, then routing random, removes the choice; zoom Metrics to compare the mean sojourn with theory",
     speed=4.0,
     strict=True,
     steps=(
@@ -135,7 +135,7 @@ KILLED = Experiment(
     ),
     params={**FIXED, "workers": 6, "arrival_rate": 4.0, "service_rate": 1.0, "horizon": 60.0},
     script="at 10s kill 2",
-    keys="c crashes the selected worker; a countdown shows when its lease expires",
+    keys="{crash} crashes the selected worker; a countdown shows when its lease expires",
     strict=True,
     steps=(
         Step(
@@ -197,7 +197,7 @@ SUSPICION = Experiment(
     ),
     params={**FIXED, "workers": 10, "detector": "timeout", "timeout": 2.0, "lease": 20.0, "horizon": 150.0},
     script="at 20s latency 10ms..2.5s",
-    keys="i, then detector phi, switches the detector; Events reports each suspicion",
+    keys="{own}, then detector phi, switches the detector; Events reports each suspicion",
     speed=3.0,
     strict=True,
     steps=(
@@ -246,7 +246,7 @@ SUSPICION = Experiment(
             ),
         ),
     ),
-    then="Select a worker and press enter to see its suspicion level. Then crash it.",
+    then="Inspect a worker to see its suspicion level. Then crash it.",
 )
 
 WAVE = Experiment(
@@ -266,7 +266,7 @@ WAVE = Experiment(
         "startup": 8.0,
         "horizon": 300.0,
     },
-    keys="the lower chart shows the forecast; i, then policy target-utilisation, turns it off",
+    keys="the lower chart shows the forecast; {own}, then policy target-utilisation, turns it off",
     speed=4.0,
     strict=True,
     steps=(
@@ -367,7 +367,7 @@ GREY = Experiment(
     ),
     params={**FIXED, "workers": 5, "arrival_rate": 3.5, "lease": 12.0},
     script="at 10s byzantine w-2 slow\nat 60s byzantine w-3 hoarder",
-    keys="the agents table shows each worker's pace; b makes another worker Byzantine",
+    keys="the agents table shows each worker's pace; {misbehave} makes another worker Byzantine",
     speed=2.0,
     strict=True,
     steps=(

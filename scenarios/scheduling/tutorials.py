@@ -13,7 +13,7 @@ DEADLINES = Experiment(
     ),
     params={"workload": "periodic", "periodic": "1/4,2/6,3.1/10", "policy": "rate-monotonic"},
     script="at 20s policy edf",
-    keys="i switches the policy; ▴ is a deadline, and ✗ a missed one",
+    keys="{own} switches the policy; ▴ is a deadline, and ✗ a missed one",
     speed=2.0,
     strict=True,
     steps=(
@@ -67,7 +67,7 @@ CRASH = Experiment(
     ),
     params={"workload": "dag", "policy": "heft", "capabilities": "none"},
     script="at 3s crash w-1",
-    keys="c crashes the selected worker; ░ is planned work, and ▞ lost work",
+    keys="{crash} crashes the selected worker; ░ is planned work, and ▞ lost work",
     speed=2.0,
     strict=True,
     steps=(
@@ -108,7 +108,7 @@ STRAGGLER = Experiment(
     ),
     params={"continuous": True, "load": 0.7, "capabilities": "none"},
     script="at 5s byzantine w-2 straggler",
-    keys="b makes the selected worker a straggler; its row then says suspended",
+    keys="{misbehave} makes the selected worker a straggler; its row then says suspended",
     speed=2.0,
     strict=True,
     steps=(

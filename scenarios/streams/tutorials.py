@@ -92,7 +92,7 @@ COOPERATIVE = Experiment(
             ),
         ),
     ),
-    then="Set assignor to range or round-robin in the menu (m), and compare the partitions that move.",
+    then="Set assignor to range or round-robin in the menu, and compare the partitions that move.",
 )
 
 UNCLEAN = Experiment(
@@ -139,7 +139,7 @@ UNCLEAN = Experiment(
             ),
         ),
     ),
-    then="Set unclean_election to no in the menu (m). The partitions then wait for b-1, and nothing is lost.",
+    then="Set unclean_election to no in the menu. The partitions then wait for b-1, and nothing is lost.",
 )
 
 REPLAY = Experiment(
@@ -178,7 +178,7 @@ REPLAY = Experiment(
             ),
         ),
     ),
-    then="Set retention to 10 in the menu (m), crash all consumers for a while, and watch records expire.",
+    then="Set retention to 10 in the menu, crash all consumers for a while, and watch records expire.",
 )
 
 SCHEMAS = Experiment(
@@ -234,7 +234,7 @@ SCHEMAS = Experiment(
             command="upgrade consumer",
         ),
     ),
-    then="Set compatibility to full in the menu (m). The registry then accepts only changes that work both ways.",
+    then="Set compatibility to full in the menu. The registry then accepts only changes that work both ways.",
 )
 
 LEADER_ACKS = Experiment(

@@ -56,7 +56,7 @@ REPLAY = Experiment(
         "has its effect twice."
     ),
     script="at 3s crash orchestrator\nat 6s restart orchestrator",
-    keys="enter on the orchestrator shows its durable history",
+    keys="{inspect} on the orchestrator shows its durable history",
     strict=True,
     steps=(
         Step(
@@ -187,7 +187,7 @@ REDEFINE = Experiment(
     ),
     params={"executions": 3, "rate": 0.4},
     script="at 5.4s redefine order-v2",
-    keys="i, then redefine, changes the definition",
+    keys="{own}, then redefine, changes the definition",
     strict=True,
     steps=(
         Step(
@@ -225,7 +225,7 @@ MAP = Experiment(
         "workers. Reduce adds one second. Set concurrency in the input to change the limit."
     ),
     params={"definition": "map-reduce", "workers": 8, "latency": 0.0},
-    keys="zoom Metrics, then press v, to compare the makespan with its theory",
+    keys="zoom Metrics, then press {face}, to compare the makespan with its theory",
 )
 
 INCIDENT = Experiment(
@@ -237,7 +237,7 @@ INCIDENT = Experiment(
     ),
     params={"definition": "incident", "callback_time": 600.0},
     script="at 24h crash orchestrator\nat 25h restart orchestrator",
-    keys="g goes to a time, such as 49h; send-task-success e-1 answers the page",
+    keys="{go} goes to a time, such as 49h; send-task-success e-1 answers the page",
 )
 
 EXPERIMENTS = (WORKER_CRASH, REPLAY, SAGA, QUORUM, REDEFINE, MAP, INCIDENT)

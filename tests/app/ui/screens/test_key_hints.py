@@ -14,6 +14,7 @@ from app.ui.guides.markup import spans
 from app.ui.settings.settings import Settings
 from app.ui.textual_internals import render_screen
 from engine.base.duration import NEVER, SECOND
+from scenarios.registry import find, names
 from tests.support.app import forward, open_live_screen, press, screen_text, settle, toasts
 from tests.support.paths import ROOT
 from widgets.kit.clickable import ACTION_ID, TARGET, escape, hint_line, without_keys
@@ -40,6 +41,8 @@ FIXED_KEYS = {
 """The keys that a file may write out, because they belong to a dialog or a prompt, or cannot be rebound."""
 _KEY = r"(enter|esc|space|tab|home|end|backspace|PgUp|PgDn|ctrl\+\w|[^\sa{]|a(?! number))"
 WRITTEN_KEY = re.compile(rf"`{_KEY}`|\b[Pp]ress {_KEY}(?=[ .,]|$)")
+KEY_IN_PROSE = re.compile(r"[Pp]ress (?!\{)|\([a-z][,)]|\bbackspace\b")
+KEY_IN_HINT = re.compile(r"(?:^|[;,] |and |with )(?:[b-z\d+]|space|enter)[ ,]")
 
 
 def texts_in_source() -> Iterator[tuple[str, str]]:
@@ -65,6 +68,17 @@ def test_texts_name_keys_only_by_the_ids_of_actions() -> None:
             unknown |= {one for one in ids if one not in KEYS}
     assert written == FIXED_KEYS
     assert not unknown
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("scenario", names())
+def test_experiments_write_out_no_key(scenario: str) -> None:
+    for experiment in find(scenario).experiments:
+        steps = [text for step in experiment.steps for text in (step.text, step.seen)]
+        texts = [experiment.watch, experiment.keys, experiment.then, *steps]
+        assert [text for text in texts if KEY_IN_PROSE.search(text)] == []
+        assert not KEY_IN_HINT.search(experiment.keys)
+        assert set(ACTION_ID.findall(experiment.keys)) <= BY_ID.keys()
 
 
 @pytest.mark.integration
