@@ -36,10 +36,10 @@ from widgets.kit.clickable import with_keys
 if TYPE_CHECKING:
     from rich.console import RenderableType
 
-    from app.runs.live.autosave import Autosave
-    from app.runs.live.driver import Clock, Driver
+    from app.runs.live.pacing.driver import Clock, Driver
+    from app.runs.live.saving.autosave import Autosave
     from app.ui.screens.export_progress import Exports
-    from app.ui.screens.live.lifecycle import LifecycleController
+    from app.ui.screens.live.controls.lifecycle import LifecycleController
     from app.ui.screens.live.screen import LiveScreen
 
 STYLES = Path(styles.__file__).parent
@@ -222,7 +222,7 @@ class SwarmscopeApp(BaseApp):
             return RealTimeScreen(follower, session)
         driver = self.create_driver(session)
         if len(declared_by(driver.runs.scenario).side_labels) > 1:
-            from app.ui.screens.live.side_by_side import SideBySideScreen
+            from app.ui.screens.live.several_runs.side_by_side import SideBySideScreen
 
             return SideBySideScreen(driver, session)
         if driver.sim.declared.program_states(driver.sim):
@@ -281,7 +281,7 @@ class SwarmscopeApp(BaseApp):
         return live
 
     def show_comparison(self, live: LiveScreen, number: int | None) -> None:
-        from app.ui.screens.live.compare import create_comparison
+        from app.ui.screens.live.several_runs.compare import create_comparison
 
         restore = live.playback.pause_for_mode()
         try:
@@ -291,19 +291,19 @@ class SwarmscopeApp(BaseApp):
             raise
 
     def show_variation(self, live: LiveScreen) -> None:
-        from app.ui.screens.live.variation import open_vary_dialog
+        from app.ui.screens.live.several_runs.variation import open_vary_dialog
 
         open_vary_dialog(live)
 
     def show_parameter_variation(self, live: LiveScreen, name: str, value: str) -> None:
-        from app.ui.screens.live.variation import compare_with_parameter
+        from app.ui.screens.live.several_runs.variation import compare_with_parameter
 
         compare_with_parameter(live, name, value)
 
     # Saving runs. A headless application, which serves exports and tests, saves none.
 
     def add_recent_run(self, session: Session, title: str, file: str) -> None:
-        from app.runs.live.recent import remember_run
+        from app.runs.live.saving.recent import remember_run
 
         has_programs = session.real_time is not None or session.program is not None  # which the menu cannot start
         if not self.is_headless and (file or not has_programs):

@@ -22,7 +22,7 @@ from textual.driver import Driver as TerminalDriver
 from textual.strip import Strip
 from textual.widget import Widget
 
-from app.runs.live.driver import FRAME, Driver
+from app.runs.live.pacing.driver import FRAME, Driver
 from app.runs.live.session import Session
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.live.screen import LiveScreen

@@ -12,7 +12,7 @@ import argparse
 from collections.abc import Sequence
 from pathlib import Path
 
-from app.runs.live.driver import MAX_SPEED
+from app.runs.live.pacing.driver import MAX_SPEED
 from scenarios.catalog import FEATURED
 from tests.benchmarks.__main__ import format_row
 from tests.benchmarks.figures import Figure, percentile

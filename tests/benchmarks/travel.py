@@ -15,7 +15,7 @@ import sys
 import time
 from typing import Any
 
-from app.runs.live.driver import SLICE, Driver
+from app.runs.live.pacing.driver import SLICE, Driver
 from app.runs.live.session import Session
 from app.runs.rewinding.history import History, run_safely
 from app.runs.rewinding.prefetch import CheckpointPrefetcher

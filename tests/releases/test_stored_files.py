@@ -15,8 +15,8 @@ from app.base.storage import state
 from app.base.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from app.base.storage.state import state_directory
 from app.entry.commandline.cli import main
-from app.runs.live.recent import RECENT, autosave_folder, recent_runs, remember_run
 from app.runs.live.replays import open_replay_session
+from app.runs.live.saving.recent import RECENT, autosave_folder, recent_runs, remember_run
 from app.runs.live.session import Bookmark, Session
 from app.runs.live.tutorials.bookmark import BOOKMARKS, BookmarkWriter, load_bookmark
 from app.runs.live.tutorials.progress import PROGRESS, completed_tutorials, mark_completed

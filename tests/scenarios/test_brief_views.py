@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 
-from app.runs.live.side_by_side_frames import SidesFramer
+from app.runs.live.several_runs.side_by_side_frames import SidesFramer
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.launch import launch, launch_sides

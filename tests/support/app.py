@@ -14,10 +14,10 @@ from textual.notifications import Notification
 from textual.pilot import Pilot
 from textual.widget import Widget
 
-from app.runs.live import comparison
 from app.runs.live.session import Session
+from app.runs.live.several_runs import comparison
 from app.ui.application import SwarmscopeApp
-from app.ui.screens.live.dialogs.action_list import ActionListDialog
+from app.ui.screens.live.action_list.dialog import ActionListDialog
 from app.ui.screens.live.screen import LiveScreen
 from app.ui.screens.menu.preview import Preview
 from app.ui.screens.menu.screen import MenuScreen

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from app.runs.live.autosave import Autosave
 from app.runs.live.launch import start_session
-from app.runs.live.recent import remember_run
-from app.runs.live.recording import LiveRecording
+from app.runs.live.saving.autosave import Autosave
+from app.runs.live.saving.recent import remember_run
+from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.session import Session
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND

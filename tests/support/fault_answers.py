@@ -4,12 +4,12 @@ from unittest.mock import Mock
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.lines import verdict_headlines, with_costs
-from app.runs.live.command_trial import CommandTrial
-from app.runs.live.driver import Driver
+from app.runs.live.commands.command_trial import CommandTrial
 from app.runs.live.launch import launch_runs
-from app.runs.live.query import Query
-from app.runs.live.side_by_side_frames import SidesFramer
-from app.ui.screens.live.command_entries import CommandEntries
+from app.runs.live.pacing.driver import Driver
+from app.runs.live.search.query import Query
+from app.runs.live.several_runs.side_by_side_frames import SidesFramer
+from app.ui.screens.live.action_list.command_entries import CommandEntries
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from engine.views.frame_inputs import FrameInputs

@@ -6,7 +6,7 @@ from itertools import groupby
 
 from textual.geometry import Region
 
-from app.ui.screens.live.pane_container import PaneContainer
+from app.ui.screens.live.layout.pane_container import PaneContainer
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import NEVER, SECOND
 

@@ -25,7 +25,7 @@ from engine.base.errors import SwarmscopeError
 from engine.base.install import NOT_IN_BROWSER
 
 if TYPE_CHECKING:
-    from app.runs.live.driver import Driver as RunDriver
+    from app.runs.live.pacing.driver import Driver as RunDriver
     from app.ui.screens.export_progress import Exports
     from app.ui.screens.live.screen import LiveScreen
 

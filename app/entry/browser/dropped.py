@@ -11,8 +11,8 @@ from msgspec.structs import replace
 from app.base.storage.files import replace_file, shell_quote, unused_file_name
 from app.base.system.platforms import needs_terminal
 from app.program import PROGRAM
-from app.runs.live.recent import autosave_folder
 from app.runs.live.replays import replay_session
+from app.runs.live.saving.recent import autosave_folder
 from app.runs.live.session import Session
 from app.runs.recordings.loader import open_recording
 from app.runs.recordings.recording import RecordingError

@@ -158,7 +158,7 @@ def paths(as_json: bool) -> None:
     from app.base.config.settings_file import settings_file
     from app.base.reports import output
     from app.base.reports.formatting import format_table
-    from app.runs.live.recent import autosave_folder
+    from app.runs.live.saving.recent import autosave_folder
     from app.ui.settings.themes import THEMES_FOLDER
 
     locations = {

@@ -5,7 +5,7 @@ from __future__ import annotations
 from app.base.storage.files import open_output
 from app.runs.export.request import DIAGRAM_FORMATS, ExportError, ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.recordings.recording import Recording
 from app.runs.recordings.replay import start_replay
 from app.runs.rewinding.branches import DigestMark

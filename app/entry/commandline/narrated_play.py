@@ -13,7 +13,7 @@ from app.entry.commandline.line_reader import END_OF_INPUT_KEYS, LineReader
 from app.entry.commandline.narrated_tutorial import NarratedTutorial
 from app.entry.commandline.narrator import Narrator
 from app.program import PROGRAM
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from engine.base.commands.grammar import command_names
 from engine.base.commands.vocabulary import Stop
 from engine.base.duration import NEVER, SECOND

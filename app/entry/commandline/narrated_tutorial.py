@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from app.base.reports.plaintext import print_text
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.live.tutorials.attempt import Attempt
 from app.runs.live.tutorials.runner import TutorialRunner
 from engine.declarations.decorators import Experiment

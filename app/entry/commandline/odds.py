@@ -14,7 +14,7 @@ from engine.base.duration import brief_duration, seconds
 from engine.base.errors import ScenarioError
 
 if TYPE_CHECKING:
-    from app.runs.live.odds import BaselineRun
+    from app.runs.live.background.odds import BaselineRun
     from engine.tools.odds.search import OddsSearch
 
 MAX_CHART_WIDTH = 120
@@ -71,7 +71,7 @@ def odds(
     from app.base.reports.progress import ProgressLine
     from app.base.system.worker_pool import available_cores
     from app.entry.commandline.recordings import read_and_check_recording, select_single_side
-    from app.runs.live.odds import OddsAnalysis, default_condition
+    from app.runs.live.background.odds import OddsAnalysis, default_condition
 
     recording, branch = read_and_check_recording(file, allow_changed, "odds", scenario_file)
     side_index = select_single_side(recording, side, "odds")
@@ -145,7 +145,7 @@ def _print_result(baseline: BaselineRun, search: OddsSearch) -> None:
     from shutil import get_terminal_size
 
     from app.base.reports.chart_output import print_lines
-    from app.runs.live.odds import odds_chart
+    from app.runs.live.background.odds import odds_chart
     from engine.base.plural import plural
     from widgets.sweep.chart import draw
 

@@ -374,7 +374,7 @@ def export(
     )
     from app.runs.export.screen_view import read_screen_view
     from app.runs.live.launch import combine_runs
-    from app.runs.live.runs import Runs
+    from app.runs.live.pacing.runs import Runs
     from app.runs.recordings.format import split_branch_suffix
     from app.runs.recordings.replay import start_all_replays, start_replay
 

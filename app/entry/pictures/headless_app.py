@@ -27,14 +27,14 @@ from app.runs.export.request import (
 )
 from app.runs.export.screen_view import ScreenView
 from app.runs.export.time_span import PROGRESS_S, Progress, TimeSpan
-from app.runs.live.driver import Driver
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.driver import Driver
+from app.runs.live.pacing.runs import Runs
 from app.runs.live.session import Session
 from app.ui.application import SwarmscopeApp
-from app.ui.screens.live.layout_presets import MESSAGES
-from app.ui.screens.live.multi_run import MultiRunScreen
+from app.ui.screens.live.layout.layout_presets import MESSAGES
 from app.ui.screens.live.screen import LiveScreen
 from app.ui.screens.live.screen_view import apply_moment, apply_view, rendered_lines
+from app.ui.screens.live.several_runs.multi_run import MultiRunScreen
 from app.ui.settings.settings import Settings
 from app.ui.settings.themes import THEMES_FOLDER, user_themes
 from engine.base.duration import SECOND, seconds

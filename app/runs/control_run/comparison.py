@@ -9,9 +9,9 @@ from app.runs.control_run.faults import ComparedFaults
 from app.runs.control_run.frames import heading_of, with_control
 from app.runs.control_run.run import ControlRun
 from app.runs.control_run.wording import list_faults
-from app.runs.live.comparison import SharedPrefix, TwoBranches
-from app.runs.live.comparison_frames import BranchesFramer
-from app.runs.live.driver import SEEK_BUDGET_S, Driver
+from app.runs.live.pacing.driver import SEEK_BUDGET_S, Driver
+from app.runs.live.several_runs.comparison import SharedPrefix, TwoBranches
+from app.runs.live.several_runs.comparison_frames import BranchesFramer
 from app.runs.rewinding.branches import Branch
 from app.runs.rewinding.history import History
 from engine.base.errors import CommandError

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.rewinding.branches import DigestMark
 
 Progress = Callable[[float, str], None]

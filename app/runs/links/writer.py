@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from app.base.config.settings_file import settings_file
 from app.base.storage.link_address import MAX_LINK_CHARACTERS, SHARE_THE_RECORDING, VERSION, LinkError, pack
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.recordings.header import RecordingHeader
 from app.runs.recordings.writer import LineWriter
 from app.runs.rewinding.branches import DigestMark

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from app.runs.live.driver import Clock, Driver
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.driver import Clock, Driver
+from app.runs.live.pacing.runs import Runs
 from app.runs.real_programs.realtime.run import RealTimeRun
 from app.runs.rewinding.history import CHUNK, History
 from engine.base.commands.vocabulary import ScheduledCommand, Stop

@@ -7,8 +7,8 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from app.runs.live.driver import Clock, Driver
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.driver import Clock, Driver
+from app.runs.live.pacing.runs import Runs
 from app.runs.live.session import Session
 from app.runs.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
@@ -61,6 +61,6 @@ def combine_runs(
     """Combine the `runs` of scenario `kind` with `params` for a driver: its only run, or all its sides in step."""
     if len(declared_by(kind).side_labels) == 1:
         return Runs(runs[0], clock)
-    from app.runs.live.side_by_side import RunsInStep  # Imported here so that other scenarios open sooner.
+    from app.runs.live.several_runs.side_by_side import RunsInStep  # Imported here so that other scenarios open sooner.
 
     return RunsInStep(runs, clock, kind(scenario_params(kind, params)))

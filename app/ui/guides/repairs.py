@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence, Set
 from typing import Any, NamedTuple
 
-from app.runs.live.fault_settings import set_link
+from app.runs.live.commands.fault_settings import set_link
 from engine.base.commands.values import Selector, SelectorTerm
 from engine.runtime.execution.cuts import heal_of
 from engine.runtime.observers.fault_kinds import AGENT_KINDS, DOWN_KINDS, LINK_COMMANDS, AgentRepair, FaultKind

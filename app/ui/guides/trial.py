@@ -6,7 +6,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Literal
 
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.rewinding.history import run_safely
 from app.ui.guides.effects import POLLS_PER_S, STEP_S, virtual_duration, watch_conditions
 from engine.base.duration import NEVER, SECOND

@@ -7,7 +7,7 @@ from contextlib import suppress
 from functools import partial
 from typing import NamedTuple
 
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.rewinding.branches import Input
 from app.ui.guides.effects import (
     POLLS_PER_S,

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from textual.app import App
 
     from app.base.recovery.internal_errors import ErrorLog
-    from app.runs.live.autosave import Autosave
+    from app.runs.live.saving.autosave import Autosave
     from app.runs.live.session import Session
     from app.ui.screens.export_progress import Exports
     from app.ui.screens.live.screen import LiveScreen

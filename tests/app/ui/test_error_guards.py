@@ -230,7 +230,7 @@ class BadDialog(Dialog):
 async def test_after_a_widget_raises_the_application_continues_and_saves_the_run(
     when: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    monkeypatch.setattr("app.runs.live.recording.state_directory", lambda: tmp_path / "state")
+    monkeypatch.setattr("app.runs.live.saving.recording.state_directory", lambda: tmp_path / "state")
     async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
         screen.run_command("crash a-02")

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from app.runs.live.findings import LiveFindings
+from app.runs.live.background.findings import LiveFindings
 from app.runs.rewinding.history import History
 from engine.analysis.analyzer import Analyzer
 from engine.analysis.sampling import FULLY_READ, WindowSampler

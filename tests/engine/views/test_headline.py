@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.runs.live.side_by_side_frames import SidesFramer
+from app.runs.live.several_runs.side_by_side_frames import SidesFramer
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.views.framing import Framer

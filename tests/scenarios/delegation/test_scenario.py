@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from app.runs.live.side_by_side_frames import SidesFramer
+from app.runs.live.several_runs.side_by_side_frames import SidesFramer
 from scenarios.delegation.scenario import METRICS, Delegation
 from scenarios.launch import launch_sides
 from tests.support.cli import command_output

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from app.entry.commandline.cli import main as command_line
-from app.runs.live.driver import Driver
-from app.runs.live.side_by_side import RunsInStep
-from app.runs.live.side_by_side_frames import SidesFramer
+from app.runs.live.pacing.driver import Driver
+from app.runs.live.several_runs.side_by_side import RunsInStep
+from app.runs.live.several_runs.side_by_side_frames import SidesFramer
 from app.runs.rewinding.history import run_safely
 from app.ui.bindings.actions import BY_ID
 from engine.base.commands.grammar import parse

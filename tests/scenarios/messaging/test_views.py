@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Journey, Journeys, Matrix, Pool
 from engine.simulation import Simulation

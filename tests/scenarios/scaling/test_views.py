@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from app.ui.screens.live.why import narrate_event
+from app.ui.screens.live.why.why import narrate_event
 from engine.base.errors import ParameterError
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import Lifelines, Plot, Pool, Words

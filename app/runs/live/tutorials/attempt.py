@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.live.tutorials.actions import ActionProgress, match_commands
 from app.runs.live.tutorials.timeline import TutorialTimeline
 from app.runs.live.tutorials.watcher import StepResult, StepWatcher

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.live.session import Bookmark
 from app.runs.live.tutorials.actions import match_commands, target_agents
 from app.runs.live.tutorials.attempt import Attempt

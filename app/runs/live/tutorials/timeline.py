@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.rewinding.branches import UNKNOWN, Branch, Input
 from app.runs.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand

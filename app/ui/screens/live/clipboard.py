@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from app.runs.live.session import play_command
 from app.ui.screens.interfaces import app_services
-from app.ui.screens.live.commands import CommandController
+from app.ui.screens.live.controls.commands import CommandController
+from app.ui.screens.live.controls.selection import SelectionController, summarize_event
 from app.ui.screens.live.host import ScreenHost
-from app.ui.screens.live.selection import SelectionController, summarize_event
 from app.ui.screens.live.shown_run import ShownRun
-from app.ui.screens.live.why import narrate_event
+from app.ui.screens.live.why.why import narrate_event
 from engine.base.errors import SwarmscopeError
 from engine.base.lines import split_lines
 from engine.base.plural import plural

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.ui.bindings.actions import MUTATING, UNDO_ID
 from app.ui.guides.repairs import down_agents, link_resets
 

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any, Protocol
 if TYPE_CHECKING:
     from textual.app import App
 
-    from app.runs.live.command_forms import CommandForm
+    from app.runs.live.commands.command_forms import CommandForm
     from app.ui.screens.dialog import Dialog
-    from app.ui.screens.live.faults import FaultController
-    from app.ui.screens.live.prompt_bar import PromptBar
+    from app.ui.screens.live.bottom.prompt_bar import PromptBar
+    from app.ui.screens.live.controls.faults import FaultController
     from app.ui.screens.live.tutorial import TutorialController
     from engine.base.commands.vocabulary import Command
 

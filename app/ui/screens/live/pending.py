@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from app.ui.screens.live.causes import CauseController
-from app.ui.screens.live.commands import CommandController
+from app.ui.screens.live.controls.commands import CommandController
+from app.ui.screens.live.controls.playback import PlaybackController
+from app.ui.screens.live.controls.screen_state import ScreenState
+from app.ui.screens.live.controls.selection import SelectionController
 from app.ui.screens.live.dialogs.edit_message import EditMessageDialog
 from app.ui.screens.live.host import ScreenHost
-from app.ui.screens.live.layout import LayoutController
-from app.ui.screens.live.panes import LivePanes
-from app.ui.screens.live.playback import PlaybackController
-from app.ui.screens.live.screen_state import ScreenState
-from app.ui.screens.live.selection import SelectionController
+from app.ui.screens.live.layout.layout import LayoutController
+from app.ui.screens.live.layout.panes import LivePanes
 from app.ui.screens.live.shown_run import ShownRun
+from app.ui.screens.live.why.causes import CauseController
 from engine.base.commands import vocabulary as c
 from engine.base.commands.values import ANY_KIND, MessagePattern, TimerPattern
 from engine.base.errors import CommandError

@@ -10,8 +10,8 @@ from textual.actions import SkipAction
 from textual.app import ComposeResult
 
 from app.base.system.loop_activity import has_ready_callbacks
-from app.runs.live.command_forms import CommandForm
-from app.runs.live.driver import Driver
+from app.runs.live.commands.command_forms import CommandForm
+from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session
 from app.ui.bindings.actions import LIVE, MUTATING, UNDO_ID, bindings
 from app.ui.bindings.entries import ActionEntry
@@ -19,37 +19,37 @@ from app.ui.screens.dialog import Dialog
 from app.ui.screens.help.scenario_sections import Topic
 from app.ui.screens.help.screen import HelpScreen
 from app.ui.screens.interfaces import app_services
-from app.ui.screens.live.action_list import ActionListController
-from app.ui.screens.live.action_wording import LAYOUT_KEYWORDS, VIEW_HELP
-from app.ui.screens.live.alerts import RunAlerts
-from app.ui.screens.live.call import CallScreen
-from app.ui.screens.live.causes import CauseController
+from app.ui.screens.live.action_list.action_list import ActionListController
+from app.ui.screens.live.action_list.action_wording import LAYOUT_KEYWORDS, VIEW_HELP
+from app.ui.screens.live.bottom.prompt_bar import PromptBar
 from app.ui.screens.live.clipboard import ClipboardController
-from app.ui.screens.live.commands import CommandController
-from app.ui.screens.live.control import ControlRunController
+from app.ui.screens.live.controls.commands import CommandController
+from app.ui.screens.live.controls.export import ExportController
+from app.ui.screens.live.controls.faults import FaultController
+from app.ui.screens.live.controls.filters import FilterController
+from app.ui.screens.live.controls.lifecycle import LifecycleController
+from app.ui.screens.live.controls.playback import PlaybackController
+from app.ui.screens.live.controls.selection import SelectionController
+from app.ui.screens.live.controls.suggestion import SuggestionController
+from app.ui.screens.live.controls.tutorial_forms import TutorialForms
+from app.ui.screens.live.controls.undo import undo_latest_action
 from app.ui.screens.live.disabled_keys import unavailable_actions
-from app.ui.screens.live.export import ExportController
-from app.ui.screens.live.faults import FaultController
-from app.ui.screens.live.filters import FilterController
-from app.ui.screens.live.findings import FindingsController
-from app.ui.screens.live.layout import LayoutController
-from app.ui.screens.live.layout_presets import PRESETS
-from app.ui.screens.live.lifecycle import LifecycleController
-from app.ui.screens.live.metric_detail import MetricDetailController
-from app.ui.screens.live.odds import OddsController
-from app.ui.screens.live.pane_container import PaneContainer
-from app.ui.screens.live.panes import LivePanes
+from app.ui.screens.live.drawing.alerts import RunAlerts
+from app.ui.screens.live.drawing.control import ControlRunController
+from app.ui.screens.live.drawing.findings import FindingsController
+from app.ui.screens.live.drawing.metric_detail import MetricDetailController
+from app.ui.screens.live.drawing.odds import OddsController
+from app.ui.screens.live.drawing.renderer import FrameRenderer
+from app.ui.screens.live.layout.layout import LayoutController
+from app.ui.screens.live.layout.layout_presets import PRESETS
+from app.ui.screens.live.layout.pane_container import PaneContainer
+from app.ui.screens.live.layout.panes import LivePanes
 from app.ui.screens.live.pending import PendingController
-from app.ui.screens.live.playback import PlaybackController
-from app.ui.screens.live.prompt_bar import PromptBar
-from app.ui.screens.live.renderer import FrameRenderer
 from app.ui.screens.live.screen_view import describe_screen
-from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
-from app.ui.screens.live.suggestion import SuggestionController
 from app.ui.screens.live.tutorial import TutorialController, open_tutorial
-from app.ui.screens.live.tutorial_forms import TutorialForms
-from app.ui.screens.live.undo import undo_latest_action
+from app.ui.screens.live.why.call import CallScreen
+from app.ui.screens.live.why.causes import CauseController
 from app.ui.screens.palette import theme_entries, unbound_entries
 from app.ui.screens.replay_report import ReplayReportDialog
 from app.ui.screens.sized import SizedScreen

@@ -9,8 +9,8 @@ from textual.filter import ANSIToTruecolor
 from textual.strip import Strip
 
 from app.runs.export.screen_view import MainViewPlace, ScreenCopy, ScreenMoment, ScreenView
-from app.ui.screens.live.layout import PaneFocus
-from app.ui.screens.live.layout_presets import MAIN_VIEW, MESSAGES
+from app.ui.screens.live.layout.layout import PaneFocus
+from app.ui.screens.live.layout.layout_presets import MAIN_VIEW, MESSAGES
 from app.ui.textual_internals import render_screen
 from widgets.kit.line_list import LineList
 

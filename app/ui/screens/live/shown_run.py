@@ -6,7 +6,7 @@ from functools import cached_property
 from pathlib import PurePath
 
 from app.runs.live.changed_params import ChangedParams, find_changed_params
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session
 from app.runs.rewinding.history import History
 from app.ui.screens.fields import format_value

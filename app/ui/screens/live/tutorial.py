@@ -8,7 +8,7 @@ from functools import cached_property
 from textual.geometry import Size
 
 from app.runs.exercises.lookup import load_experiment
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session, experiment_session
 from app.runs.live.tutorials.attempt import Attempt
 from app.runs.live.tutorials.bookmark import BookmarkWriter

@@ -14,7 +14,7 @@ from textual.widgets import OptionList, Static
 from textual.widgets.option_list import Option
 
 from app.base.config.settings_file import trusted_folders
-from app.runs.live.recent import RecentRun, format_age
+from app.runs.live.saving.recent import RecentRun, format_age
 from app.runs.recordings.check import prepare
 from app.runs.recordings.diff import compare
 from app.runs.recordings.loader import open_recording

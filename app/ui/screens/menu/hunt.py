@@ -15,8 +15,8 @@ from app.program import PROGRAM
 from app.runs.hunts.counterexample import record_violation
 from app.runs.hunts.process import HuntProcess, HuntProgress
 from app.runs.hunts.runner import HuntSpec
-from app.runs.live.recent import autosave_folder
 from app.runs.live.replays import open_replay_session
+from app.runs.live.saving.recent import autosave_folder
 from app.ui.bindings.actions import BY_ID, HUNT, bindings
 from app.ui.screens.help.screen import HelpScreen
 from app.ui.screens.interfaces import app_services

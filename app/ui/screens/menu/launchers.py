@@ -17,7 +17,7 @@ from scenarios.presets import DEMO, with_changes, with_preset
 from scenarios.registry import SCENARIOS, find
 
 if TYPE_CHECKING:
-    from app.runs.live.recent import RecentRun
+    from app.runs.live.saving.recent import RecentRun
     from engine.declarations.decorators import Experiment
     from engine.declarations.scenario import Scenario
 

@@ -54,7 +54,7 @@ class PreviewRun:
 
             self._views = Framer(self._sims[0])
         else:
-            from app.runs.live.side_by_side_frames import SidesFramer
+            from app.runs.live.several_runs.side_by_side_frames import SidesFramer
 
             self._views = SidesFramer(whole, *self._sims)
 

@@ -6,7 +6,7 @@ import time
 from itertools import groupby
 
 from app.base.system.platforms import IS_BROWSER
-from app.runs.live.recent import RecentRun, format_age, recent_runs
+from app.runs.live.saving.recent import RecentRun, format_age, recent_runs
 from app.ui.screens.menu.entries import MenuEntry, Section, matches
 from app.ui.screens.menu.launchers import SavedRunLauncher
 from scenarios.inputs.access import is_visitor

@@ -407,7 +407,7 @@ class MenuScreen(SizedScreen):
     # Other screens. Each is imported on first use, to keep the first paint fast.
 
     def action_open(self) -> None:
-        from app.runs.live.recent import recent_runs
+        from app.runs.live.saving.recent import recent_runs
         from app.ui.screens.menu.open_dialog import OpenDialog, list_recordings
 
         if IS_BROWSER:
@@ -421,7 +421,7 @@ class MenuScreen(SizedScreen):
 
     def action_compare(self) -> None:
         """Compare the selected saved run, or else the newest one, with another run of its scenario."""
-        from app.runs.live.recent import recent_runs
+        from app.runs.live.saving.recent import recent_runs
         from app.ui.screens.menu.diff_dialog import DiffDialog
 
         launcher = self._selected_launcher

@@ -8,7 +8,7 @@ from typing import Any
 
 from textual.app import App
 
-from app.runs.live.command_forms import CommandForm
+from app.runs.live.commands.command_forms import CommandForm
 from app.runs.live.follower import PAST_IS_FIXED, FollowingDriver
 from app.runs.live.session import Session
 from app.runs.real_programs.realtime.run import RealTimeRun, Source

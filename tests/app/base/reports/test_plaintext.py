@@ -142,7 +142,7 @@ def test_print_text_keeps_newlines(capsys: pytest.CaptureFixture[str]) -> None:
 @pytest.mark.integration
 def test_markup_is_built_only_from_literals() -> None:
     """Only listed functions may parse markup, because they pass no text from users or scenarios."""
-    allowed = {("app/ui/screens/live/layout.py", "_tab_row")}
+    allowed = {("app/ui/screens/live/layout/layout.py", "_tab_row")}
     for file in [*(ROOT / "app").rglob("*.py"), *(ROOT / "widgets").rglob("*.py")]:
         source = file.read_text(encoding="utf-8")
         if "markup" not in source:

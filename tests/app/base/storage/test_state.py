@@ -14,9 +14,9 @@ from app.base.storage import state
 from app.base.storage.files import FileError, open_for_replacement, replace_file
 from app.base.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from app.base.storage.state import StateFile, state_directory
-from app.runs.live import recent
-from app.runs.live.recent import RECENT, autosave_folder, recent_runs, remember_run
-from app.runs.live.recording import LiveRecording
+from app.runs.live.saving import recent
+from app.runs.live.saving.recent import RECENT, autosave_folder, recent_runs, remember_run
+from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.session import Bookmark, Session
 from app.runs.live.tutorials.bookmark import BOOKMARKS, BookmarkWriter, load_bookmark
 from app.runs.live.tutorials.progress import PROGRESS, completed_tutorials, mark_completed
@@ -124,7 +124,7 @@ def test_concurrent_instances_lose_nothing():
     code = """
 import sys
 from app.runs.live.tutorials.progress import mark_completed
-from app.runs.live.recent import remember_run
+from app.runs.live.saving.recent import remember_run
 from app.runs.live.session import Session
 print(flush=True)
 sys.stdin.read()

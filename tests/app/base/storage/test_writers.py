@@ -17,10 +17,10 @@ from app.base.storage.saved_layouts import SavedLayout, SavedLayouts
 from app.base.storage.state import state_directory
 from app.entry.commandline import cli
 from app.runs.export.request import FORMATS
-from app.runs.live.autosave import Autosave
 from app.runs.live.launch import start_session
-from app.runs.live.recent import autosave_folder, recent_runs, remember_run
-from app.runs.live.recording import LiveRecording
+from app.runs.live.saving.autosave import Autosave
+from app.runs.live.saving.recent import autosave_folder, recent_runs, remember_run
+from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.session import Bookmark, Session
 from app.runs.live.tutorials.bookmark import BookmarkWriter
 from app.runs.live.tutorials.progress import mark_completed

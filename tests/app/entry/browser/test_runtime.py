@@ -11,7 +11,7 @@ from app.entry.browser.commands import WorkerProcess
 from app.entry.browser.dropped import open_dropped_recording
 from app.entry.browser.host import CommandExit, CommandOutput, Host
 from app.entry.browser.loop import SteppedLoop
-from app.runs.live.recent import autosave_folder
+from app.runs.live.saving.recent import autosave_folder
 from app.runs.recordings.recording import RecordingError
 from tests.support.paths import ROOT
 

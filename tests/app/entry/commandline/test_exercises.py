@@ -13,7 +13,7 @@ from app.entry.site.exercises import collect_exercises, exercise_files
 from app.runs.links.fragment import write_fragment
 from app.runs.links.reader import read_link
 from app.runs.live.launch import start_session
-from app.runs.live.recording import LiveRecording
+from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.tutorials.bookmark import BookmarkWriter, resume_session
 from app.runs.live.tutorials.headless import complete_step, run_command
 from app.runs.live.tutorials.runner import TutorialRunner

@@ -28,7 +28,7 @@ from app.entry.pictures.headless_app import Animation, Frame, split_into_cells, 
 from app.entry.pictures.png import SCALE
 from app.runs.export.request import ExportError, ExportRequest, view_with
 from app.runs.export.time_span import TimeSpan
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.rewinding.branches import DigestMark
 from engine.base.duration import MILLISECOND, SECOND
 from engine.simulation import Simulation

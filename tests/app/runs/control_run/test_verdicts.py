@@ -9,7 +9,7 @@ from app.runs.control_run.faults import name_faults
 from app.runs.control_run.report import fault_costs
 from app.runs.control_run.verdicts import Effect, Verdict
 from app.runs.control_run.wording import describe, describe_at_several_lengths, list_faults
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError

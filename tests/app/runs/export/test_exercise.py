@@ -10,7 +10,7 @@ from app.runs.exercises.reader import parse_exercise
 from app.runs.export.exercise import write_exercise
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import TimeSpan
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.live.tutorials.exercise_trial import play_exercise
 from app.runs.rewinding.branches import DigestMark
 from engine.runtime.events import NUMBER

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 from app.runs.export.request import ExportRequest
 from app.runs.export.shiviz import COMMANDS, write_log
 from app.runs.export.time_span import TimeSpan
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.runs import Runs
 from app.runs.recordings.tracefile import TraceWriter
 from app.runs.rewinding.branches import DigestMark
 from app.runs.rewinding.history import run_safely

@@ -16,9 +16,9 @@ from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import TimeSpan
 from app.runs.links.reader import read_link
 from app.runs.links.writer import write_link
-from app.runs.live.driver import Driver
 from app.runs.live.launch import combine_runs
-from app.runs.live.runs import Runs
+from app.runs.live.pacing.driver import Driver
+from app.runs.live.pacing.runs import Runs
 from app.runs.live.tutorials.exercise_trial import play_exercise
 from app.runs.recordings.check import check
 from app.runs.recordings.header import RecordingHeader

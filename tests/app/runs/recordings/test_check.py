@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.live.replays import open_replay_session
 from app.runs.recordings import check as checking
 from app.runs.recordings.check import check, prepare

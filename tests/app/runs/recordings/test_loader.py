@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from app.runs.live.launch import start_session
-from app.runs.live.recent import RecentRun, recent_runs, remember_run
-from app.runs.live.recording import LiveRecording
 from app.runs.live.replays import ensure_checked, open_replay_session
+from app.runs.live.saving.recent import RecentRun, recent_runs, remember_run
+from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.session import Session
 from app.runs.recordings.reader import parse_recording, read
 from app.ui.application import SwarmscopeApp

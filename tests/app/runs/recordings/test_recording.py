@@ -24,7 +24,7 @@ from app.base.storage.files import FileError, shell_quote
 from app.base.system.interrupts import defer_signals
 from app.base.system.platforms import IS_WINDOWS
 from app.entry.commandline import cli
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.recordings.check import check
 from app.runs.recordings.diff import compare, differing_metrics
 from app.runs.recordings.divergence import find_divergence

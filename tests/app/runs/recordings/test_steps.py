@@ -5,11 +5,11 @@ import pytest
 from app.runs.exercises.reader import read_exercise
 from app.runs.links.reader import read_link
 from app.runs.links.writer import write_link
+from app.runs.live.commands.scripts import read_lines
 from app.runs.live.launch import start_session
 from app.runs.live.replays import ensure_checked
-from app.runs.live.scripts import read_lines
 from app.runs.live.session import Session
-from app.runs.live.variation import start_variation, timed_commands, vary_parameter
+from app.runs.live.several_runs.variation import start_variation, timed_commands, vary_parameter
 from app.runs.recordings.loader import open_own
 from app.runs.recordings.recorder import Recorder
 from app.runs.recordings.replay import go_to, start_replay

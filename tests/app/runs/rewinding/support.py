@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from hypothesis import strategies as st
 
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.rewinding.branches import Position
 from app.runs.rewinding.history import History
 from engine.base.commands.grammar import parse

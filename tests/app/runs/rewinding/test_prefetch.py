@@ -6,7 +6,7 @@ from itertools import pairwise
 
 import pytest
 
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.rewinding import prefetch as filling
 from app.runs.rewinding.history import CHUNK, History
 from app.runs.rewinding.prefetch import CheckpointPrefetcher

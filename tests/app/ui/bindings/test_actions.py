@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from app.ui.bindings.actions import COMPARE, COMPARE_ONLY, HUNT, INSPECT, LIVE, MENU
-from app.ui.screens.live.compare import CompareScreen
-from app.ui.screens.live.inspector import InspectScreen
 from app.ui.screens.live.screen import LiveScreen
+from app.ui.screens.live.several_runs.compare import CompareScreen
+from app.ui.screens.live.why.inspector import InspectScreen
 from app.ui.screens.menu.hunt import HuntScreen
 from app.ui.screens.menu.screen import MenuScreen
 

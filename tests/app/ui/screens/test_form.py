@@ -10,11 +10,11 @@ from textual.widgets import Button, Input, OptionList, Select
 from app.ui.screens.dialog import NOTHING_CHANGED
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.form import FormRow
+from app.ui.screens.live.bottom.footer import LiveFooter
 from app.ui.screens.live.dialogs.byzantine import ByzantineDialog
 from app.ui.screens.live.dialogs.edit_message import EditMessageDialog
 from app.ui.screens.live.dialogs.export_trace import TraceExportDialog
 from app.ui.screens.live.dialogs.message_fault import MessageFaultDialog
-from app.ui.screens.live.footer import LiveFooter
 from app.ui.screens.menu.open_dialog import OpenDialog
 from app.ui.screens.parameter_list import FoldRow
 from app.ui.screens.real_programs.break_call import BreakCallDialog

@@ -10,7 +10,7 @@ from rich.console import Console
 from app.ui.bindings.actions import INSPECT, LIVE
 from app.ui.screens.help.blocks import Definitions, HelpSection, SectionView
 from app.ui.screens.help.screen import SECTION_LABELS, HelpScreen
-from app.ui.screens.live.inspector import InspectScreen
+from app.ui.screens.live.why.inspector import InspectScreen
 from app.ui.settings.settings import Settings
 from tests.support.app import NARROW, open_live_screen, open_menu, press, screen_text
 

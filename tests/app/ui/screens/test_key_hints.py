@@ -29,13 +29,13 @@ FIXED_KEYS = {
     "app/ui/guides/instructions.py": {"enter", "2"},
     "app/ui/screens/dialog.py": {"esc"},
     "app/ui/screens/help/scenario_sections.py": {"3"},  # a number of agents, not a key
-    "app/ui/screens/live/call.py": {"enter"},
-    "app/ui/screens/live/dialogs/action_list.py": {"↓"},
+    "app/ui/screens/live/why/call.py": {"enter"},
+    "app/ui/screens/live/action_list/dialog.py": {"↓"},
     "app/ui/screens/live/dialogs/partition.py": {"space"},
     "app/ui/screens/live/dialogs/script.py": {"ctrl+s"},
-    "app/ui/screens/live/tutorial_forms.py": {"enter"},
-    "app/ui/screens/live/filters.py": {"enter", "esc"},
-    "app/ui/screens/live/prompt_bar.py": {"tab", "esc"},
+    "app/ui/screens/live/controls/tutorial_forms.py": {"enter"},
+    "app/ui/screens/live/controls/filters.py": {"enter", "esc"},
+    "app/ui/screens/live/bottom/prompt_bar.py": {"tab", "esc"},
     "app/ui/settings/loader.py": {"ctrl+p"},
 }
 """The keys that a file may write out, because they belong to a dialog or a prompt, or cannot be rebound."""

@@ -5,7 +5,7 @@ import random
 import pytest
 from textual import events
 
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.ui.bindings.actions import COMPARE_ONLY, LIVE, MENU
 from app.ui.bindings.pane_keys import pane_keys
 from app.ui.screens.live.screen import LiveScreen

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.runs.live.scripts import read_lines
+from app.runs.live.commands.scripts import read_lines
 from engine.base.commands.grammar import parse, parse_script
 from engine.base.commands.specs import ArgSpec, CommandSpec
 from engine.base.errors import CommandError

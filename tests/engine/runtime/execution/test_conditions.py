@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from app.entry.commandline.cli import main
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.recordings.reader import read
 from app.runs.recordings.recorder import Recorder
 from app.runs.recordings.replay import start_replay

@@ -11,8 +11,8 @@ from textual.app import ComposeResult
 from textual.widgets import Input, OptionList
 from textual.widgets.option_list import Option
 
-from app.runs.live.command_forms import WHO
-from app.runs.live.field_values import read_agents
+from app.runs.live.commands.command_forms import WHO
+from app.runs.live.commands.field_values import read_agents
 from app.ui.screens.form import Form, FormRow, MarkedOptionList
 from app.ui.screens.live.dialogs.fault import FaultDialog
 from engine.base.commands.values import quote

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from textual.widgets import Input
 
-from app.runs.live.field_values import read_duration
+from app.runs.live.commands.field_values import read_duration
 from app.ui.screens.dialog import CommandDialog
 from app.ui.screens.form import FormRow
 

@@ -7,7 +7,7 @@ import re
 from textual.app import ComposeResult
 from textual.widgets import Input, Label
 
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.form import Form, FormRow
 from engine.base.duration import format_duration, parse_duration

@@ -10,9 +10,9 @@ from textual import on
 from textual.app import ComposeResult
 from textual.widgets import Button, Checkbox, Input
 
-from app.runs.live.command_forms import LinkForm
-from app.runs.live.fault_settings import names_in
-from app.runs.live.field_values import LINK_AMOUNTS, read_agents, read_amount
+from app.runs.live.commands.command_forms import LinkForm
+from app.runs.live.commands.fault_settings import names_in
+from app.runs.live.commands.field_values import LINK_AMOUNTS, read_agents, read_amount
 from app.ui.guides.repairs import link_command, link_resets
 from app.ui.screens.checkboxes import MarkedCheckbox
 from app.ui.screens.fields import ChoiceOrPathInput

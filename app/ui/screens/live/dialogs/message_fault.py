@@ -5,7 +5,7 @@ from __future__ import annotations
 from textual.app import ComposeResult
 from textual.widgets import Input, Select
 
-from app.runs.live.field_values import read_amount
+from app.runs.live.commands.field_values import read_amount
 from app.ui.screens.dialog import CommandDialog
 from app.ui.screens.form import Dropdown, Form, FormRow
 

@@ -10,9 +10,9 @@ from textual.binding import BindingType
 from textual.containers import VerticalScroll
 from textual.widgets import ProgressBar, Static
 
-from app.runs.live.driver import Driver
-from app.runs.live.edited_file import EditedFile
-from app.runs.live.reload import Reload, Reloaded, ReloadReport
+from app.runs.live.pacing.driver import Driver
+from app.runs.live.reloading.edited_file import EditedFile
+from app.runs.live.reloading.reload import Reload, Reloaded, ReloadReport
 from app.runs.live.session import Session
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.replay_check import run_between_frames

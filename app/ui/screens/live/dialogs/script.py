@@ -9,8 +9,8 @@ from textual import on
 from textual.app import ComposeResult
 from textual.widgets import Static, TextArea
 
-from app.runs.live.runs import Runs
-from app.runs.live.scripts import ScriptLine, dry_run_script, read_lines
+from app.runs.live.commands.scripts import ScriptLine, dry_run_script, read_lines
+from app.runs.live.pacing.runs import Runs
 from app.ui.screens.dialog import CommandDialog
 from app.ui.screens.timers import call_after
 from engine.base.commands.specs import CommandSpec

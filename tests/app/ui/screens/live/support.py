@@ -14,8 +14,8 @@ from app.runs.recordings.in_memory import recorded_run
 from app.runs.recordings.recording import Recording
 from app.runs.recordings.report import ReplayReport
 from app.ui.bindings.actions import LIVE
-from app.ui.screens.live.action_list import ActionListController
-from app.ui.screens.live.commands import CommandController
+from app.ui.screens.live.action_list.action_list import ActionListController
+from app.ui.screens.live.controls.commands import CommandController
 from app.ui.screens.live.screen import LiveScreen
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.duration import NEVER, SECOND

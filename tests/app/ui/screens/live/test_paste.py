@@ -9,8 +9,8 @@ from textual import events
 from textual.pilot import Pilot
 from textual.widgets import Input, Static, TextArea
 
-from app.runs.live.runs import Runs
-from app.runs.live.scripts import dry_run_script, read_lines
+from app.runs.live.commands.scripts import dry_run_script, read_lines
+from app.runs.live.pacing.runs import Runs
 from app.ui.screens.live.dialogs.script import ScriptDialog
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import NEVER

@@ -10,7 +10,7 @@ import pytest
 from textual.geometry import Region
 
 from app.base.storage.saved_layouts import LAYOUTS
-from app.ui.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS
+from app.ui.screens.live.layout.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS
 from app.ui.settings.settings import Settings
 from engine.base.duration import NEVER, SECOND
 from scenarios.registry import SCENARIOS

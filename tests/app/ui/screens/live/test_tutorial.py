@@ -10,7 +10,7 @@ import pytest
 from textual.pilot import Pilot
 from textual.widgets._toast import Toast, ToastRack
 
-from app.runs.live.driver import Driver
+from app.runs.live.pacing.driver import Driver
 from app.runs.live.tutorials.runner import TutorialRunner
 from app.ui.screens.live.screen import LiveScreen
 from engine.declarations.decorators import Experiment

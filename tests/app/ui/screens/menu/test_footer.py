@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.runs.live.recent import remember_run
+from app.runs.live.saving.recent import remember_run
 from app.runs.live.session import Session
 from tests.app.ui.screens.menu.support import enter
 from tests.support.app import live, open_menu, press, screen_text, write

@@ -13,7 +13,7 @@ from textual.pilot import Pilot
 from textual.widgets import Input, Label
 
 from app.entry.commandline.cli import main
-from app.runs.live.recent import remember_run
+from app.runs.live.saving.recent import remember_run
 from app.runs.live.session import Session
 from app.runs.live.tutorials.progress import mark_completed
 from app.ui.application import SwarmscopeApp

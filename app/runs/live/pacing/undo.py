@@ -1,0 +1,127 @@
+"""The user's actions in a run, and the branch on which the run continues without the latest one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import NamedTuple
+
+from app.runs.live.pacing.runs import Runs
+from app.runs.rewinding.branches import Branch, ForkPoint, Position
+from engine.base.commands.vocabulary import Stop
+from engine.base.errors import CommandError
+from engine.simulation import Simulation
+
+NOTHING_TO_UNDO = "Nothing to undo: you have given no fault or command, or have undone them all."
+CANNOT_BRANCH = "Cannot undo: real programs cannot return to an earlier moment. Repair the fault instead."
+
+
+class _Action(NamedTuple):
+    """The commands of one key, dialog or typed line, and the position of each run just before them."""
+
+    steps: list[str]
+    group: object
+    branch: int
+    points: tuple[ForkPoint, ...]
+    input_counts: tuple[int, ...]  # of the whole branch, which had later inputs if it was rewound
+    breakpoints: tuple[list[str], ...]
+    changes_run: bool  # False if the action only set or cleared breakpoints
+
+
+class Undone(NamedTuple):
+    """The `steps` that were undone, and the branch and the position from which the run continues.
+
+    `position` is None if only breakpoints were undone, so that the run stays where it is.
+    """
+
+    steps: list[str]
+    branch: Branch
+    position: Position | None
+
+
+class UndoLog:
+    """The actions that have changed `runs` or their breakpoints since they were opened, and have not been undone."""
+
+    def __init__(self, runs: Runs) -> None:
+        self._runs = runs
+        self._actions: list[_Action] = []
+        self._group: object = None
+
+    def __bool__(self) -> bool:
+        return bool(self._actions)
+
+    @contextmanager
+    def one_action(self, group: object = None) -> Iterator[None]:
+        """Count the changes in the block as one action, together with the latest action if it has the same `group`."""
+        outer = self._group
+        self._group = outer or group or object()
+        try:
+            yield
+        finally:
+            self._group = outer
+
+    @contextmanager
+    def recording(self, step: str, *, changes_run: bool = True) -> Iterator[None]:
+        """Record the change that the block makes, unless it raises. `step` describes it.
+
+        Without `changes_run`, the block only sets or clears breakpoints.
+        """
+        histories = self._runs.histories
+        action = _Action(
+            [step],
+            self._group,
+            histories[0].branch.number,
+            tuple([ForkPoint(history.position, len(history.sim.commands)) for history in histories]),
+            tuple([len(history.branch.given) for history in histories]),
+            tuple([history.sim.stops.conditions for history in histories]),
+            changes_run,
+        )
+        yield
+        if self._group is not None and self._actions and self._actions[-1].group is self._group:
+            latest = self._actions[-1]
+            if changes_run and not latest.changes_run:  # The run may have moved since the breakpoint was set.
+                latest = action._replace(steps=latest.steps, breakpoints=latest.breakpoints)
+            self._actions[-1] = latest._replace(steps=[*latest.steps, step])
+        else:
+            self._actions.append(action)
+
+    def take_back(self) -> Undone:
+        """Remove the latest action, and return where the run continues without it. Raise CommandError if it cannot.
+
+        An action that started a branch leads back to the branch that it left. Any other needs a new branch.
+        """
+        runs = self._runs
+        is_only_breakpoints = bool(self._actions) and not self._actions[-1].changes_run
+        if not is_only_breakpoints and (runs.refusal or not runs.can_advance):
+            raise CommandError(runs.refusal or CANNOT_BRANCH)
+        if not self._actions:
+            raise CommandError(NOTHING_TO_UNDO)
+        action = self._actions.pop()
+        for history, conditions in zip(runs.histories, action.breakpoints, strict=True):
+            _restore_breakpoints(history.sim, conditions)
+        if is_only_breakpoints:
+            return Undone(action.steps, runs.history.branch, None)
+        number = action.branch
+        if action.input_counts != tuple([len(history.tree.branches[number].given) for history in runs.histories]):
+            number = runs.add_branch(number, action.points)
+            # An earlier action must not lead back to the old branch, which has the action that was just undone.
+            self._actions = [
+                one._replace(branch=number) if one.branch == action.branch else one for one in self._actions
+            ]
+        return Undone(action.steps, runs.history.tree.branches[number], action.points[0].position)
+
+    def forget_after(self, events: int) -> None:
+        """Forget the actions that came after this number of events, because the run has left them behind."""
+        self._actions = [action for action in self._actions if action.points[0].position.events < events]
+
+
+def _restore_breakpoints(sim: Simulation, conditions: list[str]) -> None:
+    """Give `sim` exactly the breakpoints with these `conditions`. Those that it has already keep their progress."""
+    if sim.stops.conditions == conditions:
+        return
+    progress = sim.stops.state()
+    sim.apply(Stop())
+    for condition in conditions:
+        with suppress(CommandError):  # It names an agent that has not joined yet, after a rewind.
+            sim.apply(Stop(condition))
+    sim.stops.load(sim.stops.state() | progress)

@@ -1,0 +1,171 @@
+"""The list of recent runs that the menu shows under Saved runs.
+
+It is a state file, with a folder of autosaved recordings beside it (app/runs/live/saving/autosave.py).
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from app.base.storage.files import FileError, remove_file
+from app.base.storage.state import StateFile, state_directory
+from app.runs.live.session import Session
+from app.runs.recordings.format import RECORDING_FILE, split_branch_suffix
+from scenarios.inputs.text import MEGABYTE, read_text
+from scenarios.registry import is_file_name
+
+AUTOSAVE_FOLDER = "shelf"
+KEPT = 50
+MAX_AUTOSAVE_BYTES = 50 * MEGABYTE
+"""The size limit of the autosave folder. The oldest recordings are deleted first."""
+
+
+class RecentRun(Struct, frozen=True):
+    """A run's inputs, its scenario's title, and the Unix time `at` which it was saved.
+
+    `file` is its recording, if any.
+    """
+
+    scenario: str
+    title: str
+    seed: int
+    at: float
+    params: Mapping[str, Any] = {}
+    script: tuple[str, ...] = ()
+    file: str = ""
+    figure: str = ""
+    """The scenario's first metric, such as `coverage 48%`."""
+    about: str = ""
+    """The run's duration and its numbers of branches and commands."""
+    branch: int = 1
+    """The branch of `file` to open, or 1 for the one on which it was saved. Files of 0.7.0 and 0.8.0 lack that."""
+
+    @property
+    def file_with_branch(self) -> str:
+        """The name that opens the recording on the user's branch."""
+        return self.file if self.branch == 1 else f"{self.file}#{self.branch}"
+
+    @property
+    def inputs(self) -> tuple[Any, ...]:
+        """The inputs that determine the run: scenario, seed, parameters and script."""
+        params = sorted([(name, str(value)) for name, value in self.params.items()])  # recordings have them as text
+        return self.scenario, self.seed, params, self.script
+
+
+RECENT = StateFile("recent.json", list[RecentRun])
+
+
+def recent_runs() -> list[RecentRun]:
+    """Return the recent runs, newest first. If their list cannot be read, return the runs in the autosave folder."""
+    previous = RECENT.read()
+    return _autosaved_runs() if previous is None else previous
+
+
+def _autosaved_runs() -> list[RecentRun]:
+    """Return the runs in the autosave folder, from the headers of their recordings."""
+    runs: list[RecentRun] = []
+    for file in autosave_folder().glob("*.swarm"):
+        with suppress(FileError, OSError, KeyError, ValueError):
+            lines = [line.partition(" ") for line in read_text(file, RECORDING_FILE).text.splitlines()]
+            head = {word: rest for word, _, rest in lines if word in ("scenario", "seed")}
+            params = dict([rest.split("=", 1) for word, _, rest in lines if word == "param"])
+            name = head["scenario"]
+            where = os.path.realpath(autosave_folder() / name) if is_file_name(name) else name
+            at, seed = file.stat().st_mtime, int(head["seed"])
+            runs.append(RecentRun(where, name, seed, at, params, file=os.path.realpath(file)))
+    return sorted(runs, key=lambda one: -one.at)
+
+
+def remember_run(session: Session, title: str, file: str = "", figure: str = "", about: str = "") -> None:
+    """Put a run first in the list. `FILE#2` names a branch.
+
+    A recording that is replayed keeps its description, and the branch that this describes.
+    """
+    is_replayed = file == session.file and not about
+    file, branch = split_branch_suffix(file)
+    new = replace(_make_recent_run(session, title, file and os.path.realpath(file), figure, about), branch=branch)
+
+    def put_first(previous: list[RecentRun]) -> list[RecentRun]:
+        run = new
+        before = next((one for one in previous if run.file and one.file == run.file), None)
+        if is_replayed and before is not None and before.about:
+            run = replace(run, figure=before.figure, about=before.about, branch=before.branch)
+        others = [one for one in previous if (one.file != run.file if one.file else one.inputs != run.inputs)]
+        return list(_runs_within_limits([run, *others]))
+
+    _update(put_first)
+
+
+def forget_run(session: Session) -> None:
+    """Remove a run that has no recording from the list."""
+    begun = _make_recent_run(session, "").inputs
+    _update(lambda previous: [one for one in previous if one.file or one.inputs != begun])
+
+
+def forget_recording(file: str) -> None:
+    """Remove the run with this recording from the list. A recording in the autosave folder is deleted too."""
+    path = os.path.realpath(file)
+    _update(lambda runs: [run for run in runs if run.file != path])
+
+
+def autosave_folder() -> Path:
+    """Return the folder of autosaved recordings."""
+    return state_directory() / AUTOSAVE_FOLDER
+
+
+def _make_recent_run(session: Session, title: str, file: str = "", figure: str = "", about: str = "") -> RecentRun:
+    name = os.path.realpath(session.scenario) if is_file_name(session.scenario) else session.scenario
+    script = tuple(map(str, session.script))
+    return RecentRun(name, title, session.seed or 0, time.time(), session.params, script, file, figure, about)
+
+
+def _runs_within_limits(runs: Sequence[RecentRun]) -> Iterable[RecentRun]:
+    """Yield the runs that fit within the limits on their number and on the size of the autosave folder."""
+    room = MAX_AUTOSAVE_BYTES
+    for at, one in enumerate(runs[:KEPT]):
+        is_autosaved = _is_autosaved(one)
+        room -= _file_size(one.file) if is_autosaved else 0
+        if room >= 0 or not is_autosaved or not at:
+            yield one
+
+
+def _update(change: Callable[[list[RecentRun]], list[RecentRun]]) -> None:
+    """Apply `change` to the list. Once it is saved, delete the autosaved recordings of the runs that were dropped."""
+    dropped: set[str] = set()
+
+    def apply(stored: list[RecentRun] | None) -> list[RecentRun]:
+        previous = _autosaved_runs() if stored is None else stored
+        runs = change(previous)
+        dropped.update({one.file for one in previous if _is_autosaved(one)} - {one.file for one in runs})
+        return runs
+
+    if RECENT.update(apply):
+        for file in dropped:
+            remove_file(file)
+
+
+def _is_autosaved(run: RecentRun) -> bool:
+    return bool(run.file) and Path(run.file).parent == Path(os.path.realpath(autosave_folder()))
+
+
+def _file_size(file: str) -> int:
+    try:
+        return Path(file).stat().st_size
+    except OSError:
+        return 0
+
+
+def format_age(at: float, now: float) -> str:
+    """Describe how long before `now` the Unix time `at` was: `today`, `yesterday` or `3 days ago`."""
+    days = (int(now) - time.timezone) // 86_400 - (int(at) - time.timezone) // 86_400
+    if days <= 0:
+        return "today"
+    return "yesterday" if days == 1 else f"{days} days ago"

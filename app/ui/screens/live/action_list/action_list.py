@@ -1,0 +1,200 @@
+"""Builds the list of what the user can do in a run now."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from functools import partial
+
+from app.runs.export.request import STILL_FORMATS
+from app.runs.live.search.query import Query, named_agent
+from app.runs.live.search.query_reader import QueryReader
+from app.ui.bindings.actions import BY_ID, LIST_ID, TUTORIAL, UNDO_ID, Action
+from app.ui.bindings.entries import ActionEntry
+from app.ui.screens.live.action_list.action_search import ActionSearch
+from app.ui.screens.live.action_list.action_wording import (
+    CONTROL_WORDING,
+    EXPORT_KEYWORDS,
+    KEYWORDS,
+    PARAMETERS,
+    PICTURE,
+    Wording,
+    keyed_entry,
+)
+from app.ui.screens.live.action_list.command_entries import NETWORK, REPAIRS, CommandEntries, agent_group
+from app.ui.screens.live.action_list.dialog import ActionListDialog
+from app.ui.screens.live.action_list.value_entries import go_to_target, parameter_entries, speed_entries
+from app.ui.screens.live.controls.commands import CommandController
+from app.ui.screens.live.controls.export import ExportController
+from app.ui.screens.live.controls.faults import FaultController
+from app.ui.screens.live.controls.lifecycle import LifecycleController
+from app.ui.screens.live.controls.playback import PlaybackController
+from app.ui.screens.live.controls.selection import SelectionController
+from app.ui.screens.live.dialogs.export_form import FORMAT_LABELS
+from app.ui.screens.live.dialogs.go_to import GoToDialog
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.shown_run import ShownRun
+from app.ui.screens.parameter_rules import FormParameters
+from engine.declarations.params import specs
+
+CONTROLS = "Controls"
+
+
+class ActionListController:
+    """Lists only what the run accepts at its current position. A search finds everything else too."""
+
+    def __init__(
+        self,
+        host: ScreenHost,
+        run: ShownRun,
+        selection: SelectionController,
+        commands: CommandController,
+        faults: FaultController,
+        lifecycle: LifecycleController,
+        export: ExportController,
+        playback: PlaybackController,
+    ) -> None:
+        self._host = host
+        self._run = run
+        self._selection = selection
+        self._commands = commands
+        self._faults = faults
+        self._lifecycle = lifecycle
+        self._export = export
+        self._playback = playback
+
+    def open(self, actions: Sequence[Action], unavailable: Collection[str], others: Sequence[ActionEntry]) -> None:
+        """Show the list. A search also finds each of the screen's `actions`, and the `others`.
+
+        `unavailable` has the ids of the actions that would have no effect now.
+        """
+        selected = self._selection.agent
+        if self._host.tutorial is None:
+            actions = [action for action in actions if action.group != TUTORIAL]
+        commands = None
+        if not self._run.driver.runs.refusal:
+            commands = CommandEntries(self._host, self._run, self._commands, self._faults, selected)
+        controls = [*self._controls(), self._vary(), *(self._exports() if BY_ID["export"] in actions else ())]
+        parameter_entries_for = self._parameters()
+
+        def entries_for(query: Query) -> list[ActionEntry]:
+            entries = [
+                *(commands.entries(query) if commands else ()),
+                *self._inspect(query),
+                *[self._with_amount(_ignoring(query, entry), query) for entry in controls],
+                *parameter_entries_for(query),
+                *speed_entries(query, self._playback.set_speed),
+                *[_ignoring(query, entry) for entry in others],
+            ]
+            return self._arrange(entries, query, actions, unavailable)
+
+        search = ActionSearch(
+            QueryReader(self._run.sim, selected),
+            entries_for,
+            commands.typed if commands else lambda query: None,
+            refuse=self._host.refuse,
+            select=self._selection.select_agent,
+        )
+        self._host.open_dialog(ActionListDialog(entries_for(Query()), search))
+
+    def _arrange(
+        self, entries: list[ActionEntry], query: Query, actions: Sequence[Action], unavailable: Collection[str]
+    ) -> list[ActionEntry]:
+        """Sort `entries` by group, and make them agree with `actions`: one entry for each, and none for any other."""
+        allowed = {action.id for action in actions}
+        entries = [entry for entry in entries if entry.action is None or entry.action.id in allowed]
+        listed = {LIST_ID, *[entry.action.id for entry in entries if entry.action]}
+        for action in actions:
+            if action.id not in listed:
+                wording = Wording(action.label, action.help, KEYWORDS.get(action.id, ""))
+                entries.append(_ignoring(query, keyed_entry(self._host.app, action, "", wording)))
+        own_group = agent_group(self._selection.agent_name)
+        entries = [
+            one if one.group in (REPAIRS, own_group) else _hide_if_unavailable(one, unavailable) for one in entries
+        ]
+        groups = REPAIRS, own_group, NETWORK, self._run.scenario.title, CONTROLS, ""
+        return sorted(entries, key=lambda entry: groups.index(entry.group))
+
+    # Agents
+
+    def _inspect(self, query: Query) -> Iterator[ActionEntry]:
+        """Yield the entry that inspects the agent of `query`, also while its key would open a message or an event."""
+        named = named_agent(query, self._run.sim)
+        agent = self._selection.agent if named is None else named
+        title = f"Inspect {self._run.agent_name(agent)}"
+        wording = Wording(title, "Look inside: its state, messages and timers", "agent show view details")
+        entry = keyed_entry(self._host.app, BY_ID["inspect"], agent_group(self._selection.agent_name), wording)
+        yield entry._replace(
+            run=partial(self._select_and_run, agent, entry.run),
+            keywords=" ".join([entry.keywords, *(() if named is None else query.labels)]),
+            shows_key=agent == self._selection.agent,
+            ignores=query.unused(agents=named is not None),
+        )
+
+    def _select_and_run(self, agent: int, run: Callable[[], object]) -> object:
+        self._selection.select_agent(agent)
+        return run()
+
+    # Controls
+
+    def _controls(self) -> Iterator[ActionEntry]:
+        for action_id, wording in CONTROL_WORDING.items():
+            if action_id != UNDO_ID or self._host.tutorial is None:
+                yield keyed_entry(self._host.app, BY_ID[action_id], CONTROLS, wording)
+
+    def _vary(self) -> ActionEntry:
+        """Return the entry of the Vary form, which a search also finds by the choices that it can compare."""
+        action = BY_ID["same"]
+        choices = [choice for spec in specs(self._run.scenario.Params) for choice in spec.choices]
+        wording = Wording(action.label, action.help, " ".join([KEYWORDS[action.id], *choices]))
+        return keyed_entry(self._host.app, action, "", wording)
+
+    def _with_amount(self, entry: ActionEntry, query: Query) -> ActionEntry:
+        """Return `entry`, or for Go to, the entry that opens its form with the time or the event of `query`."""
+        if entry.action != BY_ID["go"] or (target := go_to_target(query, self._run.sim)) is None:
+            return entry
+        return entry._replace(
+            title=f"Go to {target}",
+            run=lambda: self._host.open_dialog(GoToDialog(self._run.driver, target)),
+            keywords=f"{entry.keywords} time event step",
+            ignores=query.unused(amounts=query.values[:1]),
+        )
+
+    def _exports(self) -> Iterator[ActionEntry]:
+        """Yield the entry that saves a picture, and one for each format."""
+        yield PICTURE.entry(CONTROLS, self._export.open_picture_dialog)
+        for name, label in FORMAT_LABELS.items():
+            title, _, description = label.partition(": ")
+            open_dialog = self._export.open_picture_dialog if name in STILL_FORMATS else self._export.open_dialog
+            keywords = f"save download {EXPORT_KEYWORDS.get(name, '')}"
+            wording = Wording(f"Export: {title}", description[:1].upper() + description[1:], keywords)
+            yield wording.entry("", partial(open_dialog, name))
+
+    def _parameters(self) -> Callable[[Query], Iterator[ActionEntry]]:
+        """Return the function that yields the entries of the parameters for a search."""
+        if not self._lifecycle.can_change_parameters:
+            return lambda query: iter(())
+        open_dialog, sim = self._lifecycle.open_parameters_dialog, self._run.sim
+        parameters = FormParameters(type(self._run.scenario), self._run.session.params, sim.seed)
+        without_effect = parameters.without_effect({}) or set()
+        size = next((name for name in parameters.size_names[:1] if name.endswith("s")), "")  # `miners`, but not `f`
+
+        def entries_for(query: Query) -> Iterator[ActionEntry]:
+            if query.how_many and not query.labels and size:  # as in "40 agents"
+                entry = PARAMETERS.entry(CONTROLS, partial(open_dialog, size, query.how_many))
+                yield entry._replace(ignores=query.unused(amounts=[query.how_many]))
+            else:
+                yield _ignoring(query, PARAMETERS.entry(CONTROLS, open_dialog))
+            yield from parameter_entries(parameters, sim.declared.switchable, without_effect, query, open_dialog)
+
+        return entries_for
+
+
+def _ignoring(query: Query, entry: ActionEntry) -> ActionEntry:
+    """Return an `entry` that takes no agent or amount, marked with those that `query` has."""
+    return entry._replace(ignores=query.unused())
+
+
+def _hide_if_unavailable(entry: ActionEntry, unavailable: Collection[str]) -> ActionEntry:
+    if entry.action is not None and entry.action.id in unavailable:
+        return entry._replace(group="", has_effect=False)
+    return entry

@@ -1,0 +1,151 @@
+"""Searches the list of actions. No result acts on other agents than the search names, or drops one of its values."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from functools import cached_property, partial
+
+from app.runs.live.search.query import Query, named_agent
+from app.runs.live.search.query_reader import NUMBER_WORDS, QueryReader
+from app.ui.bindings.actions import BY_ID
+from app.ui.bindings.entries import ActionEntry, has_search_words, search, unmatched_words
+from engine.base.commands.selection import example_names_hint
+from engine.base.commands.values import quote
+from engine.base.errors import abbreviate
+from engine.declarations.params import NetworkParams
+
+_ASSIGNMENT = re.compile(r"\s*(\w+)\s*=")
+_NUMBER = "|".join(["[0-9]+", *[word for word in NUMBER_WORDS if word not in ("both", "half")]])
+_COUNT = re.compile(
+    r"(?:(?P<verb>set|change|use|run|with)\s+(?:with\s+|the\s+)?)?"
+    rf"(?:(?P<name>[a-z]\w*)(?:\s+to|:)?\s+(?P<count>{_NUMBER})|(?P<count_first>{_NUMBER})\s+(?P<name_last>[a-z]\w*))"
+)
+_WHAT_IF = re.compile(r"\s*what(?:\s+happens)?[\s-]*if\b\s*", re.IGNORECASE)
+
+
+class ActionSearch:
+    """Finds the entries for what the user types.
+
+    `entries_for` builds all entries for a search, and `typed` the one that runs the search as a command. `refuse` tells
+    the user why something was not done, and `select` selects an agent.
+    """
+
+    def __init__(
+        self,
+        reader: QueryReader,
+        entries_for: Callable[[Query], Sequence[ActionEntry]],
+        typed: Callable[[Query], ActionEntry | None],
+        *,
+        refuse: Callable[[str], None],
+        select: Callable[[int], None],
+    ) -> None:
+        self._reader = reader
+        self._entries_for = entries_for
+        self._typed = typed
+        self._refuse = refuse
+        self._select = select
+
+    @cached_property
+    def example(self) -> str:
+        """A search that works in this run. A run may refuse faults, or have no agent that is up."""
+        sim = self._reader.sim
+        agents = [self._reader.selected, *sim.present()]
+        if (agent := next(filter(sim.lifecycle.is_up, agents), None)) is not None:
+            text = f"crash {quote(sim.names[agent])} for 5s"
+            if any(entry.has_effect and not entry.ignores for entry in self.find(text)[:1]):
+                return text
+        return "help"
+
+    def find(self, text: str) -> list[ActionEntry]:
+        """Return the entries for the search `text`, the best first. Each `ignores` the words that it does not match.
+
+        If the entries that match cannot use an agent or a value of the search, the only entry says so. A question that
+        starts with "what if" finds what the rest of it asks for, and then the comparison with a variation.
+        """
+        question = _WHAT_IF.match(text)
+        if question is None:
+            return self._find(text)
+        change = text[question.end() :].rstrip("? ")
+        found = self._find(change) if has_search_words(change) else []
+        vary = [entry for entry in self._entries_for(Query()) if entry.action == BY_ID["same"]]
+        return [*[entry for entry in found if entry.action != BY_ID["same"]], *vary]
+
+    def _find(self, text: str) -> list[ActionEntry]:
+        text = self._as_assignment(text)
+        query = self._reader.read(text)
+        matches = self._matches(query, text)
+        found = [entry._replace(ignores=unmatched_words(entry, query.text)) for entry in _usable(matches, query)]
+        if assignment := _ASSIGNMENT.match(text):  # so that "agents=5" does not crash five agents
+            found.sort(key=lambda entry: entry.parameter != assignment[1].lower())
+        if typed := self._typed(query):
+            same = [entry for entry in found if entry.command == typed.command]
+            first = same[0]._replace(ignores=()) if same else typed
+            found = [first, *[entry for entry in found if entry not in same]]
+        if not found:
+            return [self._refusal(query, matches[0])] if matches else []
+        if (agent := named_agent(query, self._reader.sim)) is not None:
+            found = [entry._replace(run=partial(self._select_and_run, agent, entry.run)) for entry in found]
+        return found
+
+    def _as_assignment(self, text: str) -> str:
+        """Return "miners=5" for "5 miners" or "set miners to 5", if `miners` is a parameter.
+
+        Any other count of agents becomes "5 nodes", which asks for no fault. Other searches stay as they are.
+        """
+        match = _COUNT.fullmatch(text.strip().lower())
+        if match is None:
+            return text
+        name, count = match["name"] or match["name_last"], match["count"] or match["count_first"]
+        noun = self._reader.noun(name)
+        counts_agents = noun is not None and noun.is_plural
+        can_change_during_run = name in NetworkParams.__struct_fields__
+        if counts_agents or (match["verb"] and not can_change_during_run):
+            assignment = f"{name}={NUMBER_WORDS.get(count, count)}"
+            if any(entry.parameter == name for entry in self._entries_for(self._reader.read(assignment))):
+                return assignment
+        return f"{count} {name}" if counts_agents else text
+
+    def _matches(self, query: Query, text: str) -> list[ActionEntry]:
+        """Return the entries that match the words of `query`, whether or not they can use the rest."""
+        entries = self._entries_for(query)
+        if has_search_words(query.wish):
+            entries = search(entries, query.wish) if query.labels else entries  # the agents alone are no match
+        elif query.agents and not query.is_group:  # only agents: begin with an entry that changes nothing
+            if len(query.agents) > 1:  # Inspect takes one agent, so let the other entries ask first
+                entries = self._entries_for(query._replace(needs_confirmation=True))
+            about = [entry for entry in entries if entry.group and query.agents[0].strip('"') in entry.title]
+            about.sort(key=lambda entry: entry.action != BY_ID["inspect"])
+            return [*about, *[entry for entry in search(entries, query.text) if entry not in about]]
+        elif query.agents:  # as in "40 agents", which asks for no fault
+            entries = self._entries_for(query._replace(labels=(), who=(), whom=()))
+        return search(entries, f"{query.text} {query.how_many}" if query.text else text)
+
+    def _refusal(self, query: Query, best: ActionEntry) -> ActionEntry:
+        """Return the entry that says why `best`, which matches the words of `query`, is not offered."""
+        sim = self._reader.sim
+        if query.unknown:
+            names = {sim.names[agent]: agent for agent in sim.present()}
+            reason = f"No agent matches “{abbreviate(query.unknown[0])}”{example_names_hint(names)}"
+        elif query.has_two_sides and set(query.names) & set(best.ignores):
+            reason = f"“{best.title}” takes neither a range of agents nor two sides"
+        elif query.duration and query.time is not None:
+            reason = "An action can have a start time or a duration, but not both"
+        else:
+            reason = f"“{best.title}” cannot use “{abbreviate(' '.join(best.ignores))}”"
+        return ActionEntry("Not possible", reason, "", partial(self._refuse, f"{reason}."), has_effect=False)
+
+    def _select_and_run(self, agent: int, run: Callable[[], object]) -> object:
+        self._select(agent)
+        return run()
+
+
+def _usable(entries: Sequence[ActionEntry], query: Query) -> list[ActionEntry]:
+    """Return the entries that use all parts of `query`. What looks like a name may be a word of one, as `p95` is."""
+    return [
+        entry for entry in entries if all(part in query.unknown and _is_word_of(entry, part) for part in entry.ignores)
+    ]
+
+
+def _is_word_of(entry: ActionEntry, word: str) -> bool:
+    return re.search(rf"(?<![\w-]){re.escape(word)}(?![\w-])", f"{entry.title} {entry.help}", re.IGNORECASE) is not None

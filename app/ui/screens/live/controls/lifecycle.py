@@ -1,0 +1,228 @@
+"""Saving, resetting, reloading, suspending and closing the run of a live screen."""
+
+from __future__ import annotations
+
+import math
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from app.base.storage.files import FileError, shell_quote
+from app.base.system.platforms import IS_BROWSER, program_command
+from app.runs.live.reloading.edited_file import EditedFile, load_if_edited
+from app.runs.live.saving.autosave import Autosave
+from app.runs.live.saving.recording import LiveRecording
+from app.runs.live.saving.repeat import repeat_command
+from app.runs.live.session import Session
+from app.ui.screens.downloads import send_download
+from app.ui.screens.interfaces import app_services
+from app.ui.screens.live.dialogs.save import SaveDialog
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.shown_run import ShownRun
+from engine.base.errors import SwarmscopeError
+from scenarios.inputs.access import is_visitor
+from scenarios.registry import SCENARIOS, canonical_name, is_file_name
+
+
+class LifecycleController:
+    """Owns the recording and the autosave of a run."""
+
+    def __init__(self, host: ScreenHost, run: ShownRun) -> None:
+        self._host = host
+        self._run = run
+        self.recording = LiveRecording(run.driver, run.session, self._report_write_error)
+        self.autosave = Autosave(run.driver, run.session, self.recording)
+        self._is_suspended = False
+        run.driver.observers.append(self._autosave_changes)
+
+    def _autosave_changes(self) -> None:
+        app_services(self._host.app).save_open_run(self.autosave)
+
+    def _report_write_error(self, message: str) -> None:
+        self._host.app.notify(message, title="Recording stopped", severity="warning", timeout=10)
+
+    def open_save_dialog(self) -> None:
+        save = self._download if is_visitor() else self.save
+        self._host.open_dialog(SaveDialog(self.recording.unused_file_name(), save))
+
+    def _download(self, file: str) -> None:
+        """Send the run so far to the browser, as a recording named `file`. Raises FileError."""
+        self.recording.open_recorder(file).finish()
+        send_download(self._host.app, file)
+        how = "by dropping it on this page" if IS_BROWSER else f"with: {self._replay_command(file)}"
+        self._host.inform(f"Downloading {file}. Replay it {how}")
+
+    def save(self, file: str) -> None:
+        """Record the run so far in `file`, and keep the file up to date. Raises FileError."""
+        self.autosave.save_as(file)
+        app_services(self._host.app).add_recent_run(self._run.session, self._run.scenario.title, file)
+        command = self._replay_command(file)
+        self._host.inform(f"Saved as {file}. The file is updated as the run continues. Replay it with: {command}")
+
+    def _replay_command(self, file: str) -> str:
+        return f"{program_command()} replay {shell_quote(file)}"
+
+    def repeat_command(self) -> str:
+        """Return the shell command that repeats the closed run. Raises SwarmscopeError if it cannot be saved."""
+        return repeat_command(self._run.driver.runs, self._run.session, self.autosave)
+
+    def save_after_error(self) -> str:
+        """Make sure that the run is recorded after an internal error. Return the file, unless the user chose it."""
+        if self.recording.is_active:
+            return self.autosave.file
+        return self.recording.start_after_error()
+
+    def reset(self) -> None:
+        """Replace the screen with one that starts the same run again."""
+        self._restart_run(self._run.sim.seed)
+
+    def reset_with_new_seed(self) -> None:
+        if not self._host.refuse_if_read_only():
+            self._restart_run(None)
+
+    def _restart_run(self, seed: int | None) -> None:
+        driver = self._run.driver
+        session = replace(self._session_at_speed(), seed=seed, paused=driver.paused and not driver.ended)
+        # The replay only led to the step at which the tutorial resumed, or to the moment of a reload.
+        if session.bookmark or (session.replay is not None and session.replay.is_of_new_run):
+            session = replace(session, bookmark=None, replay=None)
+        if session.replay is not None:
+            replay = replace(session.replay, opens_at_end=False, reloaded_at=None, is_branch_implied=False)
+            session = replace(session, replay=replay)
+        if seed is None:
+            session = replace(session, replay=None, file="")
+        if self._drops_commands(session):
+            start = "The run has a new seed, and starts" if seed is None else "The run starts again"
+            session = replace(session, notice=f"{start} without your faults and commands.")
+        try:
+            edited = None if session.replay else load_if_edited(session.scenario, type(self._run.scenario))
+            if edited is not None:
+                edited.check_setup(session)
+        except SwarmscopeError as error:
+            self._refuse_edited_file(error)
+            return
+        if edited is None:
+            app_services(self._host.app).play(session)
+        elif self._switch_to(edited, session):
+            self._host.inform(f"Loaded the edited {edited.name}, and reset the run to its start.")
+
+    def _drops_commands(self, session: Session) -> bool:
+        """Return whether the current branch has commands that a new run of `session` will not repeat."""
+        if session.replay is not None and not self.autosave.is_changed:
+            return False
+        return any(history.branch.user_inputs(0) for history in self._run.driver.runs.histories)
+
+    @property
+    def is_simulated(self) -> bool:
+        """Whether the agents are simulated, and are neither real programs nor a recording of them."""
+        scenario = self._run.session.scenario
+        return canonical_name(scenario) in SCENARIOS or is_file_name(scenario)
+
+    @property
+    def can_change_parameters(self) -> bool:
+        """Whether `open_parameters_dialog` can start a new run."""
+        runs = self._run.driver.runs
+        return self.is_simulated and runs.can_advance and not runs.refusal
+
+    def open_parameters_dialog(self, name: str = "", value: str = "") -> None:
+        """Ask for other parameters or another seed, and start a new run with them at the current speed.
+
+        The dialog opens on the parameter `name`, with `value` filled in.
+        """
+        from app.ui.screens.live.dialogs.parameters import ParametersDialog  # imported late, so that a run opens sooner
+
+        if not self.can_change_parameters:
+            self._host.refuse(self._run.driver.runs.refusal or "Only a simulated run can start with other parameters.")
+            return
+        current = self._session_at_speed()
+        session = Session(current.scenario, current.params, self._run.sim.seed, speed=current.speed)
+        self._host.open_dialog(
+            ParametersDialog(type(self._run.scenario), session, app_services(self._host.app).play, name, value)
+        )
+
+    def _session_at_speed(self) -> Session:
+        speed = self._run.driver.speed
+        return replace(
+            self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True, notice="", hint=""
+        )
+
+    def reload(self) -> None:
+        """Repeat the run up to this moment with the edited scenario file, and report the verdicts that changed."""
+        from app.ui.screens.live.dialogs.reload import (
+            ReloadDialog,  # imported late, because most runs are never reloaded
+        )
+
+        host, run = self._host, self._run
+        if reason := self._reason_not_to_reload():
+            host.refuse(reason)
+            return
+        try:
+            edited = load_if_edited(run.session.scenario, type(run.scenario))
+        except SwarmscopeError as error:
+            self._refuse_edited_file(error)
+            return
+        if edited is None:
+            host.inform(f"{Path(run.session.scenario).name} has not changed since it was loaded.")
+            return
+        session = replace(self._session_at_speed(), seed=run.sim.seed)
+        host.open_dialog(ReloadDialog(run.driver, session, edited, self._switch_to))
+
+    def _reason_not_to_reload(self) -> str:
+        if not is_file_name(self._run.session.scenario):
+            return "This run has no scenario file. Only a scenario file of your own can be edited and reloaded."
+        if IS_BROWSER:
+            return "This page has its own copy of the scenario file. To edit and reload one, use a terminal."
+        if self._host.tutorial is not None:
+            return "The steps of a tutorial depend on its run. Leave the tutorial first, or reset the run."
+        return ""
+
+    def _refuse_edited_file(self, error: SwarmscopeError) -> None:
+        self._host.refuse(f"The edited file was not loaded, and the run is unchanged. {error}", timeout=20)
+
+    def _switch_to(self, edited: EditedFile, session: Session) -> bool:
+        """Close this run while its classes can still be pickled, and play `session` with the edited code."""
+        driver = self._run.driver
+        self.close()
+        driver.paused = True
+        driver.idle_tasks.clear()
+        self._host.app.workers.cancel_group(self._host.app.screen, "driver")
+        edited.install()
+        return app_services(self._host.app).play(session)
+
+    def save_tutorial_position(self) -> None:
+        """Save the tutorial's position while it is open, because a browser closes a tab without notice."""
+        tutorial = self._host.tutorial
+        if tutorial is None:
+            return
+        if tutorial.runner.bookmark() is not None:
+            self.autosave.start()
+            self.recording.update()
+        tutorial.save_bookmark(self.recording.file)
+
+    def suspend(self) -> None:
+        """Pause the run and save it as `close` does, so that nothing is left to do if the user does not return."""
+        driver = self._run.driver
+        if not driver.paused or driver.is_seeking:  # a run that has ended stays so
+            driver.paused = True
+        self.close()
+        self._is_suspended = True
+
+    def resume(self) -> None:
+        """Continue to save the run after `suspend`."""
+        self._is_suspended = False
+        try:
+            notice = self.autosave.reopen()
+        except FileError as error:
+            self._report_write_error(str(error))
+            return
+        if notice:
+            self._host.app.notify(notice, title="Recording moved", severity="warning", timeout=15, markup=False)
+
+    def close(self) -> None:
+        """Save the run and the tutorial's position, and finish the recording. It is safe to call this twice."""
+        if self._is_suspended:  # The run that replaces this one may have a newer position in the same tutorial.
+            return
+        app_services(self._host.app).save_closed_run(self.autosave)
+        if self._host.tutorial:
+            self._host.tutorial.save_bookmark(self.recording.file)
+        self.recording.end()

@@ -1,0 +1,135 @@
+"""The key that runs the guide's faults in turn: its offer beside the timeline, and what to watch in the footer."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Callable
+from functools import partial
+
+from app.runs.live.pacing.driver import SLICE
+from app.ui.guides.markup import spans, with_parameters
+from app.ui.guides.trial import Verdict
+from app.ui.guides.walkthrough import SKIP_AHEAD, Walkthrough
+from app.ui.screens.interfaces import app_services
+from app.ui.screens.key_hints import displayed_key
+from app.ui.screens.live.bottom.footer import Caption
+from app.ui.screens.live.controls.selection import SelectionController
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.layout.panes import LivePanes
+from app.ui.screens.live.shown_run import ShownRun
+from engine.base.errors import CommandError
+from widgets.kit.clickable import with_keys
+from widgets.kit.glyphs import NO, YES
+from widgets.kit.text import cells
+
+VERDICT_LABELS = {
+    "waiting": ("Watch:", "warn!"),
+    "untested": ("Watch:", "warn!"),
+    "seen": (f"{YES} Seen:", "good!"),
+    "missed": (f"{NO} Not seen:", "bad!"),
+    "finished": (f"{NO} Not seen:", "bad!"),
+}
+"""The words before a step's effect, and their ink."""
+
+
+class SuggestionController:
+    """Connects a `Walkthrough` to the live screen.
+
+    There is no offer during a tutorial, in a read-only run, or with real programs.
+    """
+
+    def __init__(self, host: ScreenHost, run: ShownRun, panes: LivePanes, selection: SelectionController) -> None:
+        self._host = host
+        self._run = run
+        self._driver = run.driver
+        self._panes = panes
+        self._selection = selection
+        self.walkthrough = Walkthrough(run.driver)
+        faults = self.walkthrough.faults
+        self._has_faults = bool(faults)
+        self._name = shlex.quote(run.session.scenario)
+        self._is_caption_dismissed = False
+        titles = [SKIP_AHEAD, *[step.title for fault in faults for step in fault.steps()]]
+        self._title_width = max(map(cells, titles))
+
+    @property
+    def is_enabled(self) -> bool:
+        """Whether the run has suggested faults, and can take them."""
+        return self._has_faults and self._host.tutorial is None and not self._driver.runs.refusal
+
+    def advance(self) -> None:
+        """Run the next fault or repair, or skip ahead to the effect of the last one."""
+        if self._host.refuse_if_read_only():
+            return
+        if self._host.tutorial:
+            self._host.refuse("A tutorial is running.", advice="Press {tour.leave} to leave it first.")
+        elif not self._has_faults:
+            self._host.inform("This run has no suggested faults.")
+        elif not self.walkthrough.offer:
+            self._host.inform("No suggested fault is left.", advice="Press {over} to reset the run.")
+        else:
+            self._host.app.clear_notifications()
+            self._is_caption_dismissed = False
+            try:
+                self.walkthrough.advance(self._selection.agent_name)
+            except CommandError as error:
+                advice = f"\nThis may need the demo's parameters (swarmscope play {self._name})."
+                self._host.refuse(error.message + ("" if self._run.is_demo else advice))
+            self._host.draw(everything=True)
+
+    def dismiss_caption(self) -> bool:
+        """Give the footer back to the keys. Return False if it has no caption."""
+        if self._caption() is None:
+            return False
+        self._is_caption_dismissed = True
+        self.draw()
+        return True
+
+    def update(self) -> None:
+        """Test the latest step up to the run's position. What does not fit in this frame is left to `work`."""
+        if not self.walkthrough.follow(self._time_limit(SLICE)):
+            self._driver.wake()
+
+    def work(self, seconds: float) -> bool:
+        """Test the latest step for about `seconds`. Return True if work remains."""
+        has_caught_up = self.walkthrough.follow(self._time_limit(seconds))
+        if has_caught_up and self._driver.paused:  # no frames are drawn then
+            self.draw()
+        return not has_caught_up
+
+    def draw(self) -> None:
+        """Show the offer and the caption."""
+        panes = self._panes
+        is_row_full = panes.selection_line.is_wide or panes.timeline.has_odds
+        panes.offer.display = self.is_enabled and not is_row_full
+        if panes.offer.display:
+            panes.offer.show(self.walkthrough.offer, self._title_width)
+        panes.footer.show_caption(self._caption())
+
+    def _caption(self) -> Caption | None:
+        effect = self.walkthrough.effect
+        if effect is None or self._is_caption_dismissed:
+            return None
+        step, verdict = effect
+        effect_text = with_parameters(step.effect, self._driver.sim.params)
+        pieces = spans(effect_text, partial(displayed_key, self._host.app), self.walkthrough.target)
+        text = " ".join("".join([span.text for span in pieces]).split())
+        if advice := self._advice(verdict):
+            text = f"{advice} Expected: {text}"
+        return Caption(*VERDICT_LABELS[verdict], text)
+
+    def _advice(self, verdict: Verdict) -> str:
+        """Return what the user can do about an effect that was not seen, or an empty string."""
+        if verdict == "finished" and self._run.is_demo:
+            return with_keys("The run had finished; press {over} to reset it.", app_services(self._host.app).key_of)
+        if verdict == "finished":
+            return f"The run had finished; try the demo (swarmscope play {self._name})."
+        if verdict == "missed" and not self._run.is_demo:
+            return f"This may need the demo's parameters (swarmscope play {self._name})."
+        return ""
+
+    def _time_limit(self, seconds: float) -> Callable[[], bool]:
+        """Return a function that is true for the next `seconds`."""
+        clock = self._driver.clock
+        end = clock() + seconds
+        return lambda: clock() < end

@@ -1,0 +1,112 @@
+"""Shows the control run on the live screen: its chart and values in Metrics, and the cost of a fault in words."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from heapq import merge
+from operator import attrgetter
+
+from msgspec.structs import replace
+
+from app.runs.control_run.chart import recovery_view
+from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.control_run.frames import heading_of, with_current_control, without_compared_delays
+from app.runs.control_run.lines import cost_lines, with_costs
+from app.runs.control_run.recovery import HarmSign
+from app.runs.control_run.snapshot import RecoverySnapshot
+from app.runs.control_run.wording import list_faults
+from app.runs.live.pacing.driver import SLICE
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.shown_run import ShownRun
+from engine.base.commands.in_words import selectors_in_words
+from engine.base.duration import SECOND
+from engine.base.viewdata.panes import Frame
+from engine.base.viewdata.recovery import RecoveryView
+
+FINISH_SLICE_S = 0.1
+CHART_DISPLAY_TIME_S = 30.0  # real seconds at the default speed for which the chart outlasts the recovery
+MAX_STALE_STEPS = 2  # by which the chart of a playing run may be behind, so that a late control does not hide it
+
+
+class ControlRunController:
+    """Gives the control run its time, and adds it to frames. Side-by-side runs and real programs have none."""
+
+    def __init__(self, host: ScreenHost, run: ShownRun) -> None:
+        self._host = host
+        self._run = run
+        has_controls = not run.is_side_by_side and has_control_runs(run.sim)
+        self.controls = ControlRuns(run.driver.history) if has_controls else None
+        self._has_requested_time = False
+        """Whether the driver calls `work`, or is about to. Waking it again would only draw another frame."""
+        self._snapshot: RecoverySnapshot | None = None
+        self._snapshot_time = 0  # the virtual time (µs) at which it was taken
+        self.recovery: RecoveryView | None = None
+        """The chart of the latest fault, as of the latest frame that had the metrics."""
+
+    @property
+    def fault(self) -> str:
+        """The faults that the current control leaves out; empty if there is no control."""
+        if self.controls is None or self.controls.current is None:
+            return ""
+        return list_faults([selectors_in_words(fault) for fault in self.controls.compared[-1].commands])
+
+    def add_to(self, frame: Frame) -> Frame:
+        """Return `frame` with what is known about the controls, and request idle time for the rest."""
+        controls, driver = self.controls, self._run.driver
+        if controls is None or not self._run.sim.fault_log.periods:
+            self._snapshot = self.recovery = None
+            return frame
+        controls.joins_periods = self._host.tutorial is None  # a tutorial's steps quote the table
+        has_time = driver.paused or driver.speed is not None  # at max speed, the run gets all of it
+        if frame.metrics is not None or frame.headline is not None:
+            if has_time:
+                controls.follow(SLICE)  # the run has advanced since the last idle time
+            self._update_snapshot(controls, with_chart=frame.metrics is not None)
+        if frame.metrics is not None and has_time and not (self._snapshot and self._snapshot.recovery.is_final):
+            heading = heading_of(controls.compared[-1], can_open=True)
+            rows = with_current_control(frame.metrics, controls, heading, self._run.frame_inputs.quoted_metrics)
+            has_stopped = self._snapshot is not None and self._snapshot.recovery.sign is HarmSign.STOPPED
+            frame = replace(frame, metrics=without_compared_delays(rows) if has_stopped else rows)
+        if frame.network is not None and self._snapshot and self._snapshot.is_steady:
+            faults = replace(frame.network.faults, has_recovered=True)
+            frame = replace(frame, network=replace(frame.network, faults=faults))
+        if frame.events is not None:
+            lines = merge(frame.events, cost_lines(controls), key=attrgetter("time"))
+            frame = replace(frame, events=tuple(lines))
+        if frame.headline is not None and self._host.tutorial is None:  # a tutorial's steps quote the status line
+            frame = replace(frame, headline=with_costs(frame.headline, controls, self._snapshot, driver.speed))
+        if driver.paused and not self._has_requested_time and controls.has_work:
+            self._has_requested_time = True
+            self._host.app.call_after_refresh(driver.wake)  # the effect of a key reaches the terminal first
+        return frame
+
+    def _update_snapshot(self, controls: ControlRuns, *, with_chart: bool) -> None:
+        """Follow the recovery from the latest fault. A tutorial has none, because its steps quote the table."""
+        sim, last = self._run.sim, self._snapshot
+        faults = controls.compared[-1]
+        snapshot = None if self._host.tutorial else controls.snapshot(faults)
+        if snapshot is None and last is not None and not self._run.driver.paused:
+            is_recent = 0 <= sim.now - self._snapshot_time <= MAX_STALE_STEPS * sim.meters.step
+            if is_recent and last.faults.first.events == faults.first.events:
+                return
+        self._snapshot, self._snapshot_time = snapshot, sim.now
+        display_time = CHART_DISPLAY_TIME_S * sim.declared.default_speed * SECOND
+        if snapshot is None or sim.now - snapshot.time > display_time or snapshot.is_outdated:
+            self.recovery = None
+        elif with_chart:
+            self.recovery = recovery_view(snapshot)
+
+    def work(self, seconds: float) -> bool:
+        """Continue the control runs for about `seconds`. Return True if work remains."""
+        if self.controls is None:
+            return False
+        if self.controls.work(seconds) and self._run.driver.paused:  # no frames are drawn then
+            self._host.draw()
+        self._has_requested_time = self.controls.has_work
+        return self._has_requested_time
+
+    def finish(self, on_progress: Callable[[int], None] = lambda now: None) -> None:
+        """Complete the control runs, for a screenshot. At short intervals, `on_progress` gets a control's time (µs)."""
+        while self.controls is not None and self.controls.has_work:
+            if not self.controls.work(FINISH_SLICE_S):
+                on_progress(self.controls.latest_time)

@@ -1,0 +1,188 @@
+"""The controllers that behave differently when two branches are compared."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from textual.geometry import Size
+
+from app.runs.live.several_runs.comparison import TwoBranches
+from app.runs.rewinding.history import History
+from app.ui.screens.live.controls.playback import NO_EARLIER_KEY_EVENT, PlaybackController
+from app.ui.screens.live.controls.selection import SelectionController
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.layout.layout import LayoutController
+from app.ui.screens.live.layout.layout_presets import Division, widen_metrics
+from app.ui.screens.live.layout.panes import LivePanes
+from app.ui.screens.live.shown_run import ShownRun
+from app.ui.screens.live.why.causes import CauseController
+from app.ui.screens.live.why.why import WhyScreen
+from engine.base.duration import brief_duration, format_duration
+from engine.base.viewdata.panes import Headline
+from engine.runtime.trace.trace import TraceEvent
+from engine.views.causal_chains import causal_chain
+from engine.views.headline import STALLED
+from widgets.kit.text import format_count
+
+WIDE_METRICS_COLUMNS = 100  # terminal width from which Metrics takes room from its neighbours
+MIN_DIVERGENCE_CELLS = 24
+MAX_KEY_EVENT_LINES = 4
+
+
+class CompareLayoutController(LayoutController):
+    """Widens Metrics, which shows two values in each row. It calls `on_arranged` once the panes have their sizes."""
+
+    def __init__(self, host: ScreenHost, panes: LivePanes, scenario_name: str, on_arranged: Callable[[], None]) -> None:
+        super().__init__(host, panes, scenario_name)
+        self._on_arranged = on_arranged
+
+    def arrange(self) -> None:
+        super().arrange()
+        self._panes.container.call_after_refresh(self._on_arranged)
+
+    def _division(self, area: Size) -> Division:
+        division = super()._division(area)
+        return widen_metrics(division) if area.width >= WIDE_METRICS_COLUMNS else division
+
+
+class ComparePlaybackController(PlaybackController):
+    """Moves both branches through time together. `show_side` selects a branch by its index in the comparison."""
+
+    def __init__(
+        self,
+        host: ScreenHost,
+        run: ShownRun,
+        selection: SelectionController,
+        branches: TwoBranches,
+        show_side: Callable[[int], None],
+    ) -> None:
+        super().__init__(host, run, selection)
+        self._branches = branches
+        self._show_side = show_side
+
+    @property
+    def timeline_history(self) -> History:
+        return self._run.history
+
+    def status_line(self, headline: Headline) -> Headline:
+        """Return the divergence point, at several lengths. A stall or an error in the run's `headline` comes first.
+
+        While the runs are equal, return the warning about the change, if there is one.
+        """
+        if headline.rank >= STALLED:
+            return headline
+        shared, warnings = self._branches.shared_prefix, self._branches.warnings
+        if shared.is_open and warnings:
+            return Headline(
+                (f"No divergence up to {brief_duration(shared.compared)} · {warnings[0]}", warnings[0]), "warn", rank=0
+            )
+        widths = range(self._host.app.size.width - 3, MIN_DIVERGENCE_CELLS, -4)
+        texts = [self._branches.describe_divergence(width) for width in widths]
+        return Headline(tuple(dict.fromkeys(texts)) or ("",), "accent", rank=0)
+
+    def toggle_pause(self) -> None:
+        """Pause or resume. On pausing, check whether two variations have diverged in the meantime."""
+        super().toggle_pause()
+        if self._driver.paused and self._branches.shared_prefix.is_open and self._branches.can_advance:
+            self._branches.search_further(self._driver)
+            self._host.draw(everything=True)
+
+    def step(self) -> None:
+        """Run one event of the leading branch, and the earlier events of the other one."""
+        if not self._driver.step():
+            self._host.inform("Both branches have ended.", advice="Press {peel} to return to the run and continue it.")
+        self._host.draw(everything=True)
+
+    def step_by(self, unit: str, direction: int) -> None:
+        self._host.inform(
+            advice="In a comparison, {step} and {back} step by one event, "
+            "and {landmark-before} and {landmark-next} go to key events."
+        )
+
+    def go_to_key_event(self, direction: int) -> None:
+        """Go to the nearest key event of either branch."""
+        if self._driver.go_to_key_event(direction):
+            lines = [
+                f"{name}: {event.glyph} {event.text}, at {format_duration(event.time)}"
+                for name, event in self._branches.current_key_events()
+            ]
+            if lines:
+                self._host.inform("\n".join(lines[:MAX_KEY_EVENT_LINES]), timeout=3)
+        elif direction < 0:
+            self._driver.go_to(0)
+            self._host.inform(NO_EARLIER_KEY_EVENT, timeout=3)
+        else:
+            self._host.inform("No more key events in either branch.", timeout=3)
+        self._host.draw(everything=True)
+
+    def go_to_divergence(self) -> None:
+        if not self._branches.go_to_divergence(self._driver):
+            self._host.inform(self._branches.shared_prefix.describe(self._branches.names)[0])
+        self._host.draw(everything=True)
+
+    def go_to_event(self, index: int) -> None:
+        self.go_to_event_of(self._run.history, index)
+
+    def go_to_event_of(self, side: History, index: int) -> None:
+        """Move both branches to the moment after the event `index` of `side`."""
+        self._driver.go_to_moment(*self._branches.seek_target_of(side, index))
+        self._host.draw(everything=True)
+
+    def seek(self, branch: int, time: int, index: int | None) -> None:
+        """Move both branches to the virtual `time` (µs), whichever branch was clicked."""
+        self._driver.go_to_time(time)
+        self._host.draw(everything=True)
+
+    def switch_to_branch(self, number: int) -> None:
+        numbers = [side.branch.number for side in self._branches.sides]
+        if number in numbers:
+            self._show_side(numbers.index(number))
+        else:
+            advice = "Press {peel}, then {compare}, to compare it."
+            self._host.refuse(f"Branch {number} is not in this comparison.", advice=advice)
+
+
+class CompareCauseController(CauseController):
+    """Lists the causes of an event of either branch."""
+
+    CAN_EXPORT = False
+    NUMBERS_IN_PANES = False  # the panes show two runs at once
+
+    def __init__(
+        self,
+        host: ScreenHost,
+        run: ShownRun,
+        panes: LivePanes,
+        selection: SelectionController,
+        playback: ComparePlaybackController,
+        branches: TwoBranches,
+    ) -> None:
+        super().__init__(host, run, panes, selection, playback)
+        self._go_to_event_of = playback.go_to_event_of
+        self._branches = branches
+
+    def explain(self, index: int, description: str = "", events: list[TraceEvent] | None = None) -> None:
+        """List the causes of an event of the selected branch, or of the other branch if `index` is negative."""
+        selected = self._branches.sides.index(self._run.history)
+        side = selected if index >= 0 else 1 - selected
+        history = self._branches.sides[side]
+        event_name = f"event {format_count(abs(index))}"
+        events = causal_chain(abs(index), history.event)
+        if not events:
+            self._host.inform(
+                f"{event_name.capitalize()} is not in the trace."
+                if index
+                else f"No event caused {description or 'this'}."
+            )
+            return
+        if side == selected:
+            self._panes.messages.sequence.causal_path = [event.index for event in events]
+
+        def on_closed(chosen: int | None) -> None:
+            if chosen is None:
+                self._host.draw(everything=True)
+            else:
+                self._go_to_event_of(history, chosen)
+
+        title = f"{description or event_name} · {self._branches.names[side]}"
+        self._host.app.push_screen(WhyScreen(history.sim, events, history.event, title), on_closed)

@@ -1,0 +1,301 @@
+"""Explains the selection: its causal trace, the details of a message, or the inspector for an agent."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from itertools import chain
+
+from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.rewinding.cause_search import CauseSearch, search_for
+from app.runs.rewinding.explainer import Explainer
+from app.ui.screens.live.controls.playback import PlaybackController
+from app.ui.screens.live.controls.selection import SelectedItem, SelectionController, TraceTarget
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.layout.layout_presets import MAIN_VIEW, MESSAGES
+from app.ui.screens.live.layout.panes import LivePanes
+from app.ui.screens.live.shown_run import ShownRun
+from app.ui.screens.live.why.fault_story import latest_story, story_steps
+from app.ui.screens.live.why.inspector import InspectScreen
+from app.ui.screens.live.why.message import MessageScreen, details_of_event, details_of_message
+from app.ui.screens.live.why.violation import ViolationScreen
+from app.ui.screens.live.why.why import StoryScreen, WhyScreen, narrate_event
+from engine.base.tone import Tone
+from engine.base.viewdata.countdown_text import has_bar
+from engine.base.viewdata.main_view import Words
+from engine.base.viewdata.panes import Headline, MessageDetails, NarrationLine
+from engine.declarations.authoring.validation import describe_scenario_error
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.runtime.events import CAUSE
+from engine.runtime.trace.trace import TraceEvent
+from engine.tools.explanation.symptom import Symptom, symptom_at, symptom_of, violated
+from engine.views.causal_chains import causal_chain, first_event_about, first_message_about, last_change_of_agent
+from engine.views.causes import events_of
+from engine.views.headline import BROKEN
+from widgets.inspector.message_details import item_lines, page_lines
+from widgets.kit.text import Line, format_count
+
+RECENT_LINES = 8
+
+
+class CauseController:
+    """Shows the causes of the selection, first as numbers in the panes and then as a list in a dialog."""
+
+    NUMBERS_IN_PANES = True
+    """Whether the panes can number the causes. If not, the dialog opens at once."""
+    CAN_EXPORT = True
+
+    def __init__(
+        self,
+        host: ScreenHost,
+        run: ShownRun,
+        panes: LivePanes,
+        selection: SelectionController,
+        playback: PlaybackController,
+    ) -> None:
+        self._host = host
+        self._run = run
+        self._panes = panes
+        self._selection = selection
+        self._playback = playback
+
+    def explain_selection(self) -> None:
+        """Trace the selection. A sentence of Events opens the dialog at once, because only that names the faults."""
+        if line := self._panes.events.selected_line:
+            self.explain_line(line)
+        else:
+            self.trace_selection()
+
+    def trace_selection(self) -> None:
+        """Number the causes of the selection in the panes. If they are numbered already, list them in the dialog."""
+        if self._selection.traced is not None:
+            self._list_traced_causes(self._selection.traced)
+            return
+        item, target = self._selection.item, self._trace_target()
+        if item is not None and item.kind == "violation":
+            self._explain_violation(violated(self._run.sim, item.key))
+        elif target is None:
+            self._host.inform("A metric has no causal trace. Zoom it to see the commands marked on its chart.")
+        elif self.NUMBERS_IN_PANES:
+            self._number_causes(target)
+        else:
+            self.explain(target.event, target.description)
+
+    def _number_causes(self, target: TraceTarget) -> None:
+        """Number the causes of `target` in the panes, or list them if no visible pane has anything to number."""
+        panes, framer = self._panes, self._run.framer
+        self._run.trace_back(target.key, target.event)
+        causes = framer.causes
+        if causes and causes[-1].is_proof:
+            target = target._replace(description=f"the proof of {causes[-1].thing}")
+        elif self._selection.item is None and causes and causes[-1].index != target.event:
+            target = target._replace(description=f"how it reached {target.key}")
+        is_visible = panes.is_shown(MAIN_VIEW) or (panes.is_shown(MESSAGES) and panes.messages.view_name == "network")
+        if is_visible and any(len(cause.way) > 1 or cause.is_proof for cause in causes):
+            self._selection.traced = target
+            panes.messages.sequence.causal_path = [cause.index for cause in causes]
+            self._host.draw(everything=True)
+        else:
+            self._list_traced_causes(target)
+            framer.forget_causes()
+
+    def inspect_selection(self) -> None:
+        """Show the details of the selection, or go to the selected violation. List the causes of other items."""
+        run, item, traced = self._run, self._selection.item, self._selection.traced
+        target = traced or (self._trace_target() if item is not None else None)
+        if item is not None and item.kind == "violation" and traced is None and run.sim.events != item.event:
+            self._playback.go_to_event(item.event)
+        elif item is not None and item.kind == "violation" and traced is None:
+            self._explain_violation(violated(run.sim, item.key))
+        elif target is None or (item is not None and item.kind == "pending" and item.key.startswith("timer")):
+            self._host.app.push_screen(InspectScreen(self._host, run, self._playback, self._selection.agent))
+        elif traced is not None:
+            self._list_traced_causes(traced)
+        elif item is not None and (details := self._message_details(item)):
+            self._show_page(partial(page_lines, details), lambda: self._list_causes(target))
+        elif item is not None and (words := self._item_details(item)):
+            self._show_page(partial(item_lines, words), lambda: self._list_causes(target))
+        else:
+            self._list_causes(target)
+
+    def inspect_event(self, index: int) -> None:
+        """Show the details of the message of the event `index`. For any other event, list its causes."""
+        if details := details_of_event(self._run.history, index):
+            self._show_page(partial(page_lines, details), lambda: self.explain(index))
+        else:
+            self.explain(index)
+
+    def _message_details(self, item: SelectedItem) -> MessageDetails | None:
+        """Return the details of `item` if it is a message in the Messages pane or in the main view."""
+        word, _, number = item.key.partition(" ")
+        if word == "message" and number.isdigit():
+            return details_of_message(self._run.history, int(number))
+        is_in_messages = item.kind == "event" and item.event == self._panes.messages.selected_event
+        return details_of_event(self._run.history, item.event) if is_in_messages else None
+
+    def _item_details(self, item: SelectedItem) -> Words | None:
+        """Return the scenario's details of an item of the main view, if they have lines for a dialog."""
+        sim = self._run.sim
+        try:
+            details = sim.declared.detail(sim, item.key) if item.kind == "main view" else None
+        except SCENARIO_ERRORS:  # the main view reports the error
+            return None
+        return details if details and details.dialog_lines else None
+
+    def _show_page(self, draw_page: Callable[[int], list[Line]], list_causes: Callable[[], None]) -> None:
+        dialog = MessageScreen(draw_page)
+        self._host.app.push_screen(dialog, lambda wants_causes: list_causes() if wants_causes else None)
+
+    def _list_causes(self, target: TraceTarget) -> None:
+        """List the causes of `target` without numbering them in the panes."""
+        if not self.NUMBERS_IN_PANES:
+            self.explain(target.event, target.description)
+            return
+        self._run.trace_back(target.key, target.event)
+        self._list_traced_causes(target)
+        self._run.framer.forget_causes()
+
+    def explain_line(self, line: NarrationLine) -> None:
+        """List the causes of a `line` of Events, or the story of the faults that it sums up."""
+        subject = line.text.removesuffix(".")
+        story = [one for one in self._run.framer.story_since(line.index) if one.time <= line.time]
+        if line.is_summary and story:
+            self._show_story(story, subject)
+        else:
+            self.explain(line.index, subject)
+
+    def explain_status_line(self, headline: Headline, controls: ControlRuns | None) -> None:
+        """Explain the violation, the stall or the event that the status line reports.
+
+        If it reports none of these, list what has happened since the latest fault, or explain the latest key event.
+        """
+        run = self._run
+        symptom = None
+        if headline.index and headline.invariant:
+            symptom = symptom_of(run.sim, headline.invariant)
+        elif headline.index:
+            symptom = symptom_at(run.sim, headline.index)
+        if symptom is None and headline.rank == BROKEN:
+            symptom = symptom_of(run.sim, run.session.found)
+        subject = next((text for text in headline.texts if not has_bar(text)), headline.texts[-1]).removesuffix(".")
+        if symptom is not None:
+            self._explain_violation(symptom)
+        elif headline.index:
+            self.explain(headline.index, subject)
+        elif story := latest_story(run, headline, controls):
+            self._show_story(story.lines, subject, story.context)
+        elif latest := self._latest_key_event(headline.tone):
+            self.explain(latest, f"{subject}. The latest key event is below.")
+        else:
+            self._host.inform("Nothing has happened yet.")
+
+    def _latest_key_event(self, tone: Tone) -> int:
+        """Return the index of the latest key event, or else of the latest note or event.
+
+        A recent line of Events with the status line's `tone` comes first: a warning is about the fork, not the block
+        that followed it.
+        """
+        run, sim = self._run, self._run.sim
+        lines = (
+            line.index for line in reversed(run.framer.event_lines()[-RECENT_LINES:]) if line.tone == tone != "dim"
+        )
+        marks = (mark.index for mark in reversed(run.history.branch.key_events) if mark.index <= sim.events)
+        notes = (note.index for note in reversed(sim.trace.notes))
+        return next(filter(None, chain(lines, marks, notes)), sim.events)
+
+    def _show_story(self, lines: Sequence[NarrationLine], subject: str, context: Sequence[str] = ()) -> None:
+        faults = {line.index for line in lines if line.role == "fault"}
+        title = f"Events since the {'first fault' if len(faults) > 1 else 'fault'} · {subject}"
+        steps = story_steps(self._run.history, lines)
+        dialog = StoryScreen(self._run.sim, steps, title, context, self._search_for, self._dialog_for)
+        self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
+    def _search_for(self, index: int, text: str) -> CauseSearch | None:
+        return search_for(self._run.history, index, text) if has_control_runs(self._run.sim) else None
+
+    def _explain_violation(self, symptom: Symptom) -> None:
+        export = self._host.export_trace if self.CAN_EXPORT else None
+        dialog = ViolationScreen(Explainer(self._run.history, symptom), export)
+        self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
+    def _trace_target(self) -> TraceTarget | None:
+        """Return the target of a trace of the selection, or None for a metric."""
+        trace = self._run.sim.trace
+        item = self._selection.item
+        agent = self._selection.agent
+        if item is None:
+            name = self._run.agent_name(agent)
+            return TraceTarget(f"what last changed {name}", name, last_change_of_agent(trace, agent))
+        if item.kind == "main view":
+            description = f"the causes of {self._selection.summary().name}"
+            return TraceTarget(description, item.key, self._item_event(item.key))
+        if item.kind == "metric":
+            return None
+        if item.kind == "message" and (message := self._panes.messages.selected_in_flight):
+            return TraceTarget(f"{message.label} m{message.number}, in flight", item.key, item.event)
+        if item.kind == "pending" and (pending := self._panes.messages.selected_pending):
+            if pending.is_timer:
+                return TraceTarget(f"the timer {pending.label} of {pending.agent}", "", item.event)
+            return TraceTarget(f"{pending.label} m{pending.number}, pending", item.key, item.event)
+        return TraceTarget(f"event {format_count(item.event)}", "", item.event)
+
+    def _item_event(self, key: str) -> int:
+        """Return the index of the event that explains the main view's item `key`, or 0 if none is known."""
+        sim = self._run.sim
+        word, _, number = key.partition(" ")
+        if word == "message" and number.isdigit() and (in_flight := sim.calendar.find(int(number))):
+            return in_flight[CAUSE]
+        try:
+            index = sim.declared.item_event(sim, key)
+        except SCENARIO_ERRORS as error:
+            self._host.inform(describe_scenario_error(sim.scenario, "item_event()", error))
+            index = 0
+        return index or first_event_about(sim.trace, key) or first_message_about(sim.trace, key)
+
+    def _list_traced_causes(self, target: TraceTarget) -> None:
+        causes = self._run.framer.causes
+        events = events_of(causes, self._run.find_event)
+        if causes and causes[-1].is_proof and not events:
+            self._host.inform("This proof has no events to list: its facts are initial ones, or older than the trace.")
+        else:
+            self.explain(target.event, target.description, events)
+
+    def explain(self, index: int, description: str = "", events: list[TraceEvent] | None = None) -> None:
+        """Open the dialog with the causes of the event `index`: `events`, or by default its causal chain."""
+        if dialog := self._dialog_for(index, description, events):
+            self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
+    def _dialog_for(self, index: int, description: str, events: list[TraceEvent] | None = None) -> WhyScreen | None:
+        """Return the dialog for `explain`, or say why there is none."""
+        run = self._run
+        events = events or self._chain_to(index)
+        if not events:
+            self._host.inform(
+                f"Cannot trace event {format_count(index)}: it is older than the trace."
+                if index
+                else f"Cannot trace {description or 'this'}: it has not happened yet, or is older than the trace."
+            )
+            return None
+        self._panes.messages.sequence.causal_path = [event.index for event in events]
+        description = description or ". ".join(narrate_event(run.sim, events[-1])) or f"event {format_count(index)}"
+        search = self._search_for(events[-1].index, description)
+        return WhyScreen(run.sim, events, run.find_event, description, self._host.export_trace, search)
+
+    def _chain_to(self, index: int) -> list[TraceEvent]:
+        """Return the causal chain of the event `index`.
+
+        A lone timer, such as that of a retry, follows the event that set it, if Events has a sentence for that.
+        """
+        find = self._run.find_event
+        events = causal_chain(index, find)
+        if len(events) == 1 and (timer := events[0]).kind == "timer" and timer.cause:
+            earlier = causal_chain(timer.cause, find)
+            is_periodic = any(event.summary == timer.summary for event in earlier[-1:])
+            if earlier and not is_periodic and narrate_event(self._run.sim, earlier[-1]):
+                return [*earlier, timer]
+        return events
+
+    def _go_to_chosen_event(self, index: int | None) -> None:
+        if index is not None:
+            self._playback.go_to_event(index)
+        self._host.draw(everything=True)

@@ -1,0 +1,78 @@
+"""Builds the list of what has happened since a fault."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from itertools import groupby
+from operator import attrgetter
+from typing import NamedTuple
+
+from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.control_run.sentences import summarize
+from app.runs.rewinding.history import History
+from app.ui.screens.live.shown_run import ShownRun
+from app.ui.screens.live.why.cause_list import ListedStep
+from engine.base.viewdata.panes import Headline, NarrationLine
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.views.fault_notes import describe_active_faults
+from engine.views.headline import BROKEN, COST, NO_COST, RECOVERY
+from widgets.events import mark_of
+from widgets.kit.text import format_count
+
+MAX_LINES_OF_EVENT = 3  # such as one for each agent of a group that crashes
+MAX_REVISITED_FAULTS = 4  # each takes a replay from a checkpoint
+
+
+class FaultStory(NamedTuple):
+    """The `lines` of Events since a fault, and the sentences of `context` about the present."""
+
+    lines: Sequence[NarrationLine]
+    context: Sequence[str]
+
+
+def latest_story(run: ShownRun, headline: Headline, controls: ControlRuns | None) -> FaultStory | None:
+    """Return the story of the latest faults, for the status line `headline`.
+
+    Return None if there was no fault, or if the run has recovered from its repaired faults and reports something else.
+    """
+    sim, periods = run.sim, run.sim.fault_log.periods
+    if not periods:
+        return None
+    first = controls.compared[-1].first if controls else periods[-1]
+    snapshot = controls.snapshot(controls.compared[-1]) if controls else None
+    lines = run.framer.story_since(first.events + 1)
+    is_about_recovery = headline.rank in (COST, RECOVERY, NO_COST)
+    if (end := periods[-1].end) and snapshot and (snapshot.recovery.is_final or snapshot.is_outdated):
+        if not is_about_recovery:
+            return None
+        lines = [line for line in lines if line.time <= max(end.time, snapshot.time)]
+    context = describe_active_faults(sim, sim.events, sim.now) or ["No fault is active now."]
+    if snapshot and not (snapshot.has_had_effect or snapshot.is_outdated or is_about_recovery):
+        context.append(f"{summarize(snapshot)}.")  # or the reader would blame a fault that has done no harm
+    return FaultStory(lines, context) if lines else None
+
+
+def story_steps(history: History, lines: Sequence[NarrationLine]) -> list[ListedStep]:
+    """Return the entries of the list for the story in `lines`."""
+    faults = list(dict.fromkeys([line.index for line in lines if line.role in ("fault", "ended")]))
+    steps = []
+    for (event, time, role), group in groupby(lines, attrgetter("index", "time", "role")):
+        own = [ListedStep(event, time, mark_of(line.tone), line.tone, line.text) for line in group]
+        if len(own) > MAX_LINES_OF_EVENT:
+            own = [own[0]._replace(text=f"{own[0].text.removesuffix('.')} (and {format_count(len(own) - 1)} more).")]
+        if role in ("fault", "ended") and event in faults[-MAX_REVISITED_FAULTS:]:
+            own[-1] = own[-1]._replace(detail=_failure_after(history, event))
+        steps += own
+    return steps
+
+
+def _failure_after(history: History, event: int) -> str:
+    """Return the failure that the scenario reported just after `event`, such as a lost quorum, or an empty string."""
+    if has_control_runs(history.sim):
+        with suppress(*SCENARIO_ERRORS):  # the status line reports it
+            sim = history.simulation_at(event)
+            failures = [one for one in sim.declared.headlines(sim) or () if one.tone == "bad" and one.rank < BROKEN]
+            if failures:
+                return f"{max(failures, key=attrgetter('rank')).texts[0]}."
+    return ""

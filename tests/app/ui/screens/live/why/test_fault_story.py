@@ -1,0 +1,202 @@
+"""`W` and `w` name the faults behind the status line and behind a sentence of Events."""
+
+import asyncio
+from contextlib import asynccontextmanager
+from itertools import count
+
+import pytest
+
+from app.runs.rewinding.cause_search import CauseSearch
+from app.ui.screens.live.why.cause_list import CauseList
+from app.ui.screens.live.why.why import REPLAYING, UNKNOWN_CAUSE, StoryScreen, WhyScreen
+from engine.base.duration import NEVER, SECOND
+from scenarios.launch import read_script
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
+from tests.support.app import NARROW, WIDE, open_live_screen, press, screen_text, settle, toasts, until, within
+
+pytestmark = pytest.mark.integration
+
+HEALED_PARTITION = "at 28.002s partition miner-[1-4] | *; at 89.871s heal"
+
+
+@asynccontextmanager
+async def demo_at(name, seed, script, seconds, size=WIDE):
+    kind = find(name)
+    commands = tuple(read_script(script.replace("; ", "\n"), kind))
+    params = with_preset(kind, DEMO, {})
+    async with open_live_screen(params, scenario=name, seed=seed, script=commands, size=size) as (screen, pilot):
+        for history in screen.driver.runs.histories:
+            history.advance(round(seconds * SECOND), NEVER)
+        screen.control.finish()
+        screen.draw(everything=True)
+        await settle(pilot)
+        yield screen, pilot
+
+
+def dialog_text(pilot):
+    """Return the visible text of the dialog as one line."""
+    rows = within(pilot.app.screen.query_one("#why-box"), screen_text(pilot.app).splitlines())
+    return " ".join(" ".join(row.strip("│▐ ") for row in rows).split())
+
+
+async def answer(pilot):
+    """Return the text of the dialog once its replays have ended."""
+    await until(pilot, lambda: "Replaying the run" not in dialog_text(pilot))
+    return dialog_text(pilot)
+
+
+async def explain_sentence(screen, pilot, is_wanted):
+    await press(pilot, "5", "up")
+    for _ in range(100):
+        if is_wanted(line := screen.panes.events.selected_line):
+            await press(pilot, "w")
+            return line
+        screen.focused.action_cursor_up()
+    raise AssertionError("Events has no such sentence")
+
+
+async def test_the_story_has_the_fault_its_detection_and_the_recovery():
+    async with demo_at("pbft", 1, "at 3s crash r0", 8, NARROW) as (screen, pilot):
+        await press(pilot, "W")
+        text = await answer(pilot)
+        assert text.startswith("╭") and "Why" not in text and "Active fault" not in text
+        parts = ["Events since the fault", "Latest warning", "Cause: the crash of r0, since t=3s", "3.000s"]
+        parts += ["timed out waiting for r0", "View 1 started"]
+        assert [text.index(part) for part in parts] == sorted(map(text.index, parts))
+        await press(pilot, "enter")
+        await until(pilot, lambda: screen.sim.now == 3 * SECOND)
+
+
+async def test_the_story_says_which_faults_cost_the_quorum():
+    script = "at 0.93s crash r1; at 0.93s crash r2; at 4.54s restart r2; at 8.77s crash r2; at 10.77s restart r2"
+    async with demo_at("pbft", 255404, script, 12.94) as (_, pilot):
+        await press(pilot, "W")
+        steps = pilot.app.screen.query_one(CauseList).steps
+        losses = [(step.time, step.text[:10]) for step in steps if "2 of 4 replicas up, 3 needed" in step.detail]
+        assert losses == [(930_000, "r2 crashed"), (8_770_000, "r2 crashed")]
+        assert dialog_text(pilot).count("r2 restarted") == 2
+
+
+async def test_a_fork_long_after_the_recovery_is_not_part_of_the_story():
+    async with demo_at("pow", 169290, HEALED_PARTITION, 600) as (_, pilot):
+        await press(pilot, "W")
+        assert isinstance(pilot.app.screen, WhyScreen)
+        assert pilot.app.screen.events[-1].time > 570 * SECOND
+        assert "No injected fault was active" in await answer(pilot) and "competing with" in dialog_text(pilot)
+
+
+async def test_the_summary_of_a_fault_opens_its_story():
+    async with demo_at("pbft", 1, "at 1s partition r0,r1 | *; at 2s heal", 9) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: line.is_summary)
+        assert isinstance(pilot.app.screen, StoryScreen)
+        assert "Network partitioned" in dialog_text(pilot) and "Partition healed" in dialog_text(pilot)
+
+
+async def test_the_cause_follows_the_title_and_replaces_the_other_faults():
+    script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 9s duplicate 5%"
+    async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
+        line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text)
+        text = await answer(pilot)
+        assert f"Why: {line.text.removesuffix('.')} Cause: the crash of w-1, since t=8s. w-1 sent no Heartbeat" in text
+        assert "duplicate" not in text and "w-2" not in text
+
+
+async def test_an_unknown_cause_stands_above_the_faults_of_the_events_time():
+    script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 8s loss 100% w-1 > *; at 14.8s duplicate 5%"
+    async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text)
+        active = "Active fault: w-1 crashed, since t=8s. Active fault: loss 100% w-1 > *, since t=8s."
+        assert f"{UNKNOWN_CAUSE} {active} Earlier fault: w-2 frozen, from t=2s to t=2.5s. ─" in await answer(pilot)
+
+
+async def test_a_routine_event_keeps_its_chain_and_gets_no_verdict():
+    async with demo_at("pbft", 1, "at 1s crash r3", 3) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: line.tone == "good" and not line.is_summary)
+        text = dialog_text(pilot)
+        assert len(pilot.app.screen.events) > 1
+        assert "Active fault: r3 crashed" in text and REPLAYING not in text and "unknown" not in text
+
+
+async def test_the_dialog_opens_before_the_answer_and_escape_ends_the_search(monkeypatch):
+    steps = []
+    monkeypatch.setattr(CauseSearch, "steps", lambda _: map(steps.append, count()))
+    async with demo_at("pbft", 1, "at 3s crash r0", 8) as (screen, pilot):
+        await press(pilot, "W")
+        await until(pilot, lambda: len(steps) > 1)
+        assert REPLAYING in dialog_text(pilot)
+        await press(pilot, "escape")
+        assert pilot.app.screen is screen
+        taken = len(steps)
+        await asyncio.sleep(0.05)
+        assert len(steps) == taken
+
+
+async def test_w_in_the_list_explains_that_line_and_escape_returns_to_the_list():
+    async with demo_at("auction", 23, "at 4s latency 600ms", 10, NARROW) as (screen, pilot):
+        await press(pilot, "W", "down")
+        story = pilot.app.screen
+        step = story.query_one(CauseList).steps[1]
+        await press(pilot, "w")
+        assert f"Why: {step.text.removesuffix('.')} Cause: latency 600ms on all links" in await answer(pilot)
+        assert "Events since the fault" not in screen_text(pilot.app)
+        await press(pilot, "escape")
+        assert pilot.app.screen is story and "Events since the fault" in screen_text(pilot.app)
+        await press(pilot, "w", "enter")
+        await until(pilot, lambda: pilot.app.screen is screen and screen.sim.events == step.event)
+
+
+async def test_a_fork_in_the_status_line_is_explained_instead_of_an_earlier_attack():
+    script = "at 30s hashpower miner-1 0.51; at 30s double-spend miner-1 miner-2 2"
+    async with demo_at("pow", 31, script, 120) as (screen, pilot):
+        assert screen.renderer.headline.texts[0].startswith("Fork: 2 branches since height 23")
+        await press(pilot, "W")
+        assert "at height 24, competing with" in dialog_text(pilot)
+        assert pilot.app.screen.events[-1].time > 110 * SECOND
+
+
+async def test_a_violation_opens_on_the_fault_that_was_needed():
+    script = "at 5.5s freeze a-09; at 11s thaw a-09; at 17s byzantine a-09 liar"
+    async with demo_at("gossip", 11, script, 23, NARROW) as (_, pilot):
+        await press(pilot, "W")
+        await until(pilot, lambda: "“Needed” means" in dialog_text(pilot))
+        causes = pilot.app.screen.query_one(CauseList)
+        assert causes.steps[causes.position].text == "Fault: byzantine a-09 liar (needed)"
+        assert "Fault: byzantine a-09 liar (needed)" in dialog_text(pilot)
+
+
+async def test_each_step_of_a_chain_has_its_sentence():
+    async with demo_at("pbft", 1, "at 3s crash r0", 5.2) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: "View 1 started" in line.text)
+        await press(pilot, "w")
+        *earlier, last = pilot.app.screen.query_one(CauseList).steps
+        assert any("timed out" in step.text for step in earlier) and "View 1 started" in last.text
+
+
+async def test_a_retry_follows_the_failure_that_set_its_timer():
+    async with demo_at("auction", 32885, "at 12.1s crash m-1", 26.9) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: "re-announces t-25" in line.text)
+        assert "No award for t-25" in dialog_text(pilot)
+
+
+async def test_the_story_is_that_of_the_side_that_the_status_line_names():
+    async with demo_at("finality", 1, "at 10s crash node-1,node-2", 60) as (_, pilot):
+        await press(pilot, "W")
+        text = dialog_text(pilot)
+        assert "Events since the fault · PBFT: Stalled" in text and REPLAYING not in text
+        assert "timed out" in text and "mines" not in text
+
+
+async def test_a_comparison_explains_its_divergence():
+    async with demo_at("pbft", 1, "at 1s crash r3", 2) as (_, pilot):
+        await press(pilot, "d", "W")
+        assert toasts(pilot.app)[-1].startswith("Diverged at 1s") and "crash r3" in toasts(pilot.app)[-1]
+
+
+async def test_the_status_line_has_an_answer_once_something_has_happened():
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "W")
+        assert toasts(pilot.app) == ["Nothing has happened yet."]
+    async with demo_at("gossip", 1, "", 1) as (screen, pilot):
+        await press(pilot, "W")
+        assert f"latest receiver: {pilot.app.screen.events[-1].agent}" in screen.renderer.headline.texts[0]
