@@ -11,21 +11,33 @@ if TYPE_CHECKING:
     from app.runs.live.commands.command_forms import CommandForm
     from app.ui.screens.dialog import Dialog
     from app.ui.screens.live.bottom.prompt_bar import PromptBar
-    from app.ui.screens.live.controls.faults import FaultController
     from app.ui.screens.live.tutorial import TutorialController
     from engine.base.commands.vocabulary import Command
+
+
+class AgentFaults(Protocol):
+    """The faults that a dialog can apply to the agent that it shows."""
+
+    def crash_agent(self, name: str) -> None:
+        """Crash the agent `name`."""
+
+    def restart_agent(self, name: str) -> None:
+        """Restart the agent `name`."""
 
 
 class ScreenHost(Protocol):
     """The screen that owns a controller."""
 
-    faults: FaultController
     tutorial: TutorialController | None
     """The running tutorial. It becomes None when the user leaves the tutorial."""
 
     @property
     def app(self) -> App[Any]:
         """The application."""
+
+    @property
+    def faults(self) -> AgentFaults:
+        """The controller of the fault keys."""
 
     @property
     def can_break_calls(self) -> bool:
