@@ -17,7 +17,7 @@ PARAMETER_COLUMNS = ("Name", "Default", "Values", "Meaning")
 
 def markdown(text: str) -> str:
     """Convert a guide's markup to Markdown, with the default keys."""
-    pieces = spans(text, lambda action: action.display or action.key.split(",")[0])
+    pieces = spans(text, lambda action: action.default_key)
     return "".join([piece.text if piece.kind == "prose" else code(piece.text) for piece in pieces])
 
 

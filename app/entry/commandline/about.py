@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 import click
 
 from app.base.reports.plaintext import print_text
@@ -20,6 +22,9 @@ from app.entry.commandline.types import Seed, UserPath
 from app.program import EXIT_FAILED, PROGRAM
 from app.runs.exercises.names import is_exercise_file
 from scenarios.definition_files import SCENARIO, is_definition_file
+
+if TYPE_CHECKING:
+    from engine.declarations.decorators import Experiment
 
 
 @click.command()
@@ -127,9 +132,21 @@ def describe(scenario: str, as_json: bool) -> None:
 
     scenario_class = find(SCENARIO if is_definition_file(scenario) else scenario)
     if as_json:
-        print_text(output.as_json(output.scenario_description_data(scenario_class)))
+        data = output.scenario_description_data(scenario_class)
+        print_text(output.as_json({**data, "experiments": list(map(_with_default_keys, data["experiments"]))}))
     else:
         print_text(output.format_scenario_description(scenario_class))
+
+
+def _with_default_keys(experiment: Experiment) -> Experiment:
+    """Return `experiment` with the default key in place of each action id in its `keys`."""
+    from msgspec.structs import replace
+
+    from app.ui.bindings.actions import BY_ID
+    from widgets.kit.clickable import with_keys
+
+    keys = with_keys(experiment.keys, lambda action: BY_ID[action].default_key if action in BY_ID else "")
+    return replace(experiment, keys=keys)
 
 
 @click.command(name="commands", short_help="Show the syntax of script commands.")

@@ -24,6 +24,11 @@ class Action(NamedTuple):
     priority: bool = False  # whether the binding is checked before the focused widget gets the key
 
     @property
+    def default_key(self) -> str:
+        """The first default key, as the footer writes it."""
+        return self.display or self.key.split(",")[0]
+
+    @property
     def target(self) -> str:
         """The target of a click that runs this action. See `widgets.kit.clickable`."""
         return f"{{{self.id}}}"

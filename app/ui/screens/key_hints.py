@@ -117,7 +117,7 @@ def displayed_key(app: App[Any], action: Action) -> str:
     """
     keys = app_services(app).key_overrides.get(action.id)
     if keys is None:
-        key = action.display or action.key.split(",")[0]
+        key = action.default_key
         return "bksp" if key == "⌫" and app_services(app).is_plain else key  # its ASCII form, <, is another key
     return _display_first(app, keys)
 

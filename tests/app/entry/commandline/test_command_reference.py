@@ -62,6 +62,12 @@ def test_commands_lists_a_scenarios_additions(capsys: pytest.CaptureFixture[str]
     assert cli.main(["commands", "gosip"]) == 2
 
 
+def test_describe_gives_the_default_keys_of_an_experiment(capsys: pytest.CaptureFixture[str]) -> None:
+    keys = [one["keys"] for one in json.loads(cli_output(capsys, "describe", "pbft", "--json"))["experiments"]]
+    assert "h heals earlier; in proof of work, both sides would continue" in keys
+    assert not [text for text in keys if "{" in text]
+
+
 def test_describe_lists_the_built_in_commands(capsys: pytest.CaptureFixture[str]) -> None:
     text = cli_output(capsys, "describe", "pbft")
     for usage in BUILTIN:

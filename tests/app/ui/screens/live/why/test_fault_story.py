@@ -43,6 +43,7 @@ def dialog_text(pilot):
 async def answer(pilot):
     """Return the text of the dialog once its replays have ended."""
     await until(pilot, lambda: "Replaying the run" not in dialog_text(pilot))
+    await settle(pilot)
     return dialog_text(pilot)
 
 
