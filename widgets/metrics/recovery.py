@@ -84,7 +84,7 @@ def draw_recovery(view: RecoveryView, width: int, height: int) -> list[Line]:
     if title_height:
         lines.append([(first_fitting(titles, width, clip(titles[-1], width)), "dim")])
     own_label = OWN_LABEL if title_height else clip(clean(view.unit), width // 2)
-    time_label = view.end_label if has_dated_title else view.span_label
+    time_label = view.end_label if has_dated_title else view.undated_end_label
     lines += _draw_chart(view, width, room - values_height, own_label, time_label)
     return (lines + _draw_values(view, width)[:values_height])[:height]
 
@@ -154,7 +154,7 @@ def _draw_chart(view: RecoveryView, width: int, height: int, own_label: str, tim
         sheet.put(columns + digits, free_rows[-1], GAP_GLYPH, GAP_INK)
         sheet.put(columns + 2 + digits, free_rows[-1], GAP_LABEL, "dim")
     _draw_axis(sheet, view, columns)
-    sheet.put(columns + 1, height, first_fitting([time_label], width - columns - 1, view.end_label), "dim")
+    sheet.put(columns + 1, height, first_fitting([time_label], width - columns - 1, ""), "dim")
     return sheet.lines()
 
 

@@ -236,15 +236,13 @@ def _less_work(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
 
 
 def describe_difference(work: Work, gap: int, *, is_owed: bool = False) -> str:
-    """Name the units that the run lacks, or has in excess if `gap` is negative. It can make up for what `is_owed`.
+    """Name the units that the run lacks. It can make up for what `is_owed`.
 
     A broadcast counts an update once for each agent, so its count needs the verb.
     """
     if work.is_broadcast:
-        word = "more" if gap < 0 else "fewer"
-        return f"{plural(abs(gap), f'{word} {work.noun}')} {work.verb}"
-    word = "ahead" if gap < 0 else "behind" if is_owed else "fewer"
-    return f"{plural(abs(gap), work.noun)} {word}"
+        return f"{plural(gap, f'fewer {work.noun}')} {work.verb}"
+    return f"{plural(gap, work.noun)} {'behind' if is_owed else 'fewer'}"
 
 
 def _backlog(run: RunTotals, control: RunTotals) -> Iterator[Effect]:

@@ -31,7 +31,7 @@ class RecoveryView(Struct, frozen=True):
         sentences: The worst effect of the faults, with its number.
         tone: The colour of the sentence.
         titles: What the chart counts, and over which time.
-        unit: The noun of the run's last value, for a chart that has no room for a title.
+        unit: What the run's last value counts, for a chart that has no room for a title.
         own: The run's values at equal intervals. The last one is exact.
         normal: The same for the run without the fault; empty if luck exceeds the difference.
         normal_label: The name of that run.
@@ -39,7 +39,8 @@ class RecoveryView(Struct, frozen=True):
         fault_times: The start and the end of each fault, as fractions of the chart's time.
         fault_labels: The fault and its duration.
         end_label: `now`, or the time at which the comparison ended.
-        span_label: The time that the chart covers. It replaces `end_label` if the title has no room for that time.
+        undated_end_label: Replaces `end_label` if the title has no room for the time of the chart. A time beside the
+            fault would then be read as that of the fault.
         values: The harms and the delay since `start`, and the waiting work. None if they are not compared.
         state: The word for the title bar; None if there is neither harm nor a recovery.
     """
@@ -56,6 +57,6 @@ class RecoveryView(Struct, frozen=True):
     fault_times: tuple[tuple[float, float], ...]
     fault_labels: tuple[str, ...]
     end_label: str
-    span_label: str
+    undated_end_label: str
     values: tuple[ComparedValue, ...] | None = None
     state: RunState | None = None

@@ -20,7 +20,7 @@ BEHIND = RecoveryView(
     fault_times=((0, 1),),
     fault_labels=("crash",),
     end_label="now",
-    span_label="from 0s",
+    undated_end_label="now",
 )
 BACKLOG = replace(BEHIND, own=BEHIND.normal, normal=BEHIND.own, is_backlog=True)
 

@@ -56,8 +56,9 @@ def check_counts(snapshot, own, normal):
         ends = (own[end].waiting or 0, normal[end].waiting or 0) if view.is_backlog else (own_done, normal_done)
     assert (view.own[-1], *view.normal[-1:]) == ends[: 1 + bool(view.normal)]
     for text in view.sentences:
-        for count, word in re.findall(r"(?:^|; |now )([\d,]+) (?:\w+ )?(behind|fewer|ahead|more)", text):
-            assert count == f"{(normal_done - own_done) * (-1 if word in ('ahead', 'more') else 1):,}", text
+        for count in re.findall(r"(?:^|; |now )([\d,]+) (?:\w+ )?(?:behind|fewer)", text):
+            assert count == f"{normal_done - own_done:,}", text
+        assert own_done > normal_done or not re.search("[Nn]o fewer", text)
         assert own_done == normal_done or not re.search("[Nn]o (gap|difference)", text)
         for count in re.findall(r"([\d,]+) (?:\w+ )?unfinished", text):
             assert count == f"{own[end].waiting or 0:,}", text

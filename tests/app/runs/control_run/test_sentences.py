@@ -222,10 +222,19 @@ def test_blocks_are_compared_if_the_hash_power_has_changed(seed, fault, change):
     chart, end = recovery_view(snapshot), snapshot.time / SECOND
     own, normal = (done_between("pow", seed, one, 50, end) for one in (script, ""))
     assert (chart.own[-1], chart.normal[-1]) == (own, normal)
-    assert re.fullmatch(
-        rf"{own} new blocks instead of {normal}( by \S+)?; total hash power {change}", chart.sentences[0]
-    )
+    compared = f" instead of {normal}" if own < normal else ""
+    assert re.fullmatch(rf"Total hash power {change}; {own} new blocks{compared}( (by|since) \S+)?", chart.sentences[0])
+    assert chart.sentences[-1] == f"Hash power {change}"
     assert all("mining is random" in title for title in chart.titles)
+
+
+def test_more_blocks_by_luck_are_not_an_effect_of_less_hash_power():
+    script = "at 15s freeze miner-3"
+    own, normal = (done_between("pow", 33, one, 15, 50) for one in (script, ""))
+    sentences = Run("pow", 33, script).chart(50).sentences
+    assert own > normal
+    assert sentences[0] == f"Total hash power down 12.5%; {own} new blocks since t=15s"
+    assert sentences[-1] == "Hash power down 12.5%"
 
 
 def test_blocks_are_not_compared_after_a_fault_that_slows_no_miner():
@@ -267,7 +276,41 @@ def test_a_run_that_is_ahead_has_no_warning():
     run = Run("workflow", 13210, "at 10.571s partition w-1,w-2,w-3 | *; at 24.914s heal")
     chart = run.chart(46)
     lead = work_of(run.sim).done - plain_work("workflow", 13210, "", 46).done
-    assert (chart.sentences[0], chart.state, chart.tone) == (f"{lead} tasks ahead", None, "plain")
+    assert lead > 0
+    assert (chart.sentences[0], chart.state, chart.tone) == ("No fewer tasks completed so far", None, "plain")
+
+
+def test_a_recovered_run_that_is_ahead_reports_its_largest_gap():
+    script = "at 10.792s crash w-1,w-2,w-3; at 23.662s restart w-1,w-2,w-3"
+    snapshot = Run("workflow", 15123, script).snapshot(44)
+    worst = max(snapshot.states, key=lambda state: state.gap).reading.time / SECOND
+    gap = plain_work("workflow", 15123, "", worst).done - plain_work("workflow", 15123, script, worst).done
+    assert snapshot.recovery.gap < 0
+    assert describe_recovery(snapshot) == (f"Earlier, up to {gap} tasks behind",)
+
+
+def test_a_small_chart_has_no_time_beside_its_fault():
+    run = Run("gossip", 15101, "at 11.778s crash a-03; at 29.667s restart a-03")
+    axes = [texts(draw_recovery(run.chart(seconds), 22, 6))[-1] for seconds in (15, 50)]
+    assert all("crash" in axis and not re.search(r"\d", axis) for axis in axes)
+    assert axes[0].endswith("now") and axes[1].endswith("chart ended")
+
+
+def test_a_reopened_chart_does_not_date_the_gap_to_its_start():
+    chart = Run("hierarchy", 15128, "at 9.575s crash w-5; at 25.32s restart w-5").chart(40)
+    assert chart.sentences == (f"{chart.normal[-1] - chart.own[-1]} tasks behind in the last 17 s",)
+    assert chart.start == pytest.approx(23 * SECOND, abs=1)
+
+
+def test_added_latency_reports_the_delay_although_no_work_is_missing():
+    chart = Run("pbft", 15114, "at 2.441s latency 0.09s; at 5.942s latency default").chart(8)
+    assert chart.own[-1] == chart.normal[-1]
+    assert all(text.startswith("Mean delay 0.44s instead of 0.24s") for text in chart.sentences)
+
+
+def test_a_small_chart_of_finalized_blocks_does_not_count_them_as_blocks():
+    chart = Run("hybrid", 15124, "at 52.185s partition miner-1,miner-2,v1,v2 | *").chart(100)
+    assert any(line.endswith("+0 finalized") for line in texts(draw_recovery(chart, 22, 6)))
 
 
 @pytest.mark.parametrize(
@@ -292,7 +335,8 @@ def test_replicas_that_have_all_updates_after_the_heal_stay_recovered(seed, scri
     run = Run("crdt", seed, script)
     first, last = run.chart(29), run.chart(seconds)
     assert plain_work("crdt", seed, script, 27.9999).waiting == 0
-    assert first == last and (last.state, last.sentences[0]) == ("recovered", "All live agents up to date at t=28s")
+    assert first == last and last.state == "recovered"
+    assert re.fullmatch(r"Earlier, up to \d+ fewer updates received", last.sentences[0])
 
 
 def test_gossip_explains_the_versions_that_agents_have_missed():
