@@ -73,7 +73,7 @@ def check_nouns(snapshot):
     nouns = [work.noun, *[harm.noun for harm in work.harms], "s", "agent", "invariant"]
     any_noun = "|".join([*nouns, *map(plural_noun, nouns)])
     for text in view.sentences:
-        for count in re.finditer(r"(?<!instead of )(?<!and )(?<!\S)[\d,]+(?![\w.,])", text):
+        for count in re.finditer(r"(?<!instead of )(?<!and )(?<!\S)[\d,]+(?![\w.,%])", text):
             assert re.match(rf" (new |fewer |more )?({any_noun})\b", text[count.end() :]), text
     for size in CHART_SIZES:
         drawn = "".join(texts(draw_recovery(view, *size))).replace(" ", "")
