@@ -12,6 +12,8 @@ from time import perf_counter, process_time
 
 from app.runs.rewinding.cause_search import search_for
 from app.runs.rewinding.history import History, run_safely
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import KIND, NOBODY, SOURCE, TARGET, Kind
@@ -35,12 +37,22 @@ def demo_with(name, seed, script, params=None):
     return sim
 
 
-def history_of(name, seed, script, until, params=None):
-    """Return the history of a demo that has run `script` up to `until` seconds."""
-    history = History(demo_with(name, seed, script, params), perf_counter)
-    while history.advance(round(until * SECOND), 2_048):
-        history.take_checkpoint()
+def history_of(name, seed, script, until, params=None, *, is_typed=False):
+    """Return the history of a demo that has run `script` up to `until` seconds.
+
+    With `is_typed`, each command is given as on the screen, so it follows the other events of its time.
+    """
+    history = History(demo_with(name, seed, [] if is_typed else script, params), perf_counter)
+    for timed in sorted([parse(line, {}) for line in script if is_typed], key=lambda timed: timed.at):
+        _advance(history, timed.at)
+        history.apply(ScheduledCommand(timed.command))
+    _advance(history, round(until * SECOND))
     return history
+
+
+def _advance(history, until):
+    while history.advance(until, 2_048):
+        history.take_checkpoint()
 
 
 def lines_of(sim, since=0):
@@ -109,7 +121,7 @@ class Trial:
             "crash": (f"crash {sender}", f"restart {sender}"),
             "freeze": (f"freeze {sender}", f"thaw {sender}"),
         }[kind]
-        self.start = start = round(random.uniform(5, 10) * second, 3)
+        self.start = start = round(random.randint(10, 20) / 2 * second, 3)  # timers often expire then too
         self.guilty = [f"at {start:.3f}s {fault}"]
         if is_repaired:
             self.guilty.append(f"at {start + random.uniform(5, 12) * second:.3f}s {repair}")
@@ -125,7 +137,7 @@ class Trial:
         return sim
 
     def history(self, script):
-        return history_of(self.name, self.seed, script, self.until, self.params)
+        return history_of(self.name, self.seed, script, self.until, self.params, is_typed=self.seed % 4 < 2)
 
     def sample(self, lines):
         return self.random.sample(lines, min(LINES_PER_RUN, len(lines)))

@@ -83,7 +83,8 @@ def _has_notes_since(sim: Simulation, index: int) -> bool:
 class CauseSearch:
     """Searches for the cause of `note` on the current branch of `history`, which stays where it is.
 
-    A note that is no warning may be routine. It gets a cause only if the repair removes all notes of its kind.
+    A note that is no warning may be routine. It gets a cause only if a replay without the whole fault has no note of
+    its kind.
     """
 
     def __init__(self, history: History, note: Noted, first_fault: int, *, is_warning: bool) -> None:
@@ -144,17 +145,18 @@ class CauseSearch:
         """Yield ever earlier times (µs), back to the start of the record. They are round, as the answer names one."""
         delays = quantiles(self._replays.sim.network.configured.latency)
         lookback = max(MILLISECOND, FIRST_LOOKBACK * delays[len(delays) // 2])
-        while True:
+        while self.is_warning:
             unit = 10 ** (len(str(lookback)) - 1)
             moment = (self._note.time - lookback) // unit * unit
-            yield max(moment, self._real.start)
             if moment <= self._real.start:
-                return
+                break
+            yield moment
             lookback *= 2
+        yield self._real.start
 
     def _test(self, repair: Experiment, doublings: int) -> Steps[Cause | None]:
         """Return the cause if `repair` removes the note, and luck does not explain that."""
-        fault = repair.repaired
+        fault = repair.fault
         outcome = yield from self._replays.replay(repair)
         if not outcome.is_complete or any(map(self._is_repeat, outcome.notes)):
             return None
@@ -189,7 +191,7 @@ class CauseSearch:
             if hits >= needed or needed - hits > MAX_DRAWS - len(kept):
                 return hits >= needed
             draw = repair._replace(draw=len(kept) + 1)
-            kept.append(self._likeness((yield from self._replays.replay(draw._replace(repaired=())))))
+            kept.append(self._likeness((yield from self._replays.replay(draw._replace(is_repaired=False)))))
             outcome = yield from self._replays.replay(draw)
             left = max(left, self._likeness(outcome)) if outcome.is_complete else wanted
         return False

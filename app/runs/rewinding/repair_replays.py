@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Sequence
+from contextlib import suppress
 from typing import NamedTuple, TypeAlias, TypeVar
 
 from app.runs.rewinding.history import History, run_safely
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
+from engine.base.errors import CommandError
 from engine.runtime.checkpoints.encoding import Checkpoint
 from engine.runtime.events import MESSAGE, TIME, Event
 from engine.runtime.execution.holds import HoldRule
@@ -29,15 +32,21 @@ Fault: TypeAlias = Sequence[FaultSpan]
 
 
 class Experiment(NamedTuple):
-    """A replay from the time `start` (µs) on, and how it differs from the run."""
+    """A replay that tests `fault` from the time `start` (µs) on, and how it differs from the run."""
 
     start: int
-    repaired: Fault = ()
+    fault: Fault
+    is_repaired: bool = True
     draw: int = 0
     """Any number other than 0 gives other delays and losses."""
     redraws_agents: bool = False
     """Whether `draw` also changes the agents' own random choices, such as who finds the next block."""
     hold: HoldRule | None = None
+
+    @property
+    def omits_command(self) -> bool:
+        """Whether it starts just before the command of its fault, which may follow other events of that time."""
+        return self.start == self.fault[0].start.time
 
 
 class Outcome(NamedTuple):
@@ -59,7 +68,7 @@ class RepairReplays:
         self._note = note
         self._is_repeat = is_repeat
         self._run = history.clone()
-        self._checkpoints: dict[int, Checkpoint] = {}  # by the time at which their replays start
+        self._checkpoints: dict[tuple[int, int], Checkpoint] = {}  # by the arguments of `_seek`
         self.sim = history.new_simulation()
         """The simulation of the latest replay."""
 
@@ -77,11 +86,12 @@ class RepairReplays:
     def replay(self, experiment: Experiment) -> Steps[Outcome]:
         """Run the `experiment` until shortly after the time of the note."""
         sim, note, start = self.sim, self._note, experiment.start
-        if start not in self._checkpoints:
-            yield from self._seek(note.index, start - 1)
-            self._checkpoints[start] = self._run.sim.checkpoint()
+        position = (experiment.fault[0].start.event - 1, NEVER) if experiment.omits_command else (note.index, start - 1)
+        if position not in self._checkpoints:
+            yield from self._seek(*position)
+            self._checkpoints[position] = self._run.sim.checkpoint()
             yield
-        sim.restore(self._checkpoints[start])
+        sim.restore(self._checkpoints[position])
         self._prepare(experiment)
         yield
         end = note.time + int(OVERRUN * (note.time - start))
@@ -107,18 +117,19 @@ class RepairReplays:
             yield
 
     def _prepare(self, experiment: Experiment) -> None:
-        """Apply the changes of `experiment`, and schedule the run's other commands at their times."""
+        """Apply the changes of `experiment`, and give the run's other commands at their times."""
         sim = self.sim
-        omitted = {span.start.event for span in experiment.repaired}
+        omitted = experiment.fault[0].start.event if experiment.is_repaired else None
         sim.cancel_pending()
-        for index, event in self._real.commands.items():
-            if index > sim.events and index not in omitted:
-                sim.schedule(event[MESSAGE], at=event[TIME])
         for span in sim.fault_log.spans.active():
-            if span.start.event in omitted and span.kind is FaultKind.PARTITION:
+            if span.start.event == omitted and span.kind is FaultKind.PARTITION:
                 sim.network.remove_partition(span.target)
-            elif span.start.event in omitted and span.kind in LINK_COMMANDS:
+            elif span.start.event == omitted and span.kind in LINK_COMMANDS:
                 _repair_links(sim, span)
+        later = [event for index, event in self._real.commands.items() if sim.events < index != omitted]
+        for event in later:
+            with suppress(CommandError):  # such as the restart of an agent that has not crashed
+                sim.apply(ScheduledCommand(event[MESSAGE], at=event[TIME] if event[TIME] > sim.now else None))
         if experiment.hold is not None:
             sim.holds.add_rule(experiment.hold)
         if experiment.draw and experiment.redraws_agents:

@@ -52,8 +52,8 @@ class RealEvents:
         """By the event index of a fault, the messages that it dropped, queued or delayed."""
         self.faults: dict[int, list[FaultSpan]] = {}
         """The spans of the user's faults that were active during the record, by the event index of their command."""
-        self.start = sim.now + 1 if sim.events else 0
-        """The earliest time (µs) of which the record has all events."""
+        self.start = sim.now
+        """The time (µs) at which the record starts."""
         self._sim = sim
         self._known = sim.events
         self._log = FaultLog(sim, with_earlier_faults=True)

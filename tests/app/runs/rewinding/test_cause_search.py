@@ -47,7 +47,7 @@ def finish(search):
         (
             "pbft", 44, "at 2s loss 100% r0 - r2", 8, "r2 fetched checkpoint 20",
             "Cause: loss on the link between r0 and r2, since t=2s. r0's PRE-PREPARE did not reach r2. "
-            "A replay that repairs the link at t=6.3s does not have this event.",
+            "A replay without that fault does not have this event.",
         ),
         (
             "scaling", 3, "at 2s duplicate 10%; at 10s freeze w-1; at 18s thaw w-1", 30, "declares w-1 dead",
@@ -68,6 +68,19 @@ def test_a_user_who_gives_the_repair_at_the_stated_time_gets_no_such_event():
     repaired = history_of("auction", 22, [*LOST_REPORTS.split("; "), repair], 9).sim
     assert len(repaired.commands) == 3
     assert not [line.text for _, line in lines_of(repaired) if "Lease on t-04 expired" in line.text]
+
+
+@pytest.mark.parametrize(
+    "script",
+    ["at 10s crash w-2", "at 10s crash w-2; at 10s duplicate 5%", "at 10s duplicate 5%; at 10s crash w-2"],
+    ids=["alone", "before another", "after another"],
+)
+def test_a_fault_that_was_typed_after_other_events_of_its_time_is_found(script):
+    history = history_of("scaling", 47, script.split("; "), 18, is_typed=True)
+    crash = next(span for span in history.sim.fault_log.spans.active() if span.agent is not None)
+    assert history.event(crash.start.event - 1).time == crash.start.time
+    note, line = next(pair for pair in lines_of(history.sim) if "declares w-2 dead" in pair[1].text)
+    assert finish(search_for(history, note.index, line.text)).startswith("Cause: the crash of w-2, since t=10s.")
 
 
 def test_repairing_all_links_keeps_the_fault_of_a_single_link():

@@ -185,7 +185,8 @@ class CauseController:
         elif story := latest_story(run, headline, controls):
             self._show_story(story.lines, subject, story.context)
         elif latest := self._latest_key_event(headline.tone):
-            self.explain(latest, f"{subject}. The latest key event is below.")
+            sentences = narrate_event(run.sim, event) if (event := run.find_event(latest)) else []
+            self.explain(latest, f"{subject}. Latest key event: {sentences[0] if sentences else 'see below'}")
         else:
             self._host.inform("Nothing has happened yet.")
 
