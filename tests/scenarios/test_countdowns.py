@@ -102,12 +102,18 @@ def test_scaling_counts_down_to_the_expiry_of_a_silent_workers_lease(seed, fault
     assert drawn_timer(sim, "w-1's lease").ends_after(time_of_next(sim, "dead"))
 
 
-def test_overdue_workers_count_down_to_the_reclaim_of_their_tasks():
-    sim = after("scaling", 1, [(9, "crash coordinator"), (12, "restart coordinator")], 15)
+def test_workers_whose_results_were_lost_are_marked_as_overdue():
+    sim = after("scaling", 1, [(9, "crash coordinator"), (12, "restart coordinator")], 13)
     assert "results overdue from 3/4 workers" in headline(sim).texts[0]
     assert sum("result overdue" in line for line in drawn_lines(sim, NARROW)) == 3
-    timer, start = drawn_timer(sim, "task 9 times out"), sim.now
-    while 9 in sim.agents[0].records[sim.ids["w-1"]].tasks:
+
+
+def test_an_overdue_worker_counts_down_to_the_reclaim_of_its_task():
+    sim = after("scaling", 1, [(9, "byzantine w-1 hoarder")], 13)
+    tasks = sim.agents[0].records[sim.ids["w-1"]].tasks
+    task = next(iter(tasks))
+    timer, start = drawn_timer(sim, f"task {task} times out"), sim.now
+    while task in tasks:
         assert sim.step()
     assert timer.ends_after(sim.now - start)
 

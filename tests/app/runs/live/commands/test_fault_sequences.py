@@ -85,7 +85,8 @@ def check_events(framer: Framer, rows: int) -> None:
     shown = [lines[position] for position in positions]
     events = {line.index for line in shown}
     assert len(shown) <= rows
-    assert all(line in shown for line in [line for line in lines if line.role][-1:])
+    leading = [line for line in lines if line.role == "outcome"] or [line for line in lines if line.role]
+    assert all(line in shown for line in leading[-1:])
     violations = {one.index for one in sim.invariant_checker.broken.values()}
     assert not violations or violations & events
     active = {span.start.event for span in sim.fault_log.spans.active() if not span.is_setup}
