@@ -163,7 +163,8 @@ class PromptBar(Vertical):
     ) -> None:
         super().__init__(id=id, classes="bar")
         self._label = label
-        self._hint = Content.assemble(f"{hint}  ·  ", hint_content(keys, app_services(self.app).key_of))
+        self._hint_text = hint
+        self._keys = keys
         self._completer = completer
         self._prefix = prefix
         self._status = status
@@ -172,6 +173,10 @@ class PromptBar(Vertical):
     @property
     def is_open(self) -> bool:
         return self.has_class("-open")
+
+    @property
+    def _hint(self) -> Content:
+        return Content.assemble(f"{self._hint_text}  ·  ", hint_content(self._keys, app_services(self.app).key_of))
 
     def compose(self) -> ComposeResult:
         yield Static(self._hint, classes="bar-hint", markup=False)
