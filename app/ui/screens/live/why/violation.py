@@ -61,7 +61,8 @@ class ViolationScreen(EventListScreen):
         start = self._causes.position
         if await self._run_steps(explainer.replay_without_faults(), lambda: self._show_remark(REPLAYING)):
             self._explanation = explainer.report()
-            self._show(starts_over=self._causes.position == start and not self._shows_details)
+            has_moved = self._causes.position != start or self._shows_details
+            self._show(starts_over=bool(explainer.needed_faults) and not has_moved)
 
     def _show_progress(self) -> None:
         self._show_remark(f"Replaying the run: {self._explainer.progress:.0%}")

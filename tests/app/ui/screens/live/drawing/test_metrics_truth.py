@@ -234,7 +234,7 @@ async def test_pbft_shows_the_effect_of_latency_until_its_repair_has_settled(siz
 
         healthy = await frame_at(18, "latency 200ms")
         assert healthy.rows["latency p50"] == ("0.24s", "", False)
-        assert healthy.rows["committed"].is_whole_run  # in its row, or in the title of its plot
+        assert healthy.rows["committed"].is_whole_run is (size == WIDE)  # a narrow title gives a window only to rates
         for frame in (await frame_at(22), await frame_at(36, "latency 50ms")):
             assert size == NARROW or len(frame.rows) == len(healthy.rows)  # the fault takes no row
             assert frame.rows["latency p50"].number == pytest.approx(1, abs=0.02)  # five delays
