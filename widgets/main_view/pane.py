@@ -350,7 +350,8 @@ class MainViewPane(Pane):
     def on_resize(self) -> None:
         """Choose the wording of the warning that fits."""
         super().on_resize()
-        self._update_title_bar()
+        if self._warning:
+            self._show_warning()
 
     def on_descendant_focus(self) -> None:
         """Show the key hint."""

@@ -1,1 +1,1 @@
-"""What is computed about a live run in idle time: runs with other seeds, odds and findings."""
+"""Computations about a live run in idle time: runs with other seeds, odds and findings."""
