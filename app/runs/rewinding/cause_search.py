@@ -5,7 +5,7 @@ a long replay can lose the event by luck. A fault is therefore named only if
 
 - the replay that repairs it lacks the event, and delivers a message that the fault really withheld,
 - with other draws, the event is still gone after the repair, and still there without it, and
-- no other fault passes these tests at the same distance from the event.
+- no other fault is needed as well.
 """
 
 from __future__ import annotations
@@ -108,10 +108,14 @@ class CauseSearch:
             yield
             self._real = yield from self._replays.record_run(self._first_fault)
             self._items = self._real.items_of(self._note)
-            for faults in self._suspects():
-                if causes := (yield from self._search_among(faults)):
-                    self.cause = causes[0] if len(causes) == 1 else None
+            close, others = self._suspects()
+            cause = (yield from self._search_among(close)) or (yield from self._search_among(others))
+            if cause is None:
+                return
+            for fault in (*close, *others):
+                if fault is not cause.fault and (yield from self._is_needed_too(fault)):
                     return
+            self.cause = cause
 
     def _suspects(self) -> tuple[list[Fault], list[Fault]]:
         """Return the faults that lie between the agents of the note, and then the others."""
@@ -126,20 +130,27 @@ class CauseSearch:
             (close if is_close else others).append(fault)
         return close, others
 
-    def _search_among(self, faults: Sequence[Fault]) -> Steps[list[Cause]]:
-        """Return the causes that the shortest successful replays show."""
+    def _search_among(self, faults: Sequence[Fault]) -> Steps[Cause | None]:
+        """Return the cause that the shortest successful replay shows."""
         tried: set[tuple[int, int]] = set()
         for doublings, moment in enumerate(self._repair_times()):
-            causes = []
             for position, fault in enumerate(faults):
                 start = max(moment, fault[0].start.time)
                 if (position, start) not in tried and can_repair(fault, start):
                     tried.add((position, start))
                     if cause := (yield from self._test(Experiment(start, fault), doublings)):
-                        causes.append(cause)
-            if causes:
-                return causes
-        return []
+                        return cause
+        return None
+
+    def _is_needed_too(self, fault: Fault) -> Steps[bool]:
+        """Return whether the replays without `fault` have no note of this kind, whatever the draws."""
+        start = max(self._real.start, fault[0].start.time)
+        if not can_repair(fault, start):
+            return False
+        for draw in range(MIN_CONFIRMATIONS + 1):
+            if self._likeness((yield from self._replays.replay(Experiment(start, fault, draw=draw)))) > Likeness.NONE:
+                return False
+        return True
 
     def _repair_times(self) -> Iterator[int]:
         """Yield ever earlier times (µs), back to the start of the record. They are round, as the answer names one."""
