@@ -15,7 +15,7 @@ from contextlib import suppress
 from enum import IntEnum
 
 from app.runs.rewinding.history import History
-from app.runs.rewinding.repair_replays import Experiment, Fault, Outcome, RepairReplays, Steps, can_repair
+from app.runs.rewinding.repair_replays import Fault, RepairReplays, ReplayPlan, ReplayResult, Steps, can_repair
 from engine.base.duration import MILLISECOND, NEVER
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note, tone_of
@@ -24,7 +24,7 @@ from engine.runtime.execution.holds import HoldRule
 from engine.runtime.topology.latency import quantiles
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.tools.explanation.cause import Cause, describe_cause_of_event
+from engine.tools.explanation.cause import FaultCause, describe_cause_of_event
 from engine.tools.explanation.missing import MissingMessage, any_mentions, missing_messages, named_agents, texts_of
 from engine.views.events import is_silent, lines_of_event
 
@@ -88,7 +88,7 @@ class CauseSearch:
     """
 
     def __init__(self, history: History, note: Noted, first_fault: int, *, is_warning: bool) -> None:
-        self.cause: Cause | None = None
+        self.cause: FaultCause | None = None
         """The result, once `steps` is exhausted. None means that the cause is unknown."""
         self.is_warning = is_warning
         self._history = history
@@ -130,7 +130,7 @@ class CauseSearch:
             (close if is_close else others).append(fault)
         return close, others
 
-    def _search_among(self, faults: Sequence[Fault]) -> Steps[Cause | None]:
+    def _search_among(self, faults: Sequence[Fault]) -> Steps[FaultCause | None]:
         """Return the cause that the shortest successful replay shows."""
         tried: set[tuple[int, int]] = set()
         for doublings, moment in enumerate(self._repair_times()):
@@ -138,7 +138,7 @@ class CauseSearch:
                 start = max(moment, fault[0].start.time)
                 if (position, start) not in tried and can_repair(fault, start):
                     tried.add((position, start))
-                    if cause := (yield from self._test(Experiment(start, fault), doublings)):
+                    if cause := (yield from self._test(ReplayPlan(start, fault), doublings)):
                         return cause
         return None
 
@@ -148,7 +148,7 @@ class CauseSearch:
         if not can_repair(fault, start):
             return False
         for draw in range(MIN_CONFIRMATIONS + 1):
-            if self._likeness((yield from self._replays.replay(Experiment(start, fault, draw=draw)))) > Likeness.NONE:
+            if self._likeness((yield from self._replays.replay(ReplayPlan(start, fault, draw=draw)))) > Likeness.NONE:
                 return False
         return True
 
@@ -165,7 +165,7 @@ class CauseSearch:
             lookback *= 2
         yield self._real.start
 
-    def _test(self, repair: Experiment, doublings: int) -> Steps[Cause | None]:
+    def _test(self, repair: ReplayPlan, doublings: int) -> Steps[FaultCause | None]:
         """Return the cause if `repair` removes the note, and luck does not explain that."""
         fault = repair.fault
         outcome = yield from self._replays.replay(repair)
@@ -187,9 +187,9 @@ class CauseSearch:
             yield from self._is_confirmed(repair._replace(redraws_agents=has_diverged), left, wanted, confirmations)
         ):
             return None
-        return Cause(fault, repair.start, (yield from self._needed_message(repair, missing, left)))
+        return FaultCause(fault, repair.start, (yield from self._needed_message(repair, missing, left)))
 
-    def _is_confirmed(self, repair: Experiment, left: Likeness, wanted: Likeness, confirmations: int) -> Steps[bool]:
+    def _is_confirmed(self, repair: ReplayPlan, left: Likeness, wanted: Likeness, confirmations: int) -> Steps[bool]:
         """Return whether, with other draws, the fault gives notes that are more like the real one than any repair does.
 
         `left` is the likeness after the first repair. A repair that leaves `wanted` has failed. Each draw in which the
@@ -208,7 +208,7 @@ class CauseSearch:
         return False
 
     def _needed_message(
-        self, repair: Experiment, missing: Sequence[MissingMessage], left: Likeness
+        self, repair: ReplayPlan, missing: Sequence[MissingMessage], left: Likeness
     ) -> Steps[MissingMessage]:
         """Return the first of the `missing` messages whose type brings the note back best if it is withheld again.
 
@@ -230,7 +230,7 @@ class CauseSearch:
                 best, left = messages[0], likeness
         return best
 
-    def _likeness(self, outcome: Outcome) -> Likeness:
+    def _likeness(self, outcome: ReplayResult) -> Likeness:
         return max(map(self._likeness_of, outcome.notes), default=Likeness.NONE)
 
     def _is_repeat(self, other: Noted) -> bool:

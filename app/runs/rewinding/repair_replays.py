@@ -31,7 +31,7 @@ Fault: TypeAlias = Sequence[FaultSpan]
 """The spans that one command started."""
 
 
-class Experiment(NamedTuple):
+class ReplayPlan(NamedTuple):
     """A replay that tests `fault` from the time `start` (µs) on, and how it differs from the run."""
 
     start: int
@@ -49,7 +49,7 @@ class Experiment(NamedTuple):
         return self.start == self.fault[0].start.time
 
 
-class Outcome(NamedTuple):
+class ReplayResult(NamedTuple):
     """The `notes` of a replay that have the kind of the real one, and its `events` by index."""
 
     notes: list[Noted]
@@ -83,16 +83,16 @@ class RepairReplays:
         real.read_end()
         return real
 
-    def replay(self, experiment: Experiment) -> Steps[Outcome]:
-        """Run the `experiment` until shortly after the time of the note."""
-        sim, note, start = self.sim, self._note, experiment.start
-        position = (experiment.fault[0].start.event - 1, NEVER) if experiment.omits_command else (note.index, start - 1)
+    def replay(self, plan: ReplayPlan) -> Steps[ReplayResult]:
+        """Run the `plan` until shortly after the time of the note."""
+        sim, note, start = self.sim, self._note, plan.start
+        position = (plan.fault[0].start.event - 1, NEVER) if plan.omits_command else (note.index, start - 1)
         if position not in self._checkpoints:
             yield from self._seek(*position)
             self._checkpoints[position] = self._run.sim.checkpoint()
             yield
         sim.restore(self._checkpoints[position])
-        self._prepare(experiment)
+        self._prepare(plan)
         yield
         end = note.time + int(OVERRUN * (note.time - start))
         notes: list[Noted] = []
@@ -107,7 +107,7 @@ class RepairReplays:
             if not has_more or any(map(self._is_repeat, similar)):
                 break
             yield
-        return Outcome(notes, events, is_complete=sim.now >= end)
+        return ReplayResult(notes, events, is_complete=sim.now >= end)
 
     def _seek(self, index: int, now: int = NEVER) -> Steps[None]:
         run = self._run
@@ -116,10 +116,10 @@ class RepairReplays:
         while (wanted := min(STEP_EVENTS, index - run.sim.events)) > 0 and run.advance(now, wanted) == wanted:
             yield
 
-    def _prepare(self, experiment: Experiment) -> None:
-        """Apply the changes of `experiment`, and give the run's other commands at their times."""
+    def _prepare(self, plan: ReplayPlan) -> None:
+        """Apply the changes of `plan`, and give the run's other commands at their times."""
         sim = self.sim
-        omitted = experiment.fault[0].start.event if experiment.is_repaired else None
+        omitted = plan.fault[0].start.event if plan.is_repaired else None
         sim.cancel_pending()
         for span in sim.fault_log.spans.active():
             if span.start.event == omitted and span.kind is FaultKind.PARTITION:
@@ -130,13 +130,13 @@ class RepairReplays:
         for event in later:
             with suppress(CommandError):  # such as the restart of an agent that has not crashed
                 sim.apply(ScheduledCommand(event[MESSAGE], at=event[TIME] if event[TIME] > sim.now else None))
-        if experiment.hold is not None:
-            sim.holds.add_rule(experiment.hold)
-        if experiment.draw and experiment.redraws_agents:
-            reseed(sim, experiment.draw)
-        elif experiment.draw:
+        if plan.hold is not None:
+            sim.holds.add_rule(plan.hold)
+        if plan.draw and plan.redraws_agents:
+            reseed(sim, plan.draw)
+        elif plan.draw:
             for agent in sim.agents:
-                agent.ctx.link.reseed(experiment.draw)
+                agent.ctx.link.reseed(plan.draw)
 
 
 def can_repair(fault: Fault, start: int) -> bool:

@@ -15,7 +15,7 @@ from engine.simulation import Simulation
 from engine.tools.explanation.missing import MissingMessage
 
 
-class Cause(NamedTuple):
+class FaultCause(NamedTuple):
     """The spans of a `fault`, the time (µs) at which a replay `repaired` it, and the `message` that was missing."""
 
     fault: Sequence[FaultSpan]
@@ -23,7 +23,7 @@ class Cause(NamedTuple):
     message: MissingMessage
 
 
-def describe_cause_of_event(sim: Simulation, cause: Cause) -> str:
+def describe_cause_of_event(sim: Simulation, cause: FaultCause) -> str:
     """Return three sentences: the fault, the message that it withheld, and the replay that shows this."""
     return (
         f"Cause: {_name_fault(sim, cause.fault)}, {_describe_period(cause.fault)}. "
@@ -74,7 +74,7 @@ def _describe_period(fault: Sequence[FaultSpan]) -> str:
     return f"at t={start}" if start == end else f"from t={start} to t={end}"
 
 
-def _describe_message(sim: Simulation, cause: Cause) -> str:
+def _describe_message(sim: Simulation, cause: FaultCause) -> str:
     event, label = cause.message.event, cause.message.label
     sender, receiver = sim.name_of(event[SOURCE]), sim.name_of(event[TARGET])
     match cause.message.fate:
@@ -87,7 +87,7 @@ def _describe_message(sim: Simulation, cause: Cause) -> str:
     return f"{sender}'s {label} did not reach {receiver}"
 
 
-def _describe_repair(cause: Cause) -> str:
+def _describe_repair(cause: FaultCause) -> str:
     first, time = cause.fault[0], format_duration(cause.repaired)
     if cause.repaired == first.start.time:
         return "without that fault"
