@@ -150,19 +150,25 @@ def _lines_and_footer(
 ) -> tuple[list[Lifeline], Line, Line]:
     """Return the visible lines, a line with the waits, and the footer. If rows are short, the waits join the footer."""
     if not part.waits or room <= 2:
-        shown, footer = _visible_lines(part, room, viewport, since)
+        shown, footer = _visible_lines(part, _line_capacity(part, room), viewport, since)
         return shown, [], footer
-    shown, footer = _visible_lines(part, room - 1, viewport, since)
+    shown, footer = _visible_lines(part, _line_capacity(part, room - 1), viewport, since)
     if len(shown) < len(part.lines):
-        more, beside = _visible_lines(part, room, viewport, since)
+        more, beside = _visible_lines(part, room - 1, viewport, since)
         spare = width - line_cells(beside) - len(_FOOTER_GAP)
         if beside and spare >= countdown.min_wait_width(part.waits[0]):
             return more, [], [*beside, (_FOOTER_GAP, "plain"), *countdown.waits_line(part.waits, spare)]
     return shown, countdown.waits_line(part.waits, width), footer
 
 
-def _visible_lines(part: Lifelines, room: int, viewport: Viewport, since: int) -> tuple[list[Lifeline], Line]:
-    """Return the lines that fit into `room` rows, including the selected one, and the footer.
+def _line_capacity(part: Lifelines, room: int) -> int:
+    """Return how many lines fit into `room` rows. A footer takes one of the rows."""
+    has_footer = len(part.lines) > room or any(part.others) or part.notes
+    return max(0, room - 1) if has_footer else room
+
+
+def _visible_lines(part: Lifelines, limit: int, viewport: Viewport, since: int) -> tuple[list[Lifeline], Line]:
+    """Return at most `limit` lines, including the selected one, and the footer.
 
     The footer counts the hidden agents by state and the hidden spans that end after `since`, and adds the notes.
     """
@@ -170,10 +176,10 @@ def _visible_lines(part: Lifelines, room: int, viewport: Viewport, since: int) -
     hidden_by_state = list(part.others) or [0] * len(part.legend)
     hidden_overlapping = 0  # spans in unnamed rows
     hidden_inactive = 0  # agents without a current state
-    if len(lines) > room or any(hidden_by_state) or part.notes:
+    if len(lines) > limit:
         selected, displaced = viewport.selected, viewport.displaced
         ranks = [(not selected or line.name != selected, line.name in displaced, -line.weight) for line in lines]
-        visible = frozenset(sorted(range(len(lines)), key=ranks.__getitem__)[: max(0, room - 1)])
+        visible = frozenset(sorted(range(len(lines)), key=ranks.__getitem__)[:limit])
         for line in [line for index, line in enumerate(lines) if index not in visible]:
             if not line.name:
                 hidden_overlapping += sum(span.end >= since for span in line.stretches)

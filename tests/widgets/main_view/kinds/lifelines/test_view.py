@@ -7,7 +7,7 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
-from engine.base.viewdata.main_view import Curve, Lifeline, Lifelines, LifeState, Period, StateSpan
+from engine.base.viewdata.main_view import Countdown, Curve, Lifeline, Lifelines, LifeState, Period, StateSpan, Wait
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role
 from engine.declarations.scenario import Scenario
@@ -160,6 +160,15 @@ def test_the_agents_with_the_highest_weight_have_a_row_and_the_others_are_counte
     picture = drawn(view(*lines, others=(5, 0, 0)), height=7)
     assert [row.split()[0] for row in text_lines(picture)[2:6]] == ["w-0", "w-1", "w-2", "w-9"]
     assert text_lines(picture)[-1] == "⋯ 13 more: 7 idle, 6 busy"
+
+
+@pytest.mark.parametrize("count", [5, 6, 7])
+def test_a_wait_takes_only_one_row_from_the_agents(count: int) -> None:
+    lines = [Lifeline(number, f"w-{number}", spans((0, 10, BUSY))) for number in range(count)]
+    part = view(*lines, waits=(Wait(("retry in",), Countdown(SECOND, 2 * SECOND)),))
+    *rows, last = text_lines(drawn(part, width=80, height=8))[2:]
+    assert [row.split()[0] for row in rows] == ["w-0", "w-1", "w-2", "w-3", "w-4"]
+    assert "retry in" in last and (count == 5 or f"{count - 5} more busy" in last)
 
 
 def test_notes_have_a_column_of_their_own_where_there_is_room() -> None:
