@@ -14,8 +14,7 @@ CRASH_RUNS = (
         300,
         {
             "Client": "load=raises sizes=raises arrived=none-lost pending=none-lost closed=notes",
-            "Manager": "open=none-lost queues=all-tasks-end records=all-tasks-end occupancy=idle_probability "
-            "cost_offset=cost",
+            "Manager": "open=none-lost queues=all-tasks-end records=all-tasks-end occupancy=idle_probability",
             "Worker": "session=wait_mean finished=executions",
             "Coordinator": "accepted=none-lost",
         },
@@ -32,7 +31,7 @@ CRASH_RUNS = (
         },
         crashes("coordinator", 2, 3.1, 1, 14),
         300,
-        {"Manager": "round_robin_index=wait_mean sizer=scalings degraded=shed shed=none-lost"},
+        {"Manager": "round_robin_index=wait_mean degraded=shed shed=none-lost"},
     ),
     CrashRun(
         "scaling",
@@ -69,7 +68,7 @@ CRASH_RUNS = (
         {"routing": "adaptive", "horizon": 30},
         crashes("coordinator", 10, 9, 0.5, 2),
         60,
-        {"Manager": "adaptive=wait_mean"},
+        {"Manager": "adaptive=wait_mean sizer=scalings cost_offset=cost"},
     ),
     CrashRun(
         "scaling",
