@@ -40,7 +40,8 @@ class Row(NamedTuple):
     def rounding(self):
         """The error that the drawn digits of the value allow. A narrow row rounds a value that is already rounded."""
         digits = re.match(r"[-\d,]*\.?(\d*)", self.value)[1]
-        least = 0 if re.match(r" *\d\d(?![\d.])", self.control) else 1  # both values have the format of the larger
+        pair = (self.value, self.control) if self.control[:1].isdigit() else ()  # both have the format of the larger
+        least = 0 if any(re.match(r"\d\d(?![\d.])", number) for number in pair) else 1
         return 0.55 * 10 ** -(len(digits) + 2 if self.value.endswith("%") else max(least, len(digits)))
 
 

@@ -1,4 +1,4 @@
-"""Helpers for the tests of the live screen. `Screenless` has its list of actions and its commands without a screen."""
+"""Helpers for the tests of the live screen. `Screenless` is a headless copy of its list of actions and commands."""
 
 from functools import cache
 from types import SimpleNamespace
