@@ -26,12 +26,13 @@ class FaultCause(NamedTuple):
 def describe_cause_of_event(sim: Simulation, cause: FaultCause) -> str:
     """Return three sentences: the fault, the message that it withheld, and the replay that shows this."""
     return (
-        f"Cause: {_name_fault(sim, cause.fault)}, {_describe_period(cause.fault)}. "
+        f"Cause: {name_fault(sim, cause.fault)}, {describe_period(cause.fault)}. "
         f"{_describe_message(sim, cause)}. A replay {_describe_repair(cause)} does not have this event."
     )
 
 
-def _name_fault(sim: Simulation, fault: Sequence[FaultSpan]) -> str:
+def name_fault(sim: Simulation, fault: Sequence[FaultSpan]) -> str:
+    """Name the fault whose spans one command has started, as in `the crash of r0`."""
     first = fault[0]
     if first.kind is FaultKind.PARTITION:
         return f"the partition {first.target.describe(sim.name_of)}"
@@ -66,7 +67,8 @@ def _is_one_link(fault: Sequence[FaultSpan]) -> bool:
     return len({frozenset(link) for link in _links_of(fault)}) == 1
 
 
-def _describe_period(fault: Sequence[FaultSpan]) -> str:
+def describe_period(fault: Sequence[FaultSpan]) -> str:
+    """Return the time of a fault, as in `since t=3s` or `from t=3s to t=8s`."""
     start, last = brief_duration(fault[0].start.time), max(fault, key=lambda span: span.end_time)
     if last.end is None:
         return f"since t={start}"
