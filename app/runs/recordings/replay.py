@@ -15,11 +15,19 @@ from scenarios.launch import launch_side
 
 
 def start_replay(
-    recording: Recording, number: int = 1, side: int = 0, clock: Callable[[], float] = time.perf_counter
+    recording: Recording,
+    number: int = 1,
+    side: int = 0,
+    clock: Callable[[], float] = time.perf_counter,
+    *,
+    record: bool = True,
 ) -> History:
-    """Return one run of `recording` at its start, with all its branches, on branch `number`. `clock` times seeks."""
+    """Return one run of `recording` at its start, with all its branches, on branch `number`.
+
+    `clock` times seeks. Without `record`, the run takes no samples for charts.
+    """
     run = recording.runs[side]
-    sim = launch_side(recording.kind, recording.params, recording.seed, side, record=True)
+    sim = launch_side(recording.kind, recording.params, recording.seed, side, record=record)
     for condition in run.stops:
         with suppress(CommandError):  # `check` warns about it.
             sim.apply(Stop(condition))

@@ -10,6 +10,7 @@ import pytest
 from app.runs.recordings.contents import differences
 from app.runs.recordings.divergence import find_divergence
 from app.runs.rewinding.history import History
+from engine.runtime.observers.meters import Series
 from scenarios.launch import launch
 
 PAYMENTS = """
@@ -99,6 +100,14 @@ def test_diff_names_the_field_or_says_what_it_compared(payments, run_cli, tmp_pa
     agreement = "no divergence in 200 events or their contents; agent state is not compared"
     assert agreement in run_cli("diff a.swarm c.swarm --scenario payments.py", 1).out
     assert "are the same run" in run_cli("diff a.swarm a.swarm --scenario payments.py").out
+
+
+def test_diff_takes_no_samples_of_the_metrics(run_cli, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for seed in (1, 2):
+        run_cli(f"run gossip --seed {seed} --events 200 --record {seed}.swarm")
+    monkeypatch.setattr(Series, "add", lambda *_: pytest.fail("diff took a sample"))
+    assert "diverge at" in run_cli("diff 1.swarm 2.swarm", 1).out
 
 
 class Plain:
