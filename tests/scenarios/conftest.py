@@ -4,12 +4,13 @@ import pytest
 
 from engine.runtime.observers import meters
 from engine.runtime.observers.meters import SERIES_POINTS
+from tests.support.samples import FEW_SAMPLES
 
 
 @pytest.fixture
 def few_samples(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Keep 32 samples of each metric for the charts. Sampling does not change a run, but can take half of its time."""
-    monkeypatch.setattr(meters, "SERIES_POINTS", 32)
+    """Keep few samples of each metric, in a test that looks at no chart."""
+    monkeypatch.setattr(meters, "SERIES_POINTS", FEW_SAMPLES)
 
 
 @pytest.fixture
