@@ -28,3 +28,5 @@ class ReportedHarm(NamedTuple):
     measure: Measure
     invariant: str = ""
     kind: HarmKind = ("", "")
+    is_past: bool = False
+    """Whether it is the worst value of the chart, rather than the value at its end."""
