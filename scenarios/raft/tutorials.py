@@ -265,10 +265,7 @@ FIGURE_8 = Experiment(
             ),
         ),
     ),
-    then=(
-        "Run `swarmscope play raft --experiment figure-8` and give s1 the fault counts-old-terms. Which invariant "
-        "fails?"
-    ),
+    then="Run Raft with `--experiment figure-8` and give s1 the fault counts-old-terms. Which invariant fails?",
 )
 
 CLOCKS = Experiment(

@@ -14,9 +14,10 @@ from msgspec.structs import replace
 from app.base.reports import output
 from app.base.reports.plaintext import print_error, print_text
 from app.base.storage.files import STDOUT, open_output, shell_quote
+from app.base.system.platforms import program_command
 from app.entry.commandline.options import check_outputs
 from app.entry.commandline.strict import strict_status
-from app.program import EXIT_USAGE, PROGRAM
+from app.program import EXIT_USAGE
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.params import read_params
 from engine.runtime.observers.evidence import Evidence, RepeatableRun
@@ -221,4 +222,4 @@ def _print_test_cases(file: str, params: Mapping[str, str], mocks: str, test_cas
     for case in test_cases:
         settings = {**selection, "mocks": mocks, "test_case": case.name, "input": case.input}
         options = " ".join([f"-p {shell_quote(f'{name}={value}')}" for name, value in settings.items()])
-        print_text(f"  {PROGRAM} run {shell_quote(file)} {options}")
+        print_text(f"  {program_command()} run {shell_quote(file)} {options}")

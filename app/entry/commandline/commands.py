@@ -9,6 +9,7 @@ from itertools import chain
 import click
 
 from app.base.reports.plaintext import print_error, print_text
+from app.base.system.platforms import program_command
 from app.entry.commandline.about import check, describe, list_commands, list_scenarios, paths
 from app.entry.commandline.analyze import analyze
 from app.entry.commandline.bench import bench
@@ -46,8 +47,8 @@ def dispatch(args: list[str]) -> int:
     except click.Abort:
         raise KeyboardInterrupt from None
     except click.UsageError as error:
-        command = error.ctx.command_path if error.ctx else PROGRAM
-        print_error(f"{error.format_message().rstrip('.')} (see {command} --help)")
+        subcommand = error.ctx.command_path.removeprefix(PROGRAM) if error.ctx else ""
+        print_error(f"{error.format_message().rstrip('.')} (see {program_command()}{subcommand} --help)")
         return EXIT_USAGE
     except click.ClickException as error:
         print_error(error.format_message())
@@ -70,12 +71,13 @@ class CommandGroup(click.Group):
             from app.base.storage.files import shell_quote
             from scenarios.registry import names
 
+            program = program_command()
             if args[0].endswith(".swarm"):
-                replay_command = f"{PROGRAM} replay {shell_quote(args[0])}"
+                replay_command = f"{program} replay {shell_quote(args[0])}"
                 raise click.UsageError(f"{args[0]!r} is a recording; write {replay_command}", ctx)
             if args[0] in names() or args[0].endswith(".py"):
                 raise click.UsageError(
-                    f"{args[0]!r} is a scenario; write {PROGRAM} play {args[0]}, or {PROGRAM} run {args[0]}",
+                    f"{args[0]!r} is a scenario; write {program} play {args[0]}, or {program} run {args[0]}",
                     ctx,
                 )
         return super().resolve_command(ctx, args)

@@ -8,11 +8,10 @@ from collections import deque
 from msgspec.structs import replace
 
 from app.base.reports.plaintext import print_text
-from app.base.system.platforms import is_terminal
+from app.base.system.platforms import is_terminal, program_command
 from app.entry.commandline.line_reader import END_OF_INPUT_KEYS, LineReader
 from app.entry.commandline.narrated_tutorial import NarratedTutorial
 from app.entry.commandline.narrator import Narrator
-from app.program import PROGRAM
 from app.runs.live.pacing.driver import Driver
 from engine.base.commands.grammar import command_names
 from engine.base.commands.vocabulary import Stop
@@ -97,7 +96,7 @@ class NarratedPlayback:
         scenario_commands = {spec.name: spec for spec in self._runs.scenario.commands}
         if line in ("help", "?") and line not in scenario_commands:
             names = ", ".join(name for name in command_names(scenario_commands) if name != "stop")
-            print_text(f"The commands are: {names}. `{PROGRAM} commands` shows their syntax.")
+            print_text(f"The commands are: {names}. `{program_command()} commands` shows their syntax.")
             return
         self._run_typed_command(line)
 

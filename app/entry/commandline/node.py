@@ -14,6 +14,7 @@ from click.core import ParameterSource
 
 from app.base.reports.plaintext import print_error
 from app.base.storage.files import STDOUT
+from app.base.system.platforms import program_command
 from app.entry.commandline import screen
 from app.entry.commandline.options import (
     check_outputs,
@@ -41,7 +42,7 @@ _NO_SSH = "the nodes are local processes, so remove it"
 INAPPLICABLE_OPTIONS = {
     "--nodes-file": "list the names with --nodes n1,n2,n3",
     "--logging-json": "use --json for results in JSON",
-    "--leave-db-running": "use --record FILE, and inspect the run with `swarmscope replay FILE`",
+    "--leave-db-running": f"use --record FILE, and inspect the run with `{program_command()} replay FILE`",
     "--username": _NO_SSH,
     "--password": _NO_SSH,
     "--ssh-private-key": _NO_SSH,

@@ -9,10 +9,10 @@ from typing import Any
 import click
 
 from app.base.storage.files import shell_quote
+from app.base.system.platforms import program_command
 from app.entry.commandline.hunt_command import HuntCommand
 from app.entry.commandline.options import print_warnings
 from app.entry.commandline.search_options import SearchOptions, check_recording_path, is_given
-from app.program import PROGRAM
 from app.runs.hunts.counterexample import replay_to_violation
 from app.runs.real_programs.node.options import NodeTest, plan_test
 from app.runs.real_programs.node.search import ClusterHuntSpec, NodeHuntSpec, choose_faults, plan_search
@@ -117,14 +117,16 @@ class ClusterHuntCommand(HuntCommand):
         return str(self._spec.params["workload"])
 
     def _repeating_command(self, counterexample: TrialResult) -> str:
-        words = [PROGRAM, "node", *self.clock_options, "--headless"]
+        words = ["node", *self.clock_options, "--headless"]
         words += _test_options(counterexample.schedule, has_script=bool(counterexample.script))
         for line in counterexample.script:
             words += "--command", line
         program, *arguments = self._command
         if self._spec.params.get("dialect") == "maelstrom":
-            return shlex.join([*words, "--bin", program, *(["--", *arguments] if arguments else [])])
-        return shlex.join([*words, "--", *self._command])
+            words += ["--bin", program, *(["--", *arguments] if arguments else [])]
+        else:
+            words += ["--", *self._command]
+        return f"{program_command()} {shlex.join(words)}"
 
 
 class NodeHuntCommand(ClusterHuntCommand):
@@ -149,7 +151,7 @@ class NodeHuntCommand(ClusterHuntCommand):
         return {**data, "nondeterminism": difference and difference.as_record()}
 
     def replay_command(self, file: str) -> str:
-        return f"{PROGRAM} replay {shell_quote(file)} -- {shlex.join(self._command)}"
+        return f"{program_command()} replay {shell_quote(file)} -- {shlex.join(self._command)}"
 
 
 def _test_options(schedule: Schedule, *, has_script: bool) -> Iterator[str]:

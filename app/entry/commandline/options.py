@@ -11,8 +11,8 @@ import click
 
 from app.base.reports.plaintext import print_error
 from app.base.storage.files import expand_home, is_same_file
+from app.base.system.platforms import program_command
 from app.entry.commandline.types import UserPath
-from app.program import PROGRAM
 from engine.base.errors import ParameterError, ScenarioError
 from scenarios.definition_files import SCENARIO, definition_params, is_definition_file
 from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes, read_stream
@@ -68,7 +68,7 @@ def _read_scenario_argument(ctx: click.Context, param: click.Parameter, name: st
     from scenarios.registry import REAL_TIME_SCENARIOS
 
     if name in REAL_TIME_SCENARIOS and ctx.command.name != "describe":
-        own = f"{PROGRAM} {name.replace('-', ' --' if name.startswith('node') else ' ', 1)}"
+        own = f"{program_command()} {name.replace('-', ' --' if name.startswith('node') else ' ', 1)}"
         raise click.UsageError(f"{name} runs real programs, so it has a command of its own: {own}", ctx)
     return normalize_scenario(name)
 

@@ -9,6 +9,7 @@ import click
 
 from app.base.reports.formatting import format_page, format_table
 from app.base.reports.plaintext import print_text
+from app.base.system.platforms import program_command
 from app.entry.commandline.options import complete_scenario, json_option, normalize_scenario
 
 if TYPE_CHECKING:
@@ -85,7 +86,7 @@ def _format_list(entries: Sequence[Data]) -> str:
         for entry in entries
     ]
     table = format_table([("scenario", "protocol", "version", "kinds", "switch"), *rows], right=(2, 3))
-    return format_page("", ("", table), ("", "`swarmscope protocols SCENARIO` prints the messages of one."))
+    return format_page("", ("", table), ("", f"`{program_command()} protocols SCENARIO` prints the messages of one."))
 
 
 def _format_details(entry: Data) -> str:

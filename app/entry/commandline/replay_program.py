@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
 from app.base.reports.progress import ProgressLine
+from app.base.system.platforms import program_command
 from app.entry.commandline.node_tests import judge
 from app.entry.commandline.options import print_warnings
 from app.runs.real_programs.node.changed_program import check_with_program
@@ -19,7 +20,7 @@ from scenarios.real_programs.node.virtual_time.scenario import VirtualTimeNodes
 
 NO_VERDICT = (
     "no verdict: no check failed, but the test differs from the recorded one (see the warnings); "
-    "search this program for failures with `swarmscope node --hunt`"
+    f"search this program for failures with `{program_command()} node --hunt`"
 )
 
 
@@ -29,7 +30,7 @@ def load_program(file: str, recording: Recording, command: Sequence[str]) -> Ite
     if not issubclass(recording.kind, VirtualTimeNodes):
         raise RecordingError(
             f"{file} was not recorded with `swarmscope node --virtual-time`, so it cannot run a program; "
-            "test the program with `swarmscope node`, or replay the recording alone"
+            f"test the program with `{program_command()} node`, or replay the recording alone"
         )
     recognized = recognize_program(command)
     print_warnings(list(recognized.warnings()))

@@ -5,8 +5,7 @@ from __future__ import annotations
 import os
 import sys
 
-from app.base.system.platforms import is_terminal
-from app.program import PROGRAM
+from app.base.system.platforms import is_terminal, program_command
 from engine.base.errors import ScenarioError
 
 
@@ -17,7 +16,7 @@ def has_terminal() -> bool:
 
 def require_terminal(feature: str) -> None:
     """Raise ScenarioError if there is no usable terminal. `feature` names what needs one."""
-    hint = f"use `{PROGRAM} run SCENARIO` to run headless"
+    hint = f"use `{program_command()} run SCENARIO` to run headless"
     if not has_terminal():
         raise ScenarioError(f"{feature} needs a terminal; {hint}")
     if os.environ.get("TERM") in {"dumb", "unknown"}:

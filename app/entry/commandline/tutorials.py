@@ -8,13 +8,12 @@ import click
 
 from app.base.reports.formatting import format_page, format_table
 from app.base.reports.plaintext import print_text
+from app.base.system.platforms import program_command
 from app.entry.commandline.options import complete_scenario, json_option, normalize_scenario
 
 if TYPE_CHECKING:
     from engine.declarations.decorators import Experiment
     from engine.declarations.scenario import Scenario
-
-START_HINT = "Start one with `swarmscope play SCENARIO --tutorial NAME`."
 
 
 @click.command(short_help="List the course, or a scenario's tutorials.")
@@ -39,7 +38,7 @@ def tutorials(scenario: str | None, as_json: bool) -> None:
         rows = [_tutorial_row(tutorial) for tutorial in _tutorials_of(kind)]
         print_text(
             format_table(rows)
-            or f"{kind.name} has no tutorials. `swarmscope describe {scenario}` lists its experiments."
+            or f"{kind.name} has no tutorials. `{program_command()} describe {scenario}` lists its experiments."
         )
 
 
@@ -99,4 +98,5 @@ def _course_text() -> str:
     for number, entries in _tutorials_by_chapter().items():
         heading = "Other tutorials" if number is None else f"{number}. {COURSE[number - 1].title}"
         sections.append((heading, format_table([(kind.name, *_tutorial_row(tutorial)) for kind, tutorial in entries])))
-    return format_page("", *sections, ("", START_HINT))
+    start_hint = f"Start one with `{program_command()} play SCENARIO --tutorial NAME`."
+    return format_page("", *sections, ("", start_hint))

@@ -11,6 +11,7 @@ import click
 from app.base.reports.markdown import code_span, escape_markdown
 from app.base.reports.plaintext import print_text
 from app.base.storage.files import shell_quote
+from app.base.system.platforms import program_command
 from app.runs.exercises.names import is_exercise_file
 from engine.base.errors import ScenarioError
 
@@ -69,7 +70,8 @@ def _find_tutorial(words: tuple[str, ...]) -> tuple[type[Scenario], str, Experim
     ]
     if not matches:
         scenario = name if name in names() else "SCENARIO"
-        raise ScenarioError(f"there is no tutorial {name!r}; `swarmscope tutorials {scenario}` lists the tutorials")
+        command = f"{program_command()} tutorials {shell_quote(scenario)}"
+        raise ScenarioError(f"there is no tutorial {name!r}; `{command}` lists the tutorials")
     if len(matches) > 1:
         choices = " or ".join([f"`worksheet {scenario} {name}`" for _, scenario, _ in matches])
         raise ScenarioError(f"several scenarios have a tutorial {name!r}; use {choices}")

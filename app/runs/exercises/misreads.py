@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from app.base.system.platforms import program_command
 from app.runs.exercises.syntax import COMMAND, STEP_FIELDS, Line, LineGroup
 from engine.base.commands.grammar import parse
 from engine.base.commands.selection import suggest
@@ -88,5 +89,6 @@ def _timer_problem(sim: Simulation, pattern: TimerPattern) -> str:
     known = sorted(
         {*[name for one in declared for name in one], *[matching.pattern_of_timer(sim, one).name for one in timers]}
     )
-    hint = suggest(pattern.name[:40], known) or f"; `swarmscope commands {sim.scenario.name}` lists the timers"
+    command = f"{program_command()} commands {sim.scenario.name}"
+    hint = suggest(pattern.name[:40], known) or f"; `{command}` lists the timers"
     return f"{'no agent has a' if None in named else f'{pattern.who} has no'} timer {abbreviate(pattern.name)!r}{hint}"

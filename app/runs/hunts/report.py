@@ -6,8 +6,7 @@ import textwrap
 from collections.abc import Mapping
 from typing import Any
 
-from app.base.system.platforms import quote_word
-from app.program import PROGRAM
+from app.base.system.platforms import program_command, quote_word
 from app.runs.hunts import coverage
 from app.runs.hunts.counterexample import time_to_repeat
 from app.runs.hunts.exhaustive import ExhaustiveHunt
@@ -55,7 +54,7 @@ def _error_run_lines(search: Hunt | ExhaustiveHunt) -> list[str]:
     evidence = search.evidence
     lines = []
     if error := evidence.evaluation_error:
-        lines += _run_lines(f"The error occurs in: {PROGRAM} run {search.space.scenario.name}", error)
+        lines += _run_lines(f"The error occurs in: {program_command()} run {search.space.scenario.name}", error)
     if evidence.search and (undecided := evidence.search.undecided_run):
         lines += _run_lines("An undecided run:", undecided)
     return lines

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qsl, unquote
 
 from app.base.storage.link_address import LINK_LABEL, MAX_LINK_CHARACTERS, VERSION, LinkError, unpack
-from app.base.system.platforms import IS_BROWSER
+from app.base.system.platforms import IS_BROWSER, program_command
 from app.runs.exercises.lookup import load_experiment
 from app.runs.live.session import Replay, Session, experiment_session
 from engine.base.commands.selection import suggest
@@ -38,7 +38,8 @@ def read_link(link: str, own_scenarios: Mapping[str, str] = {}, exercises: Colle
     if not name:
         raise LinkError("the link names no scenario; it needs a part such as #gossip at its end")
     if name not in known and name.partition("-")[0] in ("node", "watch"):
-        raise LinkError(f"a link cannot start real programs. In a terminal, run: swarmscope {name.partition('-')[0]}")
+        command = f"{program_command()} {name.partition('-')[0]}"
+        raise LinkError(f"a link cannot start real programs. In a terminal, run: {command}")
     if name not in known:
         own = "; a scenario that is not built in opens only on the site that includes it"
         own += "" if IS_BROWSER else ", or with --scenario FILE"

@@ -10,8 +10,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from app.base.storage.files import shell_quote
-from app.base.system.platforms import quote_word
-from app.program import PROGRAM
+from app.base.system.platforms import program_command, quote_word
 
 if TYPE_CHECKING:
     from app.runs.real_programs.realtime.run import RealTimeRun
@@ -167,10 +166,9 @@ def play_command(
     seed: int | None = None,
     experiment: Experiment | None = None,
     preset: str | None = None,
-    program: str = PROGRAM,
 ) -> str:
     """Return the shell command that plays this run."""
-    words = [program, "play", shell_quote(scenario)]
+    words = [program_command(), "play", shell_quote(scenario)]
     if experiment is not None:
         words += ["--tutorial" if experiment.steps else "--experiment", experiment.name]
     if preset is not None:

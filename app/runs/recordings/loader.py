@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from app.base.config.settings_file import trusted_folders
+from app.base.system.platforms import program_command
 from app.runs.recordings.format import split_branch_suffix
 from app.runs.recordings.inputs import restore_inputs
 from app.runs.recordings.reader import read
@@ -33,4 +34,4 @@ def is_branch_implied(name: str, recording: Recording) -> bool:
 
 def open_own(file: str, scenario: str | None = None) -> tuple[Recording, int]:
     """Open a recording from inside the application. `scenario` is the one that the user ran, if that is known."""
-    return open_recording(file, Trust(scenario, folders=trusted_folders(), command="swarmscope replay"))
+    return open_recording(file, Trust(scenario, folders=trusted_folders(), command=f"{program_command()} replay"))

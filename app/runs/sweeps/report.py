@@ -13,7 +13,7 @@ from app.base.reports.chart_output import write_png
 from app.base.reports.chart_svg import as_svg
 from app.base.reports.formatting import format_page, format_table
 from app.base.storage.files import open_for_replacement, replace_file, shell_quote
-from app.program import PROGRAM
+from app.base.system.platforms import program_command
 from app.runs.sweeps.results import SweepResults
 from app.runs.sweeps.trial import Row
 from engine.base.commands.selection import suggest
@@ -47,7 +47,7 @@ class PlayCommand(NamedTuple):
 
     def command(self, job: Job) -> str:
         """Return the command line that opens the run `job`."""
-        words = [PROGRAM, "play", shell_quote(self.scenario)]
+        words = [program_command(), "play", shell_quote(self.scenario)]
         if self.experiment is not None:
             words += ["--experiment", shell_quote(self.experiment)]
             if self.preset is not None:

@@ -14,8 +14,8 @@ from msgspec.structs import replace
 from app.base.reports.plaintext import print_error
 from app.base.reports.progress import ProgressLine
 from app.base.storage.files import FileError, shell_quote
+from app.base.system.platforms import program_command
 from app.base.system.worker_pool import WorkerError, WorkerPool, available_cores, workers_can_load
-from app.program import PROGRAM
 from app.runs.sweeps.cluster import DaskPool
 from app.runs.sweeps.execution import Sweep
 from app.runs.sweeps.fingerprint import files_fingerprint, hash_input_file, user_modules
@@ -179,7 +179,7 @@ class SweepRunner:
         path = str(self._folder.path)
         raise FileError(
             f"{path} holds another sweep: {difference}. Name a new folder, such as {self._folder.unused_name()}, or "
-            f"show the stored rows: {PROGRAM} sweep {shell_quote(path)}"
+            f"show the stored rows: {program_command()} sweep {shell_quote(path)}"
         )
 
     def _describe_changed_input(self, sweep: Sweep, stored: SweepSpec) -> str:

@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from app.base.reports.plaintext import to_json
 from app.base.storage.files import FileError, shell_quote
-from app.base.system.platforms import portable_path
+from app.base.system.platforms import portable_path, program_command
 from app.program import PROGRAM
 from engine.tools.sweep.ranges import format_value
 from scenarios.inputs.text import MEGABYTE, FileType, read_text
@@ -60,7 +60,7 @@ class SweepSpec(Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=T
 
     def as_command(self, folder: str, script_file: str) -> str:
         """Return the command that runs this sweep into `folder`. `script_file` holds its script, if it has one."""
-        words = [PROGRAM, "sweep", shell_quote(self.scenario)]
+        words = [program_command(), "sweep", shell_quote(self.scenario)]
         words += [f"-p {shell_quote(f'{name}={_format_values(value)}')}" for name, value in self.params.items()]
         words.append(f"--seeds {self.seeds}")
         for option, value in (("--seed", self.seed or None), ("--lhs", self.latin), ("--until", self.until)):

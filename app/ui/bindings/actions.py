@@ -603,13 +603,27 @@ here: settings files and users' tutorials refer to it."""
 MERGED = frozenset({"compare.leave"})
 """Aliases of actions that were merged into a broader one. Their keys are added to that action's keys."""
 
+FOLLOWS = {
+    "inspect.pause": "pause",
+    "inspect.step": "step",
+    "inspect.back": "back",
+    "inspect.copy": "copy",
+    "inspect.help": "help",
+    "call.copy": "copy",
+    "call.help": "help",
+    "call.find": "filter",
+    "call.match-next": "match-next",
+    "call.match-before": "match-before",
+}
+"""Actions that take the user's keys for the same action of the live screen, unless the user binds them too."""
+
 BY_ID = {action.id: action for screen in SCREENS for action in screen}
 """The actions of all screens, by id and by alias."""
 BY_ID.update({old: BY_ID[new] for old, new in ALIASES.items() if new in BY_ID})
 
 INSPECT_FAULTS = (
-    BY_ID["crash"]._replace(help="Crash the inspected agent; only its durable state survives"),
-    BY_ID["restart"]._replace(help="Restart the inspected agent"),
+    BY_ID["crash"]._replace(help="Crash the inspected agent; only its durable state survives", rank=1),
+    BY_ID["restart"]._replace(help="Restart the inspected agent", rank=1),
 )
 """The actions of the live screen that also work in the inspector, on the agent in its first column."""
 

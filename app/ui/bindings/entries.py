@@ -43,6 +43,7 @@ class ActionEntry(NamedTuple):
     has_effect: bool = True  # if not, a search ranks it lower
     shows_key: bool = True  # False if the key of `action` does less, or acts on another agent
     ignores: tuple[str, ...] = ()  # the agents, amounts and words of the search that it does not use
+    why_ignored: str = ""  # why it does not use them, if its title does not show that
     command: str = ""  # the command that it runs at once, if any
     parameter: str = ""  # the parameter that it sets to the value of the search, if any
 

@@ -7,15 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from textual.keys import Keys, key_to_character
-
-from app.ui.bindings.actions import ALIASES, CALL, INSPECT, LIVE, MERGED, PALETTE_KEY, SCREENS, SUSPEND
+from app.ui.bindings.actions import ALIASES, CALL, FOLLOWS, INSPECT, LIVE, MERGED, PALETTE_KEY, SCREENS, SUSPEND
+from app.ui.bindings.key_names import needs_kitty_protocol, read_key
 from app.ui.bindings.pane_keys import SAME_KEYS_AS, hjkl_keys, pane_keys
-from app.ui.textual_internals import key_name
 
 RESERVED = {"ctrl+q": "quits Swarmscope", PALETTE_KEY: "opens the command palette"}
-_NAMED = frozenset(key.value for key in Keys)
-_MODIFIERS = frozenset(("alt", "ctrl", "hyper", "meta", "shift", "super"))
 
 
 class KeyBindings:
@@ -42,12 +38,13 @@ class KeyBindings:
         return list(self._defaults)
 
     def bind(self, name: str, keys: Sequence[str]) -> list[str]:
-        """Bind keys, as the user wrote them, to an action id or an alias. Return a warning for each ignored key."""
+        """Bind keys, as the user wrote them, to an action id or an alias. Return warnings about those that may fail."""
         action_id = ALIASES.get(name, name)
         accepted: list[str] = []
         warnings: list[str] = []
         for written in keys:
-            key = _normalize(written.strip())
+            names = read_key(written.strip())
+            key = names[0] if names else ""
             if not key:
                 warnings.append(f"{written!r} is not a key; use a name such as x, F, ctrl+x, f5 or space")
             elif key in RESERVED:
@@ -55,7 +52,12 @@ class KeyBindings:
             elif conflicts := self._conflicting_actions(action_id, key, self._user_keys):
                 warnings.append(f"{written.strip()} is already bound to {conflicts[0]}; bind {name} to another key")
             else:
-                accepted.append(key)
+                accepted += names
+                if needs_kitty_protocol(key):
+                    warnings.append(
+                        f"{written.strip()} works only in a terminal with the kitty keyboard protocol; "
+                        f"for other terminals, bind {name} to another key"
+                    )
         if accepted:
             existing = self._user_keys.get(action_id, self._defaults[action_id] if name in MERGED else [])
             self._user_keys[action_id] = list(dict.fromkeys([*accepted, *existing]))
@@ -64,7 +66,7 @@ class KeyBindings:
     def changed_keys(self) -> dict[str, str]:
         """Return the comma-separated keys of each action that is rebound or lost a key; "" where none is left."""
         changed: dict[str, list[str]] = {}
-        for layer in (self._hjkl_keys, self._user_keys):
+        for layer in (self._hjkl_keys, self._inherited_keys() | self._user_keys):
             current = {**self._defaults, **changed}
             displaced = {action_id: list(keys) for action_id, keys in current.items() if action_id not in layer}
             for action_id, keys in layer.items():
@@ -77,6 +79,16 @@ class KeyBindings:
             if leader in changed:
                 changed[action_id] = changed[leader]
         return {action_id: ",".join(keys) for action_id, keys in changed.items()}
+
+    def _inherited_keys(self) -> dict[str, list[str]]:
+        """Return the keys that each action takes from the one that it follows, except those with another use."""
+        inherited = {}
+        for action_id, leader in FOLLOWS.items():
+            keys = self._user_keys.get(leader, [])
+            free = [key for key in keys if not self._conflicting_actions(action_id, key, self._user_keys)]
+            if free and action_id not in self._user_keys:
+                inherited[action_id] = free
+        return inherited
 
     def _conflicting_actions(self, action_id: str, key: str, bindings: Mapping[str, Sequence[str]]) -> list[str]:
         """Return the other actions in `bindings` that also have `key`. Defaults that share a key do so by design."""
@@ -105,20 +117,3 @@ def _screens_with_pane(pane: str) -> set[str]:
     live = LIVE[0].id
     inspect, call = INSPECT[0].id, CALL[0].id
     return {"inspector": {inspect}, "call": {call}, "list": {live, inspect, call}}.get(pane, {live})
-
-
-def _normalize(key: str) -> str:
-    """Return Textual's name for a key, or "" if there is no such key."""
-    if len(key) == 1:
-        return key_name(key) if key.isprintable() else ""
-    *others, last = key.split("+")
-    modifiers = sorted(modifier.lower() for modifier in others)
-    if len(last) > 1:
-        last = last.lower()
-    if not (len(last) == 1 or last in _NAMED or key_to_character(last)):
-        return ""
-    if len(set(modifiers)) < len(modifiers) or not _MODIFIERS.issuperset(modifiers):
-        return ""
-    if len(last) == 1 and modifiers == ["shift"]:  # the terminal sends the capital letter
-        return last.upper() if last.isalpha() else ""
-    return "+".join([*modifiers, last.lower()])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
@@ -9,6 +10,7 @@ from msgspec.structs import replace
 
 from app.ui.screens.fields import SEED
 from engine.base.errors import SwarmscopeError
+from engine.declarations.authoring.validation import check_population
 from engine.declarations.ignored_params import ignored_names
 from engine.declarations.params import NetworkParams, ParamSpec, read_params, read_value, specs
 from engine.runtime.topology.placement import overridden_params, size_parameters
@@ -37,6 +39,26 @@ class FormParameters:
     def values(self, texts: Mapping[str, str]) -> dict[str, Any]:
         """Return the parameters, without the seed, after the user has typed `texts`. They may be invalid."""
         return with_changes(self.kind, self._params, {name: text for name, text in texts.items() if name != SEED.name})
+
+    def sizes_near(self, spec: ParamSpec, role: str, count: int) -> dict[int, int]:
+        """Return the number of agents with `role` for the two values of `spec` that come closest to `count` of them.
+
+        The result is empty if `spec` does not set that number, or if the scenario rejects a value on the way.
+        """
+
+        def agents_at(value: int) -> int:
+            scenario = self.kind(read_params(self.kind.Params, self.values({spec.name: str(value)}), self.kind.name))
+            return [one for _, one in check_population(scenario)].count(role)
+
+        if spec.name not in self.size_names or spec.low is None or spec.high is None:
+            return {}
+        values = range(int(spec.low), int(min(spec.high, max(count, spec.low + 1))) + 1)
+        try:
+            above = min(max(1, bisect_left(values, count, key=agents_at)), len(values) - 1)
+            sizes = {value: agents_at(value) for value in values[above - 1 : above + 1]}
+        except SwarmscopeError:
+            return {}
+        return sizes if len(set(sizes.values())) > 1 else {}
 
     def without_effect(self, texts: Mapping[str, str]) -> set[str] | None:
         """Return the parameters that have no effect after the user has typed `texts`, or None if a value is invalid."""

@@ -50,9 +50,7 @@ def _play_command(session: Session, kind: type[Scenario]) -> str:
         for name, value in session.params.items()
         if name not in base or str(value) != str(base[name])
     }
-    return play_command(
-        session.scenario, changes, session.seed, preset=DEMO if base else None, program=program_command()
-    )
+    return play_command(session.scenario, changes, session.seed, preset=DEMO if base else None)
 
 
 def _opened_file(session: Session, kind: type[Scenario]) -> str:

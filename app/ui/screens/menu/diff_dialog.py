@@ -14,6 +14,7 @@ from textual.widgets import OptionList, Static
 from textual.widgets.option_list import Option
 
 from app.base.config.settings_file import trusted_folders
+from app.base.system.platforms import program_command
 from app.runs.live.saving.recent import RecentRun, format_age
 from app.runs.recordings.check import prepare
 from app.runs.recordings.diff import compare
@@ -61,7 +62,7 @@ class DiffDialog(Dialog):
             return
         if sum(recording.last_digest(branch).events for recording, branch in both) > MAX_EVENTS:
             files = " ".join([Path(one.file_with_branch).name for one in (self._run, self._others[at])])
-            self.show_error(f"These runs are too long to compare here. Use swarmscope diff {files}")
+            self.show_error(f"These runs are too long to compare here. Use {program_command()} diff {files}")
             return
         self._show_result("Comparing…")
         self.run_worker(self._show_differences(*both), exclusive=True, exit_on_error=False)
@@ -95,5 +96,5 @@ def _describe(run: RecentRun) -> str:
 
 def _read(run: RecentRun) -> tuple[Recording, int]:
     """Return the run's recording and the user's branch, even if its scenario has changed. Raises SwarmscopeError."""
-    trust = Trust(run.scenario, trusted_folders(), allow_changed=True, command="swarmscope diff")
+    trust = Trust(run.scenario, trusted_folders(), allow_changed=True, command=f"{program_command()} diff")
     return open_recording(run.file_with_branch, trust)

@@ -11,7 +11,7 @@ from textual.content import Content
 from textual.widgets import Static
 
 from app.base.storage.files import shell_quote, unused_file_name
-from app.program import PROGRAM
+from app.base.system.platforms import program_command
 from app.runs.hunts.counterexample import record_violation
 from app.runs.hunts.process import HuntProcess, HuntProgress
 from app.runs.hunts.runner import HuntSpec
@@ -159,7 +159,12 @@ class HuntScreen(SizedScreen):
     def action_copy(self) -> None:
         """Copy the text selected with the mouse, or else the violating script, or else the search's shell command."""
         spec = self._spec
-        words = [PROGRAM, "hunt", shell_quote(spec.scenario), *(["--seed", str(spec.seed)] if spec.seed else [])]
+        words = [
+            program_command(),
+            "hunt",
+            shell_quote(spec.scenario),
+            *(["--seed", str(spec.seed)] if spec.seed else []),
+        ]
         words += [f"-p {shell_quote(f'{name}={value}')}" for name, value in spec.params.items()]
         script = "\n".join(self.found.script) if self.found else ""
         self.app.copy_to_clipboard(self.get_selected_text() or script or " ".join(words))

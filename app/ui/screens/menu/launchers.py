@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 from msgspec.structs import replace
 
 from app.base.storage.files import shell_quote
-from app.program import PROGRAM
+from app.base.system.platforms import program_command
 from app.runs.live.session import Session, experiment_session, play_command
 from engine.declarations.authoring.overrides import declared_by
 from scenarios.inputs.access import listed_scenarios
@@ -218,7 +218,7 @@ class SavedRunLauncher(Launcher):
 
     def command(self, overrides: Overrides) -> str:
         if self.run.file and overrides == UNCHANGED:
-            return f"{PROGRAM} replay {shell_quote(self.run.file_with_branch)}"
+            return f"{program_command()} replay {shell_quote(self.run.file_with_branch)}"
         return play_command(self.scenario, self.params(overrides), self.seed(overrides))
 
     def changed_enter_label(self, overrides: Overrides) -> str:

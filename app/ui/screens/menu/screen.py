@@ -12,8 +12,7 @@ from textual.containers import Container, Vertical
 from textual.widget import Widget
 from textual.widgets import Input
 
-from app.base.system.platforms import IS_BROWSER, needs_terminal
-from app.program import PROGRAM
+from app.base.system.platforms import IS_BROWSER, needs_terminal, program_command
 from app.runs.live.session import play_command
 from app.runs.live.tutorials.progress import completed_tutorials
 from app.ui.bindings.actions import BY_ID, MENU, bindings
@@ -312,7 +311,8 @@ class MenuScreen(SizedScreen):
             return
         if not launcher.can_load:
             self.notify(
-                "The menu cannot edit the parameters of a scenario file. Use swarmscope play FILE -p NAME=VALUE."
+                "The menu cannot edit the parameters of a scenario file. "
+                f"Use {program_command()} play FILE -p NAME=VALUE."
             )
             return
         details = await self._load_details()
@@ -411,7 +411,7 @@ class MenuScreen(SizedScreen):
         from app.ui.screens.menu.open_dialog import OpenDialog, list_recordings
 
         if IS_BROWSER:
-            sweeps = needs_terminal("A sweep", f"{PROGRAM} sweep")
+            sweeps = needs_terminal("A sweep", f"{program_command()} sweep")
             self.notify(f"To open a recording, drop its file on this page.\n{sweeps}", timeout=10)
             return
         if is_visitor():

@@ -24,7 +24,7 @@ from scenarios.real_programs.node.virtual_time.programs import Programs, Reactio
 NEXT_PHASE = "next-phase"
 NOT_RECORDED = (
     "the recording does not have what {node} does next; to continue, name the program: "
-    "swarmscope replay FILE -- PROGRAM"
+    "add -- PROGRAM to the replay command"
 )
 
 

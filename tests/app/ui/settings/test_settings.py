@@ -91,6 +91,14 @@ def test_the_documented_examples_are_valid(write: Write) -> None:
         ("CTRL+X", "ctrl+x"),
         ("shift+ctrl+left", "ctrl+shift+left"),
         ("shift+y", "Y"),
+        ("esc,f9", "escape,f9"),
+        ("ctrl+]", "ctrl+right_square_bracket"),
+        ("^x", "ctrl+x"),
+        ("pgdn", "pagedown"),
+        ("Return", "enter"),
+        ("slash", "slash"),
+        ("solidus", "slash"),
+        ("ctrl+space", "ctrl+space,ctrl+at,ctrl+@"),
     ],
 )
 def test_keys_may_be_written_as_they_are_typed(write: Write, text: str, key: str) -> None:
@@ -108,6 +116,9 @@ def test_keys_may_be_written_as_they_are_typed(write: Write, text: str, key: str
         ("keys", "heal = 'spcae'", f"'spcae' {NOT_A_KEY}"),
         ("keys", "heal = 'alt+alt+x'", f"'alt+alt+x' {NOT_A_KEY}"),
         ("keys", "heal = 'strg+x+'", f"'strg+x+' {NOT_A_KEY}"),
+        ("keys", "heal = '<any>'", f"'<any>' {NOT_A_KEY}"),
+        ("keys", "heal = 'null'", f"'null' {NOT_A_KEY}"),
+        ("keys", "heal = 'shift+1'", f"'shift+1' {NOT_A_KEY}"),
         ("keys", "heal = 'f7'", "f7 is already bound to crash; bind heal to another key"),
         ("keys", "menu = 'ctrl+q'", "ctrl+q always quits Swarmscope; bind menu to another key"),
         ("keys", "menu = 'Ctrl+P'", "ctrl+p always opens the command palette; bind menu to another key"),
@@ -183,9 +194,29 @@ def test_non_breaking_spaces_count_as_spaces_outside_strings(write: Write) -> No
 def test_the_users_key_displaces_a_default(write: Write) -> None:
     assert read(write, "[keys]\ncrash = 'r'") == Settings({"crash": "r", "restart": ""})
     assert read(write, "[keys]\ncrash = '='").keys == {"crash": "equals_sign", "faster": "plus", "pending.edit": ""}
-    assert read(write, "[keys]\nback = 'ctrl+z'").keys == {"back": "ctrl+z", "suspend": ""}
+    assert read(write, "[keys]\nback = 'ctrl+z'").keys == {"back": "ctrl+z", "inspect.back": "ctrl+z", "suspend": ""}
     keys = read(write, "[keys]\ncrash = 'j,v'").keys
     assert (keys["list.down"], keys["face"], keys["messages.face"]) == ("down", "", "")
+
+
+def test_the_inspector_follows_the_keys_of_the_run_unless_it_has_its_own(write: Write) -> None:
+    assert read(write, "[keys]\npause = 'f5'").keys == {"pause": "f5", "inspect.pause": "f5"}
+    assert read(write, "[keys]\npause = 'f5'\ninspect.pause = 'f6'").keys == {"pause": "f5", "inspect.pause": "f6"}
+    assert read(write, "[keys]\npause = 'f5'\ninspect.hold = 'f5'").keys == {"pause": "f5", "inspect.hold": "f5"}
+    assert read(write, "[keys]\nstep = 'h'").keys == {"step": "h", "heal": "", "inspect.step": "h", "inspect.hold": ""}
+
+
+@pytest.mark.integration
+async def test_the_inspector_pauses_with_the_users_key_and_shows_the_fault_keys(write: Write) -> None:
+    async with open_live_screen(settings=read(write, "[keys]\npause = 'f5'\nrestart = 'd'")) as (screen, pilot):
+        await press(pilot, "enter")
+        footer = screen_text(screen.app).splitlines()[-1]
+        assert "f5 Pause/resume" in footer and "c Crash" in footer
+        assert "d Compare" in footer and "Restart" not in footer
+        await press(pilot, "space")
+        assert screen.driver.paused
+        await press(pilot, "f5")
+        assert not screen.driver.paused
 
 
 def test_keeping_a_default_key_displaces_nothing(write: Write) -> None:

@@ -19,6 +19,7 @@ from typing import IO, NamedTuple
 
 from platformdirs import user_state_path
 
+from app.base.system.platforms import program_command
 from app.program import PROGRAM
 from engine.base.errors import SwarmscopeError
 
@@ -95,7 +96,8 @@ def find_relay(name: str) -> Path:
     if not matching and os.path.lexists(name):
         raise AttachError(f"no relay is called {name!r}; if that file is a relay's socket, use --socket {name}")
     if not running:
-        raise AttachError(f"no relay is running; let your MCP host start its server with {PROGRAM} watch mcp -- SERVER")
+        command = f"{program_command()} watch mcp -- SERVER"
+        raise AttachError(f"no relay is running; let your MCP host start its server with {command}")
     problem = "several relays are running" if matching else f"no relay is called {name!r}"
     raise AttachError(f"{problem}; name one of {', '.join(matching or running)}")
 

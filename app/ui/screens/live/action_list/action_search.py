@@ -131,6 +131,8 @@ class ActionSearch:
             reason = f"“{best.title}” takes neither a range of agents nor two sides"
         elif query.duration and query.time is not None:
             reason = "An action can have a start time or a duration, but not both"
+        elif best.why_ignored:
+            reason = best.why_ignored
         else:
             reason = f"“{best.title}” cannot use “{abbreviate(' '.join(best.ignores))}”"
         return ActionEntry("Not possible", reason, "", partial(self._refuse, f"{reason}."), has_effect=False)

@@ -61,7 +61,7 @@ def parameter_entries(
         value = next(iter(() if choices_of(spec) else query.amounts if is_counted else query.values), "")
         if value and not _can_take(spec, value, query):
             value = ""
-        yield ActionEntry(
+        entry = ActionEntry(
             f"Set {spec.name}: {value}" if value else f"Set {spec.name}",
             f"New run: {spec.help}",
             "",
@@ -71,6 +71,7 @@ def parameter_entries(
             ignores=query.unused(amounts=[value]),
             parameter=spec.name if value else "",
         )
+        yield entry if is_counted else _with_derived_size(entry, parameters, spec, query, open_dialog)
         for choice in spec.choices:
             if choice != spec.default:
                 help_text = f"New run: {describe_choice(spec.help, choice) or spec.help}"
@@ -84,6 +85,33 @@ def parameter_entries(
                     has_effect=has_effect,
                     ignores=query.unused(),
                 )
+
+
+def _with_derived_size(
+    entry: ActionEntry,
+    parameters: FormParameters,
+    spec: ParamSpec,
+    query: Query,
+    open_dialog: Callable[[str, str], None],
+) -> ActionEntry:
+    """Return the `entry` of `spec` with the value that gives the agents that `query` counts: f=2 for 7 replicas.
+
+    If no value gives exactly that number, the entry names the closest ones.
+    """
+    if not query.how_many.isdecimal() or len(query.how_many) >= MAX_AMOUNT_CHARS:
+        return entry
+    label, count = query.text, int(query.how_many)
+    sizes = parameters.sizes_near(spec, label.removesuffix("s"), count)
+    for value, size in sizes.items():
+        if size == count:
+            return entry._replace(
+                title=f"Set {spec.name}: {value}",
+                help=f"New run with {count} {label}: {spec.help}",
+                run=partial(open_dialog, spec.name, str(value)),
+                ignores=query.unused(amounts=[query.how_many]),
+            )
+    closest = [f"{spec.name}={value} gives {size} {label}" for value, size in sizes.items()]
+    return entry._replace(why_ignored="; ".join(closest))
 
 
 def speed_entries(query: Query, set_speed: Callable[[float], None]) -> Iterator[ActionEntry]:

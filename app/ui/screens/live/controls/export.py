@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Protocol
 
 from app.base.storage.temporary import temporary_folder
-from app.base.system.platforms import IS_BROWSER, needs_terminal
+from app.base.system.platforms import IS_BROWSER, needs_terminal, program_command
 from app.runs.export.background import ExportJob
 from app.runs.export.request import (
     ALL_PANES,
@@ -108,7 +108,7 @@ class ExportController:
         app, run = self._host.app, self._run
         exports = app_services(app).exports
         if job.format in _RASTER_FORMATS and IS_BROWSER:
-            command = f"swarmscope export FILE.swarm --to {job.format}"
+            command = f"{program_command()} export FILE.swarm --to {job.format}"
             raise ParameterError(needs_terminal(f"{job.format.upper()} export", command))
         if job.out in exports.progress:
             raise ParameterError(f"An export to {job.out} is already running. Choose another file name.")

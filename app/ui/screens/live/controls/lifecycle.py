@@ -81,8 +81,7 @@ class LifecycleController:
             self._restart_run(None)
 
     def _restart_run(self, seed: int | None) -> None:
-        driver = self._run.driver
-        session = replace(self._session_at_speed(), seed=seed, paused=driver.paused and not driver.ended)
+        session = replace(self._session_at_speed(), seed=seed, paused=self._is_paused_by_user)
         # The replay only led to the step at which the tutorial resumed, or to the moment of a reload.
         if session.bookmark or (session.replay is not None and session.replay.is_of_new_run):
             session = replace(session, bookmark=None, replay=None)
@@ -135,10 +134,16 @@ class LifecycleController:
             self._host.refuse(self._run.driver.runs.refusal or "Only a simulated run can start with other parameters.")
             return
         current = self._session_at_speed()
-        session = Session(current.scenario, current.params, self._run.sim.seed, speed=current.speed)
+        seed = self._run.sim.seed
+        session = Session(current.scenario, current.params, seed, speed=current.speed, paused=self._is_paused_by_user)
         self._host.open_dialog(
             ParametersDialog(type(self._run.scenario), session, app_services(self._host.app).play, name, value)
         )
+
+    @property
+    def _is_paused_by_user(self) -> bool:
+        """Whether a run that replaces this one starts paused."""
+        return self._run.driver.paused and not self._run.driver.ended
 
     def _session_at_speed(self) -> Session:
         speed = self._run.driver.speed

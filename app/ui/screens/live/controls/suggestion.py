@@ -6,6 +6,7 @@ import shlex
 from collections.abc import Callable
 from functools import partial
 
+from app.base.system.platforms import program_command
 from app.runs.live.pacing.driver import SLICE
 from app.ui.guides.markup import spans, with_parameters
 from app.ui.guides.trial import Verdict
@@ -73,7 +74,7 @@ class SuggestionController:
             try:
                 self.walkthrough.advance(self._selection.agent_name)
             except CommandError as error:
-                advice = f"\nThis may need the demo's parameters (swarmscope play {self._name})."
+                advice = f"\nThis may need the demo's parameters ({program_command()} play {self._name})."
                 self._host.refuse(error.message + ("" if self._run.is_demo else advice))
             self._host.draw(everything=True)
 
@@ -123,9 +124,9 @@ class SuggestionController:
         if verdict == "finished" and self._run.is_demo:
             return with_keys("The run had finished; press {over} to reset it.", app_services(self._host.app).key_of)
         if verdict == "finished":
-            return f"The run had finished; try the demo (swarmscope play {self._name})."
+            return f"The run had finished; try the demo ({program_command()} play {self._name})."
         if verdict == "missed" and not self._run.is_demo:
-            return f"This may need the demo's parameters (swarmscope play {self._name})."
+            return f"This may need the demo's parameters ({program_command()} play {self._name})."
         return ""
 
     def _time_limit(self, seconds: float) -> Callable[[], bool]:

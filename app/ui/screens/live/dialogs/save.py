@@ -8,7 +8,7 @@ from textual.app import ComposeResult
 from textual.widgets import Input
 
 from app.base.storage.files import check_new_file, expand_home
-from app.base.system.platforms import IS_BROWSER
+from app.base.system.platforms import IS_BROWSER, program_command
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.form import Form, FormRow
 from engine.base.errors import SwarmscopeError
@@ -48,5 +48,5 @@ def _describe_recording() -> str:
         if is_visitor()
         else "The file is updated as the run continues, including your later faults."
     )
-    how = "by dropping it on this page." if IS_BROWSER else "with: swarmscope replay FILE"
+    how = "by dropping it on this page." if IS_BROWSER else f"with: {program_command()} replay FILE"
     return f"{content} Replay it {how}"

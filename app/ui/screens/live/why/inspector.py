@@ -10,7 +10,7 @@ from textual.app import ComposeResult
 from textual.containers import Vertical
 from textual.screen import ModalScreen
 
-from app.ui.bindings.actions import BY_ID, FAULTS, INSPECT, INSPECT_FAULTS, LIVE, bindings
+from app.ui.bindings.actions import BY_ID, FAULTS, INSPECT, INSPECT_FAULTS, LIVE, Action, bindings
 from app.ui.screens.help.scenario_sections import Topic
 from app.ui.screens.help.screen import HelpScreen
 from app.ui.screens.key_hints import KeyHints, bound_keys
@@ -61,7 +61,14 @@ class InspectScreen(ModalScreen[None]):
     def compose(self) -> ComposeResult:
         with Vertical(id="inspect-box"):
             yield Inspector(id="inspector")
-        yield KeyHints(INSPECT)
+        yield KeyHints(self._available_actions())
+
+    def _available_actions(self) -> tuple[Action, ...]:
+        """Return the inspector's actions, and the faults whose keys it leaves free, if the run accepts faults."""
+        taken = {key for action in INSPECT for key in bound_keys(self.app, action)}
+        faults = () if self._shown_run.driver.runs.refusal else INSPECT_FAULTS
+        *actions, show_help = INSPECT
+        return (*actions, *[one for one in faults if taken.isdisjoint(bound_keys(self.app, one)[:1])], show_help)
 
     def on_mount(self) -> None:
         self._show()
@@ -166,8 +173,7 @@ class InspectScreen(ModalScreen[None]):
 
     def action_help(self) -> None:
         topic = Topic(type(self._shown_run.scenario), self._shown_run.sims, "Close the inspector to use these keys.")
-        actions = INSPECT if self._shown_run.driver.runs.refusal else (*INSPECT, *INSPECT_FAULTS)
-        self.app.push_screen(HelpScreen(actions, topic, pane=Inspector))
+        self.app.push_screen(HelpScreen(self._available_actions(), topic, pane=Inspector))
 
     def action_close(self) -> None:
         self.dismiss()

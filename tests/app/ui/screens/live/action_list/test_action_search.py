@@ -58,7 +58,12 @@ PBFT = {
     "crash r4": ("refuse", "No agent matches “r4”; the agents are r0 to r3, c-1 to c-2."),
     "crash r1 and replica 7": ("refuse", "No agent matches “replica 7”; the agents are r0 to r3, c-1 to c-2."),
     "remove r2 for 5s": ("refuse", "“Remove r2” cannot use “for 5s”."),
-    "set replicas 7": ("refuse", "“Set f” cannot use “7”."),
+    "replicas 7": ("open_parameters_dialog", "f", "2"),
+    "set replicas 7": ("open_parameters_dialog", "f", "2"),
+    "13 replicas": ("open_parameters_dialog", "f", "4"),
+    "crash 4 replicas": (FORM, "crash", "4 of replica", ""),
+    "replicas 6": ("refuse", "f=1 gives 4 replicas; f=2 gives 7 replicas."),
+    "replicas 1000": ("refuse", "f=132 gives 397 replicas; f=133 gives 400 replicas."),
     "2x faster": ("refuse", "“Faster” cannot use “2x”."),
 }
 OTHERS = [

@@ -26,9 +26,18 @@ async def test_typing_a_size_starts_a_new_run_with_the_other_values_and_without_
         new = live(pilot.app)
         assert (len(new.sim.agents), new.sim.seed, new.sim.scenario.params.topology) == (4, 7, "ring")
         assert not any(new.sim.lifecycle.is_down(agent) for agent in range(4))
-        assert (new.driver.speed, new.driver.paused) == (2.0, False)
+        assert (new.driver.speed, new.driver.paused) == (2.0, True)
         assert screen not in pilot.app.screen_stack
         assert not pilot.app.errors
+
+
+@pytest.mark.parametrize("paused", [True, False])
+async def test_the_new_run_is_paused_only_if_the_old_one_was(paused):
+    async with open_live_screen({}, scenario="pbft") as (screen, pilot):
+        screen.driver.paused = paused
+        await open_form(screen, pilot)
+        await press(pilot, "enter")
+        assert live(pilot.app) is not screen and live(pilot.app).driver.paused == paused
 
 
 async def test_an_invalid_value_keeps_the_form_open_and_escape_keeps_the_run():
