@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from app.ui.bindings.actions import INSPECT
+from app.ui.bindings.actions import INSPECT, INSPECT_FAULTS
 from app.ui.screens.live.why.inspector import InspectScreen
 from engine.base.viewdata.panes import Item
 from engine.runtime.trace.ring import CAPACITY
@@ -210,9 +210,9 @@ async def test_two_agents_or_two_states_of_one_agent_are_compared() -> None:
 
 @pytest.mark.integration
 async def test_the_inspector_lists_its_keys_at_the_bottom() -> None:
-    async with open_live_screen() as (screen, pilot):
+    async with open_live_screen(size=(140, 40)) as (screen, pilot):
         await press(pilot, "enter")
-        assert all(action.label in screen_text(screen.app) for action in INSPECT)
+        assert all(action.label in screen_text(screen.app) for action in (*INSPECT, *INSPECT_FAULTS))
 
 
 async def test_key_inspect() -> None:
