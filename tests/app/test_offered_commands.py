@@ -13,7 +13,7 @@ import pytest
 from app.entry.commandline.cli import main
 from app.entry.commandline.commands import cli
 from tests.scenarios.workflow.support import machine, save, state
-from tests.support.app import open_live_screen, open_menu, press, screen_text
+from tests.support.app import open_live_screen, open_menu, press
 from tests.support.paths import ROOT
 from tests.support.processes import PYTHON, broken_copy
 
@@ -58,8 +58,7 @@ async def test_the_menu_copies_a_command_that_the_shell_finds(program: str) -> N
 async def test_the_save_dialog_names_a_command_that_the_shell_finds(program: str) -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "s")
-        assert "with: swarmscope" not in screen_text(screen.app)
-        assert f"{program}replayFILE" in re.sub(r"\s", "", str(screen.app.screen.query_one("#dialog-description").render()))
+        assert_offers(str(screen.app.screen.query_one("#dialog-description").render()), f"{program} replay FILE")
 
 
 @pytest.mark.parametrize(
