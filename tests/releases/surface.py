@@ -1,7 +1,4 @@
-"""The public surface of Swarmscope as plain data. Store it with each release:
-
-python -m tests.releases.surface > tests/releases/COMMIT/surface.json
-"""
+"""The public surface of Swarmscope as plain data."""
 
 import inspect
 import json
@@ -165,7 +162,3 @@ def json_keys(data, prefix=""):
         if not (key == "metrics" and isinstance(value, dict)):
             found |= json_keys(value, f"{prefix}{key}.")
     return found
-
-
-if __name__ == "__main__":
-    print(json.dumps(surface() | {"outputs": outputs()}, indent=1, ensure_ascii=False))

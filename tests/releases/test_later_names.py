@@ -1,6 +1,7 @@
 """A class written for a release keeps working if a base class has since gained the name of one of its attributes.
 
-The names are those that a base class has today and lacked in some release, so a new member is tested without an edit.
+The names are those that a base class has today and lacked in the oldest releases, so a new member is tested
+without an edit.
 """
 
 import ast

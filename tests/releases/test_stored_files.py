@@ -24,6 +24,7 @@ from app.ui.application import SwarmscopeApp
 from app.ui.screens.menu.sweep import SweepScreen
 from app.ui.settings.settings import read_settings
 from app.ui.settings.themes import user_themes
+from tests.releases.union import UNION, load
 from tests.support.app import (
     Clock,
     forward,
@@ -135,10 +136,9 @@ async def test_the_key_of_a_removed_action_leaves_the_comparison_and_still_edits
         assert pilot.app.screen is screen
 
 
-@pytest.mark.parametrize("surface", sorted(HERE.glob("*/surface.json")), ids=lambda path: path.parent.name)
-def test_every_released_action_id_can_be_bound(surface, tmp_path):
+def test_every_released_action_id_can_be_bound(tmp_path):
     path = tmp_path / "settings.toml"
-    for action_id in json.loads(surface.read_text(encoding="utf-8"))["actions"]:
+    for action_id in load(UNION)["actions"]:
         path.write_text(f'[keys]\n"{action_id}" = "super+f9"', encoding="utf-8")
         settings = read_settings(path)
         assert not settings.warnings and any("super+f9" in keys for keys in settings.keys.values()), action_id

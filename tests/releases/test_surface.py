@@ -2,37 +2,14 @@
 
 import copy
 import json
-import math
-from pathlib import Path
 
 import pytest
 
 from tests.releases.surface import outputs, surface
+from tests.releases.union import UNION, add_release, breaks, load
 
-
-def load(path):
-    """Read a release's surface. The one of b20f924f has a layout of its own, which is converted."""
-    found = json.loads(path.read_text("utf-8"))
-    if toolbox := found.pop("toolbox", None):
-        found["python"] |= {f"protocols.{name}": signature for name, signature in toolbox.items()}
-        found["outputs"] = found["json"]
-        found["json"] = {name: found["outputs"].pop(name) for name in ("list", "describe")}
-        found["outputs"]["run workflow"] = without_findings(found["outputs"]["run workflow"])
-    for scenario in found["scenarios"].values():
-        scenario["run_json"] = without_findings(scenario["run_json"])
-    return found
-
-
-def without_findings(keys):
-    """Whether a run has findings is a result, which may be corrected. The output of `analyze` has the same keys."""
-    return [key for key in keys if "findings." not in key]
-
-
-RELEASES = {path.parent.name: load(path) for path in Path(__file__).parent.glob("*/surface.json")}
+RELEASES = {path.parent.name: load(path) for path in UNION.parent.glob("*/surface.json")} | {"all": load(UNION)}
 OUTPUTS = {release: found.pop("outputs") for release, found in RELEASES.items() if "outputs" in found}
-
-# The keys of `answers` are the wording of a tutorial's choices. Like help texts, they may change (docs/upgrading.md).
-ANSWER_TEXTS = "experiments.steps.ask.answers."
 
 EXCEPTIONS = {
     "fd11aa0": {
@@ -54,47 +31,10 @@ def current():
     return json.loads(json.dumps(surface()))
 
 
-def breaks(old, new, path=()):
-    """The paths of everything in the surface `old` that `new` lacks or has changed."""
-    if isinstance(old, list):
-        return {"/".join((*path, one)) for one in old if one not in new and not one.startswith(ANSWER_TEXTS)}
-    if not isinstance(old, dict):
-        return set() if is_compatible(path, old, new) else {"/".join(path)}
-    found = set()
-    if path[-2:-1] == ("parameters",):
-        unbounded = {"low": -math.inf, "high": math.inf}
-        old, new = unbounded | old, unbounded | new
-    for key, value in old.items():
-        found |= breaks(value, new[key], (*path, key)) if key in new else {"/".join((*path, key))}
-    return found
-
-
-def is_compatible(path, old, new):
-    if path[0] == "python":
-        return old is None or (new is not None and accepts_same_calls(old.split(), new.split()))
-    if path[0] == "actions":
-        return True  # settings files name the id; its default key may change
-    if path[-1] == "low":
-        return new <= old
-    if path[-1] == "high":
-        return new >= old
-    return new == old
-
-
-def accepts_same_calls(old, new):
-    """Whether every call that fits the arguments `old` means the same with the arguments `new`."""
-    old_positions, new_positions = ([one.rstrip("=") for one in args if one[0] not in ":*"] for args in (old, new))
-    if new_positions[: len(old_positions)] != old_positions:
-        return False
-    had_default, has_default = ({one.strip(":="): one.endswith("=") for one in args} for args in (old, new))
-    required = {name for name, is_optional in has_default.items() if not is_optional and name[0] != "*"}
-    return had_default.keys() <= has_default.keys() and all(had_default.get(name) is False for name in required)
-
-
-def test_the_released_surfaces_are_found():
-    releases = {"fd11aa0", "71bdb66", "b20f924f", "5c32c1de", "6b2f9c75", "ce7a2ccf", "638bac33", "36653122"}
-    assert releases <= RELEASES.keys()
-    assert "b20f924f" in OUTPUTS
+def test_the_union_has_the_oldest_surfaces_and_the_keys_of_outputs():
+    for release in ("fd11aa0", "71bdb66"):
+        assert breaks(RELEASES[release], RELEASES["all"]) == EXCEPTIONS.get(release, set())
+    assert OUTPUTS["all"]["trace"]
 
 
 @pytest.mark.parametrize("release", sorted(RELEASES))
@@ -135,7 +75,7 @@ def test_a_removal_is_reported(path, current):
         container.remove(last)
     else:
         del container[last]
-    assert breaks(RELEASES["71bdb66"], changed) == {path}
+    assert breaks(RELEASES["all"], changed) == {path}
 
 
 @pytest.mark.parametrize(
@@ -160,7 +100,16 @@ def test_a_change_is_reported_if_it_can_break_a_program(path, value, is_break, c
     changed = copy.deepcopy(current)
     container, last = locate(changed, path)
     container[last] = value
-    assert breaks(RELEASES["71bdb66"], changed) == ({path} if is_break else set())
+    assert breaks(RELEASES["all"], changed) == ({path} if is_break else set())
+
+
+def test_a_release_joins_the_union_only_if_it_breaks_nothing(tmp_path):
+    path = tmp_path / "surface.json"
+    path.write_text(json.dumps({"scenarios": {}, "flags": {"run": ["--seed"]}}), encoding="utf-8")
+    add_release({"scenarios": {}, "flags": {"run": ["--seed", "--until"]}}, path)
+    with pytest.raises(ValueError, match="flags/run/--until"):
+        add_release({"scenarios": {}, "flags": {"run": ["--seed"]}}, path)
+    assert load(path)["flags"] == {"run": ["--seed", "--until"]}
 
 
 def locate(data, path):
@@ -174,4 +123,4 @@ def test_the_keys_can_be_listed_through_the_released_modules():
     from app.keys import BY_ID
     from app.panekeys import pane_keys
 
-    assert set(RELEASES["45cc2bf6"]["actions"]) <= {*BY_ID, *pane_keys()}
+    assert set(RELEASES["all"]["actions"]) <= {*BY_ID, *pane_keys()}
