@@ -152,7 +152,10 @@ class HybridSide(Hybrid, PowSide):
 
 
 def _merged_misbehaviours(*scenarios: type[Scenario]) -> tuple[Misbehaviour, ...]:
-    """Return the misbehaviours of `scenarios`, keeping the first of each name."""
+    """Return the misbehaviours of `scenarios`, keeping the first of each name.
+
+    A command starts the mode of that name on every side, so a test refuses a name that has two meanings.
+    """
     by_name: dict[str, Misbehaviour] = {}
     for scenario in scenarios:
         for misbehaviour in scenario.misbehaviours:

@@ -23,6 +23,7 @@ from engine.simulation import Simulation
 from scenarios.common.side_by_side import SideBySide
 from scenarios.finality.scenario import Finality
 from scenarios.finality.views import LEGEND, NEVER_SENT, PENDING, REINCLUDED, RESETTLED, REVERTED, SETTLED
+from scenarios.hybrid.faults import Silent as SilentValidator
 from scenarios.launch import launch_sides
 from tests.support.app import Clock, open_live_screen, press, screen_text
 from widgets.inspector.pane import Inspector
@@ -109,6 +110,14 @@ def test_a_misbehaviour_applies_to_the_side_that_has_it(mode: str) -> None:
     assert not [note for sim in (mining, voting) for note in sim.trace.notes if note.kind == "refused"]
     for sim in scripted(f"{script}\nat 2s byzantine node-2 honest", until=3):
         assert sim.agent(1).mode == "honest"
+
+
+def test_the_sides_give_one_meaning_to_the_name_of_a_misbehaviour() -> None:
+    """One command names a mode for all sides, and `describe` and the screen list only the first of each name."""
+    listed = {mode.name: mode.help for mode in Finality.misbehaviours}
+    modes = [mode for sim in launch_sides(Finality, {}, 1)[1:] for mode in sim.scenario.misbehaviours]
+    hidden = [mode for mode in modes if mode.help != listed[mode.name]]
+    assert [type(mode) for mode in hidden] == [SilentValidator]  # it withholds its messages, like PBFT's `silent`
 
 
 @pytest.mark.integration
