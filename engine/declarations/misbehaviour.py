@@ -113,7 +113,7 @@ class Misbehaviour(Struct):
         return message
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
-        """Return the answer to the agent's `ctx.choose(question, usual)`."""
+        """Return the answer to the agent's `ctx.choose(question, usual)`, or `usual` for an unknown question."""
         return usual
 
     def on_timer(self, agent: Agent, name: Any) -> bool:

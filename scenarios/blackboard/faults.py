@@ -42,6 +42,8 @@ class Flood(Misbehaviour):
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         if question == "rating":
             return MAX_RATING
+        if question != "proposal":
+            return usual
         proposal = usual or Proposal()
         return replace(proposal, claims=(*proposal.claims, *[Claim("remark")] * FLOOD_ENTRIES))
 

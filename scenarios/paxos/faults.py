@@ -29,7 +29,7 @@ class IgnoresPromises(Misbehaviour):
     name: str = "lax"
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
-        return usual or question == "may accept"
+        return question == "may accept" or usual
 
 
 class HidesAccepted(Misbehaviour):

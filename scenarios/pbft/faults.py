@@ -71,8 +71,10 @@ class Slow(Misbehaviour):
     due: int = -1  # the client whose request has been delayed long enough
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
-        if question == "start view-change timer" or not isinstance(agent, Replica):
+        if question == "start view-change timer":
             return False
+        if question != "which requests" or not isinstance(agent, Replica):
+            return usual
         if self.due < 0:
             for request in usual:
                 if ("propose", request.client) not in agent.ctx.timers:

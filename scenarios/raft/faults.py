@@ -47,7 +47,7 @@ class CountsOldTerms(Misbehaviour):
     """will commit old terms' entries when newly elected; it counts their replicas (Figure 8)"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
-        return usual or question == "is committed"
+        return question == "is committed" or usual
 
 
 class AnswersAlone(Misbehaviour):
@@ -78,7 +78,7 @@ class ChangesAtOnce(Misbehaviour):
     disjoint majorities"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
-        return usual or question == "may change"
+        return question == "may change" or usual
 
 
 MISBEHAVIOURS: tuple[Misbehaviour, ...] = (

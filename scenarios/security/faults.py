@@ -62,6 +62,8 @@ class FalseShare(Misbehaviour):
     """will reveal a false share of the totals"""
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
+        if question != "total":
+            return usual
         return tuple([(value + 1 + agent.rng.below(PRIME - 1)) % PRIME for value in usual])
 
 

@@ -24,7 +24,9 @@ class Strategic(Misbehaviour):
     plot: Manipulation | None = None  # the agreed ballot; `describe --json` prints this name
 
     def choose(self, agent: Agent, question: str, default: Any) -> Any:
-        if question == "ballot" and self.poll < default.poll:
+        if question != "ballot":
+            return default
+        if self.poll < default.poll:
             self._plan_manipulation(agent)
         if self.plot and prefers(default.ranking, self.plot.challenger, self.plot.winner):
             return default.but(ranking=self.plot.ballot)
