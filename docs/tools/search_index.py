@@ -1,4 +1,4 @@
-"""The terms for which the manual's search puts one page first: the patterns, the glossary and the command line.
+"""The terms for which the manual's search puts one page first: scenarios, patterns, the glossary and all commands.
 
 Sphinx scores single words and drops common ones, so it cannot tell which page teaches "view change" or "at most once".
 """
@@ -11,10 +11,14 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
+from engine.base.commands.reference import BUILTIN
+from scenarios.registry import find, names
+
 ROOT = Path(__file__).parents[2]
 PATTERNS = "docs/patterns"
 GLOSSARY = "docs/reference/glossary"
 COMMAND_LINE = "docs/reference/cli"
+COMMANDS = "docs/reference/commands"
 MAIN_SECTIONS = ("common-options", "run", "play", "hunt")
 """If several sections list an option, it leads to the first of these, or else to the first on the page."""
 
@@ -39,14 +43,14 @@ class IndexEntry(NamedTuple):
 
 
 def index_entries() -> list[IndexEntry]:
-    """Return the entries of all three lists. A term with hyphens or spaces has an entry for each spelling."""
-    terms = [*_table_entries(PATTERNS), *_table_entries(GLOSSARY)]
+    """Return all entries. A term with hyphens or spaces has an entry for each spelling."""
+    terms = [*_table_entries(PATTERNS), *_table_entries(GLOSSARY), *_scenario_entries()]
     spelt = {
         IndexEntry(spelling, target)
         for term, target in terms
         for spelling in (term, term.replace("-", " "), term.replace(" ", "-"))
     }
-    return sorted({*spelt, *_command_line_entries()})
+    return sorted({*spelt, *_script_command_entries(), *_command_line_entries()})
 
 
 def _lines(page: str) -> list[str]:
@@ -65,11 +69,24 @@ def _table_entries(page: str) -> Iterator[IndexEntry]:
             target = Target(page)
             if link := LINK.search(line):
                 target = Target(posixpath.normpath(f"{posixpath.dirname(page)}/{link[1]}"), link[2] or "")
-            names = NAME_AND_TERM.fullmatch(line.split("|")[1].strip())
-            assert names, f"a row of {page}.md has no name: {line}"
-            yield from (IndexEntry(name, target) for name in names.groups() if name)
+            terms = NAME_AND_TERM.fullmatch(line.split("|")[1].strip())
+            assert terms, f"a row of {page}.md has no name: {line}"
+            yield from (IndexEntry(term, target) for term in terms.groups() if term)
         else:
             is_in_body = line.startswith("|---")
+
+
+def _scenario_entries() -> list[IndexEntry]:
+    return [IndexEntry(name, Target(f"docs/scenarios/{name}")) for name in names()]
+
+
+def _script_command_entries() -> list[IndexEntry]:
+    """Return each command of a script once. One that several scenarios declare leads to the first in the menu."""
+    targets = {usage.name: Target(COMMANDS, "commands") for usage in BUILTIN}
+    for name in names():
+        for command in find(name).commands:
+            targets.setdefault(command.name, Target(f"docs/reference/scenarios/{name}", "commands"))
+    return [IndexEntry(*entry) for entry in targets.items()]
 
 
 def _command_line_entries() -> Iterator[IndexEntry]:
@@ -81,8 +98,8 @@ def _command_line_entries() -> Iterator[IndexEntry]:
             anchor = _anchor(heading[2])
             if heading[1] == "###":
                 yield IndexEntry(heading[2], Target(COMMAND_LINE, anchor))
-        elif names := OPTION_NAMES.match(line):
-            for option in re.findall(r"--[\w-]+", names[1]):
+        elif options := OPTION_NAMES.match(line):
+            for option in re.findall(r"--[\w-]+", options[1]):
                 sections.setdefault(option, []).append(anchor)
     for option, anchors in sections.items():
         anchor = next((main for main in MAIN_SECTIONS if main in anchors), anchors[0])

@@ -36,6 +36,8 @@ def test_the_page_of_each_term_is_among_the_first_three_results(manual, window):
     [
         ("view change", "docs/scenarios/pbft.html"),
         ("double spend", "docs/scenarios/pow.html"),
+        ("pow", "docs/scenarios/pow.html"),
+        ("crash", "docs/reference/commands.html#commands"),
         ("at most once", "docs/scenarios/messaging.html"),
         ("--until", "docs/reference/cli.html#run"),
     ],

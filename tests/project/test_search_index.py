@@ -1,4 +1,4 @@
-"""The manual's search has an entry for each pattern, term and option. A test in tests/external checks the ranks."""
+"""The manual's search has an entry for each scenario, term, command and option. tests/external checks the ranks."""
 
 import re
 import runpy
@@ -7,7 +7,9 @@ import click
 import pytest
 
 from app.entry.commandline.commands import cli
+from engine.base.commands.reference import BUILTIN
 from scenarios.patterns import PATTERNS
+from scenarios.registry import names
 from tests.support.paths import ROOT
 
 DOCS = ROOT / "docs"
@@ -38,6 +40,18 @@ def test_a_pattern_leads_to_its_scenario_under_both_names(targets):
         for pattern in patterns:
             for name in filter(None, (pattern.name, pattern.term)):
                 assert (f"docs/scenarios/{scenario}", "") in targets[name], name
+
+
+def test_the_name_of_a_scenario_leads_to_its_page(targets):
+    for name in names():
+        assert (f"docs/scenarios/{name}", "") in targets[name], name
+    assert targets["51% attack"] == [("docs/scenarios/pow", "")]
+
+
+def test_a_command_of_a_script_leads_to_its_table(targets):
+    for usage in BUILTIN:
+        assert ("docs/reference/commands", "commands") in targets[usage.name], usage.name
+    assert targets["hashpower"] == [("docs/reference/scenarios/pow", "commands")]
 
 
 def test_a_feature_leads_to_the_section_that_it_links_to(targets):
