@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator, Mapping
 from itertools import groupby
 from typing import NamedTuple
 
-from formatting import code, paragraphs, table, wrap
+from formatting import code, paragraphs, wrap
 
 INDEX = "## Index"
 """The heading below which a page gets its index. The sections after it describe names."""
@@ -73,17 +73,17 @@ def _targets(page: str, text: str) -> Iterator[tuple[str, Target]]:
 
 
 def _index(page: str, targets: Mapping[str, Target]) -> str:
-    """Return a table of the page's names by their initials. The members of a class are listed in its own section."""
+    """Return a list of the page's names by their initials. The members of a class are listed in its own section."""
 
     def sort_key(name: str) -> str:
         return name.lstrip("_").upper()
 
     names = sorted([name for name in targets if name.rpartition(".")[0] not in targets], key=sort_key)
-    rows = [
-        (initial, ", ".join([targets[name].link(name, page) for name in group]))
+    items = [
+        f"- **{initial}:** " + ", ".join([targets[name].link(name, page) for name in group])
         for initial, group in groupby(names, key=lambda name: sort_key(name)[0])
     ]
-    return table(("Initial", "Names"), rows)
+    return "\n".join([wrap(item).replace("\n", "\n  ") for item in items])
 
 
 class PageLinker:

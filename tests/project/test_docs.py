@@ -249,8 +249,8 @@ def test_the_api_pages_get_an_index_and_links_between_their_names(monkeypatch):
     }
     linked = with_index_and_links(pages, unlinked=["Old"], local_page="local.md")["locks.md"]
     assert [line for line in linked.splitlines() if "](" in line] == [
-        "| L | [`lock`](#lock), [`Lock`](#lock-1) |",
-        "| O | [`Old`](#old) |",
+        "- **L:** [`lock`](#lock), [`Lock`](#lock-1)",
+        "- **O:** [`Old`](#old)",
         "See [`Agent`](agents.md#agent), [`Lock`](#lock-1).",
         "Takes `lock`, a [`Lock`](#lock-1), `Old` or `Local`. "
         "See [`Agent.run()`](agents.md#agentrun) and [`Agent`](other.md).",
