@@ -107,18 +107,16 @@ def refers_to(value: object, key: str) -> bool:
     return key.endswith(value) or key.startswith(value)
 
 
-def describe_cause(event: TraceEvent, find: Find, *, first: bool = False, message: str = "", reason: str = "") -> str:
+def describe_cause(event: TraceEvent, *, first: bool = False, message: str = "", reason: str = "") -> str:
     """Describe one event of a causal chain in a sentence, without its time.
 
     `message` replaces the event's summary, and `reason` says why a message did not arrive. For the `first` event, the
-    sentence says when its timer was set, or that its cause has left the trace.
+    sentence says which event added its agent, or that its cause has left the trace.
     """
     text = _describe_event(event, message or event.summary, reason)
     if not first:
         return text
     if _is_root(event):
-        if event.kind == "timer" and event.cause and (setting := find(event.cause)):
-            return f"{text}, {brief_duration(event.time - setting.time)} after it was set"
         if event.kind == "start" and event.cause:
             return f"{text}; event {event.cause:,} added this agent"
         return text

@@ -29,9 +29,9 @@ RARE_FORKS = {"latency": 0.02}  # in the demo of pow, a fork proves no fault
 LINES_PER_RUN = 3
 
 
-def demo_with(name, seed, script, params=None):
+def demo_with(name, seed, script, params=None, *, record=False):
     kind = find(name)
-    sim = launch_sides(kind, with_preset(kind, DEMO, params or {}), seed)[1]
+    sim = launch_sides(kind, with_preset(kind, DEMO, params or {}), seed, record=record)[1]
     for line in script:
         sim.apply(line)
     return sim
@@ -42,7 +42,7 @@ def history_of(name, seed, script, until, params=None, *, is_typed=False):
 
     With `is_typed`, each command is given as on the screen, so it follows the other events of its time.
     """
-    history = History(demo_with(name, seed, [] if is_typed else script, params), perf_counter)
+    history = History(demo_with(name, seed, [] if is_typed else script, params, record=True), perf_counter)
     for timed in sorted([parse(line, {}) for line in script if is_typed], key=lambda timed: timed.at):
         _advance(history, timed.at)
         history.apply(ScheduledCommand(timed.command))
@@ -65,14 +65,14 @@ def warnings_of(sim, since=0):
     return [(note, line) for note, line in lines_of(sim, since) if line.tone in ("warn", "bad")]
 
 
-def cause_of(history, note, line):
-    """Return the cause that the dialog would name for `note`, or None."""
+def causes_of(history, note, line):
+    """Return the faults that the dialog would name for `note`."""
     search = search_for(history, note.index, line.text)
     if search is None:
-        return None
+        return []
     for _ in search.steps():
         pass
-    return search.cause
+    return search.causes
 
 
 @dataclass
@@ -147,10 +147,10 @@ class Trial:
         both = self.history([*self.guilty, *self.innocent])
         for note, line in self.sample(self._caused_warnings(both.sim)):
             began = process_time()
-            cause = cause_of(both, note, line)
+            causes = causes_of(both, note, line)
             score.cpu_seconds.append(process_time() - began)
-            is_guilty = cause and cause.fault[0].start.time == round(self.start * SECOND)
-            score.add("guilty" if is_guilty else "innocent" if cause else "unknown", self._describe(both, line))
+            is_guilty = [fault[0].start.time for fault in causes] == [round(self.start * SECOND)]
+            score.add("guilty" if is_guilty else "innocent" if causes else "unknown", self._describe(both, line))
         usual = {(note.kind, line.tone) for note, line in lines_of(self.plain)}
         lines = [pair for pair in lines_of(both.sim, self.start) if pair[1].tone not in ("warn", "bad")]
         self._add_routine(score, both, lines, usual)
@@ -172,7 +172,7 @@ class Trial:
 
     def _add_routine(self, score, history, lines, usual):
         for note, line in self.sample([(note, line) for note, line in lines if (note.kind, line.tone) in usual]):
-            score.add("routine blamed" if cause_of(history, note, line) else "routine", self._describe(history, line))
+            score.add("routine blamed" if causes_of(history, note, line) else "routine", self._describe(history, line))
 
     def _describe(self, history, line):
         script = "; ".join(history.sim.commands)

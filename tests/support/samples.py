@@ -37,7 +37,6 @@ NEED_ALL_SAMPLES = (
     "app/runs/control_run/*",
     "app/runs/live/commands/test_fault_*",
     "app/runs/live/pacing/test_step_summary.py",
-    "app/runs/rewinding/test_cause*",
     "app/runs/rewinding/test_fault_*",
     "engine/analysis/*",
     "engine/declarations/test_work.py",

@@ -1,48 +1,42 @@
-"""Finds the fault that caused a line of Events, with short replays that repair one fault each.
+"""Finds the faults that caused a line of Events.
 
-The replays start just before the event, and then twice as early each time. Any change shifts the later random draws, so
-a long replay can lose the event by luck. A fault is therefore named only if
-
-- the replay that repairs it lacks the event, and delivers a message that the fault really withheld,
-- with other draws, the event is still gone after the repair, and still there without it, and
-- no other fault is needed as well.
+`RepairSearch` names a fault that withheld a message. Any other fault is named if such warnings are far more frequent
+with it than without it, around the time of the line.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from enum import IntEnum
+from functools import partial
+from statistics import fmean
 
 from app.runs.rewinding.history import History
-from app.runs.rewinding.repair_replays import Fault, RepairReplays, ReplayPlan, ReplayResult, Steps, can_repair
-from engine.base.duration import MILLISECOND, NEVER
+from app.runs.rewinding.likeness import Likeness, RealNote
+from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayLimitError, ReplayPlan, Steps
+from app.runs.rewinding.repair_search import RepairSearch
+from app.runs.rewinding.seed_comparison import compare_seeds
+from engine.base.duration import brief_duration
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.notes import ENGINE_NOTE_KINDS, Note, tone_of
-from engine.runtime.events import SOURCE, TARGET, TIME
-from engine.runtime.execution.holds import HoldRule
-from engine.runtime.topology.latency import quantiles
+from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.tools.explanation.cause import FaultCause, describe_cause_of_event
-from engine.tools.explanation.missing import MissingMessage, any_mentions, missing_messages, named_agents, texts_of
-from engine.views.events import is_silent, lines_of_event
+from engine.tools.explanation.cause import (
+    Quantity,
+    RepairEvidence,
+    SeedEvidence,
+    describe_other_seeds,
+    describe_repair_evidence,
+    describe_seed_evidence,
+)
+from engine.tools.explanation.suspects import Fault, end_of, faults_until
+from engine.views.events import lines_of_event
 
-FIRST_LOOKBACK = 8  # median latencies
 MAX_FAULTS = 12  # the latest ones
-MIN_CONFIRMATIONS = 2  # by other draws
-MAX_CONFIRMATIONS = 4
-MAX_DRAWS = 6
-MAX_MESSAGE_TYPES = 4  # each takes a replay
+MAX_LOOKBACK_EVENTS = 30_000
+MIN_RATE_RATIO = 4  # with the fault to without it. At a lower one, chance would explain too many single warnings.
 
-
-class Likeness(IntEnum):
-    """How closely the notes of a replay resemble the real one."""
-
-    NONE = 0
-    SAME_KIND = 1
-    SAME_AGENTS = 2
-    SAME_ITEMS = 3  # such as the task or the block
+UNKNOWN_CAUSE = "The cause is unknown: no replay showed that one fault was needed."
 
 
 def search_for(history: History, index: int, text: str) -> CauseSearch | None:
@@ -52,9 +46,8 @@ def search_for(history: History, index: int, text: str) -> CauseSearch | None:
     unless it is a warning, or a highlight of a kind that did not occur before the first fault.
     """
     sim = history.sim
-    faults = [span.start.event for span in sim.fault_log.spans.between(0, NEVER) if span.start.command]
-    first_fault = min(faults, default=index)
-    if first_fault >= index:
+    faults = faults_until(sim, index)
+    if not faults or any(given.index == index for given in sim.series.latest_commands):
         return None
     if not _has_notes_since(sim, index):
         sim = history.simulation_at(index)
@@ -66,11 +59,11 @@ def search_for(history: History, index: int, text: str) -> CauseSearch | None:
     lines = [(note, line) for note, line in lines if note.kind not in ENGINE_NOTE_KINDS]
     for note, line in lines:
         if line.tone in ("warn", "bad"):
-            return CauseSearch(history, note, first_fault, is_warning=True)
+            return CauseSearch(history, RealNote(sim, note), faults, is_warning=True)
     for note, line in lines:
         if line.tone == "accent" and _has_notes_since(sim, 0):
-            usual = {one.kind for one in sim.trace.notes if one.index < first_fault}
-            return None if note.kind in usual else CauseSearch(history, note, first_fault, is_warning=False)
+            usual = {one.kind for one in sim.trace.notes if one.index < faults[0][0].start.event}
+            return None if note.kind in usual else CauseSearch(history, RealNote(sim, note), faults, is_warning=False)
     return None
 
 
@@ -81,171 +74,95 @@ def _has_notes_since(sim: Simulation, index: int) -> bool:
 
 
 class CauseSearch:
-    """Searches for the cause of `note` on the current branch of `history`, which stays where it is.
+    """Searches among the `faults` for the causes of `real`, on the current branch of `history`."""
 
-    A note that is no warning may be routine. It gets a cause only if a replay without the whole fault has no note of
-    its kind.
-    """
-
-    def __init__(self, history: History, note: Noted, first_fault: int, *, is_warning: bool) -> None:
-        self.cause: FaultCause | None = None
-        """The result, once `steps` is exhausted. None means that the cause is unknown."""
-        self.is_warning = is_warning
-        self._history = history
-        self._note = note
-        self._first_fault = first_fault
-        self._named = named_agents(history.sim, note)
+    def __init__(self, history: History, real: RealNote, faults: Sequence[Fault], *, is_warning: bool) -> None:
+        self.replays = RepairReplays(history)
+        self.repair: RepairEvidence | None = None
+        """The fault that withheld a message, once `steps` is exhausted."""
+        self._counted: list[SeedEvidence] = []
+        self._is_warning = is_warning
+        self._sim = history.sim
+        self._real = real
+        self._note = real.note
+        self._faults = faults
 
     @property
-    def answer(self) -> str:
-        """The sentences about the cause, or an empty string if it is unknown."""
-        return describe_cause_of_event(self._history.sim, self.cause) if self.cause else ""
+    def causes(self) -> list[Fault]:
+        """The faults that the answer names."""
+        return [*([self.repair.fault] if self.repair else []), *[one.faults[0] for one in self._counted]]
+
+    @property
+    def answer(self) -> list[str]:
+        """A paragraph for each cause. Without one, a warning gets `UNKNOWN_CAUSE`, and another line nothing."""
+        paragraphs = [describe_repair_evidence(self._sim, self.repair)] if self.repair else []
+        paragraphs += [describe_seed_evidence(self._sim, one) for one in self._counted]
+        if len(paragraphs) == 1 and self._counted:
+            paragraphs[0] += f" {describe_other_seeds(self._counted[0])}"
+        return paragraphs or ([UNKNOWN_CAUSE] if self._is_warning else [])
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield after each few events."""
-        with suppress(*SCENARIO_ERRORS):  # a replay can fail where the run did not
-            self._replays = RepairReplays(self._history, self._note, self._is_repeat)
-            yield
-            self._real = yield from self._replays.record_run(self._first_fault)
-            self._items = self._real.items_of(self._note)
-            close, others = self._suspects()
-            cause = (yield from self._search_among(close)) or (yield from self._search_among(others))
-            if cause is None:
+        with suppress(ReplayLimitError, *SCENARIO_ERRORS):  # a replay can fail where the run did not
+            note, replays = self._note, self.replays
+            first = max(self._faults[0][0].start.event, note.index - MAX_LOOKBACK_EVENTS, replays.earliest_event)
+            if first > note.index:
                 return
-            for fault in (*close, *others):
-                if fault is not cause.fault and (yield from self._is_needed_too(fault)):
-                    return
-            self.cause = cause
+            recorded = yield from replays.record_run(first, note.index)
+            self._real.items = recorded.items_of(note)
+            faults = [fault for fault in self._faults if end_of(fault) >= recorded.start][-MAX_FAULTS:]
+            search = RepairSearch(replays, recorded, self._real, is_warning=self._is_warning)
+            self.repair = yield from search.search_among(faults)
+            for fault in reversed(faults) if self._is_warning else ():
+                is_open = fault[0].start.event >= first and self._may_be_another_cause(fault)
+                if is_open and (evidence := (yield from self._count(fault))):
+                    self._counted.insert(0, evidence)
 
-    def _suspects(self) -> tuple[list[Fault], list[Fault]]:
-        """Return the faults that lie between the agents of the note, and then the others."""
-        agents = self._named | {self._note.agent}
-        close: list[Fault] = []
-        others: list[Fault] = []
-        for index, fault in list(self._real.faults.items())[-MAX_FAULTS:]:
-            withheld = self._real.withheld.get(index, ())
-            is_close = any(span.agent in self._named for span in fault) or any(
-                one.event[SOURCE] in agents and one.event[TARGET] in agents for one in withheld
-            )
-            (close if is_close else others).append(fault)
-        return close, others
+    def _may_be_another_cause(self, fault: Fault) -> bool:
+        """Return whether `fault` is not named yet, and had not ended before any named one started."""
+        return all(cause is not fault and cause[0].start.time <= end_of(fault) for cause in self.causes)
 
-    def _search_among(self, faults: Sequence[Fault]) -> Steps[FaultCause | None]:
-        """Return the cause that the shortest successful replay shows."""
-        tried: set[tuple[int, int]] = set()
-        for doublings, moment in enumerate(self._repair_times()):
-            for position, fault in enumerate(faults):
-                start = max(moment, fault[0].start.time)
-                if (position, start) not in tried and can_repair(fault, start):
-                    tried.add((position, start))
-                    if cause := (yield from self._test(ReplayPlan(start, fault), doublings)):
-                        return cause
-        return None
-
-    def _is_needed_too(self, fault: Fault) -> Steps[bool]:
-        """Return whether the replays without `fault` have no note of this kind, whatever the draws."""
-        start = max(self._real.start, fault[0].start.time)
-        if not can_repair(fault, start):
-            return False
-        for draw in range(MIN_CONFIRMATIONS + 1):
-            if self._likeness((yield from self._replays.replay(ReplayPlan(start, fault, draw=draw)))) > Likeness.NONE:
-                return False
-        return True
-
-    def _repair_times(self) -> Iterator[int]:
-        """Yield ever earlier times (µs), back to the start of the record. They are round, as the answer names one."""
-        delays = quantiles(self._replays.sim.network.configured.latency)
-        lookback = max(MILLISECOND, FIRST_LOOKBACK * delays[len(delays) // 2])
-        while self.is_warning:
-            unit = 10 ** (len(str(lookback)) - 1)
-            moment = (self._note.time - lookback) // unit * unit
-            if moment <= self._real.start:
-                break
-            yield moment
-            lookback *= 2
-        yield self._real.start
-
-    def _test(self, repair: ReplayPlan, doublings: int) -> Steps[FaultCause | None]:
-        """Return the cause if `repair` removes the note, and luck does not explain that."""
-        fault = repair.fault
-        outcome = yield from self._replays.replay(repair)
-        if not outcome.is_complete or any(map(self._is_repeat, outcome.notes)):
+    def _count(self, fault: Fault) -> Steps[SeedEvidence | None]:
+        """Return the evidence if a replay without `fault` lacks the note, and has far fewer of its kind."""
+        plan, (start, end) = ReplayPlan(fault[0].start.time, fault), self._window(fault)
+        notes = yield from self._notes_between(start, end, plan)
+        if self._real.likeness_of(self.replays.sim, notes) is Likeness.SAME_ITEMS:
             return None
-        withheld = [one for one in self._real.withheld.get(fault[0].start.event, ()) if one.event[TIME] >= repair.start]
-        missing = missing_messages(self._note, self._named, self._items, fault, withheld, outcome.events)
-        yield
-        if not missing:
+        measure = partial(self._measure, start, end)
+        comparison = yield from compare_seeds(measure, plan._replace(is_repaired=False), plan, {0: 0})
+        if not comparison.is_clear or fmean(comparison.with_fault) < MIN_RATE_RATIO * fmean(comparison.without):
             return None
-        # Unless a missing message is about the note's item, the repair may only have replaced that item by another.
-        wanted = Likeness.SAME_ITEMS if any(one.is_about_item for one in missing) else Likeness.SAME_AGENTS
-        wanted = wanted if self.is_warning else Likeness.SAME_KIND
-        # A replay without any of the items has taken another course, so the agents' own luck has changed as well.
-        has_diverged = bool(self._items) and not any_mentions(outcome.events.values(), self._items)
-        confirmations = min(max(MIN_CONFIRMATIONS, doublings), MAX_CONFIRMATIONS)  # a long replay depends more on luck
-        left = self._likeness(outcome)
-        if not (
-            yield from self._is_confirmed(repair._replace(redraws_agents=has_diverged), left, wanted, confirmations)
-        ):
-            return None
-        return FaultCause(fault, repair.start, (yield from self._needed_message(repair, missing, left)))
+        period = f"by t={brief_duration(end)}"
+        period = period if start == plan.start else f"from t={brief_duration(start)} to t={brief_duration(end)}"
+        quantity = Quantity("", "warning", f"of this kind {period}")
+        return SeedEvidence([fault], quantity, None, self._count_alike(notes), *comparison[1:3])
 
-    def _is_confirmed(self, repair: ReplayPlan, left: Likeness, wanted: Likeness, confirmations: int) -> Steps[bool]:
-        """Return whether, with other draws, the fault gives notes that are more like the real one than any repair does.
+    def _window(self, fault: Fault) -> tuple[int, int]:
+        """Return the times (µs) between which warnings count: from the fault, or from its repair if that came first.
 
-        `left` is the likeness after the first repair. A repair that leaves `wanted` has failed. Each draw in which the
-        fault gives no such note takes another confirmation.
+        Long after a repair, the warnings that followed it say nothing about this one.
         """
-        kept: list[Likeness] = []
-        while left < wanted:
-            hits = sum([likeness > left for likeness in kept])
-            needed = confirmations + len(kept) - hits
-            if hits >= needed or needed - hits > MAX_DRAWS - len(kept):
-                return hits >= needed
-            draw = repair._replace(draw=len(kept) + 1)
-            kept.append(self._likeness((yield from self._replays.replay(draw._replace(is_repaired=False)))))
-            outcome = yield from self._replays.replay(draw)
-            left = max(left, self._likeness(outcome)) if outcome.is_complete else wanted
-        return False
+        time, start, end = self._note.time, fault[0].start.time, end_of(fault)
+        step = self._sim.meters.step
+        if start < end < time:
+            margin = max(step, int(OVERRUN * (time - end)))
+            return max(end, time - margin), time + margin
+        return start, time + max(step, int(OVERRUN * (time - start)))
 
-    def _needed_message(
-        self, repair: ReplayPlan, missing: Sequence[MissingMessage], left: Likeness
-    ) -> Steps[MissingMessage]:
-        """Return the first of the `missing` messages whose type brings the note back best if it is withheld again.
+    def _measure(self, start: int, end: int, plan: ReplayPlan) -> Steps[Sequence[float]]:
+        return [self._count_alike((yield from self._notes_between(start, end, plan)))]
 
-        `left` is the likeness after the `repair`. If any of several types is enough, such as any sign of life, return
-        the first of all.
-        """
-        by_label: dict[str, list[MissingMessage]] = {}
-        for message in missing:
-            by_label.setdefault(message.label, []).append(message)
-        best = missing[0]
-        for label, messages in list(by_label.items())[:MAX_MESSAGE_TYPES]:
-            if len(by_label) == 1 or left is Likeness.SAME_ITEMS:
-                break
-            senders = frozenset([one.event[SOURCE] for one in messages])
-            receivers = frozenset([one.event[TARGET] for one in messages])
-            hold = HoldRule("", name=label, senders=senders, receivers=receivers)
-            likeness = self._likeness((yield from self._replays.replay(repair._replace(hold=hold))))
-            if likeness > left:
-                best, left = messages[0], likeness
-        return best
+    def _count_alike(self, notes: Sequence[Noted]) -> int:
+        return sum(map(self._real.is_same_kind, notes))
 
-    def _likeness(self, outcome: ReplayResult) -> Likeness:
-        return max(map(self._likeness_of, outcome.notes), default=Likeness.NONE)
-
-    def _is_repeat(self, other: Noted) -> bool:
-        return self._likeness_of(other) is Likeness.SAME_ITEMS
-
-    def _likeness_of(self, other: Noted) -> Likeness:
-        note = self._note
-        if isinstance(note.data, Note) and tone_of(other.data) != tone_of(note.data):
-            return Likeness.NONE
-        if (
-            is_silent(other.data)
-            and not is_silent(note.data)
-            and other.data.get("times", 0) < note.data.get("times", 1)
-        ):
-            return Likeness.NONE  # such as the first announcement of a task, where only a repeated one is a warning
-        if named_agents(self._replays.sim, other) != self._named or not (self._named or other.agent == note.agent):
-            return Likeness.SAME_KIND
-        return Likeness.SAME_ITEMS if self._items <= texts_of(other) else Likeness.SAME_AGENTS
+    def _notes_between(self, start: int, end: int, plan: ReplayPlan) -> Steps[list[Noted]]:
+        """Return the notes of the replay `plan` from `start` to `end` (µs) that may resemble the real one."""
+        yield from self.replays.start(plan)
+        notes: list[Noted] = []
+        kept = self.replays.sim.trace.notes
+        serial = kept.total
+        for _ in self.replays.run_until(end):
+            notes += kept.after_serial(serial, lambda payload: not self._real.may_resemble(payload))
+            serial = kept.total
+            yield
+        return [note for note in notes if note.time >= start]

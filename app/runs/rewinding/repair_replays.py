@@ -1,8 +1,8 @@
-"""Replays the time before a note, with one fault repaired or with other random draws."""
+"""Replays a part of a run without some of its faults, or with other seeds."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Generator, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeAlias, TypeVar
 
@@ -11,24 +11,25 @@ from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 from engine.runtime.checkpoints.encoding import Checkpoint
-from engine.runtime.events import MESSAGE, TIME, Event
 from engine.runtime.execution.holds import HoldRule
 from engine.runtime.execution.reseeding import reseed
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.runtime.trace.trace import Noted
+from engine.runtime.observers.meters import LATEST_COMMANDS
 from engine.simulation import Simulation
 from engine.tools.explanation.missing import RealEvents
+from engine.tools.explanation.suspects import Fault
 
-OVERRUN = 0.5  # the share of its length by which a replay outlasts the note, which may only come later
-MAX_LOOKBACK_EVENTS = 30_000
-MAX_REPLAY_EVENTS = 100_000
+MAX_EVENTS = 600_000  # in all replays of one search. A limit on the seconds would give each machine another answer.
+OVERRUN = 0.5  # the share of its length by which a replay outlasts a note, which may only come later
 STEP_EVENTS = 32
 
 T = TypeVar("T")
 Steps: TypeAlias = Generator[None, None, T]
-Fault: TypeAlias = Sequence[FaultSpan]
-"""The spans that one command started."""
+
+
+class ReplayLimitError(Exception):
+    """The replays of a search have had `MAX_EVENTS` events."""
 
 
 class ReplayPlan(NamedTuple):
@@ -41,7 +42,9 @@ class ReplayPlan(NamedTuple):
     """Any number other than 0 gives other delays and losses."""
     redraws_agents: bool = False
     """Whether `draw` also changes the agents' own random choices, such as who finds the next block."""
-    hold: HoldRule | None = None
+    holds: Sequence[HoldRule] = ()
+    also_omitted: frozenset[int] = frozenset()
+    """The event indices of later commands that it leaves out."""
 
     @property
     def omits_command(self) -> bool:
@@ -49,68 +52,79 @@ class ReplayPlan(NamedTuple):
         return self.start == self.fault[0].start.time
 
 
-class ReplayResult(NamedTuple):
-    """The `notes` of a replay that have the kind of the real one, and its `events` by index."""
-
-    notes: list[Noted]
-    events: dict[int, Event]
-    is_complete: bool
-
-
 class RepairReplays:
-    """Replays of the current branch of `history`, which stays where it is. Call `record_run` first.
+    """Replays of the current branch of `history`, with the commands up to its present position.
 
-    Each method yields after a few events. A replay ends early at a note for which `is_repeat` is true.
+    `history` stays where it is, and may move on meanwhile. Each generator yields after a few events, and raises
+    ReplayLimitError if the search has had too many.
     """
 
-    def __init__(self, history: History, note: Noted, is_repeat: Callable[[Noted], bool]) -> None:
+    def __init__(self, history: History) -> None:
+        self._history = history
         self._branch = history.branch
-        self._note = note
-        self._is_repeat = is_repeat
-        self._run = history.clone()
+        self._commands = list(history.sim.series.latest_commands)
         self._checkpoints: dict[tuple[int, int], Checkpoint] = {}  # by the arguments of `_seek`
-        self.sim = history.new_simulation()
-        """The simulation of the latest replay."""
+        self._simulations: tuple[History, Simulation] | None = None
+        self.count = 0
+        """The number of replays so far."""
+        self.events_left = MAX_EVENTS
 
-    def record_run(self, first_fault: int) -> Steps[RealEvents]:
-        """Record the real run up to the note, from the event `first_fault` on if that is recent enough."""
-        run, last = self._run, self._note.index
-        yield from self._seek(max(0, first_fault - 1, last - MAX_LOOKBACK_EVENTS))
-        self._real = real = RealEvents(run.sim)
+    @property
+    def sim(self) -> Simulation:
+        """The simulation of the latest replay."""
+        return self._created()[1]
+
+    @property
+    def earliest_event(self) -> int:
+        """The index of the first event from which all later commands are known."""
+        return self._commands[0].index if len(self._commands) == LATEST_COMMANDS else 1
+
+    def _created(self) -> tuple[History, Simulation]:
+        """Return the copy of the run that seeks, and the simulation of the replays. Neither takes chart samples."""
+        if self._simulations is None:
+            run, sim = self._history.clone(), self._history.new_simulation()
+            run.sim.record = sim.record = False
+            self._simulations = run, sim
+        return self._simulations
+
+    def record_run(self, first: int, last: int) -> Steps[RealEvents]:
+        """Record the real run from the event `first` to the event `last`."""
+        run = self._created()[0]
+        yield
+        yield from self._seek(first - 1)
+        real = RealEvents(run.sim)
         while run.sim.events < last and run.advance(NEVER, min(STEP_EVENTS, last - run.sim.events)):
             real.read()
             yield
         real.read_end()
         return real
 
-    def replay(self, plan: ReplayPlan) -> Steps[ReplayResult]:
-        """Run the `plan` until shortly after the time of the note."""
-        sim, note, start = self.sim, self._note, plan.start
-        position = (plan.fault[0].start.event - 1, NEVER) if plan.omits_command else (note.index, start - 1)
+    def start(self, plan: ReplayPlan) -> Steps[None]:
+        """Put `sim` at the start of `plan`."""
+        run, sim = self._created()
+        self.count += 1
+        yield
+        position = (plan.fault[0].start.event - 1, NEVER) if plan.omits_command else (NEVER, plan.start - 1)
         if position not in self._checkpoints:
             yield from self._seek(*position)
-            self._checkpoints[position] = self._run.sim.checkpoint()
+            self._checkpoints[position] = run.sim.checkpoint()
             yield
         sim.restore(self._checkpoints[position])
         self._prepare(plan)
         yield
-        end = note.time + int(OVERRUN * (note.time - start))
-        notes: list[Noted] = []
-        events: dict[int, Event] = {}
-        while len(events) < MAX_REPLAY_EVENTS:
-            known, serial = sim.events, sim.trace.notes.total
-            has_more = run_safely(sim, end, STEP_EVENTS) == STEP_EVENTS
-            events.update(enumerate(sim.trace.ring.after(known), known + 1))
-            new = sim.trace.notes.after_serial(serial, lambda kind: kind is not type(note.data))
-            similar = [one for one in new if one.kind == note.kind]
-            notes += similar
-            if not has_more or any(map(self._is_repeat, similar)):
-                break
+
+    def run_until(self, end: int) -> Iterator[None]:
+        """Run `sim` to the time `end` (µs). It yields at least once, after the last event."""
+        events = STEP_EVENTS
+        while events == STEP_EVENTS:
+            events = run_safely(self.sim, end, STEP_EVENTS)
+            self.events_left -= events
+            if self.events_left < 0:
+                raise ReplayLimitError
             yield
-        return ReplayResult(notes, events, is_complete=sim.now >= end)
 
     def _seek(self, index: int, now: int = NEVER) -> Steps[None]:
-        run = self._run
+        run = self._created()[0]
         run.seek_start(self._branch, index=index, now=now)
         yield
         while (wanted := min(STEP_EVENTS, index - run.sim.events)) > 0 and run.advance(now, wanted) == wanted:
@@ -118,21 +132,23 @@ class RepairReplays:
 
     def _prepare(self, plan: ReplayPlan) -> None:
         """Apply the changes of `plan`, and give the run's other commands at their times."""
-        sim = self.sim
-        omitted = plan.fault[0].start.event if plan.is_repaired else None
+        sim, tested = self.sim, plan.fault[0].start.event
+        omitted = plan.also_omitted | {tested} if plan.is_repaired else plan.also_omitted
         sim.cancel_pending()
         for span in sim.fault_log.spans.active():
-            if span.start.event == omitted and span.kind is FaultKind.PARTITION:
+            if span.start.event in omitted and span.kind is FaultKind.PARTITION:
                 sim.network.remove_partition(span.target)
-            elif span.start.event == omitted and span.kind in LINK_COMMANDS:
+            elif span.start.event in omitted and span.kind in LINK_COMMANDS:
                 _repair_links(sim, span)
-        later = [event for index, event in self._real.commands.items() if sim.events < index != omitted]
-        for event in later:
+        later = [given for given in self._commands if given.index > sim.events and given.index not in omitted]
+        for given in later:
             with suppress(CommandError):  # such as the restart of an agent that has not crashed
-                sim.apply(ScheduledCommand(event[MESSAGE], at=event[TIME] if event[TIME] > sim.now else None))
-        if plan.hold is not None:
-            sim.holds.add_rule(plan.hold)
+                sim.apply(ScheduledCommand(given.command, at=given.time if given.time > sim.now else None))
+        for rule in plan.holds:
+            sim.holds.add_rule(rule)
         if plan.draw and plan.redraws_agents:
+            if plan.omits_command and not plan.is_repaired and sim.events < tested:
+                run_safely(sim, plan.start, 1)  # a fault of random agents keeps its agents
             reseed(sim, plan.draw)
         elif plan.draw:
             for agent in sim.agents:

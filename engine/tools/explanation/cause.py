@@ -1,42 +1,109 @@
-"""The fault that caused an event, and the sentences that tell it."""
+"""The faults that caused an event or a harm, and the sentences that tell it."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from statistics import fmean
 from typing import NamedTuple
 
 from engine.base.commands.values import MILLION, format_percent
-from engine.base.duration import brief_duration, format_duration
-from engine.base.plural import abbreviate_list
+from engine.base.commands.vocabulary import ScenarioCommand
+from engine.base.duration import SECOND, brief_duration, format_duration
+from engine.base.plural import abbreviate_list, plural_noun
 from engine.runtime.events import SENT, SOURCE, TARGET, TIME
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
-from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
 from engine.tools.explanation.missing import MissingMessage
+from engine.tools.explanation.suspects import Fault
 
 
-class FaultCause(NamedTuple):
-    """The spans of a `fault`, the time (µs) at which a replay `repaired` it, and the `message` that was missing."""
+class RepairEvidence(NamedTuple):
+    """A replay that has `repaired` the `fault` lacks an event `until` some time (both in µs).
 
-    fault: Sequence[FaultSpan]
+    `message` is the one whose absence mattered, if a replay has shown that.
+    """
+
+    fault: Fault
     repaired: int
-    message: MissingMessage
+    until: int
+    message: MissingMessage | None
 
 
-def describe_cause_of_event(sim: Simulation, cause: FaultCause) -> str:
-    """Return three sentences: the fault, the message that it withheld, and the replay that shows this."""
+class Quantity(NamedTuple):
+    """The words around a size, as in `the longest fork has` 3 `block`s. Without a `noun`, it is in µs.
+
+    Sizes are negated if less is worse, so only their absolute values are shown.
+    """
+
+    before: str
+    noun: str
+    after: str
+
+    def clause(self, size: float) -> str:
+        return f"{self.before} {self.amount(size)} {self.after}".strip()
+
+    def amount(self, size: float) -> str:
+        """Format `size` with its unit. A mean has one decimal."""
+        if not self.noun:
+            return f"{abs(size) / SECOND:,.{2 if abs(size) < SECOND else 1}f}".rstrip("0").rstrip(".") + " s"
+        number = f"{abs(size):,.1f}".removesuffix(".0")
+        return f"{number} {self.noun if number == '1' else plural_noun(self.noun)}"
+
+
+class SeedEvidence(NamedTuple):
+    """The sizes of a `quantity`: in the `real` run, without the `faults` for its `own_seed`, and `with_faults` and
+    `without` them for other seeds. A `real` size of None is not shown.
+    """
+
+    faults: Sequence[Fault]
+    quantity: Quantity
+    real: float | None
+    own_seed: float
+    with_faults: Sequence[float]
+    without: Sequence[float]
+
+
+def describe_repair_evidence(sim: Simulation, evidence: RepairEvidence) -> str:
+    """Return the sentences about the fault, the message that it withheld, and the replay that shows this."""
+    message = f"{_describe_message(sim, evidence.message)}. " if evidence.message else ""
     return (
-        f"Cause: {name_fault(sim, cause.fault)}, {describe_period(cause.fault)}. "
-        f"{_describe_message(sim, cause)}. A replay {_describe_repair(cause)} does not have this event."
+        f"Cause: {_name_with_period(sim, evidence.fault)}. {message}"
+        f"A replay {_describe_repair(evidence)} does not have this event by t={brief_duration(evidence.until)}."
     )
 
 
-def name_fault(sim: Simulation, fault: Sequence[FaultSpan]) -> str:
+def describe_seed_evidence(sim: Simulation, evidence: SeedEvidence) -> str:
+    """Return the sentences that name the faults, and give the size of the harm without them."""
+    names = "; or ".join([_name_with_period(sim, fault) for fault in evidence.faults])
+    either = " Each alone is enough." if len(evidence.faults) > 1 else ""
+    return f"Cause: {names}.{either} {describe_own_seed(evidence)}"
+
+
+def describe_own_seed(evidence: SeedEvidence) -> str:
+    """Return the sentence about the replay that differs from the run only in the faults."""
+    them = "them" if len(evidence.faults) > 1 else "it"
+    quantity, real = evidence.quantity, evidence.real
+    instead = "" if real is None or not quantity.noun else f", instead of {abs(real):,.0f}"
+    return f"Without {them}{',' if quantity.before else ':'} {quantity.clause(evidence.own_seed)}{instead}."
+
+
+def describe_other_seeds(evidence: SeedEvidence) -> str:
+    """Return the sentence with the means of the other seeds."""
+    worse, better = (evidence.quantity.amount(fmean(sizes)) for sizes in (evidence.with_faults, evidence.without))
+    faults = "faults" if len(evidence.faults) > 1 else "fault"
+    return f"With {len(evidence.without)} other seeds, the average is {worse} with the {faults} and {better} without."
+
+
+def _name_with_period(sim: Simulation, fault: Fault) -> str:
+    return f"{name_fault(sim, fault)}, {describe_period(fault)}"
+
+
+def name_fault(sim: Simulation, fault: Fault) -> str:
     """Name the fault whose spans one command has started, as in `the crash of r0`."""
     first = fault[0]
     if first.kind is FaultKind.PARTITION:
         return f"the partition {first.target.describe(sim.name_of)}"
-    if first.agent is not None:
+    if first.agent is not None and not isinstance(first.start.command, ScenarioCommand):
         return f"the {first.noun} of {abbreviate_list([sim.names[span.target] for span in fault])}"
     if first.kind is FaultKind.LOSS:
         share = "" if first.value == MILLION else f"{format_percent(first.value)} "
@@ -46,7 +113,7 @@ def name_fault(sim: Simulation, fault: Sequence[FaultSpan]) -> str:
     return f"the command “{first.start.command}”"
 
 
-def _name_links(sim: Simulation, fault: Sequence[FaultSpan]) -> str:
+def _name_links(sim: Simulation, fault: Fault) -> str:
     if fault[0].target is None:
         return "all links"
     links = _links_of(fault)
@@ -59,15 +126,15 @@ def _name_links(sim: Simulation, fault: Sequence[FaultSpan]) -> str:
     return f"{len(links):,} links" + "".join([f" of {sim.names[agent]}" for agent in common])
 
 
-def _links_of(fault: Sequence[FaultSpan]) -> set[tuple[int, int]]:
+def _links_of(fault: Fault) -> set[tuple[int, int]]:
     return {link for span in fault for link in span.target or ()}
 
 
-def _is_one_link(fault: Sequence[FaultSpan]) -> bool:
+def _is_one_link(fault: Fault) -> bool:
     return len({frozenset(link) for link in _links_of(fault)}) == 1
 
 
-def describe_period(fault: Sequence[FaultSpan]) -> str:
+def describe_period(fault: Fault) -> str:
     """Return the time of a fault, as in `since t=3s` or `from t=3s to t=8s`."""
     start, last = brief_duration(fault[0].start.time), max(fault, key=lambda span: span.end_time)
     if last.end is None:
@@ -76,23 +143,27 @@ def describe_period(fault: Sequence[FaultSpan]) -> str:
     return f"at t={start}" if start == end else f"from t={start} to t={end}"
 
 
-def _describe_message(sim: Simulation, cause: FaultCause) -> str:
-    event, label = cause.message.event, cause.message.label
+def _describe_message(sim: Simulation, message: MissingMessage) -> str:
+    event, label = message.event, message.label
     sender, receiver = sim.name_of(event[SOURCE]), sim.name_of(event[TARGET])
-    match cause.message.fate:
+    match message.fate:
         case "unsent":
             return f"{sender} sent no {label} to {receiver} in that time"
         case "queued":
-            return f"{sender}'s {label} waited in the queue of {receiver}"
+            return f"{sender}'s {label} waited in the queue of {receiver}, which was frozen"
+        case "held":
+            return f"{sender}'s {label} to {receiver} was held"
+        case "ignored":
+            return f"{receiver} ignored {sender}'s {label}"
         case "delayed":
             return f"{sender}'s {label} needed {brief_duration(event[TIME] - event[SENT])} to reach {receiver}"
     return f"{sender}'s {label} did not reach {receiver}"
 
 
-def _describe_repair(cause: FaultCause) -> str:
-    first, time = cause.fault[0], format_duration(cause.repaired)
-    if cause.repaired == first.start.time:
+def _describe_repair(evidence: RepairEvidence) -> str:
+    first, time = evidence.fault[0], format_duration(evidence.repaired)
+    if evidence.repaired == first.start.time:
         return "without that fault"
     if first.kind in LINK_COMMANDS:
-        return f"that repairs the {'link' if _is_one_link(cause.fault) else 'links'} at t={time}"
+        return f"that repairs the {'link' if _is_one_link(evidence.fault) else 'links'} at t={time}"
     return f"that heals the partition at t={time}"

@@ -100,7 +100,7 @@ def describe_event(log: RunLog, index: int) -> str:
     if parent := spawner_of(log, index):
         return f"{event.agent} starts, spawned by {log.sim.name_of(log[parent][TARGET])}"
     if not log.is_message(index):
-        return describe_cause(event, log.find, message=abbreviate(format_event(log.sim, event)))
+        return describe_cause(event, message=abbreviate(format_event(log.sim, event)))
     content = content_of(log, index)
     received = f"{event.agent} receives {content} from {event.peer}"
     disturbance = log.faults.disturbances.get(index)

@@ -4,7 +4,7 @@ from statistics import median
 
 import pytest
 
-from app.runs.rewinding.cause_search import search_for
+from app.runs.rewinding.cause_search import UNKNOWN_CAUSE, search_for
 from engine.base.duration import SECOND
 from tests.support.guilty_faults import history_of, lines_of, score_of
 from tests.support.scenarios import NAMES
@@ -25,7 +25,7 @@ def search_of(name, seed, script, until, words):
 def finish(search):
     for _ in search.steps():
         pass
-    return search.answer
+    return " ".join(search.answer)
 
 
 @pytest.mark.parametrize(
@@ -34,27 +34,27 @@ def finish(search):
         (
             "auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired",
             "Cause: loss on the link from c-03 to m-1, since t=3.6s. c-03's interim-report did not reach m-1. "
-            "A replay that repairs the link at t=6.5s does not have this event.",
+            "A replay that repairs the link at t=6.5s does not have this event by t=7.8s.",
         ),
         (
             "auction", 23, "at 4s latency 600ms", 10, "re-announces t-05",
             "Cause: latency 600ms on all links, since t=4s. c-03's propose needed 600ms to reach m-1. "
-            "A replay without that fault does not have this event.",
+            "A replay without that fault does not have this event by t=7.4s.",
         ),
         (
             "pow", 32, "at 20s latency 5s", 50, "at height 4, competing",
             "Cause: latency 5s on all links, since t=20s. miner-3's block needed 5s to reach miner-7. "
-            "A replay that repairs the links at t=43s does not have this event.",
+            "A replay that repairs the links at t=43s does not have this event by t=50.4s.",
         ),
         (
             "pbft", 44, "at 2s loss 100% r0 - r2", 8, "r2 fetched checkpoint 20",
             "Cause: loss on the link between r0 and r2, since t=2s. r0's PRE-PREPARE did not reach r2. "
-            "A replay without that fault does not have this event.",
+            "A replay without that fault does not have this event by t=9.7s.",
         ),
         (
             "scaling", 3, "at 2s duplicate 10%; at 10s freeze w-1; at 18s thaw w-1", 30, "declares w-1 dead",
             "Cause: the freeze of w-1, since t=10s. w-1 sent no Heartbeat to coordinator in that time. "
-            "A replay without that fault does not have this event.",
+            "A replay without that fault does not have this event by t=18.3s.",
         ),
     ],
     ids=["lost report", "late bids", "late block", "lost pre-prepare", "frozen worker"],
@@ -66,7 +66,7 @@ def test_the_answer_names_the_fault_the_message_and_the_replay(name, seed, scrip
 def test_a_user_who_gives_the_repair_at_the_stated_time_gets_no_such_event():
     _, _, search = search_of("auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired")
     finish(search)
-    repair = f"at {search.cause.repaired / SECOND}s loss 0% c-03 > m-1"
+    repair = f"at {search.repair.repaired / SECOND}s loss 0% c-03 > m-1"
     repaired = history_of("auction", 22, [*LOST_REPORTS.split("; "), repair], 9).sim
     assert len(repaired.commands) == 3
     assert not [line.text for _, line in lines_of(repaired) if "Lease on t-04 expired" in line.text]
@@ -94,21 +94,20 @@ def test_repairing_all_links_keeps_the_fault_of_a_single_link():
 def test_the_cause_is_unknown_if_either_of_two_faults_is_enough():
     script = "at 10s crash w-1; at 10s loss 100% w-1 - coordinator"
     _, _, search = search_of("scaling", 3, script, 20, "suspects w-1")
-    assert (finish(search), search.cause, search.is_warning) == ("", None, True)
+    assert (finish(search), search.causes) == (UNKNOWN_CAUSE, [])
 
 
-def test_the_cause_is_unknown_if_both_of_two_faults_are_needed():
-    loss, crash = "at 275ms loss 80% s3 - s5", "at 326.5ms crash s1"
-    for alone in (loss, crash):
-        assert not [
-            pair for pair in lines_of(history_of("raft", 1302, [alone], 0.7).sim) if "s2 becomes" in pair[1].text
-        ]
-    assert finish(search_of("raft", 1302, f"{loss}; {crash}", 0.7, "s2 becomes a candidate")[2]) == ""
+def test_each_of_two_needed_faults_is_named():
+    script = "at 1s crash r1; at 2s crash r2"
+    for alone in script.split("; "):
+        assert not [line for _, line in lines_of(history_of("pbft", 1, [alone], 5).sim) if "timed out" in line.text]
+    answer = finish(search_of("pbft", 1, script, 5, "timed out")[2])
+    assert "Cause: the crash of r1, since t=1s" in answer and "Cause: the crash of r2, since t=2s" in answer
 
 
 def test_a_fork_is_not_blamed_on_a_fault_that_only_changed_the_miners_luck():
     _, _, search = search_of("pow", 8, "at 20s freeze miner-2", 35, "at height 7, competing")
-    assert finish(search) == ""
+    assert finish(search) == UNKNOWN_CAUSE
 
 
 @pytest.mark.parametrize(

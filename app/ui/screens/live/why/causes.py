@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from functools import partial
 from itertools import chain
 
@@ -15,7 +15,7 @@ from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout.layout_presets import MAIN_VIEW, MESSAGES
 from app.ui.screens.live.layout.panes import LivePanes
 from app.ui.screens.live.shown_run import ShownRun
-from app.ui.screens.live.why.fault_story import latest_story, story_steps
+from app.ui.screens.live.why.fault_story import FaultStory, latest_story, search_for_warning, story_steps
 from app.ui.screens.live.why.inspector import InspectScreen
 from app.ui.screens.live.why.message import MessageScreen, details_of_event, details_of_message
 from app.ui.screens.live.why.violation import ViolationScreen
@@ -28,6 +28,7 @@ from engine.declarations.authoring.validation import describe_scenario_error
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import CAUSE
 from engine.runtime.trace.trace import TraceEvent
+from engine.tools.explanation.departures import decision_to_remove
 from engine.tools.explanation.symptom import Symptom, symptom_at, symptom_of, violated
 from engine.views.causal_chains import causal_chain, first_event_about, first_message_about, last_change_of_agent
 from engine.views.causes import events_of
@@ -160,12 +161,12 @@ class CauseController:
         subject = line.text.removesuffix(".")
         story = [one for one in self._run.framer.story_since(line.index) if one.time <= line.time]
         if line.is_summary and story:
-            self._show_story(story, subject)
+            self._show_story(FaultStory(story, (), search_for_warning(self._run.history, story)), subject)
         else:
             self.explain(line.index, subject)
 
     def explain_status_line(self, headline: Headline, controls: ControlRuns | None) -> None:
-        """Explain the violation, the stall or the event that the status line reports.
+        """Explain the violation, the harm or the event that the status line reports.
 
         If it reports none of these, list what has happened since the latest fault, or explain the latest key event.
         """
@@ -180,10 +181,10 @@ class CauseController:
         subject = next((text for text in headline.texts if not has_bar(text)), headline.texts[-1]).removesuffix(".")
         if symptom is not None:
             self._explain_violation(symptom)
+        elif story := latest_story(run, headline, controls):
+            self._show_story(story, subject)
         elif headline.index:
             self.explain(headline.index, subject)
-        elif story := latest_story(run, headline, controls):
-            self._show_story(story.lines, subject, story.context)
         elif latest := self._latest_key_event(headline.tone):
             sentences = narrate_event(run.sim, event) if (event := run.find_event(latest)) else []
             self.explain(latest, f"{subject}. Latest key event: {sentences[0] if sentences else 'see below'}")
@@ -204,11 +205,11 @@ class CauseController:
         notes = (note.index for note in reversed(sim.trace.notes))
         return next(filter(None, chain(lines, marks, notes)), sim.events)
 
-    def _show_story(self, lines: Sequence[NarrationLine], subject: str, context: Sequence[str] = ()) -> None:
-        faults = {line.index for line in lines if line.role == "fault"}
+    def _show_story(self, story: FaultStory, subject: str) -> None:
+        faults = {line.index for line in story.lines if line.role == "fault"}
         title = f"Events since the {'first fault' if len(faults) > 1 else 'fault'} · {subject}"
-        steps = story_steps(self._run.history, lines)
-        dialog = StoryScreen(self._run.sim, steps, title, context, self._search_for, self._dialog_for)
+        steps = story_steps(self._run.history, story.lines)
+        dialog = StoryScreen(self._run.sim, steps, title, story.context, story.search, self._dialog_for)
         self._host.app.push_screen(dialog, self._go_to_chosen_event)
 
     def _search_for(self, index: int, text: str) -> CauseSearch | None:
@@ -286,9 +287,12 @@ class CauseController:
         """Return the causal chain of the event `index`.
 
         A lone timer, such as that of a retry, follows the event that set it, if Events has a sentence for that.
+        A departure follows the decision to remove the agent.
         """
         find = self._run.find_event
         events = causal_chain(index, find)
+        if events and 0 < (decision := decision_to_remove(self._run.sim, events[-1])) < events[0].index:
+            return [*causal_chain(decision, find), *events]
         if len(events) == 1 and (timer := events[0]).kind == "timer" and timer.cause:
             earlier = causal_chain(timer.cause, find)
             is_periodic = any(event.summary == timer.summary for event in earlier[-1:])

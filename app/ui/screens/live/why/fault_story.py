@@ -4,19 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
-from itertools import groupby
+from itertools import groupby, pairwise
 from operator import attrgetter
 from typing import NamedTuple
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
-from app.runs.control_run.sentences import summarize
+from app.runs.control_run.harm_search import HarmSearch
+from app.runs.control_run.sentences import format_moment, summarize
+from app.runs.control_run.status_harms import search_for_harm
+from app.runs.rewinding.cause_search import CauseSearch, search_for
 from app.runs.rewinding.history import History
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.why.cause_list import ListedStep
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.views.fault_notes import describe_active_faults
-from engine.views.headline import BROKEN, COST, NO_COST, RECOVERY
+from engine.views.headline import BROKEN, COST, NO_COST, RECOVERY, STALLED
 from widgets.events import mark_of
 from widgets.kit.text import format_count
 
@@ -24,33 +27,59 @@ MAX_LINES_OF_EVENT = 3  # such as one for each agent of a group that crashes
 MAX_REVISITED_FAULTS = 4  # each takes a replay from a checkpoint
 
 
+class StorySearch(NamedTuple):
+    """A `search`, the sentences that precede its answer, and those that are shown only until then."""
+
+    search: CauseSearch | HarmSearch
+    preface: Sequence[str] = ()
+    measured: Sequence[str] = ()
+
+
 class FaultStory(NamedTuple):
-    """The `lines` of Events since a fault, and the sentences of `context` about the present."""
+    """The `lines` of Events since a fault, the sentences of `context` about the present, and what to `search` for."""
 
     lines: Sequence[NarrationLine]
     context: Sequence[str]
+    search: StorySearch | None
 
 
 def latest_story(run: ShownRun, headline: Headline, controls: ControlRuns | None) -> FaultStory | None:
     """Return the story of the latest faults, for the status line `headline`.
 
-    Return None if there was no fault, or if the run has recovered from its repaired faults and reports something else.
+    Return None if there was no fault, if the line is about one event, or if the run has recovered from its repaired
+    faults and reports something else.
     """
     sim, periods = run.sim, run.sim.fault_log.periods
-    if not periods:
+    harm = search_for_harm(run.history, headline, controls)
+    if not periods or (headline.index and harm is None):
         return None
     first = controls.compared[-1].first if controls else periods[-1]
     snapshot = controls.snapshot(controls.compared[-1]) if controls else None
     lines = run.framer.story_since(first.events + 1)
     is_about_recovery = headline.rank in (COST, RECOVERY, NO_COST)
     if (end := periods[-1].end) and snapshot and (snapshot.recovery.is_final or snapshot.is_outdated):
-        if not is_about_recovery:
+        if not (is_about_recovery or headline.index or headline.rank == STALLED):
             return None
         lines = [line for line in lines if line.time <= max(end.time, snapshot.time)]
     context = describe_active_faults(sim, sim.events, sim.now) or ["No fault is active now."]
     if snapshot and not (snapshot.has_had_effect or snapshot.is_outdated or is_about_recovery):
         context.append(f"{summarize(snapshot)}.")  # or the reader would blame a fault that has done no harm
-    return FaultStory(lines, context) if lines else None
+    if harm is None:
+        return FaultStory(lines, context, search_for_warning(run.history, lines)) if lines else None
+    measured = [f"{summarize(snapshot)}."] if snapshot and not snapshot.is_outdated else []
+    return FaultStory(lines, context, StorySearch(harm, measured=measured)) if lines else None
+
+
+def search_for_warning(history: History, lines: Sequence[NarrationLine]) -> StorySearch | None:
+    """Return the search for the first warning after the latest fault in `lines` that has one, or None."""
+    if not has_control_runs(history.sim):
+        return None
+    ends = [position for position, line in enumerate(lines) if line.role == "fault"]
+    for start, end in reversed(list(pairwise([0, *ends, len(lines)]))):
+        for line in lines[start:end]:
+            if line.tone in ("warn", "bad") and (search := search_for(history, line.index, line.text)):
+                return StorySearch(search, [f"Warning at {format_moment(line.time)}: {line.text}"])
+    return None
 
 
 def story_steps(history: History, lines: Sequence[NarrationLine]) -> list[ListedStep]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import suppress
-from typing import ClassVar
+from typing import ClassVar, Protocol
 
 import anyio
 from textual import on
@@ -15,14 +15,15 @@ from textual.containers import Vertical
 from textual.screen import ModalScreen
 from textual.widgets import Static
 
-from app.runs.rewinding.cause_search import CauseSearch
+from app.runs.rewinding.repair_replays import RepairReplays
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.live.why.cause_list import CauseList, ListedStep, event_step
-from engine.base.duration import brief_duration
+from app.ui.screens.live.why.fault_story import StorySearch
 from engine.base.viewdata.panes import SequenceArrow
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
+from engine.tools.explanation.suspects import Fault
 from engine.views.causal_chains import Find, causal_chain, describe_cause
 from engine.views.events import lines_of_event
 from engine.views.fault_notes import describe_faults_at
@@ -41,7 +42,20 @@ PADDING_CELLS = 4  # with the border
 SLICE_S = 0.008  # of replaying, between two checks for keys
 PAUSE_S = 0.001
 REPLAYING = "Replaying the run without each fault…"
-UNKNOWN_CAUSE = "The cause is unknown: no replay showed that one fault was needed."
+
+
+class Search(Protocol):
+    """A search for the faults behind a line of Events, or behind a harm. It has its results once `steps` has ended."""
+
+    replays: RepairReplays
+
+    @property
+    def causes(self) -> Sequence[Fault]: ...
+
+    @property
+    def answer(self) -> Sequence[str]: ...
+
+    def steps(self) -> Iterator[None]: ...
 
 
 def narrate_event(sim: Simulation, event: TraceEvent) -> list[str]:
@@ -110,14 +124,23 @@ class EventListScreen(ModalScreen[int | None]):
                 slice_end = time.perf_counter() + SLICE_S
         return True
 
-    def _start_search(self, search: CauseSearch, preface: Sequence[str] = ()) -> None:
-        """Run `search` while the dialog is open. Its answer follows the `preface`, and replaces the list of faults."""
-        faults, self._context_lines = self._context_lines, [*preface, REPLAYING]
+    def _start_search(self, search: Search, preface: Sequence[str] = (), measured: Sequence[str] = ()) -> None:
+        """Run `search` while the dialog is open. Its answer follows the `preface`, and replaces the list of faults.
+
+        Until then, the dialog shows what is already `measured`, and the progress.
+        """
+        faults, self._context_lines = self._context_lines, [*preface, *measured, REPLAYING]
+
+        def show_progress() -> None:
+            progress = f"{REPLAYING} (replay {search.replays.count})" if search.replays.count else REPLAYING
+            if progress != self._context_lines[-1]:
+                self._context_lines = [*preface, *measured, progress]
+                self._fit_height()
 
         async def answer() -> None:
-            if await self._run_steps(search.steps()):
-                unknown = [*preface, UNKNOWN_CAUSE, *faults] if search.is_warning else faults
-                self._context_lines = [*preface, search.answer] if search.cause else unknown
+            if await self._run_steps(search.steps(), show_progress):
+                found = [*preface, *search.answer] if search.answer else []
+                self._context_lines = found if search.causes else [*found, *faults]
                 self._fit_height()
 
         self.run_worker(answer())
@@ -211,7 +234,7 @@ class WhyScreen(EventListScreen):
         find_event: Find,
         subject: str,
         export: Callable[[Sequence[int]], None] | None = None,
-        search: CauseSearch | None = None,
+        search: Search | None = None,
     ) -> None:
         super().__init__(sim, events, f"Why: {subject}", export)
         self._search = search
@@ -229,7 +252,6 @@ class WhyScreen(EventListScreen):
         for event, item in zip(self._events, sequence_of(self._sim, self._events).items, strict=True):
             cause = describe_cause(
                 event,
-                self._find_event,
                 first=not steps,
                 message=message_label(item, MESSAGE_LABEL_CELLS) if isinstance(item, SequenceArrow) else item.text,
                 reason=item.reason if isinstance(item, SequenceArrow) else "",
@@ -256,7 +278,7 @@ class WhyScreen(EventListScreen):
 class StoryScreen(EventListScreen):
     """The `steps` since a fault. They are not a chain, so they have no diagram.
 
-    Above them is the cause of the latest warning if `search_for` finds it, and otherwise the sentences of `context`.
+    Above them is the answer of `search`, and the sentences of `context` unless that names a fault.
     `dialog_for` returns the dialog with the causes of one step.
     """
 
@@ -268,20 +290,18 @@ class StoryScreen(EventListScreen):
         steps: Sequence[ListedStep],
         title: str,
         context: Sequence[str],
-        search_for: Callable[[int, str], CauseSearch | None],
+        search: StorySearch | None,
         dialog_for: Callable[[int, str], WhyScreen | None],
     ) -> None:
         super().__init__(sim, [], title)
         self._steps = steps
         self._context_lines = context
-        self._search_for = search_for
+        self._search = search
         self._dialog_for = dialog_for
 
     def on_mount(self) -> None:
-        for step in reversed(self._steps):
-            if step.tone in ("warn", "bad") and (search := self._search_for(step.event, step.text)):
-                self._start_search(search, [f"Latest warning, at t={brief_duration(step.time)}: {step.text}"])
-                break
+        if self._search is not None:
+            self._start_search(*self._search)
         self._show_events(self._steps, position=0)
 
     def action_extend(self) -> None:

@@ -6,9 +6,10 @@ from itertools import count
 
 import pytest
 
-from app.runs.rewinding.cause_search import CauseSearch
+from app.runs.control_run.harm_search import HarmSearch
+from app.runs.rewinding.cause_search import UNKNOWN_CAUSE
 from app.ui.screens.live.why.cause_list import CauseList
-from app.ui.screens.live.why.why import REPLAYING, UNKNOWN_CAUSE, StoryScreen, WhyScreen
+from app.ui.screens.live.why.why import REPLAYING, StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND
 from scenarios.launch import read_script
 from scenarios.presets import DEMO, with_preset
@@ -62,7 +63,7 @@ async def test_the_story_has_the_fault_its_detection_and_the_recovery():
         await press(pilot, "W")
         text = await answer(pilot)
         assert text.startswith("╭") and "Why" not in text and "Active fault" not in text
-        parts = ["Events since the fault", "Latest warning", "Cause: the crash of r0, since t=3s", "3.000s"]
+        parts = ["Events since the fault", "Cause: the crash of r0, since t=3s", "First resulting warning", "3.000s"]
         parts += ["timed out waiting for r0", "View 1 started"]
         assert [text.index(part) for part in parts] == sorted(map(text.index, parts))
         await press(pilot, "enter")
@@ -121,7 +122,7 @@ async def test_a_routine_event_keeps_its_chain_and_gets_no_verdict():
 
 async def test_the_dialog_opens_before_the_answer_and_escape_ends_the_search(monkeypatch):
     steps = []
-    monkeypatch.setattr(CauseSearch, "steps", lambda _: map(steps.append, count()))
+    monkeypatch.setattr(HarmSearch, "steps", lambda _: map(steps.append, count()))
     async with demo_at("pbft", 1, "at 3s crash r0", 8) as (screen, pilot):
         await press(pilot, "W")
         await until(pilot, lambda: len(steps) > 1)

@@ -14,7 +14,7 @@ from textual.pilot import Pilot
 from app.ui.screens.live.controls.playback import PlaybackController
 from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import WhyScreen
-from engine.base.duration import NEVER, SECOND, brief_duration
+from engine.base.duration import NEVER, SECOND
 from engine.base.viewdata.panes import NarrationLine, SequenceArrow
 from engine.runtime.events import IN_FLIGHT
 from engine.runtime.trace.trace import TraceEvent
@@ -35,7 +35,7 @@ from widgets.messages.sequence import SequencePane
 
 
 def describe_chain(events: list[TraceEvent], sim: Simulation) -> list[str]:
-    return [describe_cause(event, sim.trace.event, first=at == 0) for at, event in enumerate(events)]
+    return [describe_cause(event, first=at == 0) for at, event in enumerate(events)]
 
 
 def relayed() -> Simulation:
@@ -58,13 +58,12 @@ def test_a_chain_goes_back_to_the_command_that_began_it() -> None:
     assert words[2].startswith("p-2 receives do ") and words[2].endswith(" from p-1, sent 1ms before")
 
 
-def test_a_timer_starts_a_chain_and_says_when_it_was_set() -> None:
+def test_a_timer_starts_a_chain_and_gives_no_duration() -> None:
     sim = relayed()
     found = causal_chain(sim.events, sim.trace.event)
     assert [event.kind for event in found] == ["timer"]
     setting = sim.events - 1
-    delay = found[0].time - sim.trace.event(setting).time
-    assert describe_chain(found, sim) == [f"timer “last” of p-3 expires, {brief_duration(delay)} after it was set"]
+    assert describe_chain(found, sim) == ["timer “last” of p-3 expires"]
     assert found[0].cause == setting  # the user can continue the trace from there
     assert len(causal_chain(setting, sim.trace.event)) == 4
 
@@ -77,7 +76,7 @@ def test_a_chain_that_is_cut_off_says_so() -> None:
 
     found = causal_chain(sim.events - 1, find)
     assert len(found) == 1
-    assert describe_cause(found[0], find, first=True).endswith(
+    assert describe_cause(found[0], first=True).endswith(
         f"its cause, event {sim.events - 2}, is no longer in the trace"
     )
 
@@ -118,7 +117,7 @@ def test_a_lost_message_is_described_as_lost() -> None:
     sim.agent(0).ctx.send(1, "hello")
     sim.run(until=1)
     [*_, last] = causal_chain(sim.events, sim.trace.event)
-    assert describe_cause(last, sim.trace.event) == "hello from p-1 does not reach p-2: p-2 dropped it, sent 1ms before"
+    assert describe_cause(last) == "hello from p-1 does not reach p-2: p-2 dropped it, sent 1ms before"
 
 
 def test_the_diagram_has_lanes_only_for_agents_in_the_chain() -> None:
@@ -187,7 +186,7 @@ async def test_the_cursor_moves_in_both_the_diagram_and_the_list() -> None:
         assert why.events[-1].index == last_change_of_agent(screen.sim.trace, screen.selection.agent)
         assert len(why.events) > 1
         text = screen_text(pilot.app)
-        assert "after it was set" in text and "━" in text and "sent " in text
+        assert " expires" in text and "━" in text and "sent " in text
         picture = why.query_one(SequencePane)
         assert picture.selected_event == why.events[-1].index
         await press(pilot, "up")
@@ -320,7 +319,7 @@ async def test_the_causal_trace_fits_a_small_terminal() -> None:
         box = why_screen(pilot).query_one("#why-box").region
         assert box.contains_region(why_screen(pilot).query_one(CauseList).region)
         assert why_screen(pilot).query_one(CauseList).size.height >= 4
-        assert "after it was set" in screen_text(pilot.app)
+        assert " expires" in screen_text(pilot.app)
 
 
 @pytest.mark.slow

@@ -1,0 +1,218 @@
+"""Finds the faults that caused the harm in the status line, by measuring it in replays with and without each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from app.runs.control_run.harm_gauges import Gauge, Reading, read
+from app.runs.control_run.sentences import format_moment
+from app.runs.rewinding.history import History
+from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayLimitError, ReplayPlan, Steps
+from app.runs.rewinding.seed_comparison import MIN_REPLAYS, SeedComparison, compare_seeds
+from engine.base.plural import plural
+from engine.base.viewdata.panes import NarrationLine
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.notes import ENGINE_NOTE_KINDS
+from engine.declarations.scenario import Scenario
+from engine.simulation import Simulation
+from engine.tools.explanation.cause import SeedEvidence, describe_other_seeds, describe_own_seed, describe_seed_evidence
+from engine.tools.explanation.suspects import Fault
+from engine.views.events import event_line, never_narrated
+
+MIN_SHARE = 0.25  # of the harm, which a fault must explain
+READINGS_PER_STEP = 5  # of the recent window
+
+_Key = tuple[int, frozenset[int], int]
+"""The event at which a replay starts, the commands that it omits, and its draw."""
+
+
+class _Replay(NamedTuple):
+    """The `readings` of a replay, and its first warning of each kind."""
+
+    readings: list[Reading]
+    warnings: dict[str, NarrationLine]
+
+
+class HarmSearch:
+    """Searches among the `faults` for those that cause what the `gauges` measure, the worst harm first.
+
+    It replays the current branch of `history`, which stays where it is.
+    """
+
+    def __init__(self, history: History, gauges: Sequence[Gauge], faults: Sequence[Fault]) -> None:
+        self.replays = RepairReplays(history)
+        self._sim = history.sim
+        self._gauges = gauges
+        self._end = max([gauge.end for gauge in gauges])
+        first = max(self.replays.earliest_event, history.sim.events - self.replays.events_left // MIN_REPLAYS)
+        self._faults = [fault for fault in faults if fault[0].start.event >= first]
+        self._untested = len(faults)
+        self._results: dict[_Key, _Replay] = {}
+        self._real = _Replay([], {})
+        self._real_sizes: Sequence[float] = ()
+        self._evidence: list[SeedEvidence] = []
+        self._warning: NarrationLine | None = None
+        self._verdict = ""  # if no fault is named
+
+    @property
+    def causes(self) -> list[Fault]:
+        """The faults that the answer names, once `steps` is exhausted."""
+        return [fault for evidence in self._evidence for fault in evidence.faults]
+
+    @property
+    def answer(self) -> list[str]:
+        """A paragraph for each cause, or one that says why there is none, and then the first warning."""
+        paragraphs = [describe_seed_evidence(self._sim, one) for one in self._evidence]
+        if len(paragraphs) == 1:
+            paragraphs[0] += f" {describe_other_seeds(self._evidence[0])}"
+        paragraphs = paragraphs or [self._verdict or "The cause is unknown."]
+        if self._untested:
+            paragraphs.append(f"Not tested: {plural(self._untested, 'fault')}, whose replays are too long or failed.")
+        if self._warning is not None:
+            paragraphs.append(f"First resulting warning, at {format_moment(self._warning.time)}: {self._warning.text}")
+        return paragraphs
+
+    def steps(self) -> Iterator[None]:
+        """Run the replays, and yield after each few events."""
+        if not self._faults:
+            return
+        with suppress(ReplayLimitError, *SCENARIO_ERRORS):  # a replay can fail where the run did not
+            self._real = yield from self._replay(self._plan_without([]))
+            self._real_sizes = self._sizes(self._real.readings)
+            without_all = yield from self._measure(self._plan_without(self._faults))
+            excesses = [own - normal for own, normal in zip(self._real_sizes, without_all, strict=True)]
+            least = {position: MIN_SHARE * excess for position, excess in enumerate(excesses) if excess > 0}
+            for fault in reversed(self._faults):
+                yield from self._test(fault, least)
+                self._untested -= 1
+            if not self._evidence:
+                yield from self._test_together(without_all, least)
+
+    # Faults
+
+    def _test(self, fault: Fault, least: dict[int, float]) -> Steps[None]:
+        """Name `fault` if leaving it out removes the `least` of some harm, with the run's seed and with others."""
+        plan = ReplayPlan(fault[0].start.time, fault)
+        sizes = yield from self._measure(plan)
+        removed = {at: effect for at, effect in least.items() if self._real_sizes[at] - sizes[at] >= effect}
+        if removed:
+            comparison = yield from compare_seeds(self._measure, plan._replace(is_repaired=False), plan, removed)
+            if comparison.is_clear:
+                self._name(self._evidence_of([fault], sizes, comparison), plan)
+
+    def _test_together(self, without_all: Sequence[float], least: dict[int, float]) -> Steps[None]:
+        """Name the faults of which each is enough. If there are none, say what replays without all faults show."""
+        faults, none = self._faults, self._plan_without(self._faults)
+        them = "the faults" if len(faults) > 1 else "the fault"
+        if not least:
+            clause = self._evidence_of(faults, without_all, SeedComparison(0, [], [], False)).quantity.clause
+            self._verdict = f"This also happens without {them}: {clause(without_all[0])}."
+            return
+        comparison = yield from compare_seeds(self._measure, self._plan_without([]), none, least)
+        enough = []
+        for fault in faults if comparison.is_clear and len(faults) > 1 else ():
+            alone = self._plan_without([other for other in faults if other is not fault])
+            if (yield from compare_seeds(self._measure, alone, none, least)).is_clear:
+                enough.append(fault)
+        if enough:
+            plan = self._plan_without(enough)
+            sizes = yield from self._measure(plan)
+            comparison = yield from compare_seeds(self._measure, self._plan_without([]), plan, least)
+            if comparison.is_clear and sizes[comparison.position] < self._real_sizes[comparison.position]:
+                self._name(self._evidence_of(enough, sizes, comparison), plan)
+                return
+            comparison = yield from compare_seeds(self._measure, self._plan_without([]), none, least)
+        evidence = self._evidence_of(faults, without_all, comparison)
+        if comparison.is_clear:
+            verdict = "The faults cause this together, but no replay showed which of them are needed."
+        elif max(comparison.without) >= self._real_sizes[comparison.position]:
+            verdict = f"This may be chance: with another seed, it also happens without {them}."
+        else:
+            verdict = f"This may be chance: other seeds show no clear effect of {them}."
+        own_seed = describe_own_seed(evidence)
+        self._verdict = f"{verdict} {own_seed} {describe_other_seeds(evidence)}"
+
+    def _evidence_of(self, faults: Sequence[Fault], sizes: Sequence[float], comparison: SeedComparison) -> SeedEvidence:
+        gauge = self._gauges[comparison.position]
+        gauge = gauge._replace(start=max(gauge.start, self._real.readings[0].time))
+        starts_at_fault = abs(gauge.start - faults[0][0].start.time) <= 1
+        quantity = gauge.quantity(self._real.readings[-1].work, starts_at_fault=starts_at_fault)
+        real, own_seed = self._real_sizes[comparison.position], sizes[comparison.position]
+        return SeedEvidence(faults, quantity, real, own_seed, comparison.with_fault, comparison.without)
+
+    def _name(self, evidence: SeedEvidence, without: ReplayPlan) -> None:
+        """Add `evidence` to the answer, with the first warning that its faults have caused.
+
+        Most replays with the faults must have a warning of that kind about as early, and none like `without`.
+        """
+        self._evidence.insert(0, evidence)
+        start, omitted, _ = _key_of(without)
+        fault_time = evidence.faults[0][0].start.time
+        for kind, line in self._real.warnings.items():
+            limit = line.time + max(self._sim.meters.step, int(OVERRUN * (line.time - fault_time)))
+            kept, lacking = (
+                [
+                    kind in replay.warnings and replay.warnings[kind].time <= limit
+                    for key, replay in self._results.items()
+                    if key[:2] == (start, commands)
+                ]
+                for commands in (frozenset(), omitted)
+            )
+            is_first = self._warning is None or line.time < self._warning.time
+            if is_first and fault_time <= line.time and 2 * sum(kept) > len(kept) and not any(lacking):
+                self._warning = line
+
+    # Replays
+
+    def _plan_without(self, faults: Sequence[Fault]) -> ReplayPlan:
+        """Return the plan that starts at the first of all faults, and lacks these `faults`."""
+        first, omitted = self._faults[0], frozenset([fault[0].start.event for fault in faults])
+        return ReplayPlan(first[0].start.time, first, first[0].start.event in omitted, also_omitted=omitted)
+
+    def _measure(self, plan: ReplayPlan) -> Steps[Sequence[float]]:
+        """Return the size of each harm in the replay `plan`, which follows the run up to its start."""
+        readings = (yield from self._replay(plan)).readings
+        return self._sizes([*[one for one in self._real.readings if one.time < plan.start], *readings])
+
+    def _sizes(self, readings: Sequence[Reading]) -> list[float]:
+        return [gauge.size(readings) for gauge in self._gauges]
+
+    def _replay(self, plan: ReplayPlan) -> Steps[_Replay]:
+        key = _key_of(plan)
+        if key not in self._results:
+            yield from self.replays.start(plan)
+            sim, replay = self.replays.sim, _Replay([], {})
+            serial = sim.trace.notes.total
+            for time in self._reading_times(plan.start):
+                for _ in self.replays.run_until(time) if time > plan.start else ():
+                    _add_warnings(sim, serial, replay.warnings)
+                    serial = sim.trace.notes.total
+                    yield
+                if (reading := read(sim, time)) is None:
+                    raise ValueError("the scenario measures no work")
+                replay.readings.append(reading)
+            self._results[key] = replay
+        return self._results[key]
+
+    def _reading_times(self, start: int) -> list[int]:
+        """Return the times (µs) of the readings from `start` on, which include the limits of each gauge."""
+        interval = max(1, self._sim.meters.step // READINGS_PER_STEP)
+        limits = [time for gauge in self._gauges for time in (gauge.start, gauge.end) if time > start]
+        return sorted({start, *range(-(-start // interval) * interval, self._end, interval), *limits})
+
+
+def _key_of(plan: ReplayPlan) -> _Key:
+    start = plan.fault[0].start.event
+    return start, plan.also_omitted | {start} if plan.is_repaired else plan.also_omitted, plan.draw
+
+
+def _add_warnings(sim: Simulation, serial: int, warnings: dict[str, NarrationLine]) -> None:
+    """Add the scenario's warnings after the note `serial` to `warnings`, unless that has one of their kind."""
+    by_notes = type(sim.scenario).narrate is Scenario.narrate
+    for note in sim.trace.notes.after_serial(serial, lambda payload: by_notes and never_narrated(payload)):
+        if note.kind not in warnings and note.kind not in ENGINE_NOTE_KINDS and not sim.trace.is_command(note.index):
+            line = event_line(sim, sim.trace.describe_note(note))
+            if line is not None and line.tone in ("warn", "bad"):
+                warnings[note.kind] = line

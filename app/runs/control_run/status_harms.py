@@ -1,0 +1,82 @@
+"""Chooses the harms and the faults that `W` tests for a status line."""
+
+from __future__ import annotations
+
+from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.control_run.harm_gauges import Gauge
+from app.runs.control_run.harm_search import HarmSearch
+from app.runs.control_run.reported_harm import Measure, ReportedHarm
+from app.runs.control_run.sentences import reported_harms
+from app.runs.control_run.snapshot import RecoverySnapshot
+from app.runs.rewinding.history import History
+from engine.base.duration import SECOND
+from engine.base.viewdata.panes import Headline
+from engine.declarations.work import Work, work_of
+from engine.runtime.liveness.stalls import stall_of
+from engine.simulation import Simulation
+from engine.tools.explanation.suspects import end_of, faults_until
+from engine.views.headline import STALLED
+
+ROUTINE_FORK = 2  # blocks. The event that started such a fork explains it.
+
+
+def search_for_harm(history: History, headline: Headline, controls: ControlRuns | None) -> HarmSearch | None:
+    """Return the search for the harm that the status line `headline` reports, or None if it reports none."""
+    sim, work = history.sim, work_of(history.sim)
+    if work is None or not has_control_runs(sim) or not sim.fault_log.periods:
+        return None
+    faults = faults_until(sim, sim.events + 1)
+    if headline.index:
+        gauges = _gauges_of_fork(sim, work, headline)
+        faults = [fault for fault in faults if gauges and end_of(fault) >= gauges[0].start]
+    else:
+        first = controls.compared[-1].first if controls else sim.fault_log.periods[-1]
+        snapshot = controls.snapshot(controls.compared[-1]) if controls else None
+        if snapshot is not None and not snapshot.is_outdated:
+            gauges = [_gauge_of(harm, snapshot) for harm in reported_harms(snapshot)]
+        else:
+            gauges = _likely_gauges(sim, work, first.start.time) if headline.tone in ("warn", "bad") else []
+        if headline.rank == STALLED and (stall := stall_of(sim)):
+            gauges.insert(0, Gauge(ReportedHarm(Measure.OUTAGE), _rounded_down(sim.now - stall.duration), sim.now))
+        faults = [fault for fault in faults if fault[0].start.event > first.events or end_of(fault) > first.start.time]
+    end = max([gauge.end for gauge in gauges], default=0)
+    faults = [fault for fault in faults if fault[0].start.time < end]
+    return HarmSearch(history, gauges, faults) if faults else None
+
+
+def _gauges_of_fork(sim: Simulation, work: Work, headline: Headline) -> list[Gauge]:
+    """Return a gauge if `headline`, which has an event, warns of a fork that is long or that a partition keeps open."""
+    fork = next((fork for fork in work.forks if fork.end is None), None)
+    is_long = (work.fork_length or 0) > ROUTINE_FORK or bool(sim.network.cuts)
+    if fork is None or not is_long or headline.answer == "cause" or headline.tone != "warn":
+        return []
+    return [Gauge(ReportedHarm(Measure.FORK), _rounded_down(fork.start), sim.now)]
+
+
+def _gauge_of(harm: ReportedHarm, snapshot: RecoverySnapshot) -> Gauge:
+    """Return the gauge of `harm`. It spans the chart, unless the harm is known to lie in a part of that."""
+    recovery = snapshot.recovery
+    start, end = recovery.base.time, snapshot.time
+    if harm.measure is Measure.OUTAGE and not harm.is_past:
+        start = max(start, _rounded_down(recovery.reading.own.completed_at))
+    elif harm.measure is Measure.FORK:
+        open_fork = next((fork for fork in snapshot.work.forks if fork.end is None), None)
+        fork = snapshot.resolved_fork if harm.is_past else open_fork
+        start = max(start, _rounded_down(fork.start)) if fork and fork.start < end else start
+    elif harm.measure is Measure.WORK and harm.is_past:
+        readings = [state.reading for state in snapshot.states if start < state.reading.time <= end]
+        end = max(readings, key=lambda reading: reading.gap, default=recovery.reading).time
+    return Gauge(harm, start, end)
+
+
+def _likely_gauges(sim: Simulation, work: Work, start: int) -> list[Gauge]:
+    """Return gauges of the usual harms since `start` (µs), for a run whose control has not measured them."""
+    harms = [ReportedHarm(Measure.FAILURES, kind=(harm.noun, harm.verb)) for harm in work.harms if harm.count]
+    harms += [ReportedHarm(Measure.FORK)] if work.forks else []
+    harms += [ReportedHarm(Measure.BACKLOG)] if work.waiting else []
+    return [Gauge(harm, start, sim.now) for harm in [*harms, ReportedHarm(Measure.WORK)]]
+
+
+def _rounded_down(time: int) -> int:
+    """Return a `time` (µs) that is short to read: in tenths of a second, or from ten seconds on in whole ones."""
+    return time - time % (SECOND if time >= 10 * SECOND else SECOND // 10)
