@@ -53,8 +53,8 @@ def finish(search):
         ),
         (
             "scaling", 3, "at 2s duplicate 10%; at 10s freeze w-1; at 18s thaw w-1", 30, "declares w-1 dead",
-            "Cause: the freeze of w-1, since t=10s. w-1 sent no Heartbeat to coordinator in that time. "
-            "A replay without that fault does not have this event by t=18.3s.",
+            "Cause: the freeze of w-1, from t=10s to t=18s. w-1 sent no Heartbeat to coordinator in that time. "
+            "A replay without that fault does not have this event by t=19s.",
         ),
     ],
     ids=["lost report", "late bids", "late block", "lost pre-prepare", "frozen worker"],
