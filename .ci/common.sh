@@ -8,6 +8,9 @@ unset PYTHONPATH PYTHONHASHSEED PYTHONDONTWRITEBYTECODE
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
+# The tests that the release checks repeat on other Pythons, with the lowest versions and on Windows.
+portable_tests='quick or integration(everywhere=True)'
+
 # Runs a command with only PATH and HOME set. Other variables, such as LANG, must not affect the result.
 bare() { env -i PATH="$PATH" HOME="$HOME" "$@"; }
 

@@ -18,7 +18,9 @@ from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
 from engine.declarations.tutorials import awaited_actions
 from engine.views.framing import Framer
+from scenarios.catalog import FEATURED
 from scenarios.registry import find, names
+from tests.support.selection import quick_if
 from tests.support.tutorials import named_symbols, stems
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
@@ -43,7 +45,11 @@ def tutorial_named(name, tutorial_name):
 
 
 ALL = [pytest.param(name, tutorial, id=f"{name}-{tutorial.name}") for name in names() for tutorial in tutorials(name)]
-FIRST_OF_EACH = [pytest.param(find(name), tutorials(name)[0], id=name) for name in names() if tutorials(name)]
+FIRST_OF_EACH = [
+    pytest.param(find(name), tutorials(name)[0], id=name, marks=quick_if(name in FEATURED))
+    for name in names()
+    if tutorials(name)
+]
 
 
 def assert_fits_the_panel(runner):

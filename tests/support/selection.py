@@ -1,6 +1,8 @@
-"""Select tests by node id, for the option `--scenario`."""
+"""Select the tests of one scenario for the option `--scenario`, and the cases of a test for `make test`."""
 
 import re
+
+import pytest
 
 
 def is_for_scenario(test: str, name: str) -> bool:
@@ -9,3 +11,8 @@ def is_for_scenario(test: str, name: str) -> bool:
         return folder[1] == name.replace("-", "_")
     parameters = test.partition("[")[2]
     return re.search(rf"\b{re.escape(name)}\b", parameters) is not None
+
+
+def quick_if(is_kept: bool) -> tuple[pytest.MarkDecorator, ...]:
+    """Return the marks of a case that `make test` runs only if it `is_kept`. The release checks run it either way."""
+    return () if is_kept else (pytest.mark.integration(everywhere=True),)

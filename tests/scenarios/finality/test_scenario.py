@@ -113,7 +113,7 @@ def test_a_misbehaviour_applies_to_the_side_that_has_it(mode: str) -> None:
 
 
 def test_the_sides_give_one_meaning_to_the_name_of_a_misbehaviour() -> None:
-    """One command names a mode for all sides, and `describe` and the screen list only the first of each name."""
+    """The command `byzantine` names a mode for all sides, and the screen lists only the first of each name."""
     listed = {mode.name: mode.help for mode in Finality.misbehaviours}
     modes = [mode for sim in launch_sides(Finality, {}, 1)[1:] for mode in sim.scenario.misbehaviours]
     hidden = [mode for mode in modes if mode.help != listed[mode.name]]

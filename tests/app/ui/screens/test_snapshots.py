@@ -22,6 +22,7 @@ from scenarios.launch import read_script
 from scenarios.registry import find
 from tests.support.app import Clock, live, press, screen_text, settle, write
 from tests.support.cases import cases
+from tests.support.selection import quick_if
 
 pytestmark = pytest.mark.snapshot
 
@@ -143,7 +144,7 @@ def experiment(scenario: str, name: str) -> SwarmscopeApp:
             seconds,
             size,
             id=f"{scenario}-{size[0]}x{size[1]}",
-            marks=() if size == SMALL else pytest.mark.integration,
+            marks=quick_if(scenario in FEATURED) if size == SMALL else pytest.mark.integration,
         )
         for scenario, name, seconds in MOMENTS
         for size in (SMALL, MIDDLE, LARGE)
