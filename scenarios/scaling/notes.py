@@ -361,7 +361,7 @@ class Dead(Note):
 
 
 class Ejected(Note):
-    """A live worker is replaced. `why` is "slow" or "hoards", and `pace` is in thousandths."""
+    """A live worker is replaced. `why` is "slow", "hoards", "link" or "flaps", and `pace` is in thousandths."""
 
     worker: str
     why: str
@@ -377,6 +377,10 @@ class Ejected(Note):
     def get_event_text(self) -> str:
         if self.why == "hoards":
             return "{who} ejects {worker}: its results are overdue."
+        if self.why == "link":
+            return "{who} ejects {worker}: tasks are waiting, and its link is far slower than another worker's."
+        if self.why == "flaps":
+            return "{who} ejects {worker}: its lease has expired twice without a renewal in between."
         pace = format_decimal(self.pace / 1000)
         return f"{{who}} ejects {{worker}}: its tasks take {pace} times as long as expected."
 

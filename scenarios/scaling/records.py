@@ -11,6 +11,8 @@ from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
 from scenarios.scaling.messages import NO_WORKER
 
 ACTIVE_STATES = frozenset({"ready", "suspected", "starting"})  # they count towards the pool size
+DELAY_SAMPLES = 20  # the latest heartbeats, from which the manager estimates the network delay
+LASTING_SAMPLES = 5  # the consecutive heartbeats that show a delay to be lasting
 
 
 class Task(Struct):
@@ -63,6 +65,13 @@ class WorkerRecord(Struct):
     stalled: bool = False  # whether it is behind the plan, and so gets nothing from the central queue
     is_removed_suspect: bool = False  # whether it was scaled down while suspected, and has been silent since
     is_heard: bool = True  # false from a restart of the manager or a change of detector until the worker is heard
+    delays: deque[int] = field(default_factory=lambda: deque(maxlen=DELAY_SAMPLES))  # of its latest heartbeats
+    has_slow_link: bool = False  # whether it was ejected for that
+
+    @property
+    def is_reusable(self) -> bool:
+        """Whether a scale-up may take the worker back while it drains."""
+        return self.pace < 2000 and not self.has_slow_link and not self.is_removed_suspect
 
     def load(self, now: int, slack: int) -> int:
         """Return the planned number of waiting and running tasks, or all unfinished ones if the worker is behind."""
@@ -90,11 +99,20 @@ class WorkerRecord(Struct):
                 return task.end + slack < now
         return False
 
+    def lasting_delay(self) -> int:
+        """Return the shortest delay of the worker's last few heartbeats, or 0 if too few have arrived."""
+        return min(list(self.delays)[-LASTING_SAMPLES:]) if len(self.delays) >= LASTING_SAMPLES else 0
+
     def replan(self, holds: Sequence[int], now: int, slack: int) -> None:
-        """Plan the tasks in `holds` to run in that order from `now`. Overdue ones stay so, unless they were missing."""
+        """Plan the tasks in `holds` to run in that order from `now`.
+
+        An overdue task stays so, unless it was missing or waits behind one that was.
+        """
         free_at = now
+        has_found_missing = False
         for task in [self.tasks[task_id] for task_id in holds if task_id in self.tasks]:
-            if task.is_missing or task.end + slack >= now:
+            has_found_missing |= task.is_missing
+            if has_found_missing or task.end + slack >= now:
                 task.start, task.end = free_at, free_at + task.end - task.start
                 task.late_since = None
                 free_at = task.end

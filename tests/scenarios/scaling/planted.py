@@ -38,6 +38,13 @@ class ExpectsOneResult(Coordinator):
 
 
 class TrustsForEver(Coordinator):
+    """never checks the health of its workers"""
+
+    def check_workers(self) -> None:
+        pass
+
+
+class ChecksNothing(Coordinator):
     """never checks its workers or their lists of tasks"""
 
     def check_workers(self) -> None:
@@ -91,10 +98,11 @@ FAULTY = (
     GivesOutOnce,
     ExpectsOneResult,
     TrustsForEver,
+    ChecksNothing,
     TakesAnybodyIn,
     LetsGoTooSoon,
     SubmitsOnce,
     AcceptsTwice,
     BeatsNoMore,
 )
-HARD = (BeatsNoMore,)
+HARD = (TrustsForEver, BeatsNoMore)  # the first needs a crash that lasts, and the search repairs every fault

@@ -59,6 +59,12 @@ def test_the_margins_grow_with_the_network_delay_and_shrink_again() -> None:
     assert [hear(coordinator, 4500) for _ in range(18)] == [[]] * 17 + [[RESENT]]
 
 
+def test_the_delay_of_another_worker_widens_no_margin() -> None:
+    coordinator, _ = single_worker(1, workers=2, routing="least-loaded")
+    receive_at(coordinator, 2000, 2, heartbeat_at(0))
+    assert [hear(coordinator, ms) for ms in (2000, 2421)] == [[], [RESENT]]
+
+
 def test_a_stalled_worker_gets_the_next_task_when_its_lost_one_is_resent() -> None:
     coordinator, worker = single_worker(1, routing="central")
     submit_at(coordinator, 2000, 2)
@@ -75,6 +81,14 @@ def test_a_resent_task_that_arrives_is_planned_behind_the_tasks_that_it_waits_fo
     assert worker.free_at == 6420 * MILLISECOND and coordinator.open[1].late_since is None
     hear(coordinator, 3000, 2, 3, 4, 1)
     assert plan_of(worker)[0] == (2, 2420, 3420)
+
+
+def test_overdue_tasks_that_wait_behind_a_resent_one_are_planned_again() -> None:
+    coordinator, worker = single_worker(2)
+    for ms in (2000, 3000):
+        hear(coordinator, ms, 2)
+    hear(coordinator, 4000, 1, 2)
+    assert plan_of(worker) == [(1, 4000, 5000), (2, 5000, 6000)]
 
 
 def test_a_resent_task_does_not_extend_the_deadline_of_a_hoarded_one() -> None:

@@ -535,7 +535,7 @@ def test_the_last_minute_of_a_long_run_is_as_exact_as_the_first():
 
 @pytest.mark.integration
 def test_the_timelines_show_the_overdue_and_frozen_workers_of_the_agents_pane() -> None:
-    sim = launch("scaling", Scaling.presets["demo"], 39, "at 20s loss 20%\nat 26.9s freeze w-3", record=True)
+    sim = launch("scaling", Scaling.presets["demo"], 32, "at 20s loss 20%\nat 26.9s freeze w-3", record=True)
     sim.run(until=27)
     part = views.timelines(sim)
     drawn = {line.name: part.legend[line.stretches[-1].state].meaning for line in part.lines}
