@@ -63,6 +63,7 @@ class Server(Agent):
         self.inflight: dict[int, list[int]] = {}  # by follower: the last index of each unacknowledged request
         self.probing: set[int] = set()  # followers whose match index is not known yet
         self.snapshot_sent_at: dict[int, int] = {}  # by follower: when the latest snapshot was sent to it
+        self.snapshot_timeout: dict[int, int] = {}  # by follower that has not answered that snapshot: how long to wait
         self.last_ack: dict[int, int] = {}  # by follower: the send time of the latest request that it answered
         self.term_start_index = 0  # the index of this leader's no-op entry
         self.pending_reads: list[reads.PendingRead] = []
@@ -228,6 +229,7 @@ class Server(Agent):
         self.inflight = {}
         self.probing = set()
         self.snapshot_sent_at = {}
+        self.snapshot_timeout = {}
         self.last_ack = {}
         self.term_start_index = self.log.last + 1
         self.pending_reads = []
@@ -350,17 +352,20 @@ class Server(Agent):
     def is_stale(self, peer: int, response: Appended) -> bool:
         """Return whether `response` answers a request that a later snapshot or probe has superseded.
 
-        As in etcd, an acknowledgement ends the wait for a snapshot only if the log can continue from it.
+        As in etcd, an acknowledgement ends the wait for a snapshot only if the log can continue from it. A
+        rejection ends it only after a timeout, because heartbeats overtake a slow transfer.
         """
-        precedes_snapshot = response.sent < self.snapshot_sent_at.get(peer, -NEVER)
+        snapshot_sent_at = self.snapshot_sent_at.get(peer, -NEVER)
         if response.success:
-            return precedes_snapshot and response.index < self.log.start
-        return precedes_snapshot or (peer in self.probing and response.index != self.next_index[peer] - 1)
+            return response.sent < snapshot_sent_at and response.index < self.log.start
+        may_precede_snapshot = response.sent < snapshot_sent_at + self.snapshot_timeout.get(peer, 0)
+        return may_precede_snapshot or (peer in self.probing and response.index != self.next_index[peer] - 1)
 
     def record_match(self, peer: int, index: int) -> None:
         """Record that the log of `peer` matches up to `index`, and commit what a quorum has."""
         if peer in self.probing:
             self.probing.remove(peer)
+            self.snapshot_timeout.pop(peer, None)
             self.inflight[peer] = []
         while self.inflight[peer] and self.inflight[peer][0] <= index:
             del self.inflight[peer][0]
@@ -570,6 +575,7 @@ class Server(Agent):
             "leader_clock deadline",
             "duration": "min_election_timeout max_election_timeout election_timeout heartbeat_interval",
             "agent: time": "last_ack snapshot_sent_at",
+            "agent: duration": "snapshot_timeout",
         },
     )
     renamed_attributes = former_names.SERVER

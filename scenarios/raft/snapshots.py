@@ -10,6 +10,8 @@ from scenarios.raft.messages import Appended, InstallSnapshot, Snapshot
 if TYPE_CHECKING:
     from scenarios.raft.server import Server
 
+MAX_TIMEOUT_FACTOR = 8  # the longest wait for a snapshot's outcome, in maximum election timeouts
+
 
 def take_snapshot(server: Server) -> None:
     """Snapshot the state machine and compact the log. Keep some entries for followers that are slightly behind."""
@@ -20,12 +22,18 @@ def take_snapshot(server: Server) -> None:
 
 
 def send_snapshot(leader: Server, peer: int) -> None:
-    """Send the snapshot to `peer`, and pause replication to it until it responds."""
+    """Send the snapshot to `peer`, and pause replication to it until it responds or the wait times out.
+
+    The timeout doubles with each resend, so that a slow transfer is not repeated many times.
+    """
     leader.ctx.send(peer, InstallSnapshot(leader.term, leader.snapshot, leader.ctx.steady))
     leader.next_index[peer] = leader.snapshot.index + 1
     leader.inflight[peer] = [leader.snapshot.index]
     leader.probing.add(peer)
     leader.snapshot_sent_at[peer] = leader.ctx.steady
+    shortest = leader.max_election_timeout
+    doubled = 2 * leader.snapshot_timeout.get(peer, 0)
+    leader.snapshot_timeout[peer] = min(max(shortest, doubled), MAX_TIMEOUT_FACTOR * shortest)
 
 
 def on_install_snapshot(server: Server, leader: int, request: InstallSnapshot) -> None:

@@ -201,8 +201,9 @@ def test_an_old_acknowledgement_ends_the_wait_for_a_snapshot_only_if_the_log_con
 
 
 @pytest.mark.parametrize(("age", "sent"), [(1, []), (0, [m.InstallSnapshot])])
-def test_a_snapshot_is_sent_again_only_if_a_later_request_is_rejected(age: int, sent: list[type]) -> None:
+def test_a_snapshot_is_sent_again_only_if_a_request_after_its_timeout_is_rejected(age: int, sent: list[type]) -> None:
     leader = leader_that_sent_a_snapshot()
+    wait(leader, leader.max_election_timeout)
     assert types_of(receive(leader, 2, m.Appended(1, False, 6, leader.ctx.steady - age, 1, 1))) == sent
 
 

@@ -449,6 +449,14 @@ def test_a_thawed_follower_gets_one_snapshot(seed: int) -> None:
     assert servers(sim)[1].commit_index >= max(server.commit_index for server in servers(sim)) - 5
 
 
+@pytest.mark.integration
+def test_a_slow_snapshot_is_resent_only_after_a_timeout() -> None:
+    script = "at 1s crash s2\nat 11s hold install-snapshot\nat 12s restart s2\nat 14s unhold"
+    sim = simulate("raft", seed=3, until=15, script=script, preset="demo")
+    assert sim.metrics()["snapshots_sent"] == 3, "at once, and after waits of 0.3 s and 0.6 s"
+    assert servers(sim)[1].commit_index >= max(server.commit_index for server in servers(sim)) - 5
+
+
 def test_clients_stop_after_the_given_number_of_requests() -> None:
     sim = launch("raft", {"requests": 5, "rate": 50, "clients": 2}, 1)
     sim.run(until=3)

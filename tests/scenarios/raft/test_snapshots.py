@@ -17,6 +17,7 @@ from tests.scenarios.raft.support import (
     append,
     new_follower,
     new_leader,
+    wait,
     write,
 )
 from tests.support.handlers import (
@@ -79,3 +80,21 @@ def test_a_new_entry_waits_until_the_follower_has_answered_the_snapshot() -> Non
     assert [to for to, _ in sent_during(leader, write, leader, 5)] == [1]
     assert expire(leader, "heartbeat")[1].prev_index == 5
     assert [sent.prev_index for sent in acknowledge(leader, 2, index=5)] == [5]
+
+
+def reject_after(leader: Any, duration: int) -> list[type]:
+    """Let server 2, whose log is empty, reject a heartbeat after `duration` µs. Return what `leader` sends."""
+    wait(leader, duration)
+    return types_of(receive(leader, 2, m.Heard(leader.term, False, leader.next_index[2] - 1, leader.ctx.steady)))
+
+
+def test_a_snapshot_is_resent_after_a_timeout_that_doubles_up_to_a_limit_and_shrinks_after_an_answer() -> None:
+    leader = new_leader(snapshot_every=2)
+    for factors in ((1, 2, 4, 8, 8), (1,)):
+        write(leader, *range(leader.log.last, leader.log.last + 4))
+        acknowledge(leader, 1)
+        assert reject_after(leader, 1) == [m.InstallSnapshot]
+        for factor in factors:
+            assert reject_after(leader, factor * leader.max_election_timeout - 1) == []
+            assert reject_after(leader, 1) == [m.InstallSnapshot]
+        acknowledge(leader, 2)
