@@ -67,7 +67,7 @@ def assert_rows_give_the_award(sim: Simulation, round: Round) -> None:
     ("params", "script", "phrases"),
     [
         ({}, CHEATS, ["÷ trust 50%", "× trust 50%", "ignored: barred", "price = ceiling"]),
-        ({}, "at 8s loss 20%\nat 15s crash m-1", ["never reported", "takes over"]),
+        ({}, "at 8s loss 20%\nat 15s crash m-1", ["never renewed it", "takes over"]),
         ({}, "at 0s deviate c-01 100\nat 9s byzantine m-1 shill", ["> ceiling", "fake second bid"]),
         ({"rule": "first-price"}, CHEATS, ["÷ trust 50%", "own bid"]),
         ({"rule": "english"}, CHEATS, ["'s exit", "price = ceiling"]),

@@ -286,7 +286,7 @@ def test_the_agents_pane_shows_the_leader() -> None:
         (
             {},
             "at 1s byzantine c-0* silent\nat 9s byzantine c-0* honest",
-            [" never reported.", "after repeated failures"],
+            [" never renewed it.", "after repeated failures"],
         ),
         ({"skills": 1}, "at 0s byzantine c-01 overbidder", ["returns t-", "it lacks the skill", "abandons"]),
         ({}, "at 0s byzantine c-01 late", ["Ignored a late bid"]),

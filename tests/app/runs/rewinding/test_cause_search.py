@@ -87,7 +87,7 @@ def test_a_fault_that_was_typed_after_other_events_of_its_time_is_found(script):
 
 def test_repairing_all_links_keeps_the_fault_of_a_single_link():
     script = "at 1s loss 1%; at 3.6s loss 100% c-03 > m-1"
-    answer = finish(search_of("auction", 22, script, 12, "c-03 stopped reporting")[2])
+    answer = finish(search_of("auction", 22, script, 12, "c-03 did not renew it in time")[2])
     assert answer.startswith("Cause: loss on the link from c-03 to m-1")
 
 
