@@ -24,6 +24,7 @@ from engine.declarations.theory import FAILED
 from engine.runtime.agent_checks import RESERVED, check_engine_attributes, check_new_agent
 from engine.runtime.context import Context
 from engine.runtime.crash_points import CrashPoints
+from engine.runtime.deferred_actions import DeferredActions
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.runtime.tampering import Mutator, misbehaviour_of
 
@@ -63,6 +64,7 @@ class Lifecycle:
         """The Byzantine agents whose behaviour has not acted yet. Only a run with `record` keeps track of them, so that
         the notes of first actions do not guide a search."""
         self.crash_points = CrashPoints(sim)
+        self.deferred = DeferredActions(sim)
         self.max_down: Mapping[str, int] = {}
         """The most agents of a role ("" for any role) that `crash` may leave down at once. Only a search sets it."""
 
@@ -235,6 +237,7 @@ class Lifecycle:
         sim.invariant_checker.after_restart(agent)
         if interceptor := self.interceptors.get(agent):
             sim.guarded(agent, lambda: self.hooks(interceptor, "begins").begins(old))
+        self.deferred.run_waiting(agent)
 
     def freeze(self, agent: int) -> None:
         """Suspend `agent`: its messages and timers are queued, and its work pauses."""
@@ -260,6 +263,7 @@ class Lifecycle:
                 calendar.add(self._sim.agent(agent).ctx.resume_timer(event, number))
             else:
                 calendar.add((calendar.now, number, *event[TARGET:]))
+        self.deferred.run_waiting(agent)
 
     def misbehave(self, agent: int, mode: str) -> None:
         """Set the Byzantine `mode` of `agent`. Do nothing if it is unchanged."""
@@ -550,6 +554,7 @@ class Lifecycle:
             "joined": self.joined,
             "departures": self.departures,
             "frozen queues": self.frozen_queues,
+            "deferred": self.deferred.waiting,
             "to start": sorted(self._to_start),
             "interceptors": self.interceptors,
             "misbehaved": sorted(self.misbehaved),
@@ -569,6 +574,7 @@ class Lifecycle:
         self.health = list(state["health"])
         self.left = set(state["left"])
         self.frozen_queues = state["frozen queues"]
+        self.deferred.waiting = state["deferred"]
         self._to_start = set(state["to start"])
         self.joined, self.departures = dict(state["joined"]), dict(state["departures"])
         self.interceptors = state["interceptors"]

@@ -114,6 +114,8 @@ def reference_markdown() -> str:
 _NOTES = (
     "## Rules",
     "",
+    "- A built-in scenario's command never makes a frozen agent send. It is refused, or it takes effect when the agent",
+    "  resumes.",
     '- A frozen agent keeps its state for `state:`, although Agents shows "frozen". Select it with `health:frozen`.',
     "- A word that selects agents is tried as a name, a role, a title, a qualifier such as `state:`, and a glob,",
     "  in that order.",
