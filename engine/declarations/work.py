@@ -98,8 +98,9 @@ class Work(Struct, frozen=True):
         spread_time: For a broadcast, the name of the distribution in `sim.meters` that has the seconds that each update
             took to reach every agent. If it is given, the chart of a fault compares it in place of `delay`.
         waiting_label: The words after the noun that describe the waiting units, as in "18 tasks not returned".
-        hash_power: The total hash power of the running miners, as a multiple of the initial total. Mining is random, so
-            Metrics compares the blocks after a fault only if this differs, or if the chain stalls.
+        hash_power: The total hash power of the running miners, as a multiple of the initial total. It affects the
+            sentence about a fault only if a `MetricView` of the scenario has `luck`. Metrics then names its change, and
+            compares the blocks only if it differs from that of the run without the fault, or if the chain stalls.
     """
 
     noun: str

@@ -269,7 +269,7 @@ class MetricsPane(Pane):
     def _compare_hint(self) -> str:
         """The key that opens the control beside the run, if there is one."""
         first = self._metrics[0] if self._metrics else None
-        return "{compare} Compare" if first and first.control and first.control_heading.can_open else ""
+        return "{compare} Compare" if first and first.control_heading.can_open else ""
 
     def _control_notes(self) -> Sequence[str]:
         """Return, for the charts, what the table's header says about the control, the longest first."""

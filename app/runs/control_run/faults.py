@@ -11,6 +11,12 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_log import FaultPeriod
 from engine.runtime.observers.fault_spans import FaultSpan
 
+_SLOW_LINK_KINDS = (FaultKind.LATENCY, FaultKind.REORDER, FaultKind.BANDWIDTH)
+DELAYING_KINDS = (FaultKind.SLOWDOWN, *_SLOW_LINK_KINDS)
+"""The faults that only make messages late."""
+FORKING_KINDS = (FaultKind.PARTITION, FaultKind.LOSS, *_SLOW_LINK_KINDS)
+"""The faults that keep a new block from some miners, and so explain a fork."""
+
 
 class ComparedFaults(NamedTuple):
     """The fault `periods` that share a control run, and their `spans`. Times are in µs.

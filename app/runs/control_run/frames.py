@@ -37,6 +37,11 @@ def _has_recent_delay(row: MetricView) -> bool:
     return row.window > 0 and row.unit in DELAY_UNITS and row.value != NO_VALUE
 
 
+def with_offer_to_open(rows: Rows) -> Rows:
+    """Return `rows` without the control's values, but with the offer to open it."""
+    return tuple([replace(row, control_heading=ControlHeading(can_open=True)) for row in rows])
+
+
 def with_current_control(rows: Rows, controls: ControlRuns, heading: ControlHeading, quoted: tuple[str, ...]) -> Rows:
     """Return the run's `rows` with the values of its current control, if that stands at the same moment."""
     control = controls.current

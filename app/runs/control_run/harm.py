@@ -36,9 +36,9 @@ class PairedReading(NamedTuple):
         return max(0, self.own.waiting) - max(0, self.normal.waiting)
 
     @property
-    def hash_power_change(self) -> float:
-        """The fraction by which the run's hash power exceeds the control's. It is negative if the run has less."""
-        return self.own.hash_power / self.normal.hash_power - 1 if self.normal.hash_power else 0.0
+    def relative_hash_power(self) -> float:
+        """The run's hash power as a multiple of the control's."""
+        return self.own.hash_power / self.normal.hash_power if self.normal.hash_power else 1.0
 
     def done_since(self, earlier: PairedReading) -> tuple[int, int]:
         """Return the units that the run and the control have completed since the `earlier` reading."""

@@ -9,7 +9,8 @@ from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import cost_lines
 from app.runs.control_run.report import fault_costs
-from app.runs.control_run.sentences import describe_beside_badges, describe_recovery
+from app.runs.control_run.reported_harm import Measure, ReportedHarm
+from app.runs.control_run.sentences import describe_beside_badges, describe_recovery, reported_harms
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.views.framing import Framer
@@ -500,3 +501,82 @@ def test_the_chart_draws_no_block_before_it_is_mined():
         history.go_to_time(chart.start + (105 * SECOND - chart.start) * index // (len(chart.own) - 1))
         assert drawn <= work_of(history.sim).done - before
     assert chart.own[-2] == 3
+
+
+def demo_with(name, **changes):
+    return with_preset(find(name), DEMO, changes)
+
+
+@pytest.mark.parametrize(("fault", "delay"), [("latency 250ms", "1.25"), ("slow * 5x", "1.21")])
+def test_a_delay_is_no_outage(fault, delay):
+    run = Run("pbft", 14023, f"at 3.1s {fault}", demo_with("pbft", timeout=2))
+    assert re.fullmatch(rf"\d+ requests behind; mean delay {delay}s instead of 0.24s", run.sentence(8.8))
+    assert reported_harms(run.snapshot(8.8)) == [ReportedHarm(Measure.WORK), ReportedHarm(Measure.DELAY)]
+
+
+def test_a_run_that_has_caught_up_after_a_delay_reports_its_largest_gap():
+    sentence = Run("pbft", 1, "at 1s latency 3s; at 16s latency default").sentence(30)
+    assert re.fullmatch(r"Earlier, up to \d+ requests behind; caught up at \S+; mean delay .*", sentence)
+
+
+def test_a_fork_under_message_loss_is_charted_and_no_blocks_are_compared():
+    params = demo_with("pow", miners=6)
+    run = Run("pow", 14015, "at 52.7s loss 50%", params)
+    chart, normal = run.chart(133), plain_work("pow", 14015, "", 133, params)
+    assert chart.sentences == ("A fork of 5 blocks has lasted 77.8 s", "Fork of 5 blocks")
+    assert (chart.unit, chart.own[-1], chart.normal[-1]) == ("fork length", 5, normal.fork_length)
+    assert reported_harms(run.snapshot(133)) == [ReportedHarm(Measure.FORK)]
+
+
+def test_the_chart_of_forks_continues_until_the_repair_of_the_links():
+    run = Run("pow", 1, "at 50s loss 5%; at 400s loss 0%", demo_with("pow", mining="sampled"))
+    chart = run.chart(399)
+    assert (chart.unit, chart.end_label) == ("fork length", "now")
+    assert run.snapshot(700).recovery.is_final
+
+
+def test_gossip_does_not_recover_between_two_updates():
+    run = Run("gossip", 14003, "at 9.3s latency 700ms; at 60s latency default", demo_with("gossip", agents=24))
+    charts = [run.chart(seconds) for seconds in (24.4, 27, 40)]
+    assert charts[1].sentences[0].startswith("15 fewer updates received")
+    assert not [chart for chart in charts if chart.state == "recovered" or "caught up" in chart.sentences[0]]
+    assert fault_costs(run.history)[0]["recovery"]["caught_up_after"] is None
+
+
+def test_gossip_catches_up_after_the_repair():
+    run = Run("gossip", 14003, "at 9.3s latency 700ms; at 30s latency default", demo_with("gossip", agents=24))
+    chart = run.chart(35)
+    assert chart.state == "recovered" and "caught up at t=34s" in chart.sentences[0]
+
+
+@pytest.mark.parametrize(
+    ("script", "seconds", "change"),
+    [
+        ("at 10s hashpower miner-8 0.95; at 200s leave miner-8", 400, "down 95%"),
+        ("at 10s hashpower miner-8 0.95; at 50s leave miner-8", 100, "down 95%"),
+        ("at 10s crash miner-1; at 400s leave miner-2", 450, "down 14.3%"),
+        ("at 10s crash miner-1; at 40s leave miner-2", 90, "down 25%"),
+        ("at 10s crash miner-1; at 400s duplicate 1%", 450, "down 12.5%"),
+    ],
+)
+def test_the_hash_power_is_measured_from_its_level_before_the_change(script, seconds, change):
+    history = history_of("pow", 1, script, seconds, demo_with("pow", retarget=20, mining="sampled"))
+    assert f"total hash power {change};" in fault_costs(history)[0]["recovery"]["text"]
+
+
+def test_a_gap_that_has_closed_under_a_lasting_fault_is_one_dated_clause():
+    run = Run("scaling", 5, "at 10s loss 10%")
+    snapshot = run.snapshot(70)
+    end = round(snapshot.time / SECOND)
+    gap = plain_work("scaling", 5, "", 20).done - plain_work("scaling", 5, "at 10s loss 10%", 20).done
+    assert [line.text for line in cost_lines(run.controls)] == [
+        f"During the message loss: up to {gap} tasks behind between t=10s and t={end}s."
+    ]
+
+
+@pytest.mark.parametrize("seconds", [40, 46])
+def test_a_load_spike_without_a_backlog_gives_both_counts(seconds):
+    script = "at 36s spike x3 for 20s"
+    own, normal = (done_between("scaling", 5, one, 36, seconds) for one in (script, ""))
+    assert own > normal
+    assert Run("scaling", 5, script).sentence(seconds) == f"{own} tasks completed instead of {normal}"

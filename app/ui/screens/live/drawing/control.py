@@ -10,7 +10,13 @@ from msgspec.structs import replace
 
 from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns, has_control_runs
-from app.runs.control_run.frames import heading_of, with_current_control, without_compared_delays
+from app.runs.control_run.frames import (
+    Rows,
+    heading_of,
+    with_current_control,
+    with_offer_to_open,
+    without_compared_delays,
+)
 from app.runs.control_run.lines import cost_lines, with_costs
 from app.runs.control_run.recovery import HarmSign
 from app.runs.control_run.snapshot import RecoverySnapshot
@@ -62,11 +68,8 @@ class ControlRunController:
             if has_time:
                 controls.follow(SLICE)  # the run has advanced since the last idle time
             self._update_snapshot(controls, with_chart=frame.metrics is not None)
-        if frame.metrics is not None and has_time and not (self._snapshot and self._snapshot.recovery.is_final):
-            heading = heading_of(controls.compared[-1], can_open=True)
-            rows = with_current_control(frame.metrics, controls, heading, self._run.frame_inputs.quoted_metrics)
-            has_stopped = self._snapshot is not None and self._snapshot.recovery.sign is HarmSign.STOPPED
-            frame = replace(frame, metrics=without_compared_delays(rows) if has_stopped else rows)
+        if frame.metrics is not None and has_time:
+            frame = replace(frame, metrics=self._with_control(frame.metrics, controls))
         if frame.network is not None and self._snapshot and self._snapshot.is_steady:
             faults = replace(frame.network.faults, has_recovered=True)
             frame = replace(frame, network=replace(frame.network, faults=faults))
@@ -79,6 +82,16 @@ class ControlRunController:
             self._has_requested_time = True
             self._host.app.call_after_refresh(driver.wake)  # the effect of a key reaches the terminal first
         return frame
+
+    def _with_control(self, rows: Rows, controls: ControlRuns) -> Rows:
+        """Return `rows` with the control's values. After the chart has stopped, they only offer to open the control."""
+        faults, recovery = controls.compared[-1], self._snapshot and self._snapshot.recovery
+        if recovery and recovery.is_final:
+            is_active = controls.current is not None and not faults.are_repaired_at(self._run.sim.now)
+            return with_offer_to_open(rows) if is_active else rows
+        heading = heading_of(faults, can_open=True)
+        rows = with_current_control(rows, controls, heading, self._run.frame_inputs.quoted_metrics)
+        return without_compared_delays(rows) if recovery and recovery.sign is HarmSign.STOPPED else rows
 
     def _update_snapshot(self, controls: ControlRuns, *, with_chart: bool) -> None:
         """Follow the recovery from the latest fault. A tutorial has none, because its steps quote the table."""

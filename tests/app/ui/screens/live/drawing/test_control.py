@@ -224,6 +224,17 @@ async def test_a_large_pane_has_charts_with_the_values_of_the_control():
         assert sum(not line[1:].strip() for line in lines) <= 2
 
 
+@pytest.mark.parametrize(("repair", "is_offered"), [("", True), ("at 30s loss 0%", False)])
+async def test_d_is_offered_after_the_chart_has_stopped_if_the_fault_is_active(repair, is_offered):
+    async with demo_screen("scaling", 5, WIDE, script=script(f"at 10s loss 10%\n{repair}")) as (screen, pilot):
+        title = (await frame_at(screen, pilot, 70)).metrics[0]
+        controls = screen.control.controls
+        assert controls.snapshot(controls.compared[-1]).recovery.is_final
+        assert ("d Compare" in title) == is_offered
+        await press(pilot, "d")
+        assert isinstance(pilot.app.screen, CompareScreen) == is_offered
+
+
 async def test_a_control_that_is_too_large_comes_to_rest_and_metrics_says_so(monkeypatch):
     monkeypatch.setattr("app.runs.control_run.run.EVENT_ALLOWANCE", 200)
     async with demo_screen("pbft", 1, WIDE, script=script("at 1s crash *")) as (screen, pilot):
