@@ -246,7 +246,7 @@ def format_run_result(sim: Simulation, results: Data, *, with_tables: bool = Tru
     scenario_class = type(sim.scenario)
     commands = sim.user_commands
     tables = _result_rows(sim) if with_tables else {}
-    totals = f"{_format_time(sim.now)} of virtual time, {sim.events:,} events; {reason or end_reason(sim)}"
+    totals = f"{_format_exact_seconds(sim.now)} of virtual time, {sim.events:,} events; {reason or end_reason(sim)}"
     rows = [
         ("settings", ", ".join(_changed_params(sim)) or "default parameters"),
         ("ran", totals),
@@ -457,5 +457,5 @@ def _format_number(value: Any) -> str:
     return f"{value:,}" if isinstance(value, int) else str(value)
 
 
-def _format_time(micros: int) -> str:
+def _format_exact_seconds(micros: int) -> str:
     return f"{seconds(micros):,.6f}".rstrip("0").rstrip(".") + " s"

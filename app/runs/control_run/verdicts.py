@@ -118,7 +118,7 @@ class _Comparison:
             self._at_repair = None if isinstance(control, str) else (run, control)
         if isinstance(control, str) or self._at_repair is None:
             stalled = self._stalled_time(run.totals, run.moment.time)
-            remark = f"this run was stalled for {format_seconds(stalled)}" if stalled else ""
+            remark = f"this run was stalled for {format_rough_span(stalled)}" if stalled else ""
             return None if is_late else verdict._replace(unknown=str(control), remark=remark)
         effects = (
             *_violations(run.totals, control),
@@ -179,7 +179,7 @@ class _Comparison:
             if run.totals.is_stalled and now > self._period.repaired and self.has_passed_repair:
                 suffix += " so far"
             yield Effect(
-                "stall", "", f"stalled for {format_seconds(own - in_control)}{suffix}", (own - in_control) / SECOND
+                "stall", "", f"stalled for {format_rough_span(own - in_control)}{suffix}", (own - in_control) / SECOND
             )
 
     def _stalled_time(self, totals: RunTotals, now: int) -> int:
@@ -194,7 +194,7 @@ class _Comparison:
         """Yield how much later the run has finished its work, or else the period's mean delays, or the backlogs."""
         before, late = self._period.before, run.done_at - control.done_at
         if late > self._step and _have_finished_the_same_work(run, control):
-            yield Effect("delay", "", f"finished the same work {format_seconds(late)} later", late / SECOND)
+            yield Effect("delay", "", f"finished the same work {format_rough_span(late)} later", late / SECOND)
             return
         own, normal = mean_delay(before, run), mean_delay(before, control)
         if own is not None and normal is not None and own > MIN_DELAY_RATIO * normal:
@@ -269,7 +269,7 @@ def _limit_of_comparison(run: RunTotals, control: RunTotals) -> str:
     return ""
 
 
-def format_seconds(duration: int) -> str:
+def format_rough_span(duration: int) -> str:
     """Format `duration` (µs) no more precisely than a stall is measured."""
     seconds = duration / SECOND
     return f"{seconds:,.0f} s" if seconds >= WHOLE_SECONDS_FROM else f"{seconds:.2g} s"

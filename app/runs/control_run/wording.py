@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from app.runs.control_run.verdicts import Effect, Verdict, format_seconds
+from app.runs.control_run.verdicts import Effect, Verdict, format_rough_span
 from engine.base.commands.in_words import selectors_in_words
 from engine.base.plural import plural
 from engine.base.tone import Tone
@@ -29,7 +29,7 @@ def describe_at_several_lengths(verdict: Verdict, name: str, start: int | None =
     `name` is that of the faults.
     With the `start` (µs) of an active fault, they give the time compared in place of "so far", and so stay true.
     """
-    interim = " so far" if start is None else f" in the first {format_seconds(verdict.time - start)}"
+    interim = " so far" if start is None else f" in the first {format_rough_span(verdict.time - start)}"
     so_far = "" if verdict.unknown or verdict.is_repaired else interim
     costs = list(_costs(verdict))
     return tuple(dict.fromkeys([*[f"Cost of {name}{so_far}: {cost}" for cost in costs], f"Cost{so_far}: {costs[-1]}"]))
@@ -50,10 +50,10 @@ def _costs(verdict: Verdict) -> Iterator[str]:
         yield from ("; ".join(filter(None, (whole, verdict.remark))), whole, brief)
     else:
         after = verdict.resumed_after
-        resumed = "" if after is None else f"resumed within {format_seconds(after)}"
+        resumed = "" if after is None else f"resumed within {format_rough_span(after)}"
         span = " by the repair" if verdict.is_repaired else ""
         if verdict.compared_for is not None:
-            span = f" in the first {format_seconds(verdict.compared_for)}"
+            span = f" in the first {format_rough_span(verdict.compared_for)}"
         span += verdict.luck and f" (includes {verdict.luck} luck)"
         yield _list_effects(verdict.effects, span) + (resumed and f"; work {resumed} of the repair")
         yield from [_list_effects(verdict.effects[:count], span) for count in range(len(verdict.effects), 0, -1)]

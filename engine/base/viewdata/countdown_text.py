@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from math import ceil
 
-from engine.base.duration import MILLISECOND, SECOND
+from engine.base.duration import MILLISECOND, SECOND, brief_duration
 
 REMAINING, HALF_CELL, ELAPSED = "━", "╸", "─"
 
@@ -20,7 +20,7 @@ def format_remaining(remaining: int) -> str:
     if remaining <= 0:
         return "expired"
     if remaining < SECOND:
-        return f"{ceil(remaining / MILLISECOND)} ms"
+        return brief_duration(ceil(remaining / MILLISECOND) * MILLISECOND)
     return (
         f"{ceil(10 * remaining / SECOND) / 10:.1f} s" if remaining < 100 * SECOND else f"{ceil(remaining / SECOND)} s"
     )

@@ -94,4 +94,4 @@ async def test_rewinding_shows_the_timers_of_that_moment():
         screen.driver.history.go_to_time(913 * MILLISECOND)
         assert screen.sim.now == 913 * MILLISECOND and timers() == earlier
         await settle(pilot)
-        assert all(f"{-(-one.remaining // MILLISECOND)} ms" in screen_text(pilot.app) for one in earlier if one)
+        assert all(f"{-(-one.remaining // MILLISECOND)}ms" in screen_text(pilot.app) for one in earlier if one)

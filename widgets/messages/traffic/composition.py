@@ -22,7 +22,7 @@ from widgets.messages.traffic.readings import RECENT_BARS, Reading, after_stops,
 from widgets.messages.traffic.regions import Regions, divide
 from widgets.messages.traffic.summary import informed_summary, partition_summary
 from widgets.messages.traffic.trails import Pace
-from widgets.messages.traffic.window import RateWindow, format_duration
+from widgets.messages.traffic.window import RateWindow, two_digit_duration
 
 _OLD_BARS = 3  # after which a listed message is old
 _ALWAYS_LIST_HEIGHT = 10  # in a lower pane, the sentence about losses can take the list's only row
@@ -166,7 +166,7 @@ def _captions(window: RateWindow, total: Reading | None) -> tuple[str, ...]:
     if total is not None and total.has_stopped:
         return ("all stopped",)
     if window.has_rates:
-        span = f"last {format_duration(window.length)}"
+        span = f"last {two_digit_duration(window.length)}"
     else:  # its length changes in every frame, but its start stays still
         span = f"since t={round(window.start / SECOND, 2):.10g}s"
     if total is None:
@@ -184,7 +184,7 @@ def _list_title(
     title = "latest messages" if agent is None else f"messages of {clean(view.names[agent])}"
     if not entries[-1].is_old:
         return title
-    age = f"{format_duration(window.tick - entries[-1].message.due)} ago"
+    age = f"{two_digit_duration(window.tick - entries[-1].message.due)} ago"
     return f"{title}, {age}" if cells(title + age) + 2 <= width else age
 
 

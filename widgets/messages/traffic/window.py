@@ -106,8 +106,8 @@ def between(ended: Sequence[Passage], start: int, end: int) -> Sequence[Passage]
     return ended[bisect_left(ended, start, key=_DUE) : bisect_left(ended, end, key=_DUE)]
 
 
-def format_duration(micros: int) -> str:
-    """Format a duration with about two digits."""
+def two_digit_duration(micros: int) -> str:
+    """Format `micros` with about two digits, for a narrow label: `25ms`, `1.5s`, `20m`."""
     seconds = micros / SECOND
     if seconds < 0.0995:
         return f"{round(micros / 1000, 1):.2g}ms"
