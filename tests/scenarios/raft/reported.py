@@ -271,13 +271,13 @@ REPORTS = (
         at 200ms put c-1 x 2
         at 260ms put c-1 x 3
         at 375ms heal
-        at 395ms latency 300ms s1 > s3
+        at 395ms latency 2300ms s1 > s3
         at 405ms latency 10ms s1 > s3
-        at 500ms partition s2 | s1,s3
-        at 500ms put c-1 x 4
-        at 540ms crash s1
-        at 710ms heal
-        at 750ms campaign s2""",
+        at 2500ms partition s2 | s1,s3
+        at 2500ms put c-1 x 4
+        at 2540ms crash s1
+        at 2710ms heal
+        at 2750ms campaign s2""",
         snapshot_every=2,
     ),
     _report(
