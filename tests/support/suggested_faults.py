@@ -17,7 +17,9 @@ from app.runs.rewinding.cause_search import search_for
 from app.ui.guides.effects import complete_command, virtual_duration
 from app.ui.guides.repairs import Repair
 from app.ui.guides.walkthrough import Walkthrough
+from engine.base.duration import NEVER
 from engine.declarations.work import work_of
+from engine.views.events import lines_of_event
 from engine.views.headline import BROKEN, STALLED, headline
 from scenarios.launch import read_script
 from scenarios.presets import DEMO, with_preset
@@ -82,7 +84,7 @@ class Demo:
         search = None if line.rank == BROKEN or line.invariant else search_for_harm(self.history, line, self.controls)
         if line.index:
             is_long = (work_of(self.sim).fork_length or 0) >= LONG_FORK
-            has_harm = line.tone == "bad" or (search is not None and is_long)
+            has_harm = is_long if search is not None else line.tone == "bad" and not self._control_has(line.index)
             if search is None and line.rank < STALLED:
                 search = search_for(self.history, line.index, line.texts[0])
         else:
@@ -95,16 +97,28 @@ class Demo:
             pass
         score.cpu_seconds.append(process_time() - began)
         named = {fault[0].start.event for fault in search.causes}
-        is_guilty = any(span.start.event not in self.innocent for span in self.sim.fault_log.spans.between(0, 10**12))
-        outcomes = ["answers", *["innocent"] * bool(named & self.innocent)]
-        if has_harm and is_guilty:
-            outcomes += ["harms", "guilty" if named - self.innocent else "missed"]
+        spans = self.sim.fault_log.spans.between(0, NEVER)
+        innocent = self.innocent - {span.start.event for span in spans if self._has_attacked(span)}
+        outcomes = ["answers", *["innocent"] * bool(named & innocent)]
+        if has_harm and any(span.start.command and span.start.event not in innocent for span in spans):
+            outcomes += ["harms", "guilty" if named - innocent else "missed"]
         score.counts.update(outcomes)
         cost = f"{search.replays.count} replays, {score.cpu_seconds[-1]:.1f} s"
         score.log.append(f"{self._describe(line)}\n  {outcomes}, {cost}: {' '.join(search.answer)}")
         if {"innocent", "missed"} & set(outcomes):
             score.mistakes.append(score.log[-1])
         return line
+
+    def _control_has(self, index):
+        """Return whether the control run has a line of the same kind as those of the event `index`."""
+        control, start = self.controls.current, self.controls.compared[-1].first.start.time
+        kinds = {note.kind for note, _ in lines_of_event(self.sim, index)}
+        notes = control.history.sim.trace.notes if control else ()
+        return any(note.kind in kinds and note.time > start for note in notes)
+
+    def _has_attacked(self, span):
+        actions = [note for note in self.sim.trace.notes if note.kind == "byzantine-first-action"]
+        return any(note.agent == span.agent and span.start.time <= note.time <= span.end_time for note in actions)
 
     def _describe(self, line):
         commands = "; ".join([f"{one.time / 1e6:g} {one.command}" for one in self.sim.series.latest_commands[-6:]])

@@ -25,7 +25,7 @@ class _Look(NamedTuple):
     doubtful: float
 
 
-_LOOKS = (_Look(4, 8.0, 0.9), _Look(6, 5.0, 1.2), _Look(8, 4.2, 1.5), _Look(12, 3.3, math.inf))
+_LOOKS = (_Look(4, 8.0, 1.2), _Look(6, 5.0, 1.6), _Look(8, 4.2, 2.0), _Look(12, 3.3, math.inf))
 """By Student's distribution, chance reaches each `clear` in two to four of 1,000 comparisons."""
 
 MIN_REPLAYS = 2 * _LOOKS[0].seeds + 1  # to name one fault
@@ -57,7 +57,7 @@ def compare_seeds(
             worse, better = ([sizes[position] for sizes in side] for side in sides)
             errors, effect = _errors_apart(worse, better), fmean(worse) - fmean(better)
             comparisons.append(SeedComparison(position, worse, better, errors >= look.clear and effect >= least))
-            is_doubtful |= errors >= look.doubtful and 2 * effect >= least
+            is_doubtful |= errors >= look.doubtful and effect >= least
         clear = next((one for one in comparisons if one.is_clear), None)
         if clear or not is_doubtful:
             break
