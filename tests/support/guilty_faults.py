@@ -20,6 +20,7 @@ from engine.runtime.events import KIND, NOBODY, SOURCE, TARGET, Kind
 from engine.tools.explanation.missing import named_agents
 from engine.views.events import event_line
 from scenarios.launch import launch_sides
+from scenarios.pow.chain import short_id
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 
@@ -65,14 +66,47 @@ def warnings_of(sim, since=0):
     return [(note, line) for note, line in lines_of(sim, since) if line.tone in ("warn", "bad")]
 
 
+def finished_search(history, note, line):
+    """Return the search of the dialog for `note` once it has ended, or None."""
+    search = search_for(history, note.index, line.text)
+    for _ in search.steps() if search else ():
+        pass
+    return search
+
+
 def causes_of(history, note, line):
     """Return the faults that the dialog would name for `note`."""
-    search = search_for(history, note.index, line.text)
-    if search is None:
-        return []
-    for _ in search.steps():
-        pass
-    return search.causes
+    search = finished_search(history, note, line)
+    return search.causes if search else []
+
+
+def script_with_repair(script, evidence, repair):
+    """Return `script`, in which a user has repaired or left out the fault as the sentence about `evidence` says."""
+    start = evidence.fault[0].start
+    if evidence.repaired > start.time:
+        return [*script, f"at {evidence.repaired / SECOND}s {repair}"]
+    timed = [(parse(line, {}), line) for line in script]
+    kept = [line for one, line in timed if (one.at, one.command) != (start.time, start.command)]
+    assert len(kept) == len(script) - 1
+    return kept
+
+
+def has_outcome(sim, note, since):
+    """Return whether any agent of `sim` has had the outcome of `note` from `since` (µs) on, by its notes or state.
+
+    Only the names and ids in the note count, and neither its numbers nor its author. The first announcement of a task
+    is no warning, though.
+    """
+    if note.kind == "reorg":  # Events folds the reorgs of several miners into one line
+        reorgs = [reorg for miner in sim.agents for reorg in miner.reorgs if reorg.time >= since]
+        return any((short_id(one.left), short_id(one.joined)) == (note.data.left, note.data.joined) for one in reorgs)
+    names = {field: value for field, value in note.data.items() if isinstance(value, str)}
+    return any(
+        all(other.data.get(field) == value for field, value in names.items())
+        and named_agents(sim, other) == named_agents(sim, note)
+        for other, _ in warnings_of(sim, since / SECOND)
+        if other.kind == note.kind
+    )
 
 
 @dataclass
@@ -83,7 +117,7 @@ class Score:
 
     def add(self, outcome, description):
         self.counts[outcome] += 1
-        if outcome not in ("guilty", "routine"):
+        if outcome not in ("guilty", "routine", "true claim"):
             self.mistakes.append(f"{outcome}: {description}")
 
     @property
@@ -121,6 +155,7 @@ class Trial:
             "crash": (f"crash {sender}", f"restart {sender}"),
             "freeze": (f"freeze {sender}", f"thaw {sender}"),
         }[kind]
+        self.repair = repair
         self.start = start = round(random.randint(10, 20) / 2 * second, 3)  # timers often expire then too
         self.guilty = [f"at {start:.3f}s {fault}"]
         if is_repaired:
@@ -131,13 +166,17 @@ class Trial:
         innocent_start = round(random.uniform(3, 12) * second, 3) + 0.0005  # never the time of the guilty fault
         self.innocent = [f"at {innocent_start:.4f}s {random.choice([*other, random.choice(harmless)])}"]
 
-    def run(self, script):
+    def run(self, script, until=None):
         sim = demo_with(self.name, self.seed, script, self.params)
-        run_safely(sim, round(self.until * SECOND), NEVER)
+        run_safely(sim, until or round(self.until * SECOND), NEVER)
         return sim
 
     def history(self, script):
-        return history_of(self.name, self.seed, script, self.until, self.params, is_typed=self.seed % 4 < 2)
+        return history_of(self.name, self.seed, script, self.until, self.params, is_typed=self.is_typed)
+
+    @property
+    def is_typed(self):
+        return self.seed % 4 < 2
 
     def sample(self, lines):
         return self.random.sample(lines, min(LINES_PER_RUN, len(lines)))
@@ -147,16 +186,25 @@ class Trial:
         both = self.history([*self.guilty, *self.innocent])
         for note, line in self.sample(self._caused_warnings(both.sim)):
             began = process_time()
-            causes = causes_of(both, note, line)
+            search = finished_search(both, note, line)
+            causes = search.causes if search else []
             score.cpu_seconds.append(process_time() - began)
             is_guilty = [fault[0].start.time for fault in causes] == [round(self.start * SECOND)]
             score.add("guilty" if is_guilty else "innocent" if causes else "unknown", self._describe(both, line))
+            if is_guilty and search.repair and not self.is_typed:
+                self._add_claim(score, search.repair, note, self._describe(both, line))
         usual = {(note.kind, line.tone) for note, line in lines_of(self.plain)}
         lines = [pair for pair in lines_of(both.sim, self.start) if pair[1].tone not in ("warn", "bad")]
         self._add_routine(score, both, lines, usual)
         harmless = self.history(self.harmless)
         lines = warnings_of(harmless.sim, self.start) or lines_of(harmless.sim, self.start)
         self._add_routine(score, harmless, lines, usual)
+
+    def _add_claim(self, score, evidence, note, description):
+        """Test the sentence about the replay in a plain run. Commands after the present are unknown to the search."""
+        script = [line for line in (*self.guilty, *self.innocent) if parse(line, {}).at <= self.until * SECOND]
+        repaired = self.run(script_with_repair(script, evidence, self.repair), evidence.until)
+        score.add("false claim" if has_outcome(repaired, note, evidence.repaired) else "true claim", description)
 
     def _caused_warnings(self, both):
         alone = self.run(self.guilty)

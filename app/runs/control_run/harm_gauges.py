@@ -40,6 +40,16 @@ class Gauge(NamedTuple):
     start: int
     end: int
 
+    @property
+    def least_effect(self) -> float:
+        """The smallest mean difference that counts. Timing alone moves one unit of work past the end."""
+        return 1.5 if self.harm.measure in (Measure.WORK, Measure.BACKLOG) else 0
+
+    @property
+    def readings_per_step(self) -> int:
+        """The readings that it needs in each step of the recent window. Only a pause is timed by them."""
+        return 5 if self.harm.measure is Measure.OUTAGE else 1
+
     def size(self, readings: Sequence[Reading]) -> float:
         """Return the size of the harm in a replay with these `readings`. More is worse, and times are in µs."""
         so_far = [one for one in readings if one.time <= self.end] or readings[:1]
@@ -52,7 +62,7 @@ class Gauge(NamedTuple):
             case Measure.OUTAGE:
                 return self._longest_pause(so_far)
             case Measure.FORK:
-                return self._longest_fork(last.work)
+                return self._longest_fork(so_far)
             case Measure.BACKLOG:
                 counted = [one for one in so_far if one.time >= first.time] if self.harm.is_past else [last]
                 return max([one.work.waiting or 0 for one in counted])
@@ -74,11 +84,14 @@ class Gauge(NamedTuple):
                 longest = max(longest, reading.time - since)
         return longest
 
-    def _longest_fork(self, work: Work) -> int:
-        """Return the blocks of the present fork, or those that an earlier one has reverted."""
-        reverted = [fork.reverted for fork in work.forks if fork.end is not None and fork.end >= self.start]
-        is_forked = any(fork.end is None for fork in work.forks)
-        return max([*reverted, int(is_forked) if work.fork_length is None else work.fork_length])
+    def _longest_fork(self, readings: Sequence[Reading]) -> int:
+        """Return the blocks of the longest fork. One that lies between two readings counts with those it reverted."""
+        forks = readings[-1].work.forks
+        lengths = [fork.reverted for fork in forks if fork.end is not None and fork.end >= self.start]
+        for work in [one.work for one in readings if one.time >= self.start]:
+            is_forked = any(fork.end is None for fork in work.forks)
+            lengths.append(int(is_forked) if work.fork_length is None else work.fork_length)
+        return max(lengths, default=0)
 
     def quantity(self, work: Work, *, starts_at_fault: bool) -> Quantity:
         """Return the words for a size. They give the start of the period unless it `starts_at_fault`."""

@@ -22,7 +22,6 @@ from engine.tools.explanation.suspects import Fault
 from engine.views.events import event_line, never_narrated
 
 MIN_SHARE = 0.25  # of the harm, which a fault must explain
-READINGS_PER_STEP = 5  # of the recent window
 
 _Key = tuple[int, frozenset[int], int]
 """The event at which a replay starts, the commands that it omits, and its draw."""
@@ -83,7 +82,11 @@ class HarmSearch:
             self._real_sizes = self._sizes(self._real.readings)
             without_all = yield from self._measure(self._plan_without(self._faults))
             excesses = [own - normal for own, normal in zip(self._real_sizes, without_all, strict=True)]
-            least = {position: MIN_SHARE * excess for position, excess in enumerate(excesses) if excess > 0}
+            least = {
+                position: max(MIN_SHARE * excess, self._gauges[position].least_effect)
+                for position, excess in enumerate(excesses)
+                if excess > 0
+            }
             for fault in reversed(self._faults):
                 yield from self._test(fault, least)
                 self._untested -= 1
@@ -108,7 +111,7 @@ class HarmSearch:
         them = "the faults" if len(faults) > 1 else "the fault"
         if not least:
             clause = self._evidence_of(faults, without_all, SeedComparison(0, [], [], False)).quantity.clause
-            self._verdict = f"This also happens without {them}: {clause(without_all[0])}."
+            self._verdict = f"The run is no better without {them}: {clause(without_all[0])}."
             return
         comparison = yield from compare_seeds(self._measure, self._plan_without([]), none, least)
         enough = []
@@ -198,7 +201,7 @@ class HarmSearch:
 
     def _reading_times(self, start: int) -> list[int]:
         """Return the times (µs) of the readings from `start` on, which include the limits of each gauge."""
-        interval = max(1, self._sim.meters.step // READINGS_PER_STEP)
+        interval = max(1, self._sim.meters.step // max([gauge.readings_per_step for gauge in self._gauges]))
         limits = [time for gauge in self._gauges for time in (gauge.start, gauge.end) if time > start]
         return sorted({start, *range(-(-start // interval) * interval, self._end, interval), *limits})
 

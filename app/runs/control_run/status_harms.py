@@ -6,7 +6,7 @@ from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.harm_gauges import Gauge
 from app.runs.control_run.harm_search import HarmSearch
 from app.runs.control_run.reported_harm import Measure, ReportedHarm
-from app.runs.control_run.sentences import reported_harms
+from app.runs.control_run.sentences import describe_beside_badges, reported_harms
 from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
@@ -15,7 +15,7 @@ from engine.declarations.work import Work, work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
 from engine.tools.explanation.suspects import end_of, faults_until
-from engine.views.headline import STALLED
+from engine.views.headline import COST, STALLED
 
 ROUTINE_FORK = 2  # blocks. The event that started such a fork explains it.
 
@@ -32,10 +32,7 @@ def search_for_harm(history: History, headline: Headline, controls: ControlRuns 
     else:
         first = controls.compared[-1].first if controls else sim.fault_log.periods[-1]
         snapshot = controls.snapshot(controls.compared[-1]) if controls else None
-        if snapshot is not None and not snapshot.is_outdated:
-            gauges = [_gauge_of(harm, snapshot) for harm in reported_harms(snapshot)]
-        else:
-            gauges = _likely_gauges(sim, work, first.start.time) if headline.tone in ("warn", "bad") else []
+        gauges = _gauges_of_work(sim, work, headline, snapshot, first.start.time)
         if headline.rank == STALLED and (stall := stall_of(sim)):
             gauges.insert(0, Gauge(ReportedHarm(Measure.OUTAGE), _rounded_down(sim.now - stall.duration), sim.now))
         faults = [fault for fault in faults if fault[0].start.event > first.events or end_of(fault) > first.start.time]
@@ -51,6 +48,23 @@ def _gauges_of_fork(sim: Simulation, work: Work, headline: Headline) -> list[Gau
     if fork is None or not is_long or headline.answer == "cause" or headline.tone != "warn":
         return []
     return [Gauge(ReportedHarm(Measure.FORK), _rounded_down(fork.start), sim.now)]
+
+
+def _gauges_of_work(
+    sim: Simulation, work: Work, headline: Headline, snapshot: RecoverySnapshot | None, start: int
+) -> list[Gauge]:
+    """Return the gauges of the harms that `snapshot` reports since the faults at `start` (µs).
+
+    If `headline` says something else, it is about the present, and only the recent window counts. Without a snapshot,
+    a warning gets the gauges of the usual harms.
+    """
+    if snapshot is None or snapshot.is_outdated:
+        harms = _usual_harms(work) if headline.tone in ("warn", "bad") else []
+    elif describe_beside_badges(snapshot)[0] in headline.texts or headline.rank == COST:
+        return [_gauge_of(harm, snapshot) for harm in reported_harms(snapshot)]
+    else:
+        harms = [harm for harm in reported_harms(snapshot) if not (harm.is_past or snapshot.recovery.is_final)]
+    return [Gauge(harm, max(start, _rounded_down(sim.now - sim.meters.window)), sim.now) for harm in harms]
 
 
 def _gauge_of(harm: ReportedHarm, snapshot: RecoverySnapshot) -> Gauge:
@@ -69,12 +83,11 @@ def _gauge_of(harm: ReportedHarm, snapshot: RecoverySnapshot) -> Gauge:
     return Gauge(harm, start, end)
 
 
-def _likely_gauges(sim: Simulation, work: Work, start: int) -> list[Gauge]:
-    """Return gauges of the usual harms since `start` (µs), for a run whose control has not measured them."""
+def _usual_harms(work: Work) -> list[ReportedHarm]:
     harms = [ReportedHarm(Measure.FAILURES, kind=(harm.noun, harm.verb)) for harm in work.harms if harm.count]
     harms += [ReportedHarm(Measure.FORK)] if work.forks else []
     harms += [ReportedHarm(Measure.BACKLOG)] if work.waiting else []
-    return [Gauge(harm, start, sim.now) for harm in [*harms, ReportedHarm(Measure.WORK)]]
+    return [*harms, ReportedHarm(Measure.WORK)]
 
 
 def _rounded_down(time: int) -> int:

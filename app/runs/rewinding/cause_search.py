@@ -119,14 +119,16 @@ class CauseSearch:
                     self._counted.insert(0, evidence)
 
     def _may_be_another_cause(self, fault: Fault) -> bool:
-        """Return whether `fault` is not named yet, and had not ended before any named one started."""
-        return all(cause is not fault and cause[0].start.time <= end_of(fault) for cause in self.causes)
+        """Return whether `fault` is not named yet, and has ended neither long ago nor before a named one started."""
+        end = end_of(fault)
+        is_recent = self._note.time - end <= max(end - fault[0].start.time, self._sim.meters.window // 2)
+        return is_recent and all(cause is not fault and cause[0].start.time <= end for cause in self.causes)
 
     def _count(self, fault: Fault) -> Steps[SeedEvidence | None]:
-        """Return the evidence if a replay without `fault` lacks the note, and has far fewer of its kind."""
+        """Return the evidence if a replay without `fault` lacks the note, and if its kind is rare without `fault`."""
         plan, (start, end) = ReplayPlan(fault[0].start.time, fault), self._window(fault)
         notes = yield from self._notes_between(start, end, plan)
-        if self._real.likeness_of(self.replays.sim, notes) is Likeness.SAME_ITEMS:
+        if self._real.likeness_of(self.replays.sim, notes) is Likeness.SAME_ITEMS or self._count_alike(notes) > 1:
             return None
         measure = partial(self._measure, start, end)
         comparison = yield from compare_seeds(measure, plan._replace(is_repaired=False), plan, {0: 0})

@@ -125,7 +125,10 @@ class FaultSpans:
         return self._open_spans(*LINK_COMMANDS)
 
     def between(self, start: int, end: int, *kinds: FaultKind) -> list[FaultSpan]:
-        """Return the faults, or only those of `kinds`, that were active at any time from `start` to `end` (µs)."""
+        """Return the faults, or only those of `kinds`, that were active at any time from `start` to `end` (µs).
+
+        Of the faults that have ended, only the latest `max_ended` are kept, and one more for each agent.
+        """
         if not self._ended and not self._active:
             return []
         ended = [span for span in self._ended if span.end_time >= start and (not kinds or span.kind in kinds)]

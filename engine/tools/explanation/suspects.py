@@ -7,6 +7,7 @@ from itertools import chain
 from typing import TypeAlias
 
 from engine.base.commands import vocabulary as c
+from engine.base.duration import NEVER
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultChange, FaultSpan
 from engine.simulation import Simulation
@@ -25,8 +26,8 @@ def faults_until(sim: Simulation, event: int) -> list[Fault]:
 
 
 def end_of(fault: Fault) -> int:
-    """Return the time (µs) at which the last part of `fault` has ended; NEVER while any is active."""
-    return max([span.end_time for span in fault])
+    """Return the time (µs) at which all of `fault` has ended; NEVER if a part is active, or if an agent has left."""
+    return max([NEVER if span.kind is FaultKind.DEPARTURE else span.end_time for span in fault])
 
 
 def _holds(sim: Simulation) -> Iterator[FaultSpan]:

@@ -6,7 +6,16 @@ import pytest
 
 from app.runs.rewinding.cause_search import UNKNOWN_CAUSE, search_for
 from engine.base.duration import SECOND
-from tests.support.guilty_faults import history_of, lines_of, score_of
+from tests.support.guilty_faults import (
+    demo_with,
+    finished_search,
+    has_outcome,
+    history_of,
+    lines_of,
+    score_of,
+    script_with_repair,
+    warnings_of,
+)
 from tests.support.scenarios import NAMES
 
 pytestmark = pytest.mark.integration
@@ -15,9 +24,9 @@ FEATURED_AND_RAFT = ("gossip", "auction", "pow", "pbft", "scaling", "raft")
 LOST_REPORTS = "at 3.6s crash s-1; at 3.6s loss 100% c-03 > m-1"
 
 
-def search_of(name, seed, script, until, words):
+def search_of(name, seed, script, until, words, params=None):
     """Return the history of a demo, and the search for the first line with these `words`."""
-    history = history_of(name, seed, script.split("; ") if script else [], until)
+    history = history_of(name, seed, script.split("; ") if script else [], until, params)
     note, line = next(pair for pair in lines_of(history.sim) if words in pair[1].text)
     return history, note, search_for(history, note.index, line.text)
 
@@ -61,6 +70,97 @@ def finish(search):
 )  # fmt: skip
 def test_the_answer_names_the_fault_the_message_and_the_replay(name, seed, script, until, words, answer):
     assert finish(search_of(name, seed, script, until, words)[2]) == answer
+
+
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "until", "words", "start"),
+    [
+        (
+            "scaling", 14222, "at 11.6s freeze coordinator; at 19.4s thaw coordinator", 19.41, "suspects w-5",
+            "Cause: the freeze of coordinator, from t=11.6s to t=19.4s. "
+            "w-5's Heartbeat waited in the queue of coordinator, which was frozen.",
+        ),
+        (
+            "scaling", 1, "at 10s leave w-1", 15, "suspects w-1",
+            "Cause: the departure of w-1, at t=10s. w-1 sent no Heartbeat to coordinator",
+        ),
+        (
+            "pbft", 1, "at 5s crash r0,r1", 9, "r2 timed out waiting",
+            "Cause: the crash of r0, r1, since t=5s. r0 sent no PRE-PREPARE to r2",
+        ),
+        (
+            "auction", 14201, "at 7.6s slow c-02,c-04,c-05 20x", 10.11, "Lease on t-05",
+            "Cause: the slowdown of c-02, c-04, c-05, since t=7.6s. A replay",
+        ),
+        (
+            "pbft", 14334, "at 1.5s latency 80ms c-1 - r3; at 3s byzantine r0 silent", 5.6, "timed out",
+            "Cause: the attack of r0, since t=3s. r0 sent no PRE-PREPARE",
+        ),
+        (
+            "pbft", 1, "at 3s hold pre-prepare", 5, "c-1 timed out",
+            "Cause: the command “hold pre-prepare”, since t=3s. r0's PRE-PREPARE to r2 was held.",
+        ),
+        (
+            "scaling", 3, "at 10s spike x10 for 20s", 25, "saturated",
+            "Cause: the command “spike x10 for 20s”, since t=10s. Without it: 0 warnings of this kind by t=",
+        ),
+    ],
+    ids=["frozen receiver", "departure", "receiver is down", "bystander", "silent primary", "hold", "load spike"],
+)  # fmt: skip
+def test_the_answer_names_the_message_that_mattered_or_none(name, seed, script, until, words, start):
+    assert finish(search_of(name, seed, script, until, words)[2]).startswith(start)
+
+
+def test_an_attack_and_the_hash_power_that_it_needed_are_both_named():
+    script = "at 20s hashpower miner-1 0.51; at 20s double-spend miner-1 miner-2 2"
+    _, _, search = search_of("pow", 5, script, 60, "Double spend succeeded")
+    finish(search)
+    assert {fault[0].start.command.name for fault in search.causes} == {"hashpower", "double-spend"}
+
+
+def ask_about_reorg_after_heal(seed, params):
+    """Return whether the deepest reorg after a heal gets the partition. Assert any claim about a repair."""
+    script = ["at 20s partition miner-[1-4] | *", "at 70s heal"]
+    history = history_of("pow", seed, script, 95, params)
+    reorgs = [(note, line) for note, line in warnings_of(history.sim, 70) if note.kind == "reorg"]
+    if not reorgs:
+        return None
+    note, line = max(reorgs, key=lambda pair: pair[0].data.depth)
+    search = finished_search(history, note, line)
+    if evidence := search.repair:
+        repaired = demo_with("pow", seed, script_with_repair(script, evidence, "heal"), params)
+        repaired.run_to(evidence.until)
+        assert has_outcome(history.sim, note, evidence.repaired)
+        assert not has_outcome(repaired, note, evidence.repaired), search.answer
+    return [fault[0].noun for fault in search.causes] == ["partition"]
+
+
+@pytest.mark.parametrize("seed", [4, 14])
+def test_a_reorg_after_a_heal_gets_the_partition_and_no_false_claim(seed):
+    assert ask_about_reorg_after_heal(seed, {"mining": "sampled"})
+
+
+@pytest.mark.slow
+def test_reorgs_after_a_heal_get_the_partition_with_real_mining():
+    answers = [ask_about_reorg_after_heal(seed, {}) for seed in range(101, 113)]
+    assert answers.count(True) >= 9 and answers.count(False) <= 1, answers
+
+
+def test_the_same_reorg_on_another_miner_has_not_gone():
+    script = "at 20s partition 50% | 50%; at 70s heal"
+    history = history_of("pow", 14, script.split("; "), 90, {"mining": "sampled"})
+    note, line = next(pair for pair in warnings_of(history.sim, 70) if "on miner-2: a043 → 0cc7" in pair[1].text)
+    earlier = demo_with("pow", 14, ["at 20s partition 50% | 50%", "at 67s heal"], {"mining": "sampled"})
+    earlier.run(until=90)
+    assert has_outcome(earlier, note, 67 * SECOND)
+    answer = " ".join(finished_search(history, note, line).answer)
+    assert answer.startswith("Cause: the partition") and "t=67s" not in answer
+
+
+def test_a_search_ends_at_its_limit_of_events(monkeypatch):
+    monkeypatch.setattr("app.runs.rewinding.repair_replays.MAX_EVENTS", 100)
+    _, _, search = search_of("auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired")
+    assert finish(search) == UNKNOWN_CAUSE and search.replays.events_left > -50
 
 
 def test_a_user_who_gives_the_repair_at_the_stated_time_gets_no_such_event():
@@ -137,6 +237,7 @@ def assert_meets_targets(score, guilty_share):
     report = f"{dict(score.counts)}\n" + "\n".join(score.mistakes)
     print(report, f"median: {median(score.cpu_seconds):.2f} CPU seconds", sep="\n")
     assert score.counts["guilty"] >= guilty_share * score.warnings, report
+    assert score.counts["true claim"] and not score.counts["false claim"], report
     assert score.counts["innocent"] <= 0.01 * score.warnings, report
     assert score.counts["routine blamed"] <= 0.01 * score.routine_lines, report
 
@@ -153,7 +254,7 @@ def test_the_guilty_fault_is_named_in_a_sample(name):
 def test_the_guilty_fault_is_named_in_the_featured_demos_and_raft():
     score = score_of(FEATURED_AND_RAFT, seeds=[15, 16, 17])
     assert score.warnings >= 100
-    assert_meets_targets(score, guilty_share=0.85)
+    assert_meets_targets(score, guilty_share=0.95)
 
 
 @pytest.mark.slow

@@ -1,0 +1,155 @@
+"""`W` measures the harm in the status line with and without each fault, and names only those that it needs."""
+
+from statistics import median
+
+import pytest
+
+from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.lines import with_costs
+from app.runs.control_run.status_harms import search_for_harm
+from engine.base.duration import SECOND
+from engine.declarations.work import work_of
+from engine.views.headline import headline
+from tests.support.guilty_faults import demo_with, history_of
+from tests.support.suggested_faults import (
+    FEATURED,
+    INNOCENT,
+    Score,
+    follow_suggestions,
+    watch_innocent_fault,
+)
+
+pytestmark = pytest.mark.integration
+
+SAMPLED = {"mining": "sampled"}
+
+
+def search_at(history, *, has_control=True):
+    """Return the status line and its search. Without a control, the line is that of the scenario alone."""
+    line, controls = headline(history.sim, is_playing=True), None
+    if has_control:
+        controls = ControlRuns(history)
+        while not controls.catch_up(1):
+            pass
+        line = with_costs(line, controls, controls.snapshot(controls.compared[-1]), None)
+    return line.texts[0], search_for_harm(history, line, controls)
+
+
+def ask(name, seed, script, until, params=None, *, has_control=True):
+    """Return the status line, the commands that the answer names, and the answer."""
+    line, search = search_at(history_of(name, seed, script.split("; "), until, params), has_control=has_control)
+    for _ in search.steps():
+        pass
+    return line, [str(fault[0].start.command) for fault in search.causes], " ".join(search.answer)
+
+
+@pytest.mark.parametrize(
+    ("seed", "script", "until", "status"),
+    [
+        (14302, "at 33s partition 50% | 50%; at 95s heal", 135, "Forked for 66.2 s"),
+        (14318, "at 43.6s partition 50% | 50%", 93.6, "Fork: "),
+        (14311, "at 31.7s partition 50% | 50%", 81.7, "Fork: "),
+    ],
+    ids=["a later fork is routine", "a rival block is luck", "the fork precedes the fault"],
+)
+def test_a_long_fork_gets_the_partition(seed, script, until, status):
+    line, named, answer = ask("pow", seed, script, until, SAMPLED)
+    assert line.startswith(status) and named == ["partition 50% | 50%"]
+    assert "Without it, the longest fork" in answer
+
+
+def test_the_numbers_are_those_of_plain_runs_with_and_without_the_fault():
+    script = ["at 10s partition a-01,a-02,a-03,a-04 | *"]
+    done = []
+    for commands in (script, []):
+        sim = demo_with("gossip", 1, commands)
+        sim.run_to(10 * SECOND - 1)
+        before = work_of(sim).done
+        sim.run_to(25 * SECOND)
+        done.append(work_of(sim).done - before)
+    _, _, answer = ask("gossip", 1, script[0], 25)
+    assert f"Without it: {done[1]} updates received from t=10s to t=25s, instead of {done[0]}." in answer
+
+
+def test_a_repaired_fault_is_named_beside_an_active_one_and_an_innocent_one_is_not():
+    script = "at 9s duplicate 10%; at 10s crash c-01,c-02,c-04; at 12.4s restart c-01,c-02,c-04; at 17.4s crash m-1"
+    _, named, answer = ask("auction", 1, script, 26.6)
+    assert named == ["crash c-01,c-02,c-04", "crash m-1"]
+    assert "from t=10s to t=12.4s" in answer and "since t=17.4s" in answer
+
+
+def test_two_faults_of_which_each_is_enough_are_both_named():
+    _, named, answer = ask("pbft", 1, "at 3s crash r0,r1; at 3s loss 100%; at 3.1s duplicate 10%", 9)
+    assert named == ["crash r0,r1", "loss 100%"] and "Each alone is enough" in answer
+
+
+def test_the_first_warning_follows_the_cause():
+    _, _, answer = ask("pbft", 1, "at 3s crash r0", 8)
+    assert answer.startswith("Cause: the crash of r0, since t=3s. Without it, the longest pause in requests")
+    assert answer.endswith("timed out on request 5 and resends it to all replicas.")
+
+
+@pytest.mark.parametrize(
+    ("name", "script", "until", "status"),
+    [("pbft", "at 3s crash r0,r1", 9, "Stalled"), ("scaling", "at 10s spike x10 for 40s", 25, "10× load")],
+    ids=["outage", "backlog"],
+)
+def test_a_harm_is_explained_without_a_control_run(name, script, until, status):
+    line, named, _ = ask(name, 1, script, until, has_control=False)
+    assert line.startswith(status) and named == [script.partition("s ")[2]]
+
+
+def test_a_fork_that_other_seeds_have_without_the_fault_is_not_blamed_on_it():
+    history = history_of("pow", 1, ["at 20s duplicate 10%"], 20, SAMPLED | {"latency": 3.0})
+    while (work_of(history.sim).fork_length or 0) < 3 or not search_at(history, has_control=False)[1]:
+        history.advance(history.sim.now + SECOND, 10_000)
+    _, search = search_at(history, has_control=False)
+    for _ in search.steps():
+        pass
+    assert search.causes == [] and search.answer[0].startswith(("This may be chance", "The run is no better without"))
+
+
+def test_a_fault_that_is_too_old_to_replay_is_reported_as_not_tested(monkeypatch):
+    monkeypatch.setattr("app.runs.rewinding.repair_replays.MAX_EVENTS", 90)
+    _, named, answer = ask("pbft", 1, "at 3s crash r0", 8)
+    assert named == [] and answer.startswith("The cause is unknown. Not tested: 1 fault")
+
+
+def test_the_search_leaves_the_run_as_it_was_and_ignores_what_it_does_meanwhile():
+    history = history_of("pbft", 1, ["at 3s crash r0"], 8)
+    _, search = search_at(history)
+    before = history.position, history.sim.digest, list(history.tree.saved), list(history.branch.given)
+    for _ in search.steps():
+        pass
+    assert (history.position, history.sim.digest, list(history.tree.saved), list(history.branch.given)) == before
+    _, later = search_at(history)
+    history.advance(9 * SECOND, 10_000)
+    for _ in later.steps():
+        pass
+    assert later.answer == search.answer
+
+
+def assert_meets_targets(score):
+    report = f"{dict(score.counts)}, median {median(score.cpu_seconds):.2f} CPU seconds\n" + "\n".join(score.mistakes)
+    print(report)
+    assert score.counts["guilty"] >= 0.95 * score.counts["harms"] > 0, report
+    assert score.counts["innocent"] <= 0.01 * score.counts["answers"], report
+
+
+@pytest.mark.parametrize("name", ["gossip", "pbft", "scaling"])
+def test_the_suggested_faults_are_named_in_a_sample(name):
+    score = Score()
+    follow_suggestions(name, 2, score, with_innocent=True)
+    assert_meets_targets(score)
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(3_600)
+def test_the_suggested_faults_are_named_in_the_featured_demos():
+    score = Score()
+    for name in FEATURED:
+        for seed in range(101, 111):
+            follow_suggestions(name, seed, score, with_innocent=seed % 2)
+        for seed, fault in enumerate(INNOCENT, 101):
+            watch_innocent_fault(name, seed, fault, score)
+    assert_meets_targets(score)
