@@ -123,9 +123,10 @@ def describe_faults_at(sim: Simulation, event: int, time: int) -> list[str]:
     for span in sorted(sim.fault_log.spans.between(0, time), key=attrgetter("end_time")):
         if _has_ended_by(span, event, time):
             ended.setdefault((span.start.event, span.kind, span.end_time), []).append(span)
-    sentences = describe_active_faults(sim, event, time) or [
-        f"No injected fault was active at t={brief_duration(time)}."
-    ]
+    sentences = describe_active_faults(sim, event, time)
+    if time < sim.fault_log.spans.complete_since:
+        sentences.append(f"The faults at t={brief_duration(time)} may no longer all be recorded.")
+    sentences = sentences or [f"No injected fault was active at t={brief_duration(time)}."]
     for spans in list(ended.values())[-MAX_EARLIER_FAULTS:]:
         start, end = brief_duration(spans[0].start.time), brief_duration(spans[0].end_time)
         period = f"at t={start}" if start == end else f"from t={start} to t={end}"

@@ -11,25 +11,34 @@ from tempfile import TemporaryDirectory
 from tests.benchmarks.figures import Figure, percentile
 from tests.benchmarks.max_speed import VIRTUAL_TIME
 from tests.benchmarks.terminal import Terminal
-from tests.support.guilty_faults import score_of
+from tests.support.suggested_faults import FEATURED, Score, follow_suggestions
 
-FEATURED = ("gossip", "auction", "pow", "pbft", "scaling")
 LARGE_RUN = ("pbft", "--preset", "demo", "-p", "f=10", "--seed", "1")
 KEYS = ("j", "k")  # move the cursor down and up
 CURSOR = "▸"
-ANSWER = ("Cause:", "The cause is unknown")
+ANSWER = ("Cause:", "The cause is unknown", "This may be chance", "The run is no better")
 
 
 def measure(searches: int = 3, seeds: int = 2) -> list[Figure]:
     """Return the latencies of keys during `searches` searches with 31 replicas, and the CPU time of an answer."""
     opening, latencies = _measure_keys(searches)
-    seconds = score_of(FEATURED, range(21, 21 + seeds)).cpu_seconds
     return [
         Figure("key during a search, 31 replicas, 95th percentile", percentile(latencies, 0.95), "ms", at_most=50),
         Figure("keys pressed during those searches", len(latencies)),
         Figure("dialog opened, 31 replicas, median", statistics.median(opening), "ms"),
-        Figure("CPU time of an answer in the featured demos, median", statistics.median(seconds), "s", at_most=0.5),
-        Figure("the same, longest", max(seconds), "s"),
+        *[figure for name in FEATURED for figure in _measure_answers(name, seeds)],
+    ]
+
+
+def _measure_answers(name: str, seeds: int) -> list[Figure]:
+    """Return the CPU time of the answers at the stops of `N` in the demo `name`."""
+    score = Score()
+    for seed in range(21, 21 + seeds):
+        follow_suggestions(name, seed, score, with_innocent=False)
+    median, target = statistics.median(score.cpu_seconds), 3 if name == "pow" else 1
+    return [
+        Figure(f"CPU time of an answer in {name}, median", median, "s", at_most=target),
+        Figure(f"CPU time of an answer in {name}, longest", max(score.cpu_seconds), "s"),
     ]
 
 

@@ -128,12 +128,18 @@ class FaultSpans:
         """Return the faults, or only those of `kinds`, that were active at any time from `start` to `end` (µs).
 
         Of the faults that have ended, only the latest `max_ended` are kept, and one more for each agent.
+        See `complete_since`.
         """
         if not self._ended and not self._active:
             return []
         ended = [span for span in self._ended if span.end_time >= start and (not kinds or span.kind in kinds)]
         spans = [span for span in ended + self._open_spans(*kinds) if span.is_fault and span.start.time <= end]
         return sorted(spans, key=attrgetter("number"))
+
+    @property
+    def complete_since(self) -> int:
+        """The time (µs) from which `between` is certain to have every fault."""
+        return self._ended[0].end_time if len(self._ended) >= self.max_ended else 0
 
     def ended_by(self, command: c.Command) -> list[FaultSpan]:
         """Return the active faults that `command` would end now, or give another value.

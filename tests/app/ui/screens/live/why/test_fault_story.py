@@ -202,3 +202,23 @@ async def test_the_status_line_has_an_answer_once_something_has_happened():
     async with demo_at("gossip", 1, "", 1) as (screen, pilot):
         await press(pilot, "W")
         assert f"latest receiver: {pilot.app.screen.events[-1].agent}" in screen.renderer.headline.texts[0]
+
+
+async def test_a_worker_that_leaves_after_its_last_task_is_explained_by_its_scale_down():
+    async with demo_at("scaling", 14304, "at 12.3s crash w-2", 32) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: "w-7 left the run" in line.text)
+        steps = pilot.app.screen.query_one(CauseList).steps
+        assert "removes w-7 rather than" in steps[0].text and steps[0].time == 30 * SECOND
+        assert "w-7 left the run" in steps[-1].text
+
+
+async def test_the_dialog_shows_the_control_runs_result_and_the_progress_until_the_answer(monkeypatch):
+    def endless_replay(search):
+        search.replays.count = 3
+        return (None for _ in count())
+
+    monkeypatch.setattr(HarmSearch, "steps", endless_replay)
+    async with demo_at("pbft", 1, "at 3s crash r0", 8, NARROW) as (_, pilot):
+        await press(pilot, "W")
+        await until(pilot, lambda: "(replay 3)" in dialog_text(pilot))
+        assert "During the crash: resumed after an outage of 2.1 s" in dialog_text(pilot)
