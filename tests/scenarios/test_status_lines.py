@@ -52,7 +52,7 @@ def test_a_countdown_in_the_status_line_ends_when_the_timeout_expires(name, comm
     sim.run(until=4)
     sim.apply(command)
     sim.run(until=4 + delay)
-    number, unit = re.search(rf"{words} [━╸─ ]*([\d.]+) (m?s)", Framer(sim).headline().texts[0]).groups()
+    number, unit = re.search(rf"{words} [━╸─ ]*([\d.]+) ?(m?s)", Framer(sim).headline().texts[0]).groups()
     due = sim.seconds + float(number) / (1000 if unit == "ms" else 1)
     sim.run(until=due)
     times = [one.time / SECOND for one in sim.trace.notes if one.kind == note and one.time > 4 * SECOND]

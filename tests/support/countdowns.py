@@ -14,7 +14,7 @@ from widgets.main_view.layout import compose
 
 MAIN_VIEW_SIZES = {(80, 24): (78, 9), (120, 40): (118, 18)}
 """The size of the main view in a terminal of each size."""
-TIMER = re.compile(r"(?P<bar>[━╸─]{8,}) +(?:(?P<number>[\d.]+) (?P<unit>ms|s)|expired)")
+TIMER = re.compile(r"(?P<bar>[━╸─]{8,}) +(?:(?P<number>[\d.]+) ?(?P<unit>ms|s)|expired)")
 
 
 class DrawnTimer(NamedTuple):
