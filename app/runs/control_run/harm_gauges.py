@@ -15,7 +15,7 @@ from engine.simulation import Simulation
 from engine.tools.explanation.cause import Quantity
 
 
-class Reading(NamedTuple):
+class ReplayReading(NamedTuple):
     """The state of a replay at `time` (µs). `delays` has the sum (s) and the number of the delays so far."""
 
     time: int
@@ -24,13 +24,13 @@ class Reading(NamedTuple):
     violated: frozenset[str]
 
 
-def read(sim: Simulation, time: int) -> Reading | None:
+def read(sim: Simulation, time: int) -> ReplayReading | None:
     """Return the reading of `sim`, which has run to `time` (µs), or None if it measures no work."""
     if (work := work_of(sim)) is None:
         return None
     delays = sim.meters.distributions.get(work.spread_time or work.delay)
     totals = (delays.total, delays.count) if delays else (0.0, 0)
-    return Reading(time, work, totals, frozenset(sim.invariant_checker.broken))
+    return ReplayReading(time, work, totals, frozenset(sim.invariant_checker.broken))
 
 
 class Gauge(NamedTuple):
@@ -50,7 +50,7 @@ class Gauge(NamedTuple):
         """The readings that it needs in each step of the recent window. Only a pause is timed by them."""
         return 5 if self.harm.measure is Measure.OUTAGE else 1
 
-    def size(self, readings: Sequence[Reading]) -> float:
+    def size(self, readings: Sequence[ReplayReading]) -> float:
         """Return the size of the harm in a replay with these `readings`. More is worse, and times are in µs."""
         so_far = [one for one in readings if one.time <= self.end] or readings[:1]
         first, last = next((one for one in reversed(so_far) if one.time <= self.start), so_far[0]), so_far[-1]
@@ -74,7 +74,7 @@ class Gauge(NamedTuple):
     def _failures(self, work: Work) -> int:
         return sum([harm.count for harm in work.harms if (harm.noun, harm.verb) == self.harm.kind])
 
-    def _longest_pause(self, readings: Sequence[Reading]) -> int:
+    def _longest_pause(self, readings: Sequence[ReplayReading]) -> int:
         """Return the longest time (µs) for which work has waited and none was completed."""
         longest, since = 0, readings[0].time
         for before, reading in pairwise(readings):
@@ -84,7 +84,7 @@ class Gauge(NamedTuple):
                 longest = max(longest, reading.time - since)
         return longest
 
-    def _longest_fork(self, readings: Sequence[Reading]) -> int:
+    def _longest_fork(self, readings: Sequence[ReplayReading]) -> int:
         """Return the blocks of the longest fork. One that lies between two readings counts with those it reverted."""
         forks = readings[-1].work.forks
         lengths = [fork.reverted for fork in forks if fork.end is not None and fork.end >= self.start]

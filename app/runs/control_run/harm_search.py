@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
-from app.runs.control_run.harm_gauges import Gauge, Reading, read
+from app.runs.control_run.harm_gauges import Gauge, ReplayReading, read
 from app.runs.control_run.sentences import format_moment
 from app.runs.rewinding.history import History
 from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayLimitError, ReplayPlan, Steps
@@ -30,7 +30,7 @@ _Key = tuple[int, frozenset[int], int]
 class _Replay(NamedTuple):
     """The `readings` of a replay, and its first warning of each kind."""
 
-    readings: list[Reading]
+    readings: list[ReplayReading]
     warnings: dict[str, NarrationLine]
 
 
@@ -179,7 +179,7 @@ class HarmSearch:
         readings = (yield from self._replay(plan)).readings
         return self._sizes([*[one for one in self._real.readings if one.time < plan.start], *readings])
 
-    def _sizes(self, readings: Sequence[Reading]) -> list[float]:
+    def _sizes(self, readings: Sequence[ReplayReading]) -> list[float]:
         return [gauge.size(readings) for gauge in self._gauges]
 
     def _replay(self, plan: ReplayPlan) -> Steps[_Replay]:
