@@ -79,14 +79,27 @@ class MessageDisplay:
         rule: What the receiver does with the message. Its details show this.
         short_label: Replaces a label that does not fit. At 80 columns, that is one of more than 11 characters.
         meaning: Explains a label that is an abbreviation. A wide pane adds it, as in `cfp (call for bids)`.
+        about: The name of the piece of work that the message belongs to, as in `"task {task}"`. `w` then opens the
+            history of that item. A placeholder is a field, a dotted path, or `{who}` for the sender. A field that is a
+            tuple gives one name for each element. With several templates, the later ones are aliases for the items of
+            the first, such as the digest of a batch of requests.
     """
 
-    def __init__(self, label: str, *fields: Field, rule: str = "", short_label: str = "", meaning: str = "") -> None:
+    def __init__(
+        self,
+        label: str,
+        *fields: Field,
+        rule: str = "",
+        short_label: str = "",
+        meaning: str = "",
+        about: str | Iterable[str] = (),
+    ) -> None:
         self.label = label
         self.fields = fields
         self.rule = rule
         self.short_label = short_label
         self.meaning = meaning
+        self.about = _templates(about)
 
 
 class NoteDisplay:
@@ -96,12 +109,29 @@ class NoteDisplay:
     `label`, which defaults to the note's kind.
 
         display = NoteDisplay(Field("latency", "since the request", "waited", "duration"), hidden=["nonce"])
+
+    `about` names the note's item, as in `MessageDisplay`, and is inherited. The item's history shows the note's line of
+    Events. For a note without one, it shows the sentence `history`, which has the same placeholders. If several agents
+    record the same sentence, `{who}` lists them, as in `"Stored by {who}."`.
     """
 
-    def __init__(self, *fields: Field, label: str = "", hidden: Iterable[str] = ()) -> None:
+    def __init__(
+        self,
+        *fields: Field,
+        label: str = "",
+        hidden: Iterable[str] = (),
+        about: str | Iterable[str] = (),
+        history: str = "",
+    ) -> None:
         self.fields = fields
         self.label = label
         self.hidden = frozenset(hidden)
+        self.about = _templates(about)
+        self.history = history
+
+
+def _templates(about: str | Iterable[str]) -> tuple[str, ...]:
+    return tuple(filter(None, [about] if isinstance(about, str) else about))
 
 
 class AgentDisplay:

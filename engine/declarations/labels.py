@@ -67,7 +67,8 @@ def _cached_note_display(kind: type[Any]) -> NoteDisplay:
     fields = {one.path or one.label: one for display in displays for one in display.fields if isinstance(one, Field)}
     label = declared[-1].label if isinstance(declared[-1], NoteDisplay) else ""
     hidden = frozenset[str]().union(*[display.hidden for display in displays])
-    return NoteDisplay(*fields.values(), label=label or kind_of_type(kind), hidden=hidden)
+    history = declared[-1].history if isinstance(declared[-1], NoteDisplay) else ""
+    return NoteDisplay(*fields.values(), label=label or kind_of_type(kind), hidden=hidden, history=history)
 
 
 def note_display_of(kind: Any) -> NoteDisplay:

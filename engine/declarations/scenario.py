@@ -420,7 +420,8 @@ class Scenario(compat.DeprecatedScenario):
         """Return the `Words` that describe the main view's selected item `key`, such as a block or a task.
 
         If they have `dialog_lines`, `enter` shows those in a dialog. Return None if the item no longer exists or has no
-        details.
+        details. `key` can also be a name from the `about` of a display. The first line is then the item's present
+        state in the title of its history, with the tone `good` or `bad` if the item is finished.
         """
         return None
 

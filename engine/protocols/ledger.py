@@ -57,6 +57,7 @@ class Transfer(Struct, frozen=True, cache_hash=True):
         Field("nonce", "the number of earlier transactions of the payer"),
         Field("signature", "the payer's Ed25519 signature", summary=False),
         meaning="transaction",
+        about="payment {id:.8}",
         rule="Ignore a known transaction. Add a new one to the mempool if its signature, nonce and amount are "
         "valid, and announce it to the other peers unless relay is direct. A hybrid committee ignores "
         "relayed transactions.",

@@ -24,6 +24,8 @@ Result = Annotated[str, Meta(max_length=512)]
 
 Accounts = tuple[tuple[Annotated[str, Meta(max_length=MAX_ADDRESS_LENGTH)], Amount], ...]
 
+REQUEST_NAME = "request {timestamp} of {client}"
+
 
 class Request(Authenticated):
     """A client's request for a transfer.
@@ -44,6 +46,7 @@ class Request(Authenticated):
         Field("timestamp", "orders the client's requests, so that each executes once (t)"),
         Field("op", "the operation to execute (o)", "transfer"),
         AUTHENTICATOR,
+        about=REQUEST_NAME,
         rule="If this is the client's last executed request, resend the reply. Queue a newer one and start the "
         "view-change timer. The primary assigns it a sequence number; a backup relays a request from the "
         "client to the primary.",

@@ -37,7 +37,7 @@ def _is_unsuited(sim: Simulation, who: str, mode: str) -> bool:
     return behaviour is not None and who in sim.ids and not declared_by(behaviour).suits(sim.agents[sim.ids[who]])
 
 
-def _summary(sim: Simulation, who: str, mode: str) -> str:
+def behaviour_summary(sim: Simulation, who: str, mode: str) -> str:
     """Return the help of `mode` up to its first semicolon; empty if the mode is undeclared, or does not suit `who`."""
     behaviour = misbehaviour_of(mode, sim.scenario.misbehaviours)
     return behaviour.help.partition("; ")[0] if behaviour and not _is_unsuited(sim, who, mode) else ""
@@ -45,7 +45,7 @@ def _summary(sim: Simulation, who: str, mode: str) -> str:
 
 def describe_intent(sim: Simulation, who: str, mode: str) -> str:
     """Return a sentence such as `s1 will forget its log when it restarts`; empty if the help has another form."""
-    summary = _summary(sim, who, mode)
+    summary = behaviour_summary(sim, who, mode)
     return f"{who} {summary}" if summary.startswith(_FUTURE) else ""
 
 
@@ -53,7 +53,7 @@ def describe_start(sim: Simulation, who: str, mode: str) -> str:
     """Return the sentence for the moment at which the agent named `who` gets the behaviour `mode`."""
     if _is_unsuited(sim, who, mode):
         return f"{who} is now Byzantine ({mode}), but that mode is not meant for its role"
-    summary = _summary(sim, who, mode)
+    summary = behaviour_summary(sim, who, mode)
     if summary.startswith(_FUTURE):
         return f"{who} is now Byzantine ({mode}) and {summary}"
     return f"{who} is now Byzantine ({mode}): {summary}" if summary else f"{who} is now Byzantine: {mode}"
@@ -61,7 +61,7 @@ def describe_start(sim: Simulation, who: str, mode: str) -> str:
 
 def describe_first_action(sim: Simulation, who: str, mode: str) -> str:
     """Return the sentence for the moment at which the behaviour `mode` first makes an agent break the protocol."""
-    summary = _summary(sim, who, mode)
+    summary = behaviour_summary(sim, who, mode)
     if summary.startswith(_FUTURE):
         return f"{who} starts to {summary.removeprefix(_FUTURE).partition(' when ')[0]}"
     return f"{who} acts as “{mode}” for the first time"

@@ -47,6 +47,11 @@ def agent_details(sim: Simulation, agent: int) -> Words:
     return Words(row.name, tuple(lines))
 
 
+def find_message(sim: Simulation, number: int) -> Event | None:
+    """Return the event of the message `number`, which is pending or in the trace; otherwise None."""
+    return sim.calendar.find(number) or next((one for one in reversed(sim.trace.ring) if one[NUMBER] == number), None)
+
+
 def message_lines(sim: Simulation, number: int) -> Words | None:
     """Return the outcome and content of the message `number`, and the messages that caused it, latest first."""
     event = next((cause for cause in reversed(sim.trace.ring) if cause[NUMBER] == number), None)

@@ -13,6 +13,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.describe import kind_of_type
 from engine.declarations.display import NO_FORMAT, NUMBER_FORMATS, AgentDisplay, Field, Format, MessageDisplay
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.items import about_of, fill_template
 from engine.declarations.labels import display_of, fold_name, is_declared, label_of_type, note_display_of
 from engine.declarations.notes import Note
 from engine.runtime.events import MESSAGE, TARGET
@@ -103,6 +104,7 @@ def _agent_problems(sim: Simulation, agent: Agent) -> Iterator[str]:
 def _message_problems(summary: Summary) -> Iterator[str]:
     for layer in summary.layers():
         yield from _value_problems(summary.formatter, layer, display_of(type(layer)).fields)
+        yield from _template_problems(layer, about_of(layer))
 
 
 def _note_problems(formatter: ValueFormatter, note: Note) -> Iterator[str]:
@@ -112,8 +114,17 @@ def _note_problems(formatter: ValueFormatter, note: Note) -> Iterator[str]:
     display = note_display_of(kind)
     yield from _field_problems(kind, getattr(getattr(kind, "display", None), "fields", ()))
     yield from _value_problems(formatter, note, display.fields)
+    yield from _template_problems(note, [*about_of(note), display.history])
     for name in sorted(display.hidden.difference(note.keys())):
         yield f"the display of {kind.__name__} hides {name!r}, which does not exist{suggest(name, list(note.keys()))}"
+
+
+def _template_problems(owner: Any, templates: Iterable[str]) -> Iterator[str]:
+    for template in templates:
+        try:
+            fill_template(template, owner, "", str)
+        except SCENARIO_ERRORS as error:
+            yield f"the template {template!r} in the display of {type(owner).__name__} raises {error!r}"
 
 
 def _value_problems(formatter: ValueFormatter, owner: Any, fields: Iterable[Field]) -> Iterator[str]:

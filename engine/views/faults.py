@@ -78,11 +78,13 @@ def side_labels(sim: Simulation) -> dict[int, str]:
 def agent_marks(sim: Simulation) -> dict[int, str]:
     """Return glyphs for the faults that an agent's health does not show: degraded links and clock skew.
 
-    A link marks the end that has more degraded links, or else its sender. A fault of the whole network marks no agent.
+    A link marks both its ends, but an agent with degraded links to most others is marked alone. A fault of the whole
+    network marks no agent.
     """
-    links = {pair for span in sim.fault_log.spans.link_changes() for pair in span.target or ()}
-    counts = Counter([agent for pair in links for agent in pair])
-    marks = {max(pair, key=counts.__getitem__): LINK_GLYPH for pair in links}
+    links = {frozenset(pair) for span in sim.fault_log.spans.link_changes() for pair in span.target or ()}
+    counts = Counter([agent for link in links for agent in link])
+    hubs = {agent for agent, count in counts.items() if count > max(1, len(sim.present()) // 2)}
+    marks = {agent: LINK_GLYPH for link in links for agent in link & hubs or link}
     for agent in {span.target for span in sim.fault_log.spans.active(*CLOCK_KINDS)}:
         marks[agent] = marks.get(agent, "") + CLOCK_GLYPH
     return marks

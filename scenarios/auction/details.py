@@ -22,7 +22,11 @@ Line = tuple[str, Tone]
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
-    """Describe the task with the id `key`."""
+    """Describe the task with the id `key`. For a name such as `task t-04`, say only where the task is."""
+    word, _, task_id = key.partition(" ")
+    if word == "task" and task_id:
+        state = _present_state(sim, task_id)
+        return Words(key, (state,)) if state else None
     for manager in cluster.acting_managers(sim):
         if record := manager.tasks.get(key):
             return Words(key, tuple(_record_lines(sim, manager, record)))
@@ -38,6 +42,35 @@ def detail(sim: Simulation, key: str) -> Words | None:
                     for quote in ranked_quotes(sim, agent, held)
                 ]
     return Words(key, tuple(lines)) if lines else None
+
+
+def _present_state(sim: Simulation, task_id: str) -> Line | None:
+    """Say where the task is, according to its manager or its owner. Return None if they have no record of it."""
+    for manager in cluster.acting_managers(sim):
+        if record := manager.tasks.get(task_id):
+            return _state_of_record(sim, manager, record)
+    traders = [agent for agent in sim.agents if isinstance(agent, Trader)]
+    order = next((trader.tasks[task_id] for trader in traders if task_id in trader.tasks), None)
+    if order is not None and order.state != "open":
+        return (f"done by {sim.name_of(order.by)}", "good") if order.state == "done" else (order.state, "bad")
+    for trader in traders:
+        if held := trader.held.get(task_id):
+            return f"unfinished: held by {trader.name} ({held_state_label(sim, trader, held)})", "warn"
+    return None if order is None else ("unfinished: no agent holds it", "warn")
+
+
+def _state_of_record(sim: Simulation, manager: Manager, record: TaskRecord) -> Line:
+    winner = sim.name_of(record.winner)
+    if record.state == "done":
+        outcome = f"{'sold to' if sim.params.is_sale else 'done by'} {winner} for {record.price:.2f}"
+        return (outcome, "good") if record.paid else (f"{outcome}, and not paid yet", "warn")
+    if record.has_ended:
+        return record.state, "bad"
+    places = {"awarded": f"awarded to {winner}", "bidding": f"{manager.name} collects bids"}
+    place = places.get(record.state, f"it waits at {manager.name} for a round of bidding")
+    involved = [manager.id, record.winner] if record.state == "awarded" else [manager.id]
+    stopped = [note for agent in involved if (note := stopped_note(sim, agent))]
+    return f"unfinished: {place}" + (f" ({', '.join(stopped)})" if stopped else ""), "warn"
 
 
 def _record_lines(sim: Simulation, manager: Manager, record: TaskRecord) -> Iterator[Line]:

@@ -43,6 +43,8 @@ def _format_task_ids(tasks: tuple[tuple[Any, ...], ...], formatter: Formatter) -
     return formatter.text([task for task, *_ in tasks])
 
 
+TASK_NAME = "task {task}"
+RECORD_NAME = "task {task.id}"  # for a message that has the whole task
 TASK = Field("task", "the id of the task, or of the item for sale")
 MARKET = Field("market", "the market that owns the task, counted from 0", summary=False)
 ROUND = Field("round", "the round of bidding", format=format_round, summary=False)
@@ -77,6 +79,7 @@ class Call(Message):
         ROUND,
         TERM,
         meaning="call for bids",
+        about=RECORD_NAME,
         rule="Refuse if the contractor lacks the skill, has no free slot, or cannot meet the opening price. "
         "Otherwise send a binding bid. Reject a stale term, and report a task that is already done.",
     )
@@ -108,6 +111,7 @@ class Price(ToContractor):
         MARKET,
         ROUND,
         TERM,
+        about=TASK_NAME,
         rule="Bid at this price if it is within the contractor's limit. Otherwise drop out, and name the limit "
         "as an exit bid.",
     )
@@ -130,6 +134,7 @@ class Award(ToContractor):
         SENT,
         EXTENSION,
         short_label="accept",
+        about=TASK_NAME,
         rule="Start the task and report progress, if the bid is still valid and a slot is free. Otherwise report "
         "a failure. A purchase completes at once.",
     )
@@ -145,6 +150,7 @@ class Rejection(ToContractor):
         ROUND,
         TERM,
         short_label="reject",
+        about=TASK_NAME,
         rule="Close the bid, which frees the slot that it reserved.",
     )
 
@@ -162,6 +168,7 @@ class Renewed(ToContractor):
         TERM,
         SENT,
         short_label="renewed",
+        about=TASK_NAME,
         rule="Extend the lease on the task, counting from when the renewal was requested.",
     )
 
@@ -176,6 +183,7 @@ class Cancel(ToContractor):
         ROUND,
         TERM,
         short_label="cancel",
+        about=TASK_NAME,
         rule="Abandon the task and free its slot, unless the term is stale.",
     )
 
@@ -202,6 +210,7 @@ class Payment(ToContractor):
         MARKET,
         ROUND,
         TERM,
+        about=TASK_NAME,
         rule="Stop resending the result, and book the payment once.",
     )
 
@@ -229,6 +238,7 @@ class Bid(ToManager):
         MARKET,
         ROUND,
         SENT,
+        about=TASK_NAME,
         rule="Record the contractor's first reply in this round, and close the bidding when all have replied. "
         "Reject a late bid.",
     )
@@ -257,6 +267,7 @@ class Refusal(ToManager):
         Field("priceStep", "the price step of an English auction", "step", optional=True),
         MARKET,
         ROUND,
+        about=TASK_NAME,
         rule="Record the contractor's first reply in this round, and close the bidding when all have replied.",
     )
 
@@ -278,6 +289,7 @@ class Result(ToManager):
         MARKET,
         ROUND,
         short_label="result",
+        about=TASK_NAME,
         rule="If the winner has done the task, mark it done, and pay once the standby has the record or is gone. "
         "On a failure, lower the trust in the winner and announce the task again.",
     )
@@ -297,6 +309,7 @@ class Progress(ToManager):
         ROUND,
         SENT,
         short_label="report",
+        about=TASK_NAME,
         rule="Renew the winner's lease. Cancel the award if the sender is not the winner, or if the work is overdue.",
     )
 
@@ -507,6 +520,7 @@ class Offer(Message):
         Field("skill", "the skill that the task needs", "task.needs", optional=True),
         TRADE_ROUND,
         short_label="ask-quote",
+        about=RECORD_NAME,
         rule="Reply with the own cost. Decline if the skill is missing, the queue is full or the deadline has passed.",
     )
 
@@ -525,6 +539,7 @@ class Quote(Message):
         Field("cost", "what the task would cost the sender", when=lambda message: message.cost is not None),
         Field("declined", "why the sender cannot take the task", "why", optional=True),
         TRADE_ROUND,
+        about=TASK_NAME,
         rule="When all neighbours have replied, transfer the task to the cheapest if that lowers the cost. "
         "Otherwise keep it.",
     )
@@ -545,6 +560,7 @@ class Transfer(Message):
         Field("previousHolders", "the agents that have held the task", "path", "agent"),
         TRADE_ROUND,
         short_label="transfer",
+        about=RECORD_NAME,
         rule="Accept the task if there is room for it, notify its owner and ask the neighbours for quotes. Reply "
         "either way.",
     )
@@ -563,6 +579,7 @@ class Taken(Message):
         Field("accepted", "whether the sender has taken over the task", "yes"),
         TRADE_ROUND,
         short_label="xfer-reply",
+        about=TASK_NAME,
         rule="Release the task if the transfer was accepted. Otherwise take it back.",
     )
 
@@ -577,6 +594,7 @@ class Holds(Message):
         "new-holder",
         TASK,
         TRADE_ROUND,
+        about=TASK_NAME,
         rule="Record the sender as the holder of the task, unless a later holder is known.",
     )
 
@@ -594,6 +612,7 @@ class Delivery(Message):
         Field("outcome", "done, expired or refused", "state"),
         Field("price", "what the holder is owed if the task is done"),
         short_label="outcome",
+        about=RECORD_NAME,
         rule="Record the first outcome of the task, and acknowledge it, with the payment if the task is done.",
     )
 
@@ -608,6 +627,7 @@ class Receipt(Message):
         "outcome-ack",
         TASK,
         Field("payment", "the amount that the owner pays", "amount"),
+        about=TASK_NAME,
         rule="Stop resending the outcome, and book the payment.",
     )
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
+from engine.base.tone import Tone
 from engine.declarations.display import Field, Formatter, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet
-from scenarios.auction.messages import format_round
+from scenarios.auction.messages import TASK_NAME, format_round
 from scenarios.common.key_events import Recurring
 from scenarios.common.note_fields import REASON
 
@@ -26,17 +27,21 @@ class Announced(Recurring):
     market: int
     called: int = 0
     per = "task"
-    tone = "warn"
 
     display = NoteDisplay(
         Field("description", "what the task is", "about"),
         Field("contractors", "how many contractors were asked", "called"),
         hidden=("market",),
+        about=TASK_NAME,
+        history="{who} announces {task}: {about}.",
     )
 
     def get_event_text(self) -> str:
         """Report only re-announcements."""
         return "{who} re-announces {task}." if self.times > 1 else ""
+
+    def get_tone(self) -> Tone:
+        return "warn" if self.times > 1 else "plain"
 
 
 class BidInTime(Quiet):
@@ -51,7 +56,7 @@ class Late(Note):
     event_text = "Ignored a late bid from {bidder} for {task}."
     tone = "dim"
 
-    display = NoteDisplay(label="late-bid")
+    display = NoteDisplay(label="late-bid", about=TASK_NAME)
 
 
 class Duplicate(Note):
@@ -62,7 +67,7 @@ class Duplicate(Note):
     event_text = "Ignored a duplicate bid from {bidder} for {task}."
     tone = "dim"
 
-    display = NoteDisplay(label="duplicate-bid")
+    display = NoteDisplay(label="duplicate-bid", about=TASK_NAME)
 
 
 class Nobody(Note):
@@ -73,7 +78,7 @@ class Nobody(Note):
     event_text = "No award for {task}: {why}. {who} will retry."
     tone = "dim"
 
-    display = NoteDisplay(REASON, label="no-winner")
+    display = NoteDisplay(REASON, label="no-winner", about=TASK_NAME)
 
 
 class Awarded(Recurring):
@@ -100,6 +105,7 @@ class Awarded(Recurring):
         Field("noReply", "contractors that did not answer", "missing"),
         Field("isSale", "an item was sold, not a task assigned", "sold"),
         REASON,
+        about=TASK_NAME,
     )
 
     def get_event_text(self) -> str:
@@ -118,7 +124,9 @@ class AwardedAgain(Note):
     key_event = "↻ {task} re-awarded to {to}"
     tone = "accent"
 
-    display = NoteDisplay(Field("winner", "the contractor that won", "to", "agent"), label="re-awarded")
+    display = NoteDisplay(
+        Field("winner", "the contractor that won", "to", "agent"), label="re-awarded", about=TASK_NAME
+    )
 
 
 # --- execution and outcomes -----------------------------------------------------------------------
@@ -137,6 +145,8 @@ class Began(Note):
         Field("running", "the tasks that the agent is running", "load"),
         Field("duration", "how long the task takes", "lasts", "duration"),
         label="started",
+        about=TASK_NAME,
+        history="{who} starts {task}.",
     )
 
 
@@ -154,6 +164,7 @@ class Delivered(Note):
         Field("waitTime", "from arrival to the start of work", "waited", "duration"),
         Field("isSale", "an item was sold, not a task assigned", "sold"),
         label="completed",
+        about=TASK_NAME,
     )
 
     def get_event_text(self) -> str:
@@ -169,7 +180,7 @@ class GaveUp(Note):
     event_text = "{who} abandons {task}: {why}."
     tone = "warn"
 
-    display = NoteDisplay(REASON, label="abandoned")
+    display = NoteDisplay(REASON, label="abandoned", about=TASK_NAME)
 
 
 class LeaseLost(Recurring):
@@ -182,7 +193,7 @@ class LeaseLost(Recurring):
     key_event = "↯ {holder} loses {task}"
     tone = "bad"
 
-    display = NoteDisplay(REASON, label="lease-expired")
+    display = NoteDisplay(REASON, label="lease-expired", about=TASK_NAME)
 
 
 class GivenBack(Recurring):
@@ -196,7 +207,10 @@ class GivenBack(Recurring):
     tone = "warn"
 
     display = NoteDisplay(
-        Field("contractor", "the contractor that gave it up", "by", "agent"), REASON, label="task-returned"
+        Field("contractor", "the contractor that gave it up", "by", "agent"),
+        REASON,
+        label="task-returned",
+        about=TASK_NAME,
     )
 
 
@@ -239,7 +253,11 @@ class Paid(Note):
     amount: float
     alone: bool = False
 
-    display = NoteDisplay(Field("unreplicated", "the other manager has no record of the completion", "alone"))
+    display = NoteDisplay(
+        Field("unreplicated", "the other manager has no record of the completion", "alone"),
+        about=TASK_NAME,
+        history="{who} pays {amount:.2f} to {to}.",
+    )
 
 
 class Expired(Recurring):
@@ -251,7 +269,7 @@ class Expired(Recurring):
     key_event = "∅ {task} expired"
     tone = "bad"
 
-    display = NoteDisplay(REASON)
+    display = NoteDisplay(REASON, about=TASK_NAME)
 
 
 class Untaken(Recurring):
@@ -263,7 +281,7 @@ class Untaken(Recurring):
     key_event = "∅ {task} refused"
     tone = "warn"
 
-    display = NoteDisplay(REASON, label="refused-by-all")
+    display = NoteDisplay(REASON, label="refused-by-all", about=TASK_NAME)
 
 
 class Ended(Quiet):
@@ -352,6 +370,7 @@ class Traded(Note):
         Field("quote", "the cost that the new holder quoted"),
         Field("cost", "the cost to the previous holder, at most the ceiling price"),
         hidden=("is_capped",),
+        about=TASK_NAME,
     )
 
     def get_event_text(self) -> str:
@@ -384,6 +403,8 @@ class TaskAdded(Note):
     task: str
     event_text = "{who} gets the extra task {task}."
     tone = "accent"
+
+    display = NoteDisplay(about=TASK_NAME)
 
 
 class Deviates(Note):

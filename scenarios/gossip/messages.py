@@ -67,6 +67,7 @@ class Advert(Message):
 MEMBER = Field(
     "memberInfo", "a piggybacked record of one member, by which agents discover each other", "advert", summary=False
 )
+CARRIED_UPDATES = "update {entries.key} v{entries.version}"
 
 
 class Push(Message):
@@ -81,6 +82,7 @@ class Push(Message):
         Field("updates", "the sender's database or its hot rumours, as key and version", "entries"),
         Field("pull", "the sender also wants the receiver's updates (push-pull)", "asks", optional=True),
         MEMBER,
+        about=CARRIED_UPDATES,
         rule="Keep each update that is newer than the stored version. For push-pull, reply with the updates that "
         "the sender may lack. In rumour mongering with feedback, report which rumours were already known.",
     )
@@ -116,6 +118,7 @@ class Answer(Message):
         "PullReply",
         Field("updates", "the updates that the requester may lack, as key and version", "entries"),
         MEMBER,
+        about=CARRIED_UPDATES,
         rule="Keep each update that is newer than the stored version, and raise the sender's reputation. In "
         "rumour mongering with feedback, report which rumours were already known.",
     )

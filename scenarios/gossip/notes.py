@@ -7,6 +7,8 @@ from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet, Repeated
 
+UPDATE_NAME = "update {key} v{version}"
+
 # --- recorded by agents ---------------------------------------------------------------------------
 
 
@@ -18,7 +20,7 @@ class Rumour(Note):
     text: str
     tone = "accent"
 
-    display = NoteDisplay(label="published")
+    display = NoteDisplay(label="published", about=UPDATE_NAME)
 
     def get_event_text(self) -> str:
         action = "publishes update {key}" if self.version == 1 else "publishes version {version} of update {key}"
@@ -36,7 +38,12 @@ class Heard(Note):
     origin: AgentId
     text: str
 
-    display = NoteDisplay(Field("origin", "the agent that published the update", format="agent"), label="received")
+    display = NoteDisplay(
+        Field("origin", "the agent that published the update", format="agent"),
+        label="received",
+        about=UPDATE_NAME,
+        history="Stored by {who}.",
+    )
 
 
 class Replaced(Note):
@@ -54,7 +61,9 @@ class Deleted(Note):
     key_event = "✕ {who} deletes {key}"
     tone = "accent"
 
-    display = NoteDisplay(Field("deathCertificate", "a death certificate replaces the update", "has_certificate"))
+    display = NoteDisplay(
+        Field("deathCertificate", "a death certificate replaces the update", "has_certificate"), about=UPDATE_NAME
+    )
 
     def get_event_text(self) -> str:
         if self.has_certificate:
@@ -164,12 +173,14 @@ class Known(Note):
     count: int
     of: int
     versions_differ: bool = False
+    version: int = 1  # the one that the agent has received
 
     display = NoteDisplay(
         Field("informed", "the agents that have the update", "count"),
         Field("agents", "the live agents", "of"),
         label="coverage",
-        hidden=("share", "versions_differ"),
+        hidden=("share", "versions_differ", "version"),
+        about=UPDATE_NAME,
     )
 
     def get_event_text(self) -> str:
@@ -191,9 +202,10 @@ class AllKnow(Note):
     key: str
     after: str
     versions_differ: bool = False
+    version: int = 1  # the one that the agent has received
     tone = "good"
 
-    display = NoteDisplay(label="all-informed", hidden=("versions_differ",))
+    display = NoteDisplay(label="all-informed", hidden=("versions_differ", "version"), about=UPDATE_NAME)
 
     def get_event_text(self) -> str:
         if self.versions_differ:
@@ -209,9 +221,10 @@ class AllKnowAgain(Note):
 
     key: str
     versions_differ: bool = False
+    version: int = 1  # the one that the agent has received
     tone = "good"
 
-    display = NoteDisplay(label="all-informed-again", hidden=("versions_differ",))
+    display = NoteDisplay(label="all-informed-again", hidden=("versions_differ", "version"), about=UPDATE_NAME)
 
     def get_event_text(self) -> str:
         return "" if self.versions_differ else "{who} catches up on update {key}: all agents have it again."
@@ -227,6 +240,8 @@ class AllHaveVersion(Note):
     key_event = "◉ all have {key} v{version} or later"
     tone = "good"
 
+    display = NoteDisplay(about=UPDATE_NAME)
+
 
 class Interrupted(Note):
     """A periodic version is about to replace a hot rumour that `informed` of the live `agents` have."""
@@ -236,6 +251,8 @@ class Interrupted(Note):
     informed: int
     agents: int
     event_text = "Version {version} of rumour {key} reached {informed} of {agents} agents within update_interval."
+
+    display = NoteDisplay(about=UPDATE_NAME)
 
 
 class Agreed(Note):
@@ -248,6 +265,8 @@ class Agreed(Note):
     key_event = "◉ converged on {key} v{version}"
     tone = "good"
 
+    display = NoteDisplay(about=UPDATE_NAME)
+
 
 class ConcurrentVersion(Note):
     """The `update` command gave a version the number of one that `publisher` has published."""
@@ -258,6 +277,8 @@ class ConcurrentVersion(Note):
     winner: AgentId
     event_text = "{publisher} has also published a version {version} of {key}; agents will keep the text of {winner}."
     tone = "warn"
+
+    display = NoteDisplay(about=UPDATE_NAME)
 
 
 class Cold(Note):
@@ -272,6 +293,7 @@ class Cold(Note):
         Field("residue", "the live agents that never received it", "left"),
         Field("agents", "the live agents", "of"),
         label="rumour-died",
+        about=UPDATE_NAME,
     )
 
     def get_event_text(self) -> str:
@@ -311,6 +333,8 @@ class Resurrected(Repeated):
     version: int
     per = "key"
     tone = "bad"
+
+    display = NoteDisplay(about=UPDATE_NAME)
 
     def get_event_text(self) -> str:
         return "Update {key} is resurrected: {who} had deleted it, and receives it again." if self.times == 1 else ""

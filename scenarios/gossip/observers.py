@@ -179,13 +179,14 @@ def _note_milestone(sim: Simulation, agent: int, key: str, version: int) -> None
     if update.holders == live > 1:
         update.times_reached_all += 1
         if update.times_reached_all == 1:
-            sim.note(agent, notes.AllKnow(key, brief_duration(sim.now - update.published_at), versions_differ()))
+            after = brief_duration(sim.now - update.published_at)
+            sim.note(agent, notes.AllKnow(key, after, versions_differ(), version))
         else:
-            sim.note(agent, notes.AllKnowAgain(key, versions_differ()))
+            sim.note(agent, notes.AllKnowAgain(key, versions_differ(), version))
     elif not update.times_reached_all:
         for share, label, note_type in MILESTONES:
             if update.holders == math.ceil(share * live):
-                sim.note(agent, note_type(key, label, update.holders, live, versions_differ()))
+                sim.note(agent, note_type(key, label, update.holders, live, versions_differ(), version))
                 break
 
 

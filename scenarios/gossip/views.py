@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from msgspec.structs import replace
@@ -300,7 +301,12 @@ def _legend(sim: Simulation) -> tuple[MatrixCell, ...]:
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
-    """Describe when and by which path the agent named `key` received the followed update, and whom it informed."""
+    """Describe when and by which path the agent named `key` received the followed update, and whom it informed.
+
+    For a name such as `update f1 v3`, say which agents have that version.
+    """
+    if named := re.fullmatch(r"update (.+) v(\d+)", key):
+        return Words(key, (_update_state(sim, named[1], int(named[2])),))
     agent = sim.ids.get(key)
     update = propagation.followed_update(sim)
     if agent is None or update is None:
@@ -325,6 +331,27 @@ def detail(sim: Simulation, key: str) -> Words | None:
     if receivers:
         lines.append((f"spread it to {abbreviate_list(receivers, 6)}", "dim"))
     return Words(key, (*lines, *_warning_lines(sim, agent)))
+
+
+def _update_state(sim: Simulation, key: str, version: int) -> tuple[str, Tone]:
+    """Count the live agents that have `version` of the update `key` or something later, and name the others."""
+    agents = list(cluster.live_agents(sim))
+    holders, later, deleted, lacking = 0, 0, 0, []
+    for agent in agents:
+        entry = agent.facts.get(key)
+        if entry is None or entry.version < version:
+            lacking.append(agent.name)
+        elif isinstance(entry, DeathCertificate):
+            deleted += 1
+        elif entry.version > version:
+            later += 1
+        else:
+            holders += 1
+    parts = [f"stored by {holders:,} of {plural(len(agents), 'live agent')}"] if holders else []
+    parts += [f"replaced by a later version at {plural(later, 'agent')}"] if later else []
+    parts += [f"deleted at {plural(deleted, 'agent')}"] if deleted else []
+    parts += [f"missing at {abbreviate_list(lacking, 4)}"] if lacking else []
+    return "; ".join(parts), "warn" if lacking else "good"
 
 
 def _warning_lines(sim: Simulation, agent: int) -> list[tuple[str, Tone]]:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 
 from engine.base.duration import SECOND
-from engine.base.plural import plural
+from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import PhaseCell, Words
 from engine.protocols.replicated import Batch, Executed
@@ -13,17 +14,44 @@ from engine.simulation import Simulation
 from engine.views.details import detail_of
 from engine.views.parts.replicated import Lines, batch_lines, block_details, execution_at
 from scenarios.pbft import cluster
+from scenarios.pbft.client import Client
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.views import versions
 from scenarios.pbft.votes import PHASES, phase_cells
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
-    """Return the details of a sequence number (`seq 7`), a message, an agent, or a block (by a prefix of its id)."""
+    """Return the details of `seq 7`, `request 5 of c-1`, a message, an agent, or a block (by a prefix of its id)."""
+    if request := re.fullmatch(r"request (\d+) of (.+)", key):
+        client = sim.agents[sim.ids[request[2]]] if request[2] in sim.ids else None
+        return Words(key, (_request_state(sim, client, int(request[1])),)) if isinstance(client, Client) else None
     prefix, _, number = key.partition(" ")
     if prefix == "seq" and number.isdigit():
         return _sequence_number_details(sim, int(number))
     return detail_of(sim, key) or block_details(sim, cluster.replica_group(sim), key)
+
+
+def _request_state(sim: Simulation, client: Client, timestamp: int) -> tuple[str, Tone]:
+    """Say how far the request `timestamp` of `client` has come."""
+    if timestamp > client.timestamp:
+        return f"not sent: it waits at {client.name} behind request {client.timestamp}", "warn"
+    replicas = cluster.replicas(sim)
+    executed = sum([replica.bank.last_timestamp(client.id) >= timestamp for replica in replicas])
+    executions = f"executed by {executed} of {len(replicas)} replicas"
+    if client.pending is None or client.pending.timestamp != timestamp:
+        return f"completed; {executions}", "good"
+    if executed:
+        replies = f"{client.name} has {len(client.results)} of the {sim.params.f + 1} replies that it needs"
+        return f"unfinished: {executions}; {replies}", "warn"
+    slots = [(seq, slot) for one in replicas for seq, slot in one.log.items() if client.pending in slot.batch]
+    if slots:
+        seq = max(slots, key=lambda pair: pair[1].view)[0]
+        prepared = sum([number == seq and slot.prepared for number, slot in slots])
+        return f"unfinished: seq {seq}, prepared at {prepared} of {len(replicas)} replicas, executed by none", "warn"
+    queued = [replica.name for replica in replicas if replica.pending_requests.get(client.id) == client.pending]
+    if queued:
+        return f"unfinished: it waits for a sequence number at {abbreviate_list(queued)}", "warn"
+    return "unfinished: no replica has it", "warn"
 
 
 def _sequence_number_details(sim: Simulation, seq: int) -> Words | None:

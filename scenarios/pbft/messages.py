@@ -13,7 +13,7 @@ from msgspec import Meta, Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.protocols.authentication import AUTHENTICATOR, Authenticated
-from engine.protocols.replicated import Batch, Result, Snapshot
+from engine.protocols.replicated import REQUEST_NAME, Batch, Result, Snapshot
 from engine.protocols.wellformed import Digest, Number
 
 NewViewNumber = Annotated[int, Meta(ge=1, lt=1 << 60)]
@@ -24,6 +24,9 @@ VIEW = Field("view", "the view, which determines the primary (v)")
 SEQ = Field("seq", "the sequence number of the batch (n)")
 DIGEST = Field("digest", "the SHA-256 digest of the batch (d)")
 REPLICA = Field("replica", "the replica that wrote the message (i)", format="agent")
+
+BATCH_NAME = "batch {digest:.16}"
+BATCHED_REQUESTS = "request {batch.timestamp} of {batch.client}"
 
 
 class PrePrepare(Authenticated):
@@ -43,6 +46,7 @@ class PrePrepare(Authenticated):
         Field("requests", "the batch of client requests (m)", "batch", count=True),
         Field("primary", "the replica that wrote the message", "replica", "agent"),
         AUTHENTICATOR,
+        about=(BATCHED_REQUESTS, BATCH_NAME),
         rule="Accept it if it is from the primary of the current view, seq is between the watermarks, the batch "
         "matches the digest, and no other pre-prepare has this view and seq. Then multicast PREPARE (§4.2). "
         "Buffer one for a future view.",
@@ -67,6 +71,7 @@ class Prepare(Authenticated):
         DIGEST,
         REPLICA,
         AUTHENTICATOR,
+        about=BATCH_NAME,
         rule="Log it if it is from a backup, the view is not old and seq is between the watermarks. With the "
         "pre-prepare and 2f matching prepares, the batch is prepared: multicast COMMIT (§4.2).",
     )
@@ -87,6 +92,7 @@ class Commit(Authenticated):
         DIGEST,
         REPLICA,
         AUTHENTICATOR,
+        about=BATCH_NAME,
         rule="Log it if the view is not old and seq is between the watermarks. A prepared batch with 2f+1 "
         "matching commits is committed-local: execute it after all lower sequence numbers, and reply to the "
         "clients (§4.2).",
@@ -110,6 +116,7 @@ class Reply(Authenticated):
         Field("client", "the client of the request (c)", format="agent"),
         REPLICA,
         AUTHENTICATOR,
+        about=REQUEST_NAME,
         rule="Accept the result once f+1 different replicas have sent the same one for the pending request (§4.1).",
     )
 
@@ -252,6 +259,7 @@ class Committed(Authenticated):
         REPLICA,
         AUTHENTICATOR,
         short_label="COMMITTED",
+        about=BATCHED_REQUESTS,
         rule="Execute the batch, in sequence order, once f+1 replicas have reported the same one.",
     )
 

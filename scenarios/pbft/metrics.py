@@ -92,7 +92,8 @@ class PbftMetrics(Scenario):
             batch = cluster.replicas(sim)[noted.agent].chain[-1].block.batch
             new_requests = [request for request in batch if (request.client, request.timestamp) in new_keys]
             summary = summarize_requests(sim, new_requests)
-            sim.note(noted.agent, notes.Final(executed.seq, summary, count, sim.params.replicas))
+            keys = tuple([notes.RequestKey(sim.name_of(one.client), one.timestamp) for one in new_requests])
+            sim.note(noted.agent, notes.Final(executed.seq, summary, count, sim.params.replicas, executed.digest, keys))
         if executed.seq % EXECUTION_COUNT_WINDOW == 0 and count == 1:
             for key in list(meters.counters):
                 if key.startswith("executed ") and int(key.split()[1]) <= executed.seq - EXECUTION_COUNT_WINDOW:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.base.tone import Tone
@@ -9,6 +11,9 @@ from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import is_milestone
 from scenarios.common.note_fields import REASON
+from scenarios.pbft.messages import BATCH_NAME
+
+OWN_REQUEST = "request {timestamp} of {who}"
 
 # --- clients --------------------------------------------------------------------------------------
 
@@ -19,7 +24,12 @@ class Asked(Note):
     timestamp: int
     digest: str
 
-    display = NoteDisplay(Field("timestamp", "numbers the client's requests (t)"), label="request-sent")
+    display = NoteDisplay(
+        Field("timestamp", "numbers the client's requests (t)"),
+        label="request-sent",
+        about=OWN_REQUEST,
+        history="{who} sends request {timestamp}.",
+    )
 
 
 class AsksAll(Note):
@@ -29,7 +39,9 @@ class AsksAll(Note):
     event_text = "{who} timed out on request {timestamp} and resends it to all replicas."
     tone = "warn"
 
-    display = NoteDisplay(Field("timestamp", "numbers the client's requests (t)"), label="request-resent")
+    display = NoteDisplay(
+        Field("timestamp", "numbers the client's requests (t)"), label="request-resent", about=OWN_REQUEST
+    )
 
 
 class Answered(Note):
@@ -43,6 +55,8 @@ class Answered(Note):
     display = NoteDisplay(
         Field("timestamp", "numbers the client's requests (t)"),
         Field("latency", "from the request to f+1 matching replies", "waited", "duration"),
+        about=OWN_REQUEST,
+        history="{who} has f+1 matching replies: {result}.",
     )
 
     def get_event_text(self) -> str:
@@ -173,8 +187,11 @@ class TransferRequested(Note):
 
     payee: AgentId
     amount: int
+    timestamp: int = 0  # of the request that will carry it
     event_text = "{who} asks to pay {amount:,} to {payee}."
     tone = "accent"
+
+    display = NoteDisplay(hidden=("timestamp",), about=OWN_REQUEST)
 
 
 class JoinedAsNonMember(Note):
@@ -204,6 +221,13 @@ class Rejected(Note):
         return "⊘ {who} rejected a {what}" if self.count == 1 else ""
 
 
+class RequestKey(NamedTuple):
+    """Identifies a request by the name of its client."""
+
+    client: str
+    timestamp: int
+
+
 class Final(Note):
     """2f+1 replicas executed the same batch at `seq`. `what` summarizes its requests."""
 
@@ -211,11 +235,16 @@ class Final(Note):
     what: str
     count: int
     of: int
+    digest: str = ""
+    served: tuple[RequestKey, ...] = ()  # the new requests
     event_text = "Seq {seq} executed by a quorum: {what}."
     tone = "good"
 
     display = NoteDisplay(
-        Field("requests", "the requests in the batch", "what"), label="executed-by-quorum", hidden=("count", "of")
+        Field("requests", "the requests in the batch", "what"),
+        label="executed-by-quorum",
+        hidden=("count", "of", "digest", "served"),
+        about=("request {served.timestamp} of {served.client}", BATCH_NAME),
     )
 
     def get_key_event(self) -> str:
@@ -291,7 +320,10 @@ class TwoFaced(Note):
     tone = "bad"
 
     display = NoteDisplay(
-        Field("timestamp", "numbers the client's requests (t)"), label="conflicting-request", hidden=("first",)
+        Field("timestamp", "numbers the client's requests (t)"),
+        label="conflicting-request",
+        hidden=("first",),
+        about=OWN_REQUEST,
     )
 
     def get_key_event(self) -> str:

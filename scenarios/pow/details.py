@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND
-from engine.base.plural import plural
+from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import (
     Words,
@@ -21,7 +22,13 @@ SHOWN_ARRIVALS = 12
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
-    """Return the details of the miner named `key`, or of the block whose hex id ends with `key`, or None."""
+    """Return the details of the miner named `key`, or of the block whose hex id ends with `key`, or None.
+
+    For a name such as `payment b147c09a`, say where the nodes have the transaction whose id begins with those digits.
+    """
+    word, _, digits = key.partition(" ")
+    if word == "payment" and digits:
+        return Words(key, (_payment_state(sim, digits),))
     if key in sim.ids:
         return _miner_details(sim, cluster.miner(sim, sim.ids[key]))
     block_id = _resolve_block_id(sim, key)
@@ -34,6 +41,29 @@ def detail(sim: Simulation, key: str) -> Words | None:
         if rejected:
             return _block_details(sim, block_id, rejected[0], rejected[0].height, rejected[1])
     return None
+
+
+def _payment_state(sim: Simulation, digits: str) -> tuple[str, Tone]:
+    """Count the live nodes that have a payment in each block of their active chain, or in their mempool."""
+    nodes = cluster.live_miners(sim)
+    records = {record.id: record for node in nodes for record in node.tree.records.values()}
+    blocks = [one for one in records.values() if any(tx.id.startswith(digits) for tx in one.body.transfers)]
+    places: Counter[str] = Counter()
+    confirmed, lacking = 0, []
+    for node in nodes:
+        if block := next((one for one in blocks if node.tree.is_active_id(one.id, one.height)), None):
+            places[f"in block {short_id(block.id)} at height {block.height}"] += 1
+            confirmed += 1
+        elif any(transfer_id.startswith(digits) for transfer_id in node.mempool.waiting):
+            places["unconfirmed, in the mempool"] += 1
+        else:
+            lacking.append(node.name)
+    if not places:
+        is_pruned = any(node.tree.root.height for node in nodes)
+        return f"in no live node's mempool or {'unpruned ' if is_pruned else ''}chain", "bad"
+    counts = [f"{place} on {count} of {plural(len(nodes), 'live node')}" for place, count in places.most_common()]
+    counts += [f"missing at {abbreviate_list(lacking, 4)}"] if lacking else []
+    return "; ".join(counts), "good" if confirmed == len(nodes) else "warn"
 
 
 def _resolve_block_id(sim: Simulation, key: str) -> bytes:

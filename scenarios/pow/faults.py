@@ -234,7 +234,7 @@ class DoubleSpender(PrivateMining):
         self.payment = payment
         self.fork_height = fork_height
         self.tries += 1
-        miner.ctx.note(notes.DoubleSpend(self.tries, self.merchant, payment.id[:4], self.confirmations))
+        miner.ctx.note(notes.DoubleSpend(self.tries, self.merchant, payment.id[:4], self.confirmations, payment.id))
         miner.ctx.send(self.merchant, Order(payment.id))
         miner.send_to_peers(payment)
 
@@ -264,7 +264,7 @@ class DoubleSpender(PrivateMining):
             self._finish_attempt(miner)
         elif deficit >= give_up_deficit(_hash_power_share(miner), self.confirmations):
             self.failures += 1
-            miner.ctx.note(notes.DoubleSpendEnds(self.failures, payment_id, private, honest))
+            miner.ctx.note(notes.DoubleSpendEnds(self.failures, payment_id, private, honest, self.payment.id))
             self.follow_public_chain(miner)
             self._finish_attempt(miner)
             miner.mine()

@@ -81,7 +81,7 @@ class Merchant(Struct):
                 del self.sales[payment_id]
             elif node.tree.is_active_id(sale.block, sale.height) and depth >= sale.confirmations:
                 self.shipped.put(payment_id, self.sales.pop(payment_id))
-                node.ctx.note(notes.Shipped(payment_id[:4], depth))
+                node.ctx.note(notes.Shipped(payment_id[:4], depth, payment_id))
 
     def _detect_losses(self, node: FullNode) -> None:
         self._has_reverted_payment = False
@@ -89,7 +89,7 @@ class Merchant(Struct):
             if self._is_double_spent(node, sale):
                 del self.shipped[payment_id]
                 self.losses += 1
-                node.ctx.note(notes.Defrauded(self.losses, payment_id[:4]))
+                node.ctx.note(notes.Defrauded(self.losses, payment_id[:4], payment_id))
             elif not node.tree.is_active_id(sale.block, sale.height):
                 self._has_reverted_payment = True
 

@@ -26,6 +26,7 @@ def _format_block_ids(ids: tuple[bytes, ...], formatter: Formatter) -> str:
 
 BLOCKS = Field("block", "the last digits of each block's hash", "blocks", _format_block_ids, optional=True)
 TRANSACTIONS = Field("tx", "the first digits of each transaction's id", "transfers", optional=True)
+PAYMENT_NAMES = "payment {transfers:.8}"  # four digits would soon give two payments one name
 
 
 class Inv(Message):
@@ -39,6 +40,7 @@ class Inv(Message):
         BLOCKS,
         TRANSACTIONS,
         meaning="announcement",
+        about=PAYMENT_NAMES,
         rule="Request the unknown blocks and transactions with getdata. If a known block has less work than the "
         "own tip, announce the tip to the sender.",
     )
@@ -55,6 +57,7 @@ class GetData(Message):
         BLOCKS,
         TRANSACTIONS,
         meaning="request",
+        about=PAYMENT_NAMES,
         rule="Send each requested block, and each requested transaction that is in the mempool. Reply notfound "
         "for unknown or withheld blocks.",
     )
@@ -107,5 +110,6 @@ class Order(Message):
         "purchase-order",
         Field("paymentTx", "the id of the transaction that pays for the goods", "payment"),
         short_label="order",
+        about="payment {payment:.8}",
         rule="Watch for the payment, and ship the goods once it has the required number of confirmations.",
     )

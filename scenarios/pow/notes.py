@@ -8,8 +8,11 @@ from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note
 from scenarios.common.key_events import is_milestone, is_notable
 from scenarios.common.note_fields import REASON
+from scenarios.pow.messages import PAYMENT_NAMES
 
 _WITHHELD = " and withholds it."
+_PAYMENT_NAME = "payment {transfer:.8}"
+_PAYMENT_DISPLAY = NoteDisplay(hidden=("transfer",), about=_PAYMENT_NAME)
 
 
 class CountedNote(Note):
@@ -105,7 +108,58 @@ class RefusedTransfer(Note):
     transfer: str
     why: str
 
-    display = NoteDisplay(Field("tx", "the id of the transaction", "transfer"), REASON, label="tx-rejected")
+    display = NoteDisplay(
+        Field("tx", "the id of the transaction", "transfer"),
+        REASON,
+        label="tx-rejected",
+        about=_PAYMENT_NAME,
+        history="Rejected by {who}: {why}.",
+    )
+
+
+class Signed(Note):
+    """A node made a scheduled payment to the agent named `to`."""
+
+    transfer: str
+    to: str
+    amount: int
+    fee: int
+
+    display = NoteDisplay(
+        Field("tx", "the id of the transaction", "transfer"),
+        label="tx-signed",
+        about=_PAYMENT_NAME,
+        history="{who} pays {amount} to {to} (fee {fee}).",
+    )
+
+
+class Included(Note):
+    """A miner found a block that has these `transfers`."""
+
+    block: str
+    height: int
+    transfers: tuple[str, ...]
+
+    display = NoteDisplay(
+        Field("txs", "the transactions in the block", "transfers", count=True),
+        label="txs-included",
+        about=PAYMENT_NAMES,
+        history="{who} mines it into block {block} at height {height}.",
+    )
+
+
+class Confirmed(Included):
+    """A node added another miner's block that has these `transfers` to its active chain."""
+
+    display = NoteDisplay(label="txs-confirmed", history="Block {block} joins the chain of {who}.")
+
+
+class Reverted(Included):
+    """A node removed a block that has these `transfers` from its active chain."""
+
+    tone = "warn"
+
+    display = NoteDisplay(label="txs-reverted", history="Its block {block} is reverted in a reorg on {who}.")
 
 
 class Shipped(Note):
@@ -113,17 +167,23 @@ class Shipped(Note):
 
     payment: str
     confirmations: int
+    transfer: str = ""  # the whole id of the payment
     event_text = "{who} ships the order: payment {payment} is confirmed at depth {confirmations}."
+
+    display = _PAYMENT_DISPLAY
 
 
 class Defrauded(CountedNote):
     """The payment for a shipped order was double-spent."""
 
     payment: str
+    transfer: str = ""  # the whole id of the payment
     event_text = "Double spend succeeded: payment {payment} was reverted after {who} shipped."
     key_event = "! {who} loses payment {payment}"
     tone = "bad"
     is_outcome = True
+
+    display = _PAYMENT_DISPLAY
 
 
 # --- attacks --------------------------------------------------------------------------------------
@@ -164,12 +224,15 @@ class DoubleSpend(CountedNote):
     merchant: AgentId
     payment: str
     confirmations: int
+    transfer: str = ""  # the whole id of the payment
     event_text = (
         "{who} starts a double spend: it pays {merchant} ({payment}) and mines a private branch without the payment. "
         "Confirmations required: {confirmations}."
     )
     key_event = "$ {who} starts a double spend"
     tone = "warn"
+
+    display = _PAYMENT_DISPLAY
 
 
 class DoubleSpendWins(Note):
@@ -193,6 +256,7 @@ class DoubleSpendEnds(CountedNote):
     payment: str
     blocks: int
     against: int
+    transfer: str = ""  # the whole id of the payment
     event_text = "Double spend failed, and the payment stands: {who} trails {blocks} to {against} and gives up."
     key_event = "✓ {who} abandons its double spend"
     tone = "good"
@@ -201,6 +265,8 @@ class DoubleSpendEnds(CountedNote):
         Field("privateBlocks", "the length of the private branch", "blocks"),
         Field("publicBlocks", "the length of the public branch", "against"),
         label="double-spend-abandoned",
+        hidden=("transfer",),
+        about=_PAYMENT_NAME,
     )
 
 
@@ -214,7 +280,10 @@ class Pays(Note):
     amount: int
     fee: int
     payment: str
+    transfer: str = ""  # the whole id of the payment
     event_text = "{who} pays {amount} to {to} (fee {fee})."
+
+    display = _PAYMENT_DISPLAY
 
 
 class Eclipsed(Note):

@@ -9,6 +9,7 @@ from msgspec import Struct, field
 from engine.base.bounded import Recent
 from engine.protocols.ledger import Transfer, account_of
 from engine.protocols.mempool import MAX_NONCE_GAP
+from scenarios.pow import notes
 from scenarios.pow.transactions import RECENT_TRANSFERS
 from scenarios.pow.tree import TipChange
 
@@ -63,7 +64,8 @@ class Wallet(Struct):
     def make_payment(self, node: Miner, payee: str, amount: int, fee: int) -> None:
         """Pay the agent named `payee`, unless that is this node, funds are insufficient or the outbox is full."""
         if payee != node.name and len(self.outbox) < MAX_OUTBOX_SIZE and self.spendable_balance(node) >= amount + fee:
-            self.pay(node, account_of(node.ctx.seed, payee), amount, fee)
+            transfer = self.pay(node, account_of(node.ctx.seed, payee), amount, fee)
+            node.ctx.note(notes.Signed(transfer.id, payee, amount, fee))
 
     def resend_outbox(self, node: Miner, peer: int) -> None:
         """Add unconfirmed own transfers back to the mempool if possible, and resend the oldest to `peer`."""

@@ -10,7 +10,7 @@ from engine.base.viewdata.main_view import Words
 from engine.simulation import Simulation
 from engine.views.stopped import stopped_state
 from scenarios.common.traces import PRIORITIES
-from scenarios.scaling import cluster
+from scenarios.scaling import cluster, notes
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.notes import format_tenths
 from scenarios.scaling.records import Task
@@ -29,13 +29,30 @@ def detail(sim: Simulation, key: str) -> Words | None:
         for manager in (*cluster.managers(sim), cluster.coordinator(sim)):
             if task := manager.open.get(int(number)):
                 return Words(key, tuple(_task_lines(sim, manager, task)))
-        return None
+        state = _state_outside_pool(sim, int(number))
+        return Words(key, (state,)) if state else None
     if key not in sim.ids or sim.ids[key] in sim.lifecycle.left:
         return None
     agent = sim.agents[sim.ids[key]]
     if isinstance(agent, Worker):
         return Words(key, tuple(_worker_lines(sim, agent)))
     return Words(key, tuple(_manager_lines(sim, agent))) if isinstance(agent, Manager) else None
+
+
+def _state_outside_pool(sim: Simulation, task: int) -> tuple[str, Tone] | None:
+    """Describe a task that has not reached the coordinator, or has ended recently. Return None for any other."""
+    if task not in cluster.coordinator(sim).accepted:
+        is_pending = task in cluster.clients(sim).pending
+        return ("unfinished: it has not reached the coordinator", "warn") if is_pending else None
+    for noted in reversed(sim.trace.notes):
+        match noted.data:
+            case notes.Done(number, worker) if number == task:
+                return f"done by {sim.name_of(worker)}", "good"
+            case notes.DeadLetter(number, attempts) if number == task:
+                return f"dead-lettered after {plural(attempts, 'attempt')}", "bad"
+            case notes.Shed(number) if number == task:
+                return "shed, and never run", "bad"
+    return None
 
 
 def _task_location(sim: Simulation, task: Task) -> str:

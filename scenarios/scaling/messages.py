@@ -23,6 +23,7 @@ TaskKind = Annotated[int, Meta(ge=0, lt=8)]
 Priority = Annotated[int, Meta(ge=0, le=2)]
 
 
+TASK_NAME = "task {task}"
 TASK = Field("task", "the number of the task")
 WORK = Field("work", "the run time on a worker of normal speed", format="duration")
 PRIORITY = Field("priority", "a saturated pool sheds low priority first", format=lambda value, _: PRIORITY_NAMES[value])
@@ -54,6 +55,7 @@ class Submit(Message):
             "duration",
             optional=True,
         ),
+        about=TASK_NAME,
         rule="Queue the task once, however often it is submitted, unless load shedding drops it. Acknowledge it "
         "within 50 ms; in a closed loop, report at once if it has already ended.",
     )
@@ -67,6 +69,7 @@ class Accepted(Message):
     display = MessageDisplay(
         "SubmitAck",
         Field("tasks", "the numbers of the tasks that have arrived"),
+        about="task {tasks}",
         rule="Stop resending these tasks. A closed loop keeps resending a task until it has ended.",
     )
 
@@ -79,6 +82,7 @@ class Ended(Message):
     display = MessageDisplay(
         "TaskEnded",
         TASK,
+        about=TASK_NAME,
         rule="In a closed loop, stop resending the task. Its user thinks for a while, and then submits the next one. "
         "A client with a timeout accepts the result unless it has given up.",
     )
@@ -100,6 +104,7 @@ class Assign(Message):
         PRIORITY,
         KIND,
         Field("sequence", "orders the assignments to this worker", "turn", summary=False),
+        about=TASK_NAME,
         rule="A worker queues the task in the order of assignment, and a team lead queues it for its team. Both "
         "resend the result of a finished task, and ignore other duplicates.",
     )
@@ -124,6 +129,7 @@ class Result(Message):
             format="agent",
             when=lambda message: message.worker != NO_WORKER,
         ),
+        about=TASK_NAME,
         rule="Accept the first result of the task, and count a later one as a duplicate. Terminate a draining "
         "worker that has no tasks left.",
     )
@@ -137,6 +143,7 @@ class Refused(Message):
     display = MessageDisplay(
         "TaskFailed",
         TASK,
+        about=TASK_NAME,
         rule="Take the task back from the team. Retry it after a backoff, or move it to the dead letters if it "
         "has no retries left.",
     )

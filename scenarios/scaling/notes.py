@@ -8,6 +8,7 @@ from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.display import Field, Formatter, NoteDisplay
 from engine.declarations.notes import Note, Quiet
 from scenarios.common.note_fields import REASON
+from scenarios.scaling.messages import TASK_NAME
 
 # Reasons for a retry.
 WORKER_SILENT = "its worker is silent"
@@ -28,6 +29,21 @@ def _format_factor(thousandths: int, _: Formatter) -> str:
 # Tasks
 
 
+class Submitted(Note):
+    """The `submit` command has made the clients submit the `tasks` from `first` on."""
+
+    first: int
+    tasks: int
+    tone = "accent"
+
+    display = NoteDisplay(about="task {first}")
+
+    def get_event_text(self) -> str:
+        if self.tasks == 1:
+            return "{who} submit task {first}."
+        return f"{{who}} submit {self.tasks:,} tasks, from task {{first}} to task {self.first + self.tasks - 1}."
+
+
 class Done(Note):
     """An accepted result. The task was due at `since`; `wait` and `service` exclude network delay."""
 
@@ -43,6 +59,8 @@ class Done(Note):
         Field("queueTime", "the time before it started", "wait", "duration"),
         Field("serviceTime", "the time that it ran", "service", "duration"),
         label="task-done",
+        about=TASK_NAME,
+        history="The coordinator accepts the result of {worker}.",
     )
 
 
@@ -71,6 +89,7 @@ class Predicted(Note):
         Field("finishIn", "the predicted time until the worker finishes the task", "finish_in", "duration"),
         Field("leastLoaded", "the worker with the fewest tasks", "other"),
         Field("leastLoadedFinishIn", "the prediction for that worker", "other_finish_in", "duration"),
+        about=TASK_NAME,
     )
 
     def get_event_text(self) -> str:
@@ -87,6 +106,8 @@ class Resent(Note):
     worker: str
     event_text = "{who} resends task {task} to {worker}: it is overdue, and not in the worker's heartbeats."
 
+    display = NoteDisplay(about=TASK_NAME)
+
 
 class Retry(Note):
     task: int
@@ -95,7 +116,9 @@ class Retry(Note):
     why: str
     tone = "warn"
 
-    display = NoteDisplay(REASON)
+    display = NoteDisplay(
+        REASON, about=TASK_NAME, history="Attempt {attempt} on {worker} has failed, and it will be retried: {why}."
+    )
 
     def get_event_text(self) -> str:
         if self.attempt == 1 and self.why in (WORKER_SILENT, WORKER_EJECTED):
@@ -110,7 +133,7 @@ class DeadLetter(Note):
     since: int
     tone = "bad"
 
-    display = NoteDisplay(REASON, Field("arrivedAt", "when the task was due", "since", "time"))
+    display = NoteDisplay(REASON, Field("arrivedAt", "when the task was due", "since", "time"), about=TASK_NAME)
 
     def get_event_text(self) -> str:
         return f"{{who}} dead-letters task {{task}} after {plural(self.attempts, 'attempt')}: {{why}}."
@@ -121,6 +144,8 @@ class Shed(Note):
 
     task: int
     priority: int
+
+    display = NoteDisplay(about=TASK_NAME, history="The coordinator sheds it, because the pool is saturated.")
 
 
 class Degraded(Note):
@@ -159,7 +184,7 @@ class TimedOut(Note):
     will_retry: bool
     tone = "dim"
 
-    display = NoteDisplay(Field("retry", "the client submits the same work again", "will_retry"))
+    display = NoteDisplay(Field("retry", "the client submits the same work again", "will_retry"), about=TASK_NAME)
 
     def get_event_text(self) -> str:
         return "A client times out and retries." if self.will_retry else "A client times out and gives up."
@@ -348,11 +373,15 @@ class Dead(Note):
     worker: str
     tasks: int
     silence: int
+    reclaimed: tuple[int, ...] = ()  # those tasks
     key_event = "† {worker} declared dead"
     tone = "bad"
 
     display = NoteDisplay(
-        Field("silentFor", "the time since its last heartbeat", "silence", "duration"), label="declared-dead"
+        Field("silentFor", "the time since its last heartbeat", "silence", "duration"),
+        label="declared-dead",
+        hidden=("reclaimed",),
+        about="task {reclaimed}",
     )
 
     def get_event_text(self) -> str:

@@ -19,6 +19,7 @@ BENCHMARKS = {
     "pace": "the speed that the featured demos reach at half of max speed",
     "under_fault": "key-to-screen latency and max speed while a fault is active",
     "why": "the search for the cause of an event, and keys meanwhile",
+    "histories": "opening the history of an item or an agent, and the cost of its notes",
     "demos": "CPU use and terminal output of the five featured demos, 120x40",
     "idle": "CPU use and output while paused",
     "start": "startup time",

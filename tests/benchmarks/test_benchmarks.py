@@ -22,6 +22,7 @@ from tests.benchmarks import (
     findings,
     frames,
     headline,
+    histories,
     hunting,
     idle,
     judging,
@@ -400,6 +401,11 @@ def test_max_speed() -> None:
 @pytest.mark.terminal
 def test_demos() -> None:
     assert_sound(demos.measure(seconds=0.5, names=("gossip",), against=ROOT))
+
+
+@pytest.mark.integration
+def test_histories() -> None:
+    assert_sound(histories.measure(names=("pbft",), events=500, repetitions=1, mining_events=200))
 
 
 @pytest.mark.terminal

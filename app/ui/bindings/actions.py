@@ -242,7 +242,7 @@ LIVE: tuple[Action, ...] = (
         "w",
         "why",
         "Why",
-        "Show the causal trace of the selection; press again for details",
+        "Show the history or the causal trace of the selection; press again for details",
         NAVIGATION,
         7,
     ),

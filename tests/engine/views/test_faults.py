@@ -51,10 +51,10 @@ def test_faults_are_counted_by_kind(commands, texts):
 
 @pytest.mark.parametrize(
     ("command", "marked"),
-    [("loss 20%", []), ("loss 20% a-01 > a-02", [0]), ("loss 20% * > a-02", [1]), ("loss 20% a-02 - *", [1])],
+    [("loss 20%", []), ("loss 20% a-01 > a-02", [0, 1]), ("loss 20% * > a-02", [1]), ("loss 20% a-02 - *", [1])],
 )
-def test_a_link_fault_marks_the_agent_that_its_links_have_in_common(command, marked):
-    assert list(agent_marks(run_with(command))) == marked
+def test_a_link_fault_marks_both_ends_unless_one_has_such_links_to_most_agents(command, marked):
+    assert sorted(agent_marks(run_with(command))) == marked
 
 
 def test_loss_from_the_parameters_is_not_a_fault():

@@ -51,7 +51,12 @@ def test_the_outbox_is_bounded_and_its_oldest_payments_are_resent() -> None:
 
 def test_the_nodes_share_the_rate_of_small_random_payments(monkeypatch) -> None:
     payments, delays = [], []
-    monkeypatch.setattr("scenarios.pow.wallet.Wallet.pay", lambda self, node, *payment: payments.append(payment))
+
+    def pay(wallet, node, *payment):
+        payments.append(payment)
+        return node.sign_transfer(*payment, 0)
+
+    monkeypatch.setattr("scenarios.pow.wallet.Wallet.pay", pay)
     node = idle_miner(transactions=2)
     for _ in range(300):
         delays.append(timer_delay(node, "pay"))

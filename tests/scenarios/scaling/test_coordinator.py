@@ -188,7 +188,7 @@ def test_a_dead_lead_loses_its_tasks_and_is_suspected_even_before_the_timeout() 
     for _ in range(2):
         expire(coordinator, ("check_workers",))
     assert expire(coordinator, ("requeue", 1)) == [] and coordinator.waiting == 1
-    assert notes.Dead("lead-1", 1, 6 * SECOND) in notes_of(coordinator, notes.Dead)
+    assert notes.Dead("lead-1", 1, 6 * SECOND, (1,)) in notes_of(coordinator, notes.Dead)
 
 
 def test_a_lead_reports_the_mean_utilization_the_ready_workers_and_the_tasks_of_its_team() -> None:

@@ -325,7 +325,12 @@ def test_the_sequence_diagram(take: Take, size: tuple[int, int]) -> None:
 @pytest.mark.integration
 @SIZES
 def test_why(take: Take, size: tuple[int, int]) -> None:
-    assert take(experiment("pbft", "crash"), at(5.07, "3", "v", "v", "w"), size)
+    assert take(experiment("pbft", "crash"), at(0.9, "3", "v", "v", "w", "w"), size)
+
+
+@pytest.mark.integration
+def test_the_history_of_an_agent(take: Take) -> None:
+    assert take(experiment("pbft", "crash"), at(5.07, "3", "v", "v", "w"), SMALL)
 
 
 @pytest.mark.integration

@@ -29,6 +29,7 @@ class SelectionSummary(NamedTuple):
     is_traced: bool = False
     enter_label: str = DETAILS
     main_keys: int = 1  # the number of `actions` that have priority over the detail
+    has_history: bool = False  # whether `w` opens the history of an item
 
 
 class SelectionLine(KeyHints):
@@ -77,6 +78,8 @@ class SelectionLine(KeyHints):
         label = action.label
         if action_id == "why" and summary.is_traced:
             label = DETAILS
+        elif action_id == "why" and summary.has_history:
+            label = "History"
         elif action_id == "inspect":
             label = summary.enter_label
         elif action_id == LIST_ID:

@@ -16,6 +16,8 @@ from engine.base.viewdata.formatting import WHOLE_RUN
 from engine.base.viewdata.main_view import OpenedCall
 from engine.runtime.trace.trace import TraceEvent, event_label
 from engine.simulation import Simulation
+from engine.tools.explanation.item_entries import Mention, mention_in_line, mention_in_message
+from engine.views.details import find_message
 from engine.views.messages.log import format_event
 from scenarios.guides import declared_guide
 from widgets.kit.text import format_count, format_seconds
@@ -121,8 +123,28 @@ class SelectionController:
             items[AGENTS] = SelectedItem("violation", self._invariant, violation.index)
         return items.get(self._layout.current) or next(iter(items.values()), None)
 
+    @property
+    def mention(self) -> Mention | None:
+        """The selected line of Events or message, if it names a piece of work and its causes are not numbered."""
+        sim, item = self._run.sim, self.item
+        if line := self._panes.events.selected_line:
+            return mention_in_line(sim, line)
+        if item is None or self.traced is not None:
+            return None
+        word, _, number = item.key.partition(" ")
+        if word == "message" and number.isdigit():
+            return mention_in_message(sim, find_message(sim, int(number)))
+        return mention_in_message(sim, sim.trace.raw_event(item.event)) if item.kind == "event" else None
+
     def summary(self) -> SelectionSummary:
-        """Describe the selection for the selection line."""
+        """Describe the selection for the selection line. The key for the history of a piece of work comes first."""
+        summary = self._describe_selection()
+        if self.mention is None:
+            return summary
+        others = [action_id for action_id in summary.actions if action_id != "why"]
+        return summary._replace(actions=("why", *others), has_history=True)
+
+    def _describe_selection(self) -> SelectionSummary:
         run, sim = self._run, self._run.sim
         agent = self.agent
         item = self.item

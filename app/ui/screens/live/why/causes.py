@@ -16,6 +16,7 @@ from app.ui.screens.live.layout.layout_presets import MAIN_VIEW, MESSAGES
 from app.ui.screens.live.layout.panes import LivePanes
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.why.fault_story import FaultStory, latest_story, search_for_warning, story_steps
+from app.ui.screens.live.why.histories import ListedHistory, list_agent, list_item
 from app.ui.screens.live.why.inspector import InspectScreen
 from app.ui.screens.live.why.message import MessageScreen, details_of_event, details_of_message
 from app.ui.screens.live.why.violation import ViolationScreen
@@ -61,8 +62,14 @@ class CauseController:
         self._playback = playback
 
     def explain_selection(self) -> None:
-        """Trace the selection. A sentence of Events opens the dialog at once, because only that names the faults."""
-        if line := self._panes.events.selected_line:
+        """List the history of the piece of work that the selection names, or else trace the selection.
+
+        A sentence of Events opens the dialog at once, because only that names the faults.
+        """
+        line, mention = self._panes.events.selected_line, self._selection.mention
+        if mention is not None and (history := list_item(self._run.sim, mention)).steps:
+            self._show_history(history, line)
+        elif line is not None:
             self.explain_line(line)
         else:
             self.trace_selection()
@@ -212,6 +219,15 @@ class CauseController:
         dialog = StoryScreen(self._run.sim, steps, title, story.context, story.search, self._dialog_for)
         self._host.app.push_screen(dialog, self._go_to_chosen_event)
 
+    def _show_history(self, history: ListedHistory, line: NarrationLine | None = None) -> None:
+        """Open the dialog for `history`. If the `line` that leads to it is a warning, search for its cause."""
+        title, remarks, steps, position = history
+        search = search_for_warning(self._run.history, [line] if line else [])
+        if search is not None:
+            search, remarks = search._replace(preface=[*remarks, *search.preface]), ()
+        dialog = StoryScreen(self._run.sim, steps, title, remarks, search, self._dialog_for, position)
+        self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
     def _search_for(self, index: int, text: str) -> CauseSearch | None:
         return search_for(self._run.history, index, text) if has_control_runs(self._run.sim) else None
 
@@ -259,8 +275,14 @@ class CauseController:
         events = events_of(causes, self._run.find_event)
         if causes and causes[-1].is_proof and not events:
             self._host.inform("This proof has no events to list: its facts are initial ones, or older than the trace.")
+        elif not (causes and causes[-1].is_proof) and (history := self._agent_history(target)):
+            self._show_history(history)
         else:
             self.explain(target.event, target.description, events)
+
+    def _agent_history(self, target: TraceTarget) -> ListedHistory | None:
+        """Return what the faults did to the selected agent. Return None if they did nothing, or an item is selected."""
+        return list_agent(self._run.sim, self._selection.agent, target.event) if self._selection.item is None else None
 
     def explain(self, index: int, description: str = "", events: list[TraceEvent] | None = None) -> None:
         """Open the dialog with the causes of the event `index`: `events`, or by default its causal chain."""

@@ -1,4 +1,4 @@
-"""The dialogs that answer “why?”: a chain of causes with its sequence diagram, and the story of a fault."""
+"""The dialogs that answer “why?”: a chain of causes with its sequence diagram, and a story of several steps."""
 
 from __future__ import annotations
 
@@ -119,7 +119,8 @@ class EventListScreen(ModalScreen[int | None]):
                 if after_slice is not None:
                     after_slice()
                 await anyio.sleep(PAUSE_S)
-                if self not in self.app.screen_stack:  # Textual removes the widgets before it cancels the worker.
+                # Textual removes the widgets before it cancels the worker, also when the application exits.
+                if self not in self.app.screen_stack or not self.app.is_running:
                     return False
                 slice_end = time.perf_counter() + SLICE_S
         return True
@@ -169,6 +170,7 @@ class EventListScreen(ModalScreen[int | None]):
         context = list(clip_lines(tuple(context), max(1, height // 2), width))
         self.query_one("#why-title", Static).update("\n".join(title))
         self.query_one("#why-context", Static).update("\n".join(context))
+        self.query_one("#why-context").display = bool(context)
         heading_rows = BORDER_CELLS + len(title) + len(context)
         list_rows = self._causes.height_for(self.size.width - BORDER_CELLS)
         room = height - heading_rows - 1  # without the diagram's margin
@@ -276,10 +278,10 @@ class WhyScreen(EventListScreen):
 
 
 class StoryScreen(EventListScreen):
-    """The `steps` since a fault. They are not a chain, so they have no diagram.
+    """The `steps` since a fault, or those of an item or an agent. They are not a chain, so they have no diagram.
 
     Above them is the answer of `search`, and the sentences of `context` unless that names a fault.
-    `dialog_for` returns the dialog with the causes of one step.
+    `dialog_for` returns the dialog with the causes of one step. The cursor starts on the one at `position`.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [Binding("w", "extend", "Why", id="why.further")]
@@ -292,8 +294,10 @@ class StoryScreen(EventListScreen):
         context: Sequence[str],
         search: StorySearch | None,
         dialog_for: Callable[[int, str], WhyScreen | None],
+        position: int = 0,
     ) -> None:
         super().__init__(sim, [], title)
+        self._position = position
         self._steps = steps
         self._context_lines = context
         self._search = search
@@ -302,7 +306,7 @@ class StoryScreen(EventListScreen):
     def on_mount(self) -> None:
         if self._search is not None:
             self._start_search(*self._search)
-        self._show_events(self._steps, position=0)
+        self._show_events(self._steps, self._position)
 
     def action_extend(self) -> None:
         """Open the causes of the step under the cursor. Going to one of their events closes this list too."""

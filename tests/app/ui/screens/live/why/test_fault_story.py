@@ -1,7 +1,6 @@
 """`W` and `w` name the faults behind the status line and behind a sentence of Events."""
 
 import asyncio
-from contextlib import asynccontextmanager
 from itertools import count
 
 import pytest
@@ -10,52 +9,20 @@ from app.runs.control_run.harm_search import HarmSearch
 from app.runs.rewinding.cause_search import UNKNOWN_CAUSE
 from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import REPLAYING, StoryScreen, WhyScreen
-from engine.base.duration import NEVER, SECOND
-from scenarios.launch import read_script
-from scenarios.presets import DEMO, with_preset
-from scenarios.registry import find
-from tests.support.app import NARROW, WIDE, open_live_screen, press, screen_text, settle, toasts, until, within
+from engine.base.duration import SECOND
+from tests.support.app import NARROW, open_live_screen, press, screen_text, toasts, until
+from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
 
 pytestmark = pytest.mark.integration
 
 HEALED_PARTITION = "at 28.002s partition miner-[1-4] | *; at 89.871s heal"
 
 
-@asynccontextmanager
-async def demo_at(name, seed, script, seconds, size=WIDE):
-    kind = find(name)
-    commands = tuple(read_script(script.replace("; ", "\n"), kind))
-    params = with_preset(kind, DEMO, {})
-    async with open_live_screen(params, scenario=name, seed=seed, script=commands, size=size) as (screen, pilot):
-        for history in screen.driver.runs.histories:
-            history.advance(round(seconds * SECOND), NEVER)
-        screen.control.finish()
-        screen.draw(everything=True)
-        await settle(pilot)
-        yield screen, pilot
-
-
-def dialog_text(pilot):
-    """Return the visible text of the dialog as one line."""
-    rows = within(pilot.app.screen.query_one("#why-box"), screen_text(pilot.app).splitlines())
-    return " ".join(" ".join(row.strip("│▐ ") for row in rows).split())
-
-
-async def answer(pilot):
-    """Return the text of the dialog once its replays have ended."""
-    await until(pilot, lambda: "Replaying the run" not in dialog_text(pilot))
-    await settle(pilot)
-    return dialog_text(pilot)
-
-
-async def explain_sentence(screen, pilot, is_wanted):
-    await press(pilot, "5", "up")
-    for _ in range(100):
-        if is_wanted(line := screen.panes.events.selected_line):
-            await press(pilot, "w")
-            return line
-        screen.focused.action_cursor_up()
-    raise AssertionError("Events has no such sentence")
+async def explain_sentence(screen, pilot, is_wanted, key="w"):
+    """Select a sentence and press `key`. For one that names an item, only `enter` opens the chain."""
+    line = await select_sentence(screen, pilot, is_wanted)
+    await press(pilot, key)
+    return line
 
 
 async def test_the_story_has_the_fault_its_detection_and_the_recovery():
@@ -98,7 +65,7 @@ async def test_the_summary_of_a_fault_opens_its_story():
 async def test_the_cause_follows_the_title_and_replaces_the_other_faults():
     script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 9s duplicate 5%"
     async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
-        line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text)
+        line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
         text = await answer(pilot)
         assert f"Why: {line.text.removesuffix('.')} Cause: the crash of w-1, since t=8s. w-1 sent no Heartbeat" in text
         assert "duplicate" not in text and "w-2" not in text
@@ -107,14 +74,14 @@ async def test_the_cause_follows_the_title_and_replaces_the_other_faults():
 async def test_an_unknown_cause_stands_above_the_faults_of_the_events_time():
     script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 8s loss 100% w-1 > *; at 14.8s duplicate 5%"
     async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
-        await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text)
+        await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
         active = "Active fault: w-1 crashed, since t=8s. Active fault: loss 100% w-1 > *, since t=8s."
         assert f"{UNKNOWN_CAUSE} {active} Earlier fault: w-2 frozen, from t=2s to t=2.5s. ─" in await answer(pilot)
 
 
 async def test_a_routine_event_keeps_its_chain_and_gets_no_verdict():
     async with demo_at("pbft", 1, "at 1s crash r3", 3) as (screen, pilot):
-        await explain_sentence(screen, pilot, lambda line: line.tone == "good" and not line.is_summary)
+        await explain_sentence(screen, pilot, lambda line: line.tone == "good" and not line.is_summary, "enter")
         text = dialog_text(pilot)
         assert len(pilot.app.screen.events) > 1
         assert "Active fault: r3 crashed" in text and REPLAYING not in text and "unknown" not in text

@@ -253,7 +253,7 @@ async def test_enter_goes_to_the_selected_event(monkeypatch: pytest.MonkeyPatch)
 async def test_the_chain_stays_highlighted_in_the_sequence_view_until_escape() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "3", "v", "v", "up", "w", "w")
+        await press(pilot, "3", "v", "v", "up", "enter", "w")
         why = why_screen(pilot)
         face = screen.query_one(MessagesPane).sequence
         assert why.events[-1].index == face.selected_event

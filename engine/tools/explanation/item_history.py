@@ -1,0 +1,108 @@
+"""The history of one request, task, payment or update, from its creation to its present state."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from operator import itemgetter
+from typing import NamedTuple
+
+from engine.base.duration import NEVER
+from engine.base.tone import Tone
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.runtime.events import SOURCE, TARGET
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.topology.latency import quantiles
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from engine.tools.explanation.history_steps import HistoryStep, describe_fault, describe_trace_start, step_of_change
+from engine.tools.explanation.item_entries import ItemEntries, Mention
+from engine.tools.explanation.item_phases import ItemEntry, Phase, describe_phase, entries_of, fold
+from engine.tools.explanation.item_waits import awaited_events, faults_of_holders
+from engine.tools.explanation.message_fates import SentMessage, faults_by_start, first_traced_event
+
+MAX_FULL_STEPS = 12  # a longer history leaves out the messages that all arrived
+PAUSE_DELAYS = 3  # an item rests if nothing happens to it for this many of the network's longest delays
+LONG_WAIT_DIVISOR = 6  # such a pause is a long wait if it takes this fraction of the history
+FINAL_TONES = ("good", "bad")
+
+
+class ItemHistory(NamedTuple):
+    """The `steps` of an `item`, oldest first. `state` says where it is now, and `remarks` what the steps leave out.
+
+    `position` is that of the step with the mention that the user has asked about.
+    """
+
+    item: str
+    state: str
+    remarks: list[str]
+    steps: list[HistoryStep]
+    position: int = 0
+
+
+def history_of_item(sim: Simulation, mention: Mention) -> ItemHistory:
+    """Return the history of the first item in `mention`."""
+    found = ItemEntries(sim, mention)
+    state, tone = _present_state(sim, found.item)
+    is_finished = tone in FINAL_TONES
+    entries = entries_of(sim, found.notes, found.messages)
+    if not entries:
+        return ItemHistory(found.item, state, [], [])
+    end = entries[-1].time if is_finished else sim.now
+    pause = max(1, PAUSE_DELAYS * quantiles(sim.network.configured.latency)[-1])
+    long_wait = max(pause, (end - entries[0].time) // LONG_WAIT_DIVISOR)
+
+    faults = faults_by_start(sim)
+    spans = [span for message in found.messages if message.fault for span in _spans_that_affected(message, faults)]
+    spans += faults_of_holders(sim, entries, pause, is_finished=is_finished)
+    since = max(entries[0].index, min([span.start.event for span in spans], default=NEVER))
+    others = [*_fault_steps(sim, found.all_notes, spans, end), *awaited_events(sim, found.all_notes, entries, since)]
+    phases = fold(entries, [step.event for step in others], long_wait)
+    if len(phases) + len(others) > MAX_FULL_STEPS:
+        ends = [phases[0]] if is_finished else [phases[0], phases[-1]]
+        phases = [phase for phase in phases if phase in ends or phase.has(mention) or _matters(phase, long_wait)]
+
+    described = [(phase, describe_phase(sim, phase, faults, long_wait)) for phase in phases]
+    placed = [*[(step.event, step) for step in others], *[(phase.first.index, step) for phase, step in described]]
+    steps = [step for _, step in sorted(placed, key=itemgetter(0))]
+    position = next((steps.index(step) for phase, step in described if phase.has(mention)), 0)
+    remarks = [describe_trace_start(sim)] if _may_be_older_than_trace(sim, entries[0]) else []
+    return ItemHistory(found.item, state, remarks, steps, position)
+
+
+def _present_state(sim: Simulation, item: str) -> tuple[str, Tone]:
+    """Return the first line of the scenario's details of `item`. An item without any counts as finished."""
+    with suppress(*SCENARIO_ERRORS):  # the history is useful without it
+        if (details := sim.declared.detail(sim, item)) and details.lines:
+            return details.lines[0]
+    return "", "good"
+
+
+def _spans_that_affected(message: SentMessage, faults: dict[int, list[FaultSpan]]) -> list[FaultSpan]:
+    """Return the spans of the fault of `message`, without those of other agents that the same command has stopped."""
+    ends = (None, message.event[SOURCE], message.event[TARGET])
+    return [span for span in faults.get(message.fault, ()) if span.agent in ends]
+
+
+def _fault_steps(
+    sim: Simulation, notes: Sequence[Noted], spans: Iterable[FaultSpan], end: int
+) -> Iterator[HistoryStep]:
+    """Yield the start of each of `spans` once, and its repair if that came by the time `end` (µs)."""
+    steps: list[HistoryStep | None] = []
+    for span in {(span.number, span.end_time): span for span in spans}.values():
+        untold = HistoryStep(span.start.event, span.start.time, span.traits.tone, f"{describe_fault(sim, [span])}.")
+        steps.append(step_of_change(sim, notes, span, span.start) or untold)
+        if span.end is not None and not span.is_brief and span.end.time <= end:
+            steps.append(step_of_change(sim, notes, span, span.end))
+    return filter(None, dict.fromkeys(steps))
+
+
+def _matters(phase: Phase, long_wait: int) -> bool:
+    """Return whether a long history keeps `phase`."""
+    return bool(phase.first.note) or phase.wait >= long_wait or any(one.fate != "delivered" for one in phase.messages)
+
+
+def _may_be_older_than_trace(sim: Simulation, first: ItemEntry) -> bool:
+    """Return whether the item whose oldest known entry is `first` can have messages that have left the trace."""
+    start = first_traced_event(sim)
+    return start > 1 and (first.note is None or first.index < start)
