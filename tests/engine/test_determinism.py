@@ -187,6 +187,7 @@ def go(sim: Simulation, act: int | float) -> None:
             continue
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("steps", "text"),
     [

@@ -341,6 +341,7 @@ def test_others() -> None:
 # --- over -----------------------------------------------------------------------------------------
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("goal", [1, 2, 10, 63, 64, 65])
 def test_a_run_ends_at_the_event_that_finishes_it(goal: int) -> None:
     stepped = busy_run(goal=goal)
@@ -418,6 +419,7 @@ def test_failures_are_kept_with_agent_event_time_and_error() -> None:
     assert other.failure_count == 1
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_first_failures_are_stored_and_all_are_counted() -> None:
     sim = puppet_run(2)
     sim.run(until=1.0)

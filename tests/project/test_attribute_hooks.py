@@ -33,6 +33,7 @@ ANSWERS_ANY_PUBLIC_NAME = "app/runs/live/tutorials/placeholders.py"
 STOPS_A_HANDLER = "engine/runtime/crash_points.py"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_every_hook_is_listed():
     paths = [path for package in ("app", "engine", "scenarios", "widgets") for path in (ROOT / package).rglob("*.py")]
     found = {

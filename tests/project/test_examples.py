@@ -76,6 +76,7 @@ def test_participants_block_until_the_coordinator_restarts() -> None:
         assert all(one["holds"] for one in sim.invariants())
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_old_name_of_a_renamed_parameter_gives_the_same_run() -> None:
     old, new, default = (simulate(COMMIT, params, seed=1) for params in ({"patience": 0.06}, {"timeout": 0.06}, {}))
     assert old.digest == new.digest != default.digest

@@ -153,6 +153,7 @@ def private_uses(path):
     return uses
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("file", sorted(USES.keys() - {OTHER_SYSTEMS_DRIVER}))
 def test_textual_has_each_private_name(file):
     missing = []

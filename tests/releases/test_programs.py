@@ -37,6 +37,7 @@ def run(capsys, scenario, script, *options):
     return json.loads(output.out)
 
 
+@pytest.mark.integration(everywhere=True)
 @files("*/scenarios/*.py")
 def test_a_users_scenario_gives_the_released_result(path, tmp_path, capsys):
     release = path.parents[1]

@@ -94,6 +94,7 @@ def test_every_settings_fixture_is_listed():
     assert {path.relative_to(HERE).as_posix() for path in HERE.glob("*/settings/*")} == SETTINGS.keys()
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("name", SETTINGS)
 async def test_settings_apply_without_a_warning(name):
     keys, theme = SETTINGS[name]
@@ -117,6 +118,7 @@ def test_signs_and_trusted_folders():
     assert (settings.signs, *map(Path, settings.trusted)) == ("plain", Path.home() / "scenarios")
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_the_key_of_a_removed_action_leaves_the_comparison_and_still_edits_text():
     async with open_live_screen(settings=read_settings(HERE / "fd11aa0/settings/compare-leave.toml")) as (
         screen,
@@ -136,6 +138,7 @@ async def test_the_key_of_a_removed_action_leaves_the_comparison_and_still_edits
         assert pilot.app.screen is screen
 
 
+@pytest.mark.integration(everywhere=True)
 def test_every_released_action_id_can_be_bound(tmp_path):
     path = tmp_path / "settings.toml"
     for action_id in load(UNION)["actions"]:
@@ -316,6 +319,7 @@ def test_python_returns_the_rows_of_the_sweep(folder):
         assert sorted(rows, key=lambda row: row["digest"]) == expected
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_the_menu_shows_the_sweep(folder):
     async with open_menu() as (menu, pilot):
         await menu.app.push_screen(SweepScreen(str(folder)))
@@ -323,6 +327,7 @@ async def test_the_menu_shows_the_sweep(folder):
         assert "8 runs" in screen_text(menu.app) and "agents=20  mode=pull" in screen_text(menu.app)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_sweep_resumes(folder):
     lines = (folder / "results.jsonl").read_bytes().splitlines(keepends=True)
     (folder / "results.jsonl").write_bytes(b"".join(lines[:5]))
@@ -331,6 +336,7 @@ def test_the_sweep_resumes(folder):
     assert "\nversion = 1\n" in (folder / "sweep.toml").read_text(encoding="utf-8")
 
 
+@pytest.mark.integration(everywhere=True)
 @with_versioned("sweep")
 def test_a_versioned_sweep_is_shown_and_resumes(release, tmp_path, capsys):
     folder = Path(shutil.copytree(release / "sweep", tmp_path / "sweep"))

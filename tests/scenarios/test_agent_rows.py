@@ -29,6 +29,7 @@ def test_every_agent_has_one_cell_for_each_column(name):
     assert {len(row.cells) for row in view.rows} == {len(view.columns)} != {0}
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_gossiper_shows_the_version_that_it_holds():
     sim = partitioned("gossip")
     cells = column(sim, "update")

@@ -152,6 +152,7 @@ def test_hybrid_mines_without_finalizing(seed):
     assert sim.metrics()["height"] > before["height"] + 6
 
 
+@pytest.mark.integration(everywhere=True)
 @each_seed
 def test_scaling_replaces_the_workers_that_are_cut_off(seed):
     sim, cut_off, others = partitioned("scaling", seed)

@@ -127,6 +127,7 @@ def test_a_scenario_has_experiments(name: str) -> None:
     assert len({one.name for one in kind.experiments}) == len(kind.experiments)
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("name", "one"), EXPERIMENTS, ids=lambda value: getattr(value, "name", value))
 def test_an_experiment_starts_as_declared(name: str, one: Experiment) -> None:
     kind = find(name)

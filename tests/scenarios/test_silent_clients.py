@@ -8,6 +8,7 @@ from engine.views.framing import Framer
 from scenarios.launch import launch
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("name", "params", "command"),
     [

@@ -52,6 +52,7 @@ async def test_raft_warns_on_the_screen():
         assert RAFT_ADVICE in " ".join(toasts(screen.app))
 
 
+@pytest.mark.integration(everywhere=True)
 def test_teams_do_not_retry_tasks_whose_results_are_in_flight():
     sim = launch("scaling", {"teams": 2, "horizon": 10, "latency": 3}, 1)
     sim.finish()

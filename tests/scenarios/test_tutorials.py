@@ -250,6 +250,7 @@ def test_the_first_sale_pauses_on_the_bids_that_it_explains(name):
     assert any(f"{bid} wins, pays {price}" in line for line in lines), lines
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("seed", range(3))
 def test_pbft_executes_the_equivocated_request_that_the_correct_answer_names(seed):
     tutorial = tutorial_named("pbft", "two-stories")

@@ -345,6 +345,7 @@ async def test_page_keys_in_an_empty_list_do_not_raise() -> None:
         assert live(screen.app) is screen
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("turns", [1, 2, 10, 14])
 def test_quitting_just_before_the_menu_loads_its_details_is_no_error(turns: int, monkeypatch) -> None:
     app = SwarmscopeApp()

@@ -194,6 +194,7 @@ def test_no_built_in_misbehaviour_is_a_violation(name):
     assert {case: found for case, found in reports.items() if found} == {}
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_analysis_that_starts_late_finds_the_same_breach(monkeypatch):
     plant(monkeypatch, "reply", EARLY)
     history = History(launch(Service, {}, 1, record=True), lambda: 0.0)

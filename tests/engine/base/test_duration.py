@@ -128,6 +128,7 @@ def test_formatted_durations_round_trip(micros: int) -> None:
     assert parse_duration(format_duration(micros)) == micros
 
 
+@pytest.mark.integration(everywhere=True)
 @given(st.integers(0, 10**12))
 def test_seconds_round_trip(micros: int) -> None:
     assert parse_duration(seconds(micros)) == micros

@@ -156,6 +156,7 @@ def test_a_default_value_does_not_hide_lost_writes(checker):
     assert outcome(checker, fault="loses writes", initial=0, has_versions=True) != "pass"
 
 
+@pytest.mark.integration(everywhere=True)
 @every_checker
 @with_and_without_versions
 @pytest.mark.parametrize("fault", ["invents values", "invents one value"])
@@ -216,6 +217,7 @@ def test_the_evidence_counts_the_operations_without_a_result(fault, counts):
     assert (evidence + evidence).as_data()["incomplete_operations"] == (10 if fault else 0)
 
 
+@pytest.mark.integration(everywhere=True)
 @every_checker
 @pytest.mark.parametrize("calls", [("set", "get"), ("WRITE", "READ"), ("write", "get")])
 def test_other_names_for_reads_and_writes_are_an_error(checker, model, calls):

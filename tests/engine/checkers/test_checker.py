@@ -108,6 +108,7 @@ def holds(guarantee: GuaranteeName, model: Model, operations: Sequence[Operation
     return check_history(Guarantee(guarantee, model).new_checker(), operations) == ""
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("model", "draw"), MODELS, ids=[type(model).__name__ for model, _ in MODELS])
 def test_a_history_is_linearizable_if_some_real_time_order_explains_it(
     model: Model, draw: Callable[[Random], Call]
@@ -121,6 +122,7 @@ def test_a_history_is_linearizable_if_some_real_time_order_explains_it(
     assert verdicts == {True, False}
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("keys", ["x", "xy"])
 def test_a_history_is_sequential_if_some_order_preserves_each_clients_order(keys: str) -> None:
     verdicts = set()

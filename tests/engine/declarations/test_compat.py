@@ -258,6 +258,7 @@ def test_a_subclass_can_replace_over_with_finished():
     assert (simulate(Old).over, simulate(New).over) == ("old", "new")
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
 def test_an_old_scenario_is_drawn_and_rewound():
     sim = simulate(LOCK_SERVICE, until=2)
@@ -291,6 +292,7 @@ def test_an_agent_without_handlers_ignores_only_untyped_messages(sim):
     assert "needs a method on_ping" in sim.failures[0].error
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_old_spelling_of_an_invariant_is_accepted():
     assert HuntSpec("pbft", invariant="total order").search_space().invariants == ("total-order",)
     sim = simulate("pbft", script="stop when total order holds and time > 1s")

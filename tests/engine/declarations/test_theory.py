@@ -15,6 +15,7 @@ from scenarios.registry import find, names
 from swarmscope import simulate
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_undisturbed_run_violates_no_premise() -> None:
     sim = simulate("gossip", params={"agents": 5}, until=2.0)
     assert sim.disturbed == {}
@@ -99,6 +100,7 @@ def line_of(sim: Simulation, name: str) -> list[float | None]:
     return [value for value, _ in groupby(None if math.isnan(one) else one for one in figure.theory_series)]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_theory_that_becomes_applicable_has_no_earlier_values() -> None:
     sim = launch("pbft", {}, 7, "at 1s crash r0", record=True)
     sim.run(until=2.0)

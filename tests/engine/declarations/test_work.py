@@ -62,6 +62,7 @@ def with_work(measure):
     return Declared
 
 
+@pytest.mark.integration(everywhere=True)
 def test_operations_are_the_default_work():
     assert stall_of(run(Store, 60)) is None
     sim = run(Store, 30.5, "at 5.5s crash server")

@@ -146,6 +146,7 @@ def corruptions(value):
             yield changed
 
 
+@pytest.mark.integration(everywhere=True)
 def test_malformed_values_give_a_short_printable_summary():
     requests = [None, *(WireSummary(protocol, "request") for protocol in ("mcp", "a2a", "acp", "anp"))]
     for message in [SEND, *(row[0] for row in DESCRIBED)]:

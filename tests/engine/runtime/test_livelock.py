@@ -231,6 +231,7 @@ def test_a_livelock_is_detected_at_the_same_event_however_the_run_is_sliced(smal
     assert (other.events, other.digest, other.failures) == (whole.events, whole.digest, whole.failures)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_livelocked_run_can_be_rewound(small_limit: int) -> None:
     sim = storming()
     history = History(sim, lambda: 0.0)

@@ -50,6 +50,7 @@ def test_the_answer_gives_the_time_if_no_countdown_does():
     assert "This freeze lasts until t=9s" in status_line(framer_at(0.1, f"{script}; freeze r2; at 9s thaw r2"))
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_spike_has_a_badge_and_then_a_line_for_its_end():
     framer = framer_at(4, "spike x2 for 5s", "scaling")
     assert status_line(framer) == "! spike, 1.0 s left"

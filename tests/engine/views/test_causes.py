@@ -60,6 +60,7 @@ def test_a_block_is_traced_through_its_ancestors_and_their_miners() -> None:
         assert after.way[0] == before.way[-1]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_first_block_is_traced_to_its_miner_alone() -> None:
     """The genesis block has no miner, so no path leads from it."""
     sim, framer = run("pow", 30)

@@ -1,5 +1,7 @@
 """The sentences about the faults at the time of an event."""
 
+import pytest
+
 from engine.base.duration import MILLISECOND
 from engine.runtime.observers.fault_spans import MAX_ENDED
 from engine.views.fault_notes import describe_faults_at
@@ -7,6 +9,7 @@ from scenarios.launch import launch
 from scenarios.registry import find
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_fault_that_has_left_the_record_is_not_denied():
     sim = launch(find("gossip"), {"agents": 3}, 1)
     sim.run_to(MILLISECOND)

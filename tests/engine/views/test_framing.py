@@ -333,6 +333,7 @@ def test_repeated_event_lines_are_merged_with_a_count() -> None:
     ]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_event_lines_are_bounded() -> None:
     sim = puppet_run(2)
     framer = Framer(sim)
@@ -369,6 +370,7 @@ def test_an_inspection_has_all_data_of_an_agent() -> None:
     assert found.reach == ""
 
 
+@pytest.mark.integration(everywhere=True)
 def test_only_visible_events_are_formatted(monkeypatch: pytest.MonkeyPatch) -> None:
     sim = busy_run()
     sim.run(events=5_000)

@@ -22,12 +22,14 @@ def said(scenario: str, until: float, script: str = "", seed: int = 7, **params:
     return found.texts[0], found.answer
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_default_headline_is_the_latest_event() -> None:
     assert said("gossip", 1.5) == ("21/40 have update f1; latest receiver: a-13, from a-11", "")
     assert said("pbft", 0.24) == ("3 messages in flight: PRE-PREPARE", "")
     assert said("paxos", 30.0, "at 1s loss 0%", rate=0.001)[0].startswith("at 1.0s · ")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_totals_replace_an_old_event_while_work_is_completed() -> None:
     (sim,) = recorded_demo("auction", 1)
     sim.run(until=4)
@@ -53,10 +55,12 @@ def test_a_fork_shows_the_length_of_each_branch() -> None:
     assert said("pow", 200.0, "at 50s partition 2 | 3 | *")[0].startswith("Fork: 3 branches, the first split after")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_queued_tasks_are_shown_with_the_starting_workers() -> None:
     assert said("scaling", 9.0)[0].startswith("4× load: 46 tasks queued; 3/5 workers ready, 2 starting; ")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_partition_shows_the_informed_agents_on_each_side() -> None:
     text, answer = said("gossip", 4.0, "at 1s partition 19 | *")
     assert text == "Partitioned: 16/21 have update f1 on one side, 18/19 on the other"
@@ -70,6 +74,7 @@ def test_a_task_that_its_winner_lost_is_followed_until_it_is_done() -> None:
     assert said("auction", 9.0, script, tasks=40)[0] == "Re-awarded t-05 to c-05 (was assigned to c-01)"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_tasks_wait_without_a_leading_manager() -> None:
     assert said("auction", 5.0, "at 4s crash m-1")[0].startswith("No leading manager · ")
 
@@ -97,6 +102,7 @@ def test_two_runs_are_described_side_by_side() -> None:
     assert compared(120.0, cut).startswith("PBFT: Stalled: no request answered for ")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_violation_has_the_highest_priority() -> None:
     sim = launch("pbft", {}, 7, "at 2s partition r0,r1 | r2,r3", record=True)
     sim.run(until=5)
@@ -124,6 +130,7 @@ def test_the_longest_text_that_fits_is_chosen(width: int, text: str) -> None:
     assert "".join(part for part, _ in compose_headline(CUT, "h", "Heal", width)) == text
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_narrow_headline_is_cut_at_its_colon() -> None:
     sim = launch("pow", {}, 7, "at 5s partition miner-7 | *", record=True)
     sim.run(until=5.2)

@@ -123,6 +123,7 @@ class Bursts(ProofOfWork):
         return sim.meters.value("hits") / max(1, sim.meters.value("hits") + sim.meters.value("misses"))
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_ratio_covers_the_window_and_keeps_the_whole_run_for_json():
     sim = launch(Bursts, {"mining": "sampled", "interval": 1e6, "transactions": 0}, 1, record=True)
     sim.meters.count("hits", 9)

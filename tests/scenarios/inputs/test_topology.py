@@ -195,6 +195,7 @@ def test_an_invalid_file_is_refused(read, text: str, error: str) -> None:
         read(text)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_too_many_nodes_are_refused(read) -> None:
     with pytest.raises(ParameterError, match="the limits are 10,000 nodes"):
         read("".join(f"a{number} b{number}\n" for number in range(5001)))

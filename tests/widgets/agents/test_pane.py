@@ -176,6 +176,7 @@ async def test_the_grid_selects_by_click_and_keeps_a_selection_when_its_agent_le
         assert pane.selected_agent == 14
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_the_title_counts_no_crashed_failed_or_frozen_agent_as_up() -> None:
     pane = AgentsPane()
     healths = (Health.UP, Health.SLOW, Health.BYZANTINE, Health.CRASHED, Health.FAILED, Health.FROZEN)
@@ -208,6 +209,7 @@ async def test_the_grid_explains_each_glyph_that_it_draws_and_the_sides(size):
         assert re.search("sides A and B|side A/B", screen(pane)[0])
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_the_states_are_aligned_and_the_titles_apart_at_every_width() -> None:
     pane = AgentsPane()
     columns = tuple([Column(title, title, "right", 4) for title in ("work", "profit")])

@@ -322,6 +322,7 @@ async def test_the_widget_takes_one_line_per_branch() -> None:
         assert lines(app) == drawn(TREE, 60, 2)
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_only_changed_lines_are_repainted(monkeypatch: pytest.MonkeyPatch) -> None:
     async with host(TREE) as (app, _):
         lines(app)

@@ -38,6 +38,7 @@ def open_terminal(monkeypatch):
     return replace_stderr
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_long_run_shows_the_bar_and_erases_it(open_terminal, relay, monkeypatch):
     terminal = open_terminal()
     monkeypatch.setenv("COLUMNS", "80")

@@ -119,6 +119,7 @@ def test_an_input_file_is_found_by_its_stored_path(run_cli, monkeypatch, separat
     run_cli("replay run.swarm --verify")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_scenario_file_is_found_by_its_stored_path(run_cli, tmp_path, monkeypatch, separator):
     monkeypatch.setattr("app.base.config.settings_file.settings_file", lambda: tmp_path / "settings.toml")
     Path("settings.toml").write_text(f"[trust]\nfolders = ['{tmp_path}']", encoding="utf-8")

@@ -47,6 +47,7 @@ def test_an_exception_in_the_work_is_raised(count: int) -> None:
         list(pool.map([2, -1]))
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_batch_of_a_dead_process_is_repeated(tmp_path: Path) -> None:
     with WorkerPool(partial(die_once, tmp_path / "mark"), 2) as pool:
         assert sorted(result for _, result in pool.map(range(40))) == list(range(40))

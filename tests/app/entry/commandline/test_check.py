@@ -132,6 +132,7 @@ def test_an_infinite_loop_is_reported_and_ends_the_checks(write: Write, capsys: 
     assert "is stuck in event" in last["problem"]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("name", "present", "absent"),
     [

@@ -39,6 +39,7 @@ def test_version(capsys: pytest.CaptureFixture[str]) -> None:
 # --- run ------------------------------------------------------------------------------------------
 
 
+@pytest.mark.integration(everywhere=True)
 def test_run_prints_one_json_object_with_exactly_these_fields(capsys: pytest.CaptureFixture[str], relay: str) -> None:
     result = json.loads(
         command_output(capsys, "run", relay, "-p", "agents=3", "--seed", "7", "--json"),
@@ -96,6 +97,7 @@ def test_python_and_the_command_line_give_the_same_run(capsys: pytest.CaptureFix
     assert result["commands"] == sim.commands == script.splitlines()
 
 
+@pytest.mark.integration(everywhere=True)
 def test_run_ends_when_the_scenario_finishes_or_at_a_limit(capsys: pytest.CaptureFixture[str], relay: str) -> None:
     over = json.loads(command_output(capsys, "run", relay, "--json"))
     assert over["metrics"]["handed"] < 200  # far from the horizon of an hour
@@ -105,6 +107,7 @@ def test_run_ends_when_the_scenario_finishes_or_at_a_limit(capsys: pytest.Captur
     assert few["events"] == 9
 
 
+@pytest.mark.integration(everywhere=True)
 def test_run_does_not_depend_on_the_chunk_size(
     capsys: pytest.CaptureFixture[str], relay: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -145,6 +148,7 @@ def test_an_exception_in_an_agent_is_exit_status_1(capsys: pytest.CaptureFixture
     assert f"✗ {failure['agent']}" in text and failure["error"] in " ".join(text.split())
 
 
+@pytest.mark.integration(everywhere=True)
 def test_failing_metrics_keep_the_other_results(
     capsys: pytest.CaptureFixture[str], relay: str, write: Callable[[str, str], str]
 ) -> None:
@@ -182,6 +186,7 @@ def test_run_reads_a_script_from_standard_input(
     assert result["commands"] == ["at 100ms crash r-2"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_scenarios_own_command_is_part_of_the_language(
     capsys: pytest.CaptureFixture[str], relay: str, write: Callable[[str, str], str]
 ) -> None:
@@ -460,6 +465,7 @@ def test_bash_completes_the_text_before_the_cursor(capsys: pytest.CaptureFixture
     assert done.stderr == ""
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("seed", ["18446744073709551615", "+18_446_744_073_709_551_615", "10000000000000000000"])
 def test_a_seed_may_have_twenty_digits(capsys: pytest.CaptureFixture[str], relay: str, seed: str) -> None:
     result = json.loads(command_output(capsys, "run", relay, "--seed", seed, "--json"))

@@ -149,6 +149,7 @@ def test_a_side_by_side_scenario_is_rejected(capsys: pytest.CaptureFixture[str])
     assert command_error(capsys, "hunt", "finality").startswith("finality is a side-by-side scenario")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_interrupted_search_reports_its_totals(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -215,6 +216,7 @@ def test_an_invalid_declaration_is_rejected(
     assert message in command_error(capsys, "hunt", faulty, "--budget", "1", "--jobs", "1")
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("line", "message"),
     [
@@ -230,6 +232,7 @@ def test_an_attribute_that_may_be_the_authors_own_gives_a_warning(capsys, faulty
     assert message in capsys.readouterr().err
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_title_that_raises_an_exception_causes_a_warning(faulty: str) -> None:
     rewrite(faulty, '"blocked" in agent.log.values()),', "agent.misspelled),")
     with pytest.warns(UserWarning, match="the title blocked raised AttributeError.*as not holding the title"):

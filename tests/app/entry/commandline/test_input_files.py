@@ -56,6 +56,7 @@ def test_a_mistyped_file_name_suggests_the_existing_file(run_cli):
     assert "did you mean 'ballots.toc'?" in run_cli("run voting -p profile=ballots.tco", 2).err
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_default_horizon_covers_the_whole_trace(result):
     Path("long.csv").write_text("time\n0\n180\n250\n")
     assert result(f"{SCALING}long.csv")[1]["done"] == 3
@@ -153,6 +154,7 @@ def test_a_tie_is_reported_as_a_tie(run_cli):
 # Scripts
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     "data",
     [

@@ -100,6 +100,7 @@ def test_a_metric_with_several_entries_lists_them(
     assert f"{ending}2s  No violation found.\n" in capsys.readouterr().out
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_counts_of_repeated_lines_keep_the_order_of_time(capsys):
     [sim] = recorded_demo("pbft", 255404, "at 0.93s crash r1,r2\nat 4.54s restart r2")
     narrator = Narrator(sim)

@@ -30,6 +30,7 @@ def mine(write):
     return write("mine.py", with_presets(DECLARED))
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("options", "laps"),
     [([], 2), (["--experiment", "long"], 3), (["--experiment", "long", "-p", "laps=4"], 4), (["-p", "laps=1"], 1)],
@@ -39,6 +40,7 @@ def test_parameters_override_the_experiment_which_overrides_the_preset(capsys, m
     assert (params["agents"], params["laps"]) == (6, laps)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_run_without_a_preset_uses_the_defaults(capsys, mine):
     assert json.loads(command_output(capsys, "run", mine, "--json"))["params"]["agents"] == 4
 
@@ -49,6 +51,7 @@ def test_an_unknown_preset_is_refused(capsys, mine, command):
     assert error == "relay has no preset 'fast'; available presets: demo, slow"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_demo_is_the_default_parameters_unless_declared(capsys, relay):
     assert command_output(capsys, "run", relay, "--preset", "demo") == command_output(capsys, "run", relay)
 
@@ -70,6 +73,7 @@ def test_play_with_options_does_not_run_the_demo(capsys, screen, mine, options, 
     assert "agents" not in screen[0][0].params
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_recording_stores_plain_parameters(capsys, mine, tmp_path):
     by_preset, by_hand = tmp_path / "preset.swarm", tmp_path / "plain.swarm"
     command_output(capsys, "run", mine, "--preset", "demo", "--record", str(by_preset))
@@ -99,6 +103,7 @@ def test_hunt_and_bench_take_a_preset(capsys, mine, tmp_path, monkeypatch):
     assert json.loads(command_output(capsys, "bench", mine, "--preset", "demo", "--json"))["params"]["agents"] == "6"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_python_functions_take_a_preset(mine):
     sim = swarmscope.simulate(mine, {"laps": 1}, preset="demo")
     assert sim.metrics()["handed"] == 6

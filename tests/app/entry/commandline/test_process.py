@@ -241,6 +241,7 @@ def test_the_command_uses_its_own_packages(crowded: Path, path: tuple[str, ...])
     assert json.loads(out)["scenario"] == "relay"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_version_is_available_beside_another_app_package(crowded: Path) -> None:
     (crowded / "app").mkdir()
     (crowded / "app" / "__init__.py").write_text("raise SystemExit('the wrong app')\n")

@@ -32,6 +32,7 @@ def script(folder: Path, text: str) -> str:
     return str(folder / "faults.txt")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_every_protocol_completes_the_same_requests(capsys: pytest.CaptureFixture[str]) -> None:
     results = profile(capsys, *GROUP, "--until", "4", "-p", "latency_model=constant", "-p", "rate=3")
     requests = results["raft"]["requests"]
@@ -104,6 +105,7 @@ def test_the_table_has_a_column_for_each_protocol(capsys: pytest.CaptureFixture[
     assert ["availability", "100%", "100%"] in rows
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_topology_file_sets_the_size_and_the_latencies(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     file = tmp_path / "net.edges"
     file.write_text("a a\n" + "".join(f"{a} {b} 5ms\n" for a, b in combinations("abcdefg", 2)), encoding="utf-8")

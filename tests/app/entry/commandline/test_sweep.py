@@ -80,6 +80,7 @@ def test_stored_runs_are_not_repeated(capsys: pytest.CaptureFixture[str], relay:
     assert len(rows(tmp_path)) == 6
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_table_has_a_column_for_each_part_of_a_row(
     capsys: pytest.CaptureFixture[str], relay: str, tmp_path: Path
 ) -> None:
@@ -194,6 +195,7 @@ def test_a_violation_is_reported_with_the_command_that_opens_it(capsys: pytest.C
     assert f"swarmscope play {shell_quote(relay)} -p limit=1 --seed 0" in " ".join(out.split())
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_invariant_can_be_charted(capsys: pytest.CaptureFixture[str], relay: str) -> None:
     out = output_of(
         capsys, relay, "-p", "limit=1,1000", "--seeds", "9", "--jobs", "1", "--metric", "limit kept", status=1

@@ -92,6 +92,7 @@ def test_an_unknown_key_is_reported_with_its_step(tmp_path: Path, capsys: pytest
     assert error.strip().endswith("tutorial 'dies', step 1: there is no key 'crush'; did you mean 'crash'?")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_submission_with_a_wrong_action_stops_at_that_step(tmp_path, capsys) -> None:
     script, file = tmp_path / "script.txt", str(tmp_path / "wrong.swarm")
     script.write_text(SCRIPT.replace("a-0*,a-1*,a-20", "a-0*"), encoding="utf-8")

@@ -19,6 +19,7 @@ def test_faults_at_the_same_event_of_two_branches_have_their_own_controls():
     assert faults == ["crash a-01", "crash a-02"]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("seconds", "is_shown"), [(11.9, True), (23, False)])
 def test_after_a_harmless_fault_a_control_counts_for_a_window_or_two(seconds, is_shown):
     history = history_of("gossip", 1, "at 1s loss 5%; at 2s loss 0%", seconds, {"agents": 3, "update_interval": 2.0})

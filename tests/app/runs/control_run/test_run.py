@@ -59,6 +59,7 @@ def test_after_a_fault_that_touches_nothing_both_runs_are_equal_at_every_step():
         assert state(control.history.sim) == state(history.sim)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_command_precedes_the_events_that_only_the_control_has_at_its_time():
     healthy = history_of()
     healthy.advance(NEVER, 30)
@@ -75,6 +76,7 @@ def test_a_command_precedes_the_events_that_only_the_control_has_at_its_time():
     assert control.history.sim.digest == expected.sim.digest
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_seek_stops_at_its_deadline_and_has_no_position_until_it_is_finished():
     clock = itertools.count().__next__
     history = history_of("at 1s crash r0\nat 1.5s pay c-1 c-2 1\nat 9s crash r1", clock=clock)
@@ -149,6 +151,7 @@ def test_each_limit_stops_a_storm_and_a_rewind_has_values_again(monkeypatch, lim
     assert (control.problem, control.history.sim.now) == ("", 1_250_000)
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("limit", ["EVENT_ALLOWANCE", "PENDING_ALLOWANCE"])
 def test_the_moment_at_which_a_control_is_too_large_does_not_depend_on_its_slices(monkeypatch, limit):
     monkeypatch.setattr(control_run, limit, 300)

@@ -26,6 +26,7 @@ def done(name, seed, script, seconds):
     return work_of(history_of(name, seed, script, seconds).sim).done
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_outage_costs_its_stall_and_the_work_up_to_the_repair():
     outage = "at 2s crash r1,r2; at 6s restart *"
     missing = done("pbft", 1, "", 6) - done("pbft", 1, outage, 6)
@@ -36,11 +37,13 @@ def test_an_outage_costs_its_stall_and_the_work_up_to_the_repair():
     assert resumed["text"] == f"{cost}; work resumed within 0.3 s of the repair"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_violation_comes_first_and_falsified_updates_are_not_work():
     verdict = verdicts_of("gossip", 2, "at 7s byzantine a-05 liar; at 20s byzantine a-05 honest", 21)[-1]
     assert kinds(verdict) == ["violation", "fraud", "less work"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_violation_that_the_control_has_too_is_not_charged():
     script = "at 1s byzantine a-05 liar; at 8s byzantine a-05 honest; at 20s slow a-01 1.1x; at 20.1s slow a-01 1x"
     assert verdicts_of("gossip", 2, script, 21)[-1]["text"] == (
@@ -55,6 +58,7 @@ def test_denied_tasks_are_not_work():
     assert kinds(verdict) == ["stall", "failed work", "less work"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_more_work_than_the_control_is_no_cost():
     script = "at 14s hashpower miner-1 0.9; at 40s hashpower miner-1 0.125"
     assert done("pow", 1, script, 40) > done("pow", 1, "", 40)
@@ -81,6 +85,7 @@ def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
     assert later["effects"][1] == at_repair["effects"][0]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_lease_that_expires_after_the_repair_replaces_the_verdict():
     verdicts = verdicts_of("auction", 4, "at 14s crash c-03; at 15s restart c-03", 28)
     assert [one["text"].partition(": ")[2] for one in verdicts] == [
@@ -89,6 +94,7 @@ def test_a_lease_that_expires_after_the_repair_replaces_the_verdict():
     ]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_lasting_stall_is_measured_to_the_end_of_the_run():
     assert re.fullmatch(
         r"Cost of “leave r1,r2”: stalled for 12 s so far; \d+ requests fewer in the first 3 s",
@@ -96,12 +102,14 @@ def test_a_lasting_stall_is_measured_to_the_end_of_the_run():
     )
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_fault_that_is_over_at_once_names_the_time_of_its_count():
     fault = "at 5s leave 5 of worker"
     missing = done("workflow", 1, "", 15) - done("workflow", 1, fault, 15)
     assert f": {missing} tasks fewer in the first 10 s" in verdicts_of("workflow", 1, fault, 20)[0]["text"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_overload_costs_its_backlog():
     spike = "at 10s spike 5x for 10s"
     own, normal = (work_of(history_of("scaling", 1, script, 20).sim).waiting for script in (spike, ""))
@@ -110,6 +118,7 @@ def test_an_overload_costs_its_backlog():
     )
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_run_that_finishes_late_is_charged_the_delay():
     script, params = "at 0s latency 300ms", {"requests": 4}
     verdict = verdicts_of("pbft", 1, script, 30, params)[-1]
@@ -117,6 +126,7 @@ def test_a_run_that_finishes_late_is_charged_the_delay():
     assert re.fullmatch(r"finished the same work [\d.]+ s later", verdict["effects"][0]["text"])
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_control_omits_every_edited_message():
     edits = ("edit m19 amount=1000", "edit m20 amount=1250", "edit m17 amount=1500")
     params = {"mode": "single-item", "contractors": 3, "tasks": 1}
@@ -127,12 +137,14 @@ def test_the_control_omits_every_edited_message():
     assert fault_costs(history)[0]["faults"] == list(edits)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_work_that_a_hold_prevents_is_not_charged_to_a_fault():
     script = "at 2s slow r3 1.01x; at 2.1s hold request; at 4s fire c-1; at 8s slow r3 1x"
     assert done("pbft", 1, script, 8) < done("pbft", 1, "", 8) - 10
     assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "Cost of “slow r3 1.01x”: no decrease in requests answered"
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("script", "seconds", "is_shown"),
     [("at 2s leave r3", 7.9, True), ("at 2s leave r3", 12, False), ("at 2s leave r1,r2", 30, True)],
@@ -181,6 +193,7 @@ def test_the_screen_names_faults_in_words(faults, name):
     assert name_faults(ControlRuns(history).compared[-1].spans) == name
 
 
+@pytest.mark.integration(everywhere=True)
 def test_gossip_is_charged_the_updates_that_were_not_received():
     script = "at 8s crash a-0[1-8]; at 20s restart *"
     missing = done("gossip", 811, "", 20) - done("gossip", 811, script, 20)
@@ -200,6 +213,7 @@ def test_a_hold_by_number_is_charged_itself():
     assert verdict["text"].startswith("Cost of “crash r3” and “hold m399”")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_cost_does_not_depend_on_the_order_of_a_fault_and_a_shared_command():
     first, second = (
         verdicts_of("pbft", 7, f"at 1s {one}; at 1s {other}; at 5s restart *", 5.01, {"requests": 0, "loss": 0.3})[-1]

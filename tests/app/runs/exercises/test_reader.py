@@ -49,6 +49,7 @@ def test_a_mistake_in_the_header_has_its_line_and_its_fix(text, expected):
     assert re.match(f"x, {expected}", error_of(text))
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("steps", "expected"),
     [

@@ -50,6 +50,7 @@ def branched(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
 # JSON Lines
 
 
+@pytest.mark.integration(everywhere=True)
 def test_every_event_has_a_line_with_the_same_keys_and_types(tmp_path: Path) -> None:
     file, sim = exported(faulty_raft, 2, tmp_path, "jsonl")
     lines = json_lines(file)
@@ -66,6 +67,7 @@ def test_a_run_longer_than_the_trace_is_complete(tmp_path: Path) -> None:
     assert [line["index"] for line in json_lines(file) if line["kind"] != "note"] == list(range(1, sim.events + 1))
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_time_range_includes_both_of_its_ends(tmp_path: Path) -> None:
     whole = json_lines(exported(faulty_raft, 2, tmp_path, "jsonl")[0])
     part = json_lines(exported(faulty_raft, 2, tmp_path, "jsonl", since=800_000, until=SECOND)[0])
@@ -146,6 +148,7 @@ def test_a_long_diagram_is_refused_with_an_end_that_fits(tmp_path: Path) -> None
 # ShiViz and asciicast
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("start", ["0s", "1.5s"])
 def test_branches_become_executions_with_valid_clocks(branched: str, start: str) -> None:
     assert main(["export", branched, "--to", "shiviz", "--branches", "all", "--from", start]) == 0

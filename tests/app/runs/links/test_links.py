@@ -92,6 +92,7 @@ def test_a_link_opens_paused_at_its_moment(name):
     assert other.paused and reopened.differences is None
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_link_holds_only_the_current_branch_with_its_later_commands():
     _, driver = raft_link()
     session = Session("raft", {"servers": "3"}, 7)
@@ -108,6 +109,7 @@ def test_a_link_holds_only_the_current_branch_with_its_later_commands():
     assert positions(other) == end and len(other.sim.commands) == 3
 
 
+@pytest.mark.integration(everywhere=True)
 def test_commands_keep_their_times_in_a_release_with_other_events():
     link, driver = raft_link()
     text = unpack(link.rpartition("/")[2])
@@ -117,6 +119,7 @@ def test_commands_keep_their_times_in_a_release_with_other_events():
     assert other.sim.now == driver.sim.now
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_links_of_this_release_keep_opening(capsys):
     links = (Path(__file__).parent / "version_1.txt").read_text().split()
     assert len(links) == 3
@@ -215,6 +218,7 @@ def test_a_link_survives_mail_programs():
         assert read_link(changed) == read_link(link)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_no_link_ends_in_punctuation():
     texts = [f"seed {number}\n" for number in range(3000)]
     assert any(re.search("[_-]A$", pack(text)) for text in texts)
@@ -249,6 +253,7 @@ def test_a_fragment_leaves_out_the_parameters_of_real_programs():
     assert write_fragment(session, find("watch-http")) == "watch-http"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_large_run_is_refused_after_decompression():
     data = urlsafe_b64encode(zlib.compress(b"\n" * 20_000_000)).decode()
     with pytest.raises(LinkError, match="limit of 1,000,000 bytes"):
@@ -261,6 +266,7 @@ def test_no_link_is_written_that_cannot_be_read(monkeypatch):
         raft_link()
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_recording_becomes_a_link_that_verifies_without_the_network(capsys, monkeypatch):
     Path("faults.txt").write_text("at 1s crash s1\nat 2s restart s1\n")
     command_output(
@@ -303,6 +309,7 @@ def test_only_a_site_that_includes_a_scenario_opens_its_links():
         read_link(link)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_link_to_a_custom_scenario_verifies_with_the_file_that_the_user_names(capsys):
     source = (ROOT / "docs" / "examples" / "election.py").read_text(encoding="utf-8")
     for file in ("student.py", "teacher.py"):

@@ -102,6 +102,7 @@ def test_diff_names_the_field_or_says_what_it_compared(payments, run_cli, tmp_pa
     assert "are the same run" in run_cli("diff a.swarm a.swarm --scenario payments.py").out
 
 
+@pytest.mark.integration(everywhere=True)
 def test_diff_takes_no_samples_of_the_metrics(run_cli, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     for seed in (1, 2):

@@ -52,6 +52,7 @@ def test_every_scenario_stores_all_parameters_and_its_results(name, run_cli):
     assert_reproduces(recording)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_stored_default_wins_over_a_changed_default(run_cli):
     source = (RELEASES / "71bdb66/scenarios/two_phase_commit.py").read_text(encoding="utf-8")
     Path("mine.py").write_text(source, encoding="utf-8")
@@ -306,6 +307,7 @@ async def test_sides_with_branches_are_saved_from_the_screen_and_reopened():
     assert [len(one.branches[0].commands) for one in again.runs] == [2, 2, 2]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_lines_after_the_last_checksum_are_not_verified(run_cli):
     run_cli("run pow --until 90 --record run.swarm")
     edit("run.swarm", r"^end .*", "at 90s crash 1")

@@ -148,6 +148,7 @@ def test_verify_prints_its_result_and_exits_with_0_or_1(
     assert "differs from the recorded run" in capsys.readouterr().err
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("line", "status", "words"),
     [

@@ -141,6 +141,7 @@ def test_rows_are_shown_when_the_scenario_rejects_the_definition(sweep, old, new
         assert swarmscope.sweep("kept") == stored()
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_latin_hypercube_is_shown_without_its_scenario(sweep):
     sweep("./relay.py", "-p", "laps=1..9", "-p", "latency=1ms..9ms", "--lhs", "3", "--seeds", "2", "--out", "kept")
     results = read_results(SweepFolder(Path("kept")))

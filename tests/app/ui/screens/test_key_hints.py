@@ -135,6 +135,7 @@ async def test_hints_show_no_default_key(scenario: str, size: tuple[int, int]) -
         assert f"{KEYS['story']} Events" in screen_text(pilot.app)
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_a_notice_leaves_a_typed_text_as_it_is() -> None:
     async with open_live_screen() as (screen, pilot):
         screen.action_pane(2)

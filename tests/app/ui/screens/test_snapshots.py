@@ -155,6 +155,7 @@ def test_experiment(take: Take, scenario: str, name: str, seconds: float, size: 
     assert take(experiment(scenario, name), at(seconds, "1"), size)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_retransmitted_messages(take: Take) -> None:
     assert take(experiment("messaging", "at-least-once"), at(6.0, "1"))
 

@@ -2,6 +2,7 @@
 
 import asyncio
 
+import pytest
 from textual.app import App
 from textual.events import Key
 
@@ -9,6 +10,7 @@ from app.ui.terminal import keystrokes
 from tests.support.app import open_live_screen, send
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_a_key_changes_the_layout_while_the_update_timer_is_stopped() -> None:
     async with open_live_screen() as (screen, pilot):
         screen._update_timer.stop()

@@ -147,6 +147,7 @@ def test_a_slip_in_a_scenario_is_an_error(write, lines, text):
     assert found.startswith("error: ") and text in found
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("part", "lines", "text"),
     [

@@ -4,10 +4,13 @@ import ast
 import gc
 from types import ModuleType
 
+import pytest
+
 from engine.declarations.authoring import SOURCE
 from engine.declarations.authoring.source import syntax_nodes
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_collection_that_parses_code_does_not_disturb_reading_a_module():
     module = ModuleType("own")
     setattr(module, SOURCE, "def own():\n    return 1\n" * 200)

@@ -172,6 +172,7 @@ def test_conditions_are_kept_in_a_recording(tmp_path: Path) -> None:
     assert_reproduces(recording)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_driver_pauses_when_a_condition_becomes_true() -> None:
     driver = Driver(launch("gossip", {}, 7, "stop when coverage > 50%"), speed=None)
     while not driver.paused:

@@ -67,6 +67,7 @@ def test_a_run_that_polls_is_not_stuck_before_its_last_long_job_has_ended(size, 
     assert size * 100 + 0.1 < result.unmet.time / SECOND < size * 150
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("kind", [Copy, FlaggedCopy])
 def test_a_run_that_outlasts_the_event_limit_is_still_working(kind):
     assert followed(kind, size=10**8).outcome is Conclusion.WORKING

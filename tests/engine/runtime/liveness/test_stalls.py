@@ -33,11 +33,13 @@ def test_a_run_that_only_polls_is_stalled_after_its_last_progress():
     assert (line.invariant, line.answer) == ("complete", "cause")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_wait_for_a_deadline_without_a_timer_is_no_stall():
     sim = start(LazyCopy, size=300)
     assert not any(at(sim, seconds).invariant for seconds in range(0, 300, 20))
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("bug", "text"), [("none", "Done: "), ("restart", "Not settled: converges holds now")])
 def test_a_run_is_done_only_if_its_invariants_keep_holding(bug, text):
     class WithGoal(Reconcile):
@@ -48,6 +50,7 @@ def test_a_run_is_done_only_if_its_invariants_keep_holding(bug, text):
     assert bool(Framer(sim).status().over) == (bug == "none")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_repair_ends_the_stall_and_looking_ahead_does_not_change_the_run():
     script = "at 1s crash origin\nat 30s restart origin"
     sim, unwatched = start(Copy, script, size=50, backoff=2), start(Copy, script, size=50, backoff=2)

@@ -89,6 +89,7 @@ def test_a_fault_on_an_unused_link_does_not_count():
     assert simulate(Copy, until=9, script=script).evidence()["faults"] == ["crash"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_recording_a_latency_fault_does_not_change_the_run(monkeypatch):
     options = {"events": 500, "script": "at 100ms latency 30ms\nat 100ms loss 10%"}
     recorded = simulate("raft", **options)
@@ -126,6 +127,7 @@ def test_a_result_that_exercised_nothing_is_inconclusive(scenario, reason):
         hunt(scenario, budget=5, jobs=1, strict=True)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_pass_names_the_invariants_that_it_never_exercised():
     evidence = hunt(Partly, budget=20, jobs=1, strict=True).evidence
     assert (evidence["exercised"], list(evidence["never_exercised"]), evidence["runs"]) == (

@@ -30,6 +30,7 @@ def spans(log):
     return [(one.start.time / SECOND, one.end and one.end.time / SECOND) for one in log.periods]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("fault", "repair"),
     [
@@ -48,6 +49,7 @@ def test_a_period_ends_one_window_after_its_repair(fault, repair):
     assert (spans(log), log.periods[0].faults, log.commands) == ([(21, 32.5)], (fault,), [])
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("script", "expected"),
     [
@@ -64,6 +66,7 @@ def test_only_a_fault_while_no_other_is_active_starts_a_period(script, expected)
     assert spans(log_after(script, 50)) == expected
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("faults", "repairs"),
     [
@@ -78,16 +81,19 @@ def test_each_fault_is_charged_and_no_repair(faults, repairs):
     assert (period.faults, period.repaired) == (faults, len(faults + repairs) * SECOND)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_remaining_fault_is_assessed_a_window_after_each_fault_and_at_each_partial_repair():
     (period,) = log_after("at 1s crash a-01,a-02; at 2s loss 5%; at 4s restart a-01; at 15s loss 0%", 40).periods
     assert ([one.moment.time / SECOND for one in period.assessments], period.repair) == ([4, 11, 12, 15], None)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_period_lasts_for_as_long_as_the_run_is_stalled():
     (period,) = log_after("at 2s leave r1,r2", 100, "pbft", {"requests": 0}).periods
     assert (period.repaired, period.end, period.assessments[-1].totals.is_stalled) == (5 * SECOND, None, True)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_log_does_not_depend_on_where_the_run_was_paused():
     script = "at 2s crash r1,r2\nat 6s restart *\nat 12s leave r3"
     whole, paused = (launch("pbft", {"requests": 0}, 1, script, record=True) for _ in range(2))
@@ -106,6 +112,7 @@ def test_a_scenario_command_is_shared_unless_it_is_a_fault():
     assert [str(shared.command) for shared in log.commands] == ["policy fixed", "reseed 4", "heal", "cancel"]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("name", "script", "repaired"),
     [
@@ -139,6 +146,7 @@ def test_a_users_command_is_a_fault_if_the_guide_suggests_it_alone():
     assert ([period.faults for period in log.periods], len(log.commands)) == ([("jam",)], 1)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_fault_that_a_parameter_asks_for_needs_no_repair():
     log = log_after("at 1s crash miner-1; at 2s restart miner-1", 3, "pow", {"attacker": "selfish"})
     assert [period.repaired for period in log.periods] == [2 * SECOND]
@@ -167,6 +175,7 @@ def test_a_refused_command_is_not_logged_and_a_checkpoint_restores_the_log():
     assert (spans(sim.fault_log), sim.fault_log.commands) == ([(1, None)], [])
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_clock_drift_is_a_fault_that_lasts_without_an_offset():
     log = log_after("at 0s skew a-01 +5%", 11, params={"agents": 2})
     assert (log.periods[0].faults, log.periods[0].repair) == (("skew a-01 +5%",), None)
@@ -232,11 +241,13 @@ def test_a_crash_that_waits_for_its_point_is_a_fault_with_a_repair(repair):
     assert (period.faults, period.repaired, log.commands) == (("crash payer at recovering",), 2000, [])
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("line", ["upgrade a-02 2", "switch mode pull"])
 def test_an_upgrade_and_a_switch_are_shared(line):
     assert [str(one.command) for one in log_after(f"at 1s crash a-01; at 2s {line}", 3).commands] == [line]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_repair_of_a_fault_that_a_parameter_asks_for_is_shared():
     script = "at 1s byzantine miner-1 selfish; at 2s byzantine * honest"
     log = log_after(script, 3, "pow", {"attacker": "selfish"})

@@ -102,6 +102,7 @@ def test_a_traitor_that_a_parameter_asks_for_is_part_of_the_setup() -> None:
     assert [span.is_setup for span in Simulation(find("generals")()).fault_log.spans.active()][:1] == [True]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_only_ended_spans_are_discarded() -> None:
     sim = run_with("crash p-1", *["freeze p-2", "thaw p-2"] * (MAX_ENDED + 20))
     assert history(sim)[0] == ("crash", 1, None) and len(history(sim)) == 1 + MAX_ENDED + len(sim.agents)

@@ -52,6 +52,7 @@ def test_views_of_a_restored_run_leave_most_pages_unread_if_their_notes_have_no_
     assert min(len(sim.trace.ring._unread), len(sim.trace.notes._unread)) > CAPACITY / PAGE / 2
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_refused_command_restores_the_oldest_event() -> None:
     sim = launch("raft", {}, 7)
     sim.run(events=CAPACITY + PAGE // 2)

@@ -1,9 +1,12 @@
 """A crash inside a handler is explained at the event that it stopped."""
 
+import pytest
+
 from tests.engine.tools.explanation.queues import Queue, explained
 from tests.support.explanations import assert_tells
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_stopped_event_has_what_happened_before_the_point_and_what_the_crash_erased(monkeypatch):
     def on_poll(self, sender, poll):
         if self.waiting:

@@ -10,6 +10,7 @@ from tests.support.explanations import assert_tells, checked_report, played
 LOST_RESULT = "at 4s drop finish"
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("wording", ["names", "count", "constant"])
 def test_the_events_are_about_the_unfinished_entry_whatever_the_invariant_says(wording):
     sentences = explained(LOST_RESULT, wording=wording)

@@ -1,5 +1,7 @@
 """A search ends the crashes that wait for a point with its repairs, and says where its crashes fell."""
 
+import pytest
+
 from app.entry.commandline.cli import main
 from engine.base.duration import MILLISECOND
 from engine.tools.hunt.schedule import Fault, Schedule
@@ -14,6 +16,7 @@ def test_a_crash_that_still_waits_at_the_repairs_is_no_liveness_violation():
     assert result.violation is None and [repair.text for repair in result.repairs] == ["crash * at never"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_pass_names_the_points_at_which_agents_crashed(capsys):
     file = str(ROOT / "tests" / "support" / "crash_points.py")
     assert main(["hunt", file, "--budget", "40", "--jobs", "1", "--faults", "crash", "--invariant", "all-paid"]) == 0

@@ -18,6 +18,7 @@ def crash_space(kind=Payments, **options) -> SearchSpace:
     return SearchSpace(kind, {}, faults=("crash",), invariant="booked-once", **options)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_default_search_finds_an_effect_before_its_checkpoint():
     space = crash_space()
     found = next(result for result in islice(Hunter(space).results(), 100) if result.violation)

@@ -140,6 +140,7 @@ def test_until_leaves_out_later_events():
     assert search(Bank, 1, until=MILLISECOND).runs == 1 + 2 * 2
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_endless_run_is_stopped_after_the_survey_window():
     found = search(find("raft"), 0)
     assert SECOND <= found.enumeration.until <= 2 * SECOND and found.is_complete
@@ -150,6 +151,7 @@ def test_the_script_precedes_the_faults_and_counts_as_none():
     assert found.counterexample.script[0] == "at event 3 drop m5" and len(found.counterexample_faults) == 1
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_run_that_the_script_keeps_from_ending_lasts_beyond_its_retries():
     found = search(ForgetfulBank, 1, kinds=("crash",), script="at 0s partition server > client")
     assert found.counterexample.violation.invariant == "counted-once"

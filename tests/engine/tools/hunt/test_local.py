@@ -158,6 +158,7 @@ def test_every_fault_is_tried_at_each_step_of_the_recovery_and_replays_from_its_
         assert (again.events, again.coverage) == (result.events, result.coverage)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_bug_that_needs_a_second_fault_during_the_recovery_is_found_and_minimized():
     space = SearchSpace(FragileFailover, {}, faults=("crash", "duplicate"))
     counterexample = next(result for result in local_trials(space, 6) if result.violation)
@@ -201,6 +202,7 @@ def test_a_new_outage_begins_just_before_a_message_and_may_cut_a_single_link():
     assert not start_with_lasting_fault(setup, Stream(0, "test"), ("drop",)).prior_faults
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_earlier_fault_outlasts_the_further_one():
     results = list(local_trials(SearchSpace(Failover, {}, faults=("crash",)), 6))
     interrupted = [one for one in results if Fault(one.schedule.repair_at, "restart *") in one.repairs]

@@ -22,6 +22,7 @@ def run_script(scenario: type[Scenario], report: Report | Reproduction) -> Simul
     return sim
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     "report",
     [*TUNING, *HELD_OUT, *raft.REPRODUCTIONS, *paxos.REPRODUCTIONS],

@@ -120,6 +120,7 @@ def commands(result: TrialResult) -> list[str]:
     return [line.split(" ", 2)[2] for line in result.script]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("fault", "repair"), [("partition customer | shop", "heal"), ("crash shop", "restart *")])
 def test_an_outage_of_a_liveness_violation_is_shortened_at_both_ends(fault, repair):
     result = minimized("confirmed", 500 * SECOND, Fault(0, fault))
@@ -128,6 +129,7 @@ def test_an_outage_of_a_liveness_violation_is_shortened_at_both_ends(fault, repa
     assert 9 * SECOND < result.schedule.repair_at <= 11 * SECOND
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("group", ["*", "role:forgetful-shop", "role:durable-customer,role:forgetful-shop"])
 def test_a_crash_of_a_group_becomes_a_crash_of_the_agent_that_matters(group):
     space = SearchSpace(ForgetfulShopping, {}, invariant="ships-once")
@@ -136,6 +138,7 @@ def test_a_crash_of_a_group_becomes_a_crash_of_the_agent_that_matters(group):
     assert "crash shop" in commands(Shrinker(space, found).shrink())
 
 
+@pytest.mark.integration(everywhere=True)
 def test_steady_loss_becomes_the_drops_that_matter():
     result = minimized("confirmed", 500 * SECOND, Fault(0, "loss 100%"))
     assert commands(result) == ["drop order customer > shop"] * ATTEMPTS

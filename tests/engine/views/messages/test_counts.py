@@ -15,6 +15,7 @@ def counted(sim):
     return view.message_window, *[{row.name: int(row.cells[at]) for row in view.rows} for at in (-2, -1)]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     "script",
     ["", "at 1s crash a-02", "loss 30%", "at 1s freeze a-02", "at 1s freeze a-02\nat 3s thaw a-02", "at 3s hold *"],
@@ -26,6 +27,7 @@ def test_the_counts_of_a_short_run_add_up_to_the_totals_of_the_network(script):
     assert (window, sum(sent.values()), sum(received.values())) == (NEVER, sim.network.sent, sim.network.delivered)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_isolated_agent_sends_but_receives_nothing():
     sim = launch("gossip", {"agents": 10}, 1, "partition a-02 | *", record=True)
     sim.run_to(5 * SECOND, NEVER)
@@ -33,6 +35,7 @@ def test_an_isolated_agent_sends_but_receives_nothing():
     assert sent["a-02"] > 0 == received["a-02"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_counts_of_a_long_run_cover_exactly_their_window():
     sim = launch("gossip", {"agents": 100, "update_interval": 5}, 1, record=True)
     sim.run_to(10 * SECOND, NEVER)

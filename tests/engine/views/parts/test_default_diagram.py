@@ -130,6 +130,7 @@ def counts(diagram):
     return [(passage, folded.get(passage.number, 1)) for passage in diagram.passages]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("seed", [1, 2])
 @pytest.mark.parametrize("poller", [Poller, Requester, BusyPoller])
 @pytest.mark.parametrize("script", ["", "at 3s loss 20%\nat 5s loss 0%", "at 4s crash queue\nat 9s restart queue"])
@@ -160,6 +161,7 @@ def test_an_exchange_with_another_reply_is_drawn_alone_and_no_fold_spans_it(poll
     assert [(fold.end < job.sent, fold.start > job.sent) for fold in diagram.folds] == [(True, False), (False, True)]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_count_of_a_long_fold_is_true_for_the_period_that_it_names():
     sim = run(polling(), 700)
     [fold] = default_diagram(sim).folds
@@ -214,6 +216,7 @@ def test_more_agents_that_have_left_than_rows_share_a_lane():
     assert any(line.startswith(" ⋯ ") for line in lines)
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("scenario", [Spawning, polling()])
 def test_drawing_changes_no_run_and_a_rewound_run_looks_the_same(scenario):
     sim = run(scenario, 13)

@@ -61,6 +61,7 @@ def test_every_agent_has_a_position_after_joins_and_departures(kind: str, extra:
     assert_sound(make_layout(topology, 1), topology)
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("n", [200, 201, 1000])
 def test_layouts_of_many_agents(kind: str, n: int) -> None:

@@ -44,6 +44,7 @@ def test_a_shared_store_passes_when_messages_are_lost(workload):
     assert sim.metrics()["unknown_operations"] > 10
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("workload", [name for name in WORKLOADS if name != "echo"])
 def test_separate_stores_fail_with_small_evidence(workload):
     stores = defaultdict(lambda: Store(workload))
@@ -154,6 +155,7 @@ def test_no_request_is_sent_at_the_rate_0():
     assert (sim.metrics()["operations"], verdicts(sim)) == (0, {"echo-matches": None})
 
 
+@pytest.mark.integration(everywhere=True)
 def test_transactions_follow_their_options():
     store = Store("txn-list-append")
     options = {"key_count": 2, "max_txn_length": 7, "max_writes_per_key": 3}
@@ -258,6 +260,7 @@ def test_the_scenario_can_be_found_but_is_not_listed():
     assert "node" not in names()
 
 
+@pytest.mark.integration(everywhere=True)
 def test_findings_repeat_a_run_whose_recovery_phase_cancels_scheduled_commands():
     sim = run_with("echo", echo, "latency 10ms client - node\nat 1s slow n1 8x\nat 60s crash n2")
     assert [finding.agents for finding in sim.findings() if finding.kind == "anomaly"] == [("n1",)]

@@ -161,6 +161,7 @@ def interleaved_history(rng, *, has_write_locks):
     return [txn(*steps, outcome="failed" if left else "ok") for steps, left in zip(done, plans, strict=True) if steps]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("has_write_locks", [True, False])
 def test_dirty_and_stale_reads_show_a_write_cycle_only_without_write_locks(has_write_locks):
     histories = [interleaved_history(random.Random(seed), has_write_locks=has_write_locks) for seed in range(150)]

@@ -203,6 +203,7 @@ def test_advice_stays_in_the_status_line_until_an_mcp_call_succeeds():
     assert "Log in again" not in shown()
 
 
+@pytest.mark.integration(everywhere=True)
 def test_long_healthy_traffic_has_no_findings():
     traffic = Traffic()
     for _ in range(300):

@@ -147,6 +147,7 @@ def test_the_nearest_agent_in_a_direction():
     assert nearest_towards(spots, 2, "right") is None
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_mark_of_a_selected_agent_loses_its_highlight_when_it_crashes():
     sim = demo("pow")
     framer = Framer(sim)

@@ -63,6 +63,7 @@ def test_no_demo_warns_before_its_agents_have_started(name):
     assert Demo(name, 1).headline().tone not in ("warn", "bad")
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("name", "role"), [("auction", "manager"), ("pow", "miner")])
 def test_an_agent_that_has_not_started_raises_no_alarm(name, role):
     demo = Demo(name, 1)
@@ -95,6 +96,7 @@ def test_a_step_away_from_a_command_ends_its_headline_while_paused():
     assert framer.headline().rank < COMMANDED
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_command_without_an_effect_says_so_also_after_a_rewind():
     demo = Demo("gossip", 1)
     demo.play(1)
@@ -116,6 +118,7 @@ def test_a_cancel_that_may_only_replace_a_repair_does_not_claim_to_cancel_everyt
     assert demo.events()[-1].startswith("Command “cancel”: cancel all scheduled commands")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_command_is_answered_after_an_old_violation_but_not_instead_of_a_new_one():
     demo = Demo("gossip", 11)
     demo.play(2)
@@ -136,6 +139,7 @@ def test_work_that_comes_with_a_fault_does_not_hide_it():
     assert demo.status().startswith("r0 will send conflicting messages")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_behaviour_names_its_condition_until_it_first_acts():
     demo = Demo("raft", 11)
     demo.play(6)
@@ -151,6 +155,7 @@ def test_a_behaviour_names_its_condition_until_it_first_acts():
     assert demo.status().startswith("No effect yet")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_search_sees_no_note_of_a_first_action():
     notes = {}
     for record in (True, False):
@@ -195,6 +200,7 @@ def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks():
     assert demo.status().startswith(f"{behind} blocks missed by an eclipsed node")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_shill_is_reported_with_what_the_contractors_have_lost():
     lines = statuses("auction", 12, [(6.3, "byzantine m-1 shill")], 16)
     losses = list(map(float, re.findall(r"Fake bids have cost the contractors ([\d.]+)", "\n".join(lines))))
@@ -208,6 +214,7 @@ def test_no_gap_is_claimed_in_mining():
     assert not [line for line in lines if re.search(r"fewer|\d blocks? behind$", line)]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_second_fault_ends_the_verdict_on_the_first():
     demo = Demo("pbft", 1)
     demo.go_to(2)
@@ -218,6 +225,7 @@ def test_a_second_fault_ends_the_verdict_on_the_first():
     assert not demo.verdicts()
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_effect_of_a_fault_precedes_the_warning_of_the_scenario():
     (line,) = statuses("pbft", 5, [(3, "crash r0")], 6, step=6)
     assert re.match(r"No request answered for [\d.]+ s; \d+ requests behind · .*r0", line)
@@ -230,6 +238,7 @@ def test_a_finished_view_change_raises_no_alarm():
     assert not [line for line in lines[7:] if "View change" in line]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_frozen_leader_is_not_blamed_once_it_has_been_replaced():
     (line,) = statuses("raft", 1, [(1, "freeze leader"), (2, "crash leader"), (2, "loss 100%")], 30, step=30)
     assert line.startswith("Stalled") and "frozen" not in line
@@ -242,6 +251,7 @@ def test_the_line_of_a_partition_stays_true_when_other_faults_end():
     assert demo.events()[-1] == "Network partitioned: {r2} | {r0, r1, r3, c-1, c-2}."
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_worker_that_has_just_registered_is_not_called_silent():
     demo = Demo("scaling", 1)
     demo.go_to(11.1)

@@ -148,6 +148,7 @@ async def test_a_lower_frame_rate_can_be_requested(world: Callable[..., World]) 
     assert here.sim.now == pytest.approx(2 * SECOND, abs=2 * FRAME * SECOND)
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_a_slow_machine_accumulates_no_backlog(world: Callable[..., World]) -> None:
     here = world(speed=1000.0)
     here.cost = 0.001
@@ -182,6 +183,7 @@ async def test_a_run_uses_the_time_that_it_needs_to_keep_up(world, load, frame_c
     assert len(here.frames) >= 5 * (25 if frame_cost < 0.01 else 8)
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("frame_cost", [0.002, 1.5])
 async def test_the_label_gives_the_speed_reached_until_the_run_keeps_up(world, frame_cost) -> None:
     here = world(endless(), speed=32.0)
@@ -200,6 +202,7 @@ async def test_the_label_gives_the_speed_reached_until_the_run_keeps_up(world, f
     assert here.sim.seconds - virtual <= (here.clock.now - real + MAX_LAG_S + frame_cost + FRAME) * 32
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_a_pause_or_another_speed_discards_the_speed_reached(world) -> None:
     here = world(endless(), speed=32.0)
     set_load(here, 4.0)
@@ -275,6 +278,7 @@ async def test_every_slice_is_followed_by_sleep_while_output_is_waiting(world: C
     assert set(here.slept) == {driving.SLEEP_S}
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_max_speed_waits_while_other_tasks_have_work(world: Callable[..., World]) -> None:
     here = world(endless(), speed=None)
     here.cost = 50e-6
@@ -287,6 +291,7 @@ async def test_max_speed_waits_while_other_tasks_have_work(world: Callable[..., 
     assert events[2] > 10 * driving.MIN_CHUNK
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_a_loop_that_is_always_busy_stalls_neither_the_run_nor_the_frames(world: Callable[..., World]) -> None:
     here = world(endless(), speed=None)
     here.cost = 50e-6
@@ -297,6 +302,7 @@ async def test_a_loop_that_is_always_busy_stalls_neither_the_run_nor_the_frames(
     assert len(here.frames) >= 4
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("frame_cost", "gap"), [(0.001, 1.5 * FRAME), (0.004, 0.12), (0.05, driving.MAX_FRAME_GAP_S)])
 async def test_expensive_frames_are_rarer_at_max_speed(
     world: Callable[..., World], frame_cost: float, gap: float
@@ -449,6 +455,7 @@ async def test_max_speed_pauses_at_the_command_that_ends_a_continuous_load(world
     assert here.driver.ended and here.sim.now == 2 * SECOND
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_max_speed_continues_a_run_that_is_already_over(world: Callable[..., World]) -> None:
     here = world(endless(), speed=1.0)
     here.cost = 1e-5
@@ -548,6 +555,7 @@ async def test_speeds_stay_within_bounds(world: Callable[..., World], asked: flo
 # --- time to spare --------------------------------------------------------------------------------
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("speed", "taken"), [(8.0, True), (None, False)])
 async def test_checkpoints_are_taken_in_idle_time(
     world: Callable[..., World], monkeypatch: pytest.MonkeyPatch, speed: float | None, taken: bool
@@ -585,6 +593,7 @@ async def test_the_screen_has_priority_after_a_key_press(world: Callable[..., Wo
     assert seen == [False, False, True]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("is_typing", [False, True])
 async def test_a_key_press_postpones_an_expensive_checkpoint(world: Callable[..., World], is_typing: bool) -> None:
     here = world(endless(), speed=None)
@@ -599,6 +608,7 @@ async def test_a_key_press_postpones_an_expensive_checkpoint(world: Callable[...
     assert len(history.tree.saved) > 1
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_frames_are_rarer_at_max_speed_while_the_user_is_typing(world: Callable[..., World]) -> None:
     here = world(endless(), speed=None)
     here.cost = 0.0001

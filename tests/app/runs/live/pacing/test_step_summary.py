@@ -1,10 +1,13 @@
 """The status line after a single step."""
 
+import pytest
+
 from app.runs.live.pacing.step_summary import brief_step_summary, step_headline
 from engine.views.state import state_of
 from tests.support.demos import demo
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_deeply_nested_change_is_named_by_its_field():
     sim = demo("pbft")
     replica, texts = sim.agents[0], []

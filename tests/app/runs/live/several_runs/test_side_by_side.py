@@ -152,6 +152,7 @@ def test_a_rewind_undoes_the_same_commands_in_both_runs() -> None:
     assert driver.runs.histories[1].sim.digest == straight.digest
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("events_before", [0, 40])
 def test_a_rewind_does_not_move_the_commands_of_the_right_run(events_before: int) -> None:
     ends = []

@@ -19,6 +19,7 @@ def test_a_field_of_the_awaited_note_hides_a_metric_of_the_same_name():
     assert fill_text("{term}", sim, 0) == str(latest)
 
 
+@pytest.mark.integration(everywhere=True)
 def test_metrics_and_attributes_are_measured_from_the_start_of_the_step():
     sim = launch("auction", {"mode": "single-item", "contractors": 2}, 1, record=True)
     text = "{start.tasks_done} {end.tasks_done} {change.tasks_done} {change.c-01.profit:.3f}"

@@ -123,6 +123,7 @@ def test_a_step_without_a_condition_waits_to_be_read():
     assert not runner.must_stay_paused
 
 
+@pytest.mark.integration(everywhere=True)
 def test_notes_count_once_and_only_from_the_start_of_the_step():
     steps = Step("two", "", "heard 2 times", "{time}"), Step("two more", "", "heard 2 times", "{time} {who}")
     expected = play_headless(find("gossip"), tutorial(*steps), 7).results[1]
@@ -135,6 +136,7 @@ def test_notes_count_once_and_only_from_the_start_of_the_step():
     assert runner.attempt.result == expected
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_seek_past_the_goal_stops_at_the_goal():
     expected = play_headless(find("gossip"), tutorial(ALL_KNOW), 7)
     runner = start(ALL_KNOW)
@@ -151,6 +153,7 @@ def test_answers_count_notes_from_the_start_of_the_step():
         runner.next_step()
 
 
+@pytest.mark.integration(everywhere=True)
 def test_an_unreachable_goal_is_a_dead_end_at_the_horizon():
     runner = start(Step("never", "", "coverage < 0%"), params={"agents": 2})
     runner.fast_forward()
@@ -159,6 +162,7 @@ def test_an_unreachable_goal_is_a_dead_end_at_the_horizon():
     assert not runner.problem and runner.sim.now == 0
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_strict_run_with_no_events_left_is_a_dead_end():
     runner = start(Step("never", "", "rounds > 9"), strict=True, scenario="generals", params={})
     runner.fast_forward()

@@ -192,6 +192,7 @@ async def test_invalid_requests_are_refused(run, body, headers, status, reason):
     assert run.sim.metrics()["spans"] == 0
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_the_size_limit_applies_after_decompression(run):
     body = gzip.compress(b" " * 1_000_000) * (MAX_MESSAGE_BYTES // 1_000_000 + 1)
     assert (await post(run, body, {**JSON, "Content-Encoding": "gzip"}))[0] == 413

@@ -22,6 +22,7 @@ def assert_only_secret_is_removed(line, secret):
             assert secret[-4:] not in redacted(encode(text.replace("§", secret)))
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("secret", ["Zq23Hs82jdKw", "swordfish", "p@ss-w0rd!"])
 @pytest.mark.parametrize(
     "line",

@@ -60,6 +60,7 @@ def test_a_password_with_brackets_is_removed_whole(text):
     assert untagged(Redactor().text(text.replace("§", "x7(Kd0]2mPv=Q1w:"))) == text.replace("§", REDACTED)
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(("symbols", "length"), [("!@#$%&*()-_=+[]{}<>:?", 16), (string.punctuation, 32)])
 def test_few_random_passwords_with_punctuation_stay(symbols, length):
     rng = random.Random(0)

@@ -159,6 +159,7 @@ def through_redis(documents):
     return list(map(str, commands))
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize(
     "source", [through_mcp, through_mcp_progress, through_printed_lines, through_a2a, through_otlp, through_redis]

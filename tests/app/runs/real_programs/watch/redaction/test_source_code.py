@@ -80,6 +80,7 @@ def test_a_traceback_is_kept_when_it_arrives_line_by_line():
         assert shown == f"\n{line}"
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("secret", ["swordfish", "Zq81x7Kd02mPv5Lr", "hunter2", "p@ss-w0rd!", "48151623"])
 @pytest.mark.parametrize(
     "line",
@@ -112,6 +113,7 @@ def test_a_credential_in_or_beside_code_is_removed_and_nothing_else(line, secret
         assert secret not in redacted(encode(text.replace("§", secret)))
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("code", ["", PYTHON])
 @pytest.mark.parametrize(
     "text",

@@ -111,6 +111,7 @@ def test_entries_acknowledged_between_polls_count_for_the_group(mirror):
     assert messages_leading_to(mirror.sim, mirror.sim.events - 2)[-1] == ("g", "redis")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_entries_beyond_a_full_page_are_not_taken_as_acknowledged(mirror):
     last = MAX_PENDING + 5
     pending = dict.fromkeys(range(1, MAX_PENDING + 1), (b"w1", 1, 0))
@@ -160,6 +161,7 @@ def test_an_entry_that_leaves_the_stream_and_the_pending_list_at_once_is_unknown
     assert anomalies(mirror.sim) == findings
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("delete", "finding"),
     [

@@ -87,6 +87,7 @@ OTHERS = [
 ]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("wish", PBFT)
 def test_the_first_entry_does_what_the_search_asks(wish):
     demo, dialog = demo_list("pbft", "r3")
@@ -116,6 +117,7 @@ def test_the_first_entry_reports_a_word_that_it_cannot_use(wish, word):
     assert word in demo_list("pbft", "r3")[1].find(wish)[0].ignores
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_search_without_a_behaviour_chooses_none_for_another_agent_either():
     demo, dialog = demo_list("auction", "s-1")
     assert demo.effect_of(dialog.find("byzantine")[0])[:2] == ("open_byzantine_dialog", None)

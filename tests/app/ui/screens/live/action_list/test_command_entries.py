@@ -32,6 +32,7 @@ def test_the_faults_follow_the_health_of_the_selected_agent():
     assert demo.effect_of(dialog.find("freeze r1")[0]) == ("open_command_form", "freeze", "r1", "")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_repair_shows_a_key_only_if_that_key_gives_the_same_command():
     assert repairs(demo_after("crash r2", "partition r0 | *")[1]) == [("Restart r2", "r"), ("Heal", "h")]
     assert repairs(demo_after("crash r1,r2")[1]) == [("Restart r1", "r"), ("Restart 2 agents", None)]
@@ -69,6 +70,7 @@ def test_a_search_repairs_only_the_link_fault_that_it_names():
     assert dialog.find("loss")[0].title == "Loss on all links"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_state_after_a_name_adds_no_other_agent():
     demo, dialog = demo_after(scenario="pow", selected="miner-1")
     assert dialog.find("stop miner-2 mining")[0].ignores
@@ -76,6 +78,7 @@ def test_a_state_after_a_name_adds_no_other_agent():
     assert demo.effect_of(dialog.find("crash miner-2 and a miner")[0]) == ("run_and_draw", "crash miner-2,miner-1")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_repair_is_limited_to_the_agents_that_the_search_names():
     demo, dialog = demo_after("crash r0,r2,r3", "partition r1 | *")
     assert demo.effect_of(dialog.find("revive r2 and r3")[0]) == ("run_and_draw", "restart r2,r3")
@@ -105,6 +108,7 @@ def test_a_command_that_real_programs_cannot_be_given_is_not_offered():
     assert "Make r1 slow" in titles(dialog, "Selected agent: r1")
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_scenario_command_is_listed_only_while_the_run_accepts_it():
     demo, dialog = demo_after(scenario="pow", selected="miner-3")
     assert "Release" not in titles(dialog, "Proof of work") and "is not eclipsed" in dialog.find("release")[0].help
@@ -123,6 +127,7 @@ def test_a_scheduled_fault_starts_in_the_future():
     assert pending.at > demo.sim.now and str(pending.command) == "crash r1"
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_search_for_one_of_something_sets_the_count_to_one():
     demo, dialog = demo_after(scenario="scaling", selected="w-1")
     counts = {"kill a worker": "1", "kill one worker": "1", "kill": "2", "submit a task": "1", "submit a few": "5"}
@@ -135,6 +140,7 @@ def test_a_title_names_a_number_of_agents_in_words():
     assert dialog.find("freeze 50% of the workers")[0].title == "Freeze 50% of the worker agents"
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("wish", ["fix everything", "repair all", "heal everything", "fix all faults"])
 def test_everything_means_all_faults_or_is_refused(wish):
     demo = Screenless("scaling")

@@ -36,6 +36,7 @@ def refusals(demo):
     return [note for note in demo.sim.trace.notes if note.kind == "refused"]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("steps", "repairs"),
     [
@@ -93,6 +94,7 @@ FAULTS = [
 ]
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("seed", range(12))
 def test_overlapping_faults_with_durations_all_end_without_a_refusal(seed):
     choose, demo = random.Random(seed), gossip_after()
@@ -121,6 +123,7 @@ def notices_of(demo, command):
     return [call[1] for call in demo.calls if call[0] == "inform"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_command_after_a_rewind_names_the_later_commands_that_its_branch_lacks():
     demo = gossip_after("at 9s loss 5%", 2, "crash a-01", 3, "crash a-02", 4)
     demo.driver.history.go_to_time(SECOND + 1)
@@ -130,6 +133,7 @@ def test_a_command_after_a_rewind_names_the_later_commands_that_its_branch_lacks
     assert pending(demo) == ["at 9s loss 5%"]
 
 
+@pytest.mark.integration(everywhere=True)
 def test_a_command_that_leaves_no_later_command_behind_gets_no_notice():
     demo = gossip_after("at 9s loss 5%", 2)
     assert notices_of(demo, "cancel") == []
@@ -139,6 +143,7 @@ def test_a_command_that_leaves_no_later_command_behind_gets_no_notice():
     assert demo.driver.history.branch.number == 2
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("seed", range(6))
 def test_each_timed_partition_lasts_for_its_own_time_while_agents_join_and_leave(seed):
     choose, demo, ends = random.Random(seed), gossip_after(), {}
@@ -155,6 +160,7 @@ def test_each_timed_partition_lasts_for_its_own_time_while_agents_join_and_leave
     assert not refusals(demo)
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize(
     ("steps", "time", "commands", "repairs"),
     [

@@ -517,6 +517,7 @@ async def test_keys_and_clicks_in_a_zoomed_metric_without_samples_do_nothing():
         assert not screen.app.errors
 
 
+@pytest.mark.integration(everywhere=True)
 async def test_a_playing_run_pauses_when_it_holds_too_many_messages(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("app.ui.screens.live.drawing.alerts.HELD_PER_PAUSE", 5)
     async with open_live_screen() as (screen, pilot):

@@ -218,6 +218,7 @@ async def test_a_wrong_resource_is_left_for_the_client_to_refuse(client, upstrea
     assert "is for https://other.example/mcp" in capsys.readouterr().err
 
 
+@pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("is_named", [False, True])
 async def test_a_token_endpoint_on_another_origin_must_be_named_too(upstream, login, is_named, capsys):
     async with authorization_server() as other:
