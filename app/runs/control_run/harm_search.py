@@ -6,7 +6,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
+from app.runs.control_run.harm import MIN_FORK
 from app.runs.control_run.harm_gauges import Gauge, ReplayReading, read
+from app.runs.control_run.reported_harm import Measure
 from app.runs.control_run.sentences import format_moment
 from app.runs.rewinding.history import History
 from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayLimitError, ReplayPlan, Steps
@@ -101,7 +103,7 @@ class HarmSearch:
         sizes = yield from self._measure(plan)
         removed = {at: effect for at, effect in least.items() if self._real_sizes[at] - sizes[at] >= effect}
         if removed:
-            comparison = yield from compare_seeds(self._measure, plan._replace(is_repaired=False), plan, removed)
+            comparison = yield from self._compare(plan._replace(is_repaired=False), plan, removed)
             if comparison.is_clear:
                 self._name(self._evidence_of([fault], sizes, comparison), plan)
 
@@ -113,20 +115,20 @@ class HarmSearch:
             clause = self._evidence_of(faults, without_all, SeedComparison(0, [], [], False)).quantity.clause
             self._verdict = f"The run is no better without {them}: {clause(without_all[0])}."
             return
-        comparison = yield from compare_seeds(self._measure, self._plan_without([]), none, least)
+        comparison = yield from self._compare(self._plan_without([]), none, least)
         enough = []
         for fault in faults if comparison.is_clear and len(faults) > 1 else ():
             alone = self._plan_without([other for other in faults if other is not fault])
-            if (yield from compare_seeds(self._measure, alone, none, least)).is_clear:
+            if (yield from self._compare(alone, none, least)).is_clear:
                 enough.append(fault)
         if enough:
             plan = self._plan_without(enough)
             sizes = yield from self._measure(plan)
-            comparison = yield from compare_seeds(self._measure, self._plan_without([]), plan, least)
+            comparison = yield from self._compare(self._plan_without([]), plan, least)
             if comparison.is_clear and sizes[comparison.position] < self._real_sizes[comparison.position]:
                 self._name(self._evidence_of(enough, sizes, comparison), plan)
                 return
-            comparison = yield from compare_seeds(self._measure, self._plan_without([]), none, least)
+            comparison = yield from self._compare(self._plan_without([]), none, least)
         evidence = self._evidence_of(faults, without_all, comparison)
         if comparison.is_clear:
             verdict = "The faults cause this together, but no replay showed which of them are needed."
@@ -136,6 +138,13 @@ class HarmSearch:
             verdict = f"This may be chance: other seeds show no clear effect of {them}."
         own_seed = describe_own_seed(evidence)
         self._verdict = f"{verdict} {own_seed} {describe_other_seeds(evidence)}"
+
+    def _compare(self, with_fault: ReplayPlan, without: ReplayPlan, least: dict[int, float]) -> Steps[SeedComparison]:
+        """Compare other seeds. A short fork that one of them has `without` the fault is never a clear effect."""
+        comparison = yield from compare_seeds(self._measure, with_fault, without, least)
+        real, measure = self._real_sizes[comparison.position], self._gauges[comparison.position].harm.measure
+        is_routine = measure is Measure.FORK and real < MIN_FORK and max(comparison.without) >= real
+        return comparison._replace(is_clear=False) if is_routine else comparison
 
     def _evidence_of(self, faults: Sequence[Fault], sizes: Sequence[float], comparison: SeedComparison) -> SeedEvidence:
         gauge = self._gauges[comparison.position]

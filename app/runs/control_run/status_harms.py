@@ -64,6 +64,8 @@ def _gauges_of_work(
         return [_gauge_of(harm, snapshot) for harm in reported_harms(snapshot)]
     else:
         harms = [harm for harm in reported_harms(snapshot) if not (harm.is_past or snapshot.recovery.is_final)]
+    if harms and work.waiting and headline.tone in ("warn", "bad"):  # such as a client that waits for its reply
+        harms = list(dict.fromkeys([*harms, ReportedHarm(Measure.OUTAGE)]))
     return [Gauge(harm, max(start, _rounded_down(sim.now - sim.meters.window)), sim.now) for harm in harms]
 
 

@@ -85,7 +85,7 @@ class CauseSearch:
         self._sim = history.sim
         self._real = real
         self._note = real.note
-        self._faults = faults
+        self._faults = [fault for fault in faults if not self._is_superseded(fault, faults[-1])][-MAX_FAULTS:]
 
     @property
     def causes(self) -> list[Fault]:
@@ -110,13 +110,17 @@ class CauseSearch:
                 return
             recorded = yield from replays.record_run(first, note.index)
             self._real.items = recorded.items_of(note)
-            faults = [fault for fault in self._faults if end_of(fault) >= recorded.start][-MAX_FAULTS:]
+            faults = [fault for fault in self._faults if end_of(fault) >= recorded.start]
             search = RepairSearch(replays, recorded, self._real, is_warning=self._is_warning)
             self.repair = yield from search.search_among(faults)
             for fault in reversed(faults) if self._is_warning else ():
                 is_open = fault[0].start.event >= first and self._may_be_another_cause(fault)
                 if is_open and (evidence := (yield from self._count(fault))):
                     self._counted.insert(0, evidence)
+
+    def _is_superseded(self, fault: Fault, latest: Fault) -> bool:
+        """Return whether `fault` had ended before the `latest` one started, and a window before the note."""
+        return end_of(fault) < min(latest[0].start.time, self._note.time - self._sim.meters.window)
 
     def _may_be_another_cause(self, fault: Fault) -> bool:
         """Return whether `fault` is not named yet, and has ended neither long ago nor before a named one started."""

@@ -18,7 +18,7 @@ Measurement: TypeAlias = Callable[[ReplayPlan], Steps[Sequence[float]]]
 
 
 class _Look(NamedTuple):
-    """After this many `seeds`, a difference is `clear` or `doubtful` from so many standard errors on."""
+    """The standard errors from which a difference is `clear`, or still `doubtful`, after a number of `seeds`."""
 
     seeds: int
     clear: float

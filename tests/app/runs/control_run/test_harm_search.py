@@ -99,6 +99,17 @@ def test_a_harm_is_explained_without_a_control_run(name, script, until, status):
     assert line.startswith(status) and named == [script.partition("s ")[2]]
 
 
+def test_a_warning_about_the_present_is_not_blamed_on_an_earlier_fault():
+    script = "at 10s crash c-02,c-03; at 12.2s restart c-02,c-03; at 40s crash c-01,c-04,c-05"
+    history = history_of("auction", 4, script.split("; "), 41)
+    while not search_at(history, has_control=False)[0].startswith("Re-announcing"):
+        history.advance(history.sim.now + SECOND // 5, 10_000)
+    _, search = search_at(history, has_control=False)
+    for _ in search.steps():
+        pass
+    assert [str(fault[0].start.command) for fault in search.causes] == ["crash c-01,c-04,c-05"]
+
+
 def test_a_fork_that_other_seeds_have_without_the_fault_is_not_blamed_on_it():
     history = history_of("pow", 1, ["at 20s duplicate 10%"], 20, SAMPLED | {"latency": 3.0})
     while (work_of(history.sim).fork_length or 0) < 3 or not search_at(history, has_control=False)[1]:
@@ -107,6 +118,13 @@ def test_a_fork_that_other_seeds_have_without_the_fault_is_not_blamed_on_it():
     for _ in search.steps():
         pass
     assert search.causes == [] and search.answer[0].startswith(("This may be chance", "The run is no better without"))
+
+
+@pytest.mark.slow
+def test_a_partition_of_ten_milliseconds_is_not_blamed_for_a_short_fork():
+    score = Score()
+    watch_innocent_fault("pow", 101, "brief partition", score)
+    assert score.counts["answers"] >= 3 and not score.mistakes, score.mistakes
 
 
 def test_a_fault_that_is_too_old_to_replay_is_reported_as_not_tested(monkeypatch):
