@@ -64,9 +64,9 @@ def fill_template(template: str, payload: Any, author: str, name_of: NameOf) -> 
     """
     parts = _parse(template)
     fields: dict[str, Any] = {AUTHOR: author}
-    for part in parts:
-        if part.path and part.path[0] != AUTHOR:
-            fields[part.path[0]] = _attribute(payload, part.path[0], name_of)
+    for _, path, _ in parts:
+        if path and path[0] not in fields:
+            fields[path[0]] = _attribute(payload, path[0], name_of)
     for field, value in fields.items():
         if type(value) is tuple:
             return [_join(parts, {**fields, field: element}, name_of) for element in value]

@@ -13,6 +13,7 @@ from unittest.mock import patch
 from textual.pilot import Pilot
 
 from app.ui.screens.live.screen import LiveScreen
+from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import StoryScreen
 from engine.base.duration import NEVER
 from engine.runtime.trace.ring import CAPACITY
@@ -25,10 +26,11 @@ from scenarios.registry import find
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio
 from tests.support.app import open_live_screen, press
 from tests.support.guilty_faults import demo_with
+from widgets.kit.text import Line
 
 SEED = 1
 FAULT = "at 1s loss 5%"
-FULL_EVENTS = 30 * CAPACITY  # so that the trace is also full of notes
+FULL_EVENTS = 4 * CAPACITY  # PBFT's demo has then filled the trace with notes, too
 
 
 def measure(
@@ -69,14 +71,25 @@ async def _opening_times(name: str, events: int, repetitions: int) -> dict[str, 
 
 
 async def _open(screen: LiveScreen, pilot: Pilot[Any]) -> float:
-    """Press `w` until the history opens, and close it. Return the CPU ms of the last press."""
-    while pilot.app.screen is screen:
-        began = time.process_time()
-        await press(pilot, "w")
-    spent = time.process_time() - began
+    """Press `w` until the history opens, and close it. Return the CPU ms from the last press to the frame with it."""
+    rows, frames = [], []
+    draw_row = CauseList.draw_row
+
+    def note_row(*arguments: Any) -> Line:
+        rows.append(draw_row(*arguments))
+        return rows[-1]
+
+    def note_frame() -> None:
+        if rows:
+            frames.append(time.process_time())
+
+    with patch.object(CauseList, "draw_row", note_row), patch.object(pilot.app, "post_display_hook", note_frame):
+        while pilot.app.screen is screen:
+            began = time.process_time()
+            await press(pilot, "w")
     assert isinstance(pilot.app.screen, StoryScreen)
     await press(pilot, "escape")
-    return 1000 * spent
+    return 1000 * (frames[0] - began)
 
 
 def _mining_seconds(events: int) -> float:
