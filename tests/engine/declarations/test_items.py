@@ -5,6 +5,8 @@ from engine.declarations.envelope import Envelope
 from engine.declarations.items import NO_NAMES, ItemNames, item_names
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId, Note
+from engine.views.display_check import run_problems
+from tests.support.engine import puppet_run
 
 NAMES = ["ann", "bob"]
 
@@ -58,3 +60,19 @@ def test_braces_in_a_value_stay_text():
 
 def test_a_malformed_message_has_no_name():
     assert names_in(Parcel(b"", ("not an order",))) == names_in("text") == NO_NAMES
+
+
+class Mistyped(Note):
+    title: str
+
+    display = NoteDisplay(about="book {titel}", history="Shelved by {whom}.")
+
+
+def test_check_reports_a_template_with_an_unknown_field():
+    sim = puppet_run()
+    sim.run(events=3)
+    sim.note(0, Mistyped("a book"))
+    assert [problem.partition(" in the display")[0] for problem in run_problems(sim)] == [
+        "the template 'book {titel}'",
+        "the template 'Shelved by {whom}.'",
+    ]
