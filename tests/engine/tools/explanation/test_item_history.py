@@ -117,9 +117,9 @@ def test_the_line_about_reclaimed_tasks_leads_to_a_retried_task():
 
 def test_an_unfinished_task_names_the_fault_of_its_worker_and_a_finished_one_does_not():
     sim = demo("scaling", 5, 11, "at 10.2s crash w-2")
-    histories = {one.item: one for one in [history_of_item(sim, mention) for mention in message_mentions(sim)]}
-    by_state = {history.state: "w-2 crashed" in " ".join(texts(history)) for history in histories.values()}
-    assert (by_state["assigned to w-2 (crashed)"], by_state["done by w-2"]) == (True, False)
+    histories = [history_of_item(sim, mention) for mention in message_mentions(sim)]
+    told = {(one.state, "w-2 crashed" in " ".join(texts(one))) for one in histories if "w-2" in one.state}
+    assert told == {("assigned to w-2 (crashed)", True), ("done by w-2", False)}
 
 
 def test_the_line_of_submit_leads_to_its_first_task():
