@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from random import Random
 from time import perf_counter, process_time
 
-from app.runs.rewinding.cause_search import search_for
+from app.runs.control_run.status_harms import search_for_line
 from app.runs.rewinding.history import History, run_safely
 from engine.base.commands.grammar import parse
 from engine.base.commands.vocabulary import ScheduledCommand
@@ -68,7 +68,7 @@ def warnings_of(sim, since=0):
 
 def finished_search(history, note, line):
     """Return the search of the dialog for `note` once it has ended, or None."""
-    search = search_for(history, note.index, line.text)
+    search = search_for_line(history, note.index, line.text)
     for _ in search.steps() if search else ():
         pass
     return search
@@ -191,7 +191,7 @@ class Trial:
             score.cpu_seconds.append(process_time() - began)
             is_guilty = [fault[0].start.time for fault in causes] == [round(self.start * SECOND)]
             score.add("guilty" if is_guilty else "innocent" if causes else "unknown", self._describe(both, line))
-            if is_guilty and search.repair and not self.is_typed:
+            if is_guilty and getattr(search, "repair", None) and not self.is_typed:
                 self._add_claim(score, search.repair, note, self._describe(both, line))
         usual = {(note.kind, line.tone) for note, line in lines_of(self.plain)}
         lines = [pair for pair in lines_of(both.sim, self.start) if pair[1].tone not in ("warn", "bad")]

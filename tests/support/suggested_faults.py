@@ -10,10 +10,9 @@ from time import process_time
 
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import with_costs
-from app.runs.control_run.status_harms import search_for_harm
+from app.runs.control_run.status_harms import search_for_harm, search_for_line
 from app.runs.live.launch import start_session
 from app.runs.live.session import Session
-from app.runs.rewinding.cause_search import search_for
 from app.ui.guides.effects import complete_command, virtual_duration
 from app.ui.guides.repairs import Repair
 from app.ui.guides.walkthrough import Walkthrough
@@ -86,7 +85,7 @@ class Demo:
             is_long = (work_of(self.sim).fork_length or 0) >= LONG_FORK
             has_harm = is_long if search is not None else line.tone == "bad" and not self._control_has(line.index)
             if search is None and line.rank < STALLED:
-                search = search_for(self.history, line.index, line.texts[0])
+                search = search_for_line(self.history, line.index, line.texts[0])
         else:
             has_harm = line.rank == STALLED or (snapshot is not None and snapshot.has_had_effect)
         if search is None:

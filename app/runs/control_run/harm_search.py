@@ -6,9 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
-from app.runs.control_run.harm import MIN_FORK
 from app.runs.control_run.harm_gauges import Gauge, ReplayReading, read
-from app.runs.control_run.reported_harm import Measure
 from app.runs.control_run.sentences import format_moment
 from app.runs.rewinding.history import History
 from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayLimitError, ReplayPlan, Steps
@@ -19,7 +17,13 @@ from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
-from engine.tools.explanation.cause import SeedEvidence, describe_other_seeds, describe_own_seed, describe_seed_evidence
+from engine.tools.explanation.cause import (
+    Quantity,
+    SeedEvidence,
+    describe_other_seeds,
+    describe_own_seed,
+    describe_seed_evidence,
+)
 from engine.tools.explanation.suspects import Fault
 from engine.views.events import event_line, never_narrated
 
@@ -103,7 +107,7 @@ class HarmSearch:
         sizes = yield from self._measure(plan)
         removed = {at: effect for at, effect in least.items() if self._real_sizes[at] - sizes[at] >= effect}
         if removed:
-            comparison = yield from self._compare(plan._replace(is_repaired=False), plan, removed)
+            comparison = yield from compare_seeds(self._measure, plan._replace(is_repaired=False), plan, removed)
             if comparison.is_clear:
                 self._name(self._evidence_of([fault], sizes, comparison), plan)
 
@@ -112,47 +116,38 @@ class HarmSearch:
         faults, none = self._faults, self._plan_without(self._faults)
         them = "the faults" if len(faults) > 1 else "the fault"
         if not least:
-            clause = self._evidence_of(faults, without_all, SeedComparison(0, [], [], False)).quantity.clause
-            self._verdict = f"The run is no better without {them}: {clause(without_all[0])}."
+            self._verdict = f"The run is no better without {them}: {self._quantity(0, faults).clause(without_all[0])}."
             return
-        comparison = yield from self._compare(self._plan_without([]), none, least)
+        comparison = yield from compare_seeds(self._measure, self._plan_without([]), none, least)
         enough = []
         for fault in faults if comparison.is_clear and len(faults) > 1 else ():
             alone = self._plan_without([other for other in faults if other is not fault])
-            if (yield from self._compare(alone, none, least)).is_clear:
+            if (yield from compare_seeds(self._measure, alone, none, least)).is_clear:
                 enough.append(fault)
         if enough:
             plan = self._plan_without(enough)
             sizes = yield from self._measure(plan)
-            comparison = yield from self._compare(self._plan_without([]), plan, least)
-            if comparison.is_clear and sizes[comparison.position] < self._real_sizes[comparison.position]:
-                self._name(self._evidence_of(enough, sizes, comparison), plan)
+            theirs = yield from compare_seeds(self._measure, self._plan_without([]), plan, least)
+            if theirs.is_clear and sizes[theirs.position] < self._real_sizes[theirs.position]:
+                self._name(self._evidence_of(enough, sizes, theirs), plan)
                 return
-            comparison = yield from self._compare(self._plan_without([]), none, least)
         evidence = self._evidence_of(faults, without_all, comparison)
-        if comparison.is_clear:
+        if comparison.is_clear and len(faults) > 1:
             verdict = "The faults cause this together, but no replay showed which of them are needed."
-        elif max(comparison.without) >= self._real_sizes[comparison.position]:
-            verdict = f"This may be chance: with another seed, it also happens without {them}."
         else:
-            verdict = f"This may be chance: other seeds show no clear effect of {them}."
-        own_seed = describe_own_seed(evidence)
-        self._verdict = f"{verdict} {own_seed} {describe_other_seeds(evidence)}"
-
-    def _compare(self, with_fault: ReplayPlan, without: ReplayPlan, least: dict[int, float]) -> Steps[SeedComparison]:
-        """Compare other seeds. A short fork that one of them has `without` the fault is never a clear effect."""
-        comparison = yield from compare_seeds(self._measure, with_fault, without, least)
-        real, measure = self._real_sizes[comparison.position], self._gauges[comparison.position].harm.measure
-        is_routine = measure is Measure.FORK and real < MIN_FORK and max(comparison.without) >= real
-        return comparison._replace(is_clear=False) if is_routine else comparison
+            verdict = f"This may be chance: the replays show no clear effect of {them}."
+        self._verdict = f"{verdict} {describe_own_seed(evidence)} {describe_other_seeds(evidence)}"
 
     def _evidence_of(self, faults: Sequence[Fault], sizes: Sequence[float], comparison: SeedComparison) -> SeedEvidence:
-        gauge = self._gauges[comparison.position]
-        gauge = gauge._replace(start=max(gauge.start, self._real.readings[0].time))
-        starts_at_fault = abs(gauge.start - faults[0][0].start.time) <= 1
-        quantity = gauge.quantity(self._real.readings[-1].work, starts_at_fault=starts_at_fault)
-        real, own_seed = self._real_sizes[comparison.position], sizes[comparison.position]
-        return SeedEvidence(faults, quantity, real, own_seed, comparison.with_fault, comparison.without)
+        position, with_faults, without, _ = comparison
+        quantity = self._quantity(position, faults)
+        return SeedEvidence(faults, quantity, self._real_sizes[position], sizes[position], with_faults, without)
+
+    def _quantity(self, position: int, faults: Sequence[Fault]) -> Quantity:
+        """Return the words for the gauge at `position`, in a sentence about `faults`."""
+        readings, gauge = self._real.readings, self._gauges[position]
+        gauge = gauge._replace(start=max(gauge.start, readings[0].time))
+        return gauge.quantity(readings[-1].work, starts_at_fault=abs(gauge.start - faults[0][0].start.time) <= 1)
 
     def _name(self, evidence: SeedEvidence, without: ReplayPlan) -> None:
         """Add `evidence` to the answer, with the first warning that its faults have caused.

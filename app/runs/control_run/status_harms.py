@@ -1,16 +1,21 @@
-"""Chooses the harms and the faults that `W` tests for a status line."""
+"""Chooses the harms and the faults that `W` tests for a status line, and `w` for a line of Events."""
 
 from __future__ import annotations
 
+from operator import attrgetter
+
 from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.control_run.faults import FORKING_KINDS
 from app.runs.control_run.harm_gauges import Gauge
 from app.runs.control_run.harm_search import HarmSearch
 from app.runs.control_run.reported_harm import Measure, ReportedHarm
 from app.runs.control_run.sentences import describe_beside_badges, reported_harms
 from app.runs.control_run.snapshot import RecoverySnapshot
+from app.runs.rewinding.cause_search import CauseSearch, search_for
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline
+from engine.declarations.notes import Note, tone_of
 from engine.declarations.work import Work, work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
@@ -39,6 +44,27 @@ def search_for_harm(history: History, headline: Headline, controls: ControlRuns 
     end = max([gauge.end for gauge in gauges], default=0)
     faults = [fault for fault in faults if fault[0].start.time < end]
     return HarmSearch(history, gauges, faults) if faults else None
+
+
+def search_for_line(history: History, index: int, text: str) -> CauseSearch | HarmSearch | None:
+    """Return the search for a line of Events, or None. See `search_for`.
+
+    A warning between a repair and the end of a fork that outlasted it, such as a reorg, gets the cause of that fork.
+    Healthy runs have such warnings too, so their number would show less than the length of the fork.
+    """
+    sim = history.sim
+    search = search_for(history, index, text) if has_control_runs(sim) else None
+    work = work_of(sim) if search and isinstance(search.note.data, Note) else None
+    if search is None or work is None or tone_of(search.note.data) != "warn":
+        return search
+    time, faults = search.note.time, faults_until(sim, index)
+    repairs = [end_of(fault) for fault in faults if fault[0].kind in FORKING_KINDS]
+    for fork in sorted(work.forks, key=attrgetter("start")):
+        end = sim.now if fork.end is None else fork.end
+        if time <= end and any(fork.start < repair < time for repair in repairs):
+            gauge = Gauge(ReportedHarm(Measure.FORK), _rounded_down(fork.start), end)
+            return HarmSearch(history, [gauge], [fault for fault in faults if end_of(fault) >= fork.start])
+    return search
 
 
 def _gauges_of_fork(sim: Simulation, work: Work, headline: Headline) -> list[Gauge]:

@@ -84,7 +84,7 @@ class CauseSearch:
         self._is_warning = is_warning
         self._sim = history.sim
         self._real = real
-        self._note = real.note
+        self.note = real.note
         self._faults = [fault for fault in faults if not self._is_superseded(fault, faults[-1])][-MAX_FAULTS:]
 
     @property
@@ -104,7 +104,7 @@ class CauseSearch:
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield after each few events."""
         with suppress(ReplayLimitError, *SCENARIO_ERRORS):  # a replay can fail where the run did not
-            note, replays = self._note, self.replays
+            note, replays = self.note, self.replays
             first = max(self._faults[0][0].start.event, note.index - MAX_LOOKBACK_EVENTS, replays.earliest_event)
             if first > note.index:
                 return
@@ -120,12 +120,12 @@ class CauseSearch:
 
     def _is_superseded(self, fault: Fault, latest: Fault) -> bool:
         """Return whether `fault` had ended before the `latest` one started, and a window before the note."""
-        return end_of(fault) < min(latest[0].start.time, self._note.time - self._sim.meters.window)
+        return end_of(fault) < min(latest[0].start.time, self.note.time - self._sim.meters.window)
 
     def _may_be_another_cause(self, fault: Fault) -> bool:
         """Return whether `fault` is not named yet, and has ended neither long ago nor before a named one started."""
         end = end_of(fault)
-        is_recent = self._note.time - end <= max(end - fault[0].start.time, self._sim.meters.window // 2)
+        is_recent = self.note.time - end <= max(end - fault[0].start.time, self._sim.meters.window // 2)
         return is_recent and all(cause is not fault and cause[0].start.time <= end for cause in self.causes)
 
     def _count(self, fault: Fault) -> Steps[SeedEvidence | None]:
@@ -148,7 +148,7 @@ class CauseSearch:
 
         Long after a repair, the warnings that followed it say nothing about this one.
         """
-        time, start, end = self._note.time, fault[0].start.time, end_of(fault)
+        time, start, end = self.note.time, fault[0].start.time, end_of(fault)
         step = self._sim.meters.step
         if start < end < time:
             margin = max(step, int(OVERRUN * (time - end)))

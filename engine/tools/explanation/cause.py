@@ -88,10 +88,16 @@ def describe_own_seed(evidence: SeedEvidence) -> str:
 
 
 def describe_other_seeds(evidence: SeedEvidence) -> str:
-    """Return the sentence with the means of the other seeds."""
+    """Return the means of the other seeds, and say if any has as much harm without the faults.
+
+    That is left out for completed work, which differs from seed to seed anyway.
+    """
     worse, better = (evidence.quantity.amount(fmean(sizes)) for sizes in (evidence.with_faults, evidence.without))
     faults = "faults" if len(evidence.faults) > 1 else "fault"
-    return f"With {len(evidence.without)} other seeds, the average is {worse} with the {faults} and {better} without."
+    means = f"With {len(evidence.without)} other seeds, the average is {worse} with the {faults} and {better} without."
+    real = evidence.real or 0
+    as_bad = sum([size >= real > 0 for size in evidence.without])
+    return f"{means} In {as_bad} of them, this also happens without the {faults}." if as_bad else means
 
 
 def _name_with_period(sim: Simulation, fault: Fault) -> str:

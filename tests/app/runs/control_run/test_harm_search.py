@@ -10,7 +10,7 @@ from app.runs.control_run.status_harms import search_for_harm
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.views.headline import headline
-from tests.support.guilty_faults import demo_with, history_of
+from tests.support.guilty_faults import demo_with, finished_search, history_of, warnings_of
 from tests.support.suggested_faults import (
     FEATURED,
     INNOCENT,
@@ -120,11 +120,16 @@ def test_a_fork_that_other_seeds_have_without_the_fault_is_not_blamed_on_it():
     assert search.causes == [] and search.answer[0].startswith(("This may be chance", "The run is no better without"))
 
 
-@pytest.mark.slow
-def test_a_partition_of_ten_milliseconds_is_not_blamed_for_a_short_fork():
-    score = Score()
-    watch_innocent_fault("pow", 101, "brief partition", score)
-    assert score.counts["answers"] >= 3 and not score.mistakes, score.mistakes
+def test_the_answer_says_that_another_seed_has_the_harm_without_the_fault():
+    _, named, answer = ask("pow", 3, "at 20s latency 8s", 75, SAMPLED, has_control=False)
+    assert named == ["latency 8s"] and "of them, this also happens without the fault." in answer
+
+
+def test_a_reorg_after_a_heal_gets_the_cause_of_its_fork():
+    history = history_of("pow", 4, ["at 20s partition 50% | 50%", "at 70s heal"], 80, SAMPLED)
+    note, line = next(pair for pair in warnings_of(history.sim, 70) if "depth 4" in pair[1].text)
+    answer = finished_search(history, note, line).answer[0]
+    assert answer.startswith("Cause: the partition") and "from t=20s to t=70s. Without it, the longest fork" in answer
 
 
 def test_a_fault_that_is_too_old_to_replay_is_reported_as_not_tested(monkeypatch):

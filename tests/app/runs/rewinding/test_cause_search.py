@@ -126,13 +126,14 @@ def ask_about_reorg_after_heal(seed, params):
     if not reorgs:
         return None
     note, line = max(reorgs, key=lambda pair: pair[0].data.depth)
-    search = finished_search(history, note, line)
+    search = search_for(history, note.index, line.text)
+    finish(search)
     if evidence := search.repair:
         repaired = demo_with("pow", seed, script_with_repair(script, evidence, "heal"), params)
         repaired.run_to(evidence.until)
         assert has_outcome(history.sim, note, evidence.repaired)
         assert not has_outcome(repaired, note, evidence.repaired), search.answer
-    return [fault[0].noun for fault in search.causes] == ["partition"]
+    return [fault[0].noun for fault in finished_search(history, note, line).causes] == ["partition"]
 
 
 @pytest.mark.parametrize("seed", [4, 14])
@@ -143,7 +144,7 @@ def test_a_reorg_after_a_heal_gets_the_partition_and_no_false_claim(seed):
 @pytest.mark.slow
 def test_reorgs_after_a_heal_get_the_partition_with_real_mining():
     answers = [ask_about_reorg_after_heal(seed, {}) for seed in range(101, 113)]
-    assert answers.count(True) >= 9 and answers.count(False) <= 1, answers
+    assert answers.count(True) >= 11, answers
 
 
 def test_the_same_reorg_on_another_miner_has_not_gone():
@@ -153,7 +154,7 @@ def test_the_same_reorg_on_another_miner_has_not_gone():
     earlier = demo_with("pow", 14, ["at 20s partition 50% | 50%", "at 67s heal"], {"mining": "sampled"})
     earlier.run(until=90)
     assert has_outcome(earlier, note, 67 * SECOND)
-    answer = " ".join(finished_search(history, note, line).answer)
+    answer = finish(search_for(history, note.index, line.text))
     assert answer.startswith("Cause: the partition") and "t=67s" not in answer
 
 

@@ -6,8 +6,8 @@ from collections.abc import Callable
 from functools import partial
 from itertools import chain
 
-from app.runs.control_run.controls import ControlRuns, has_control_runs
-from app.runs.rewinding.cause_search import CauseSearch, search_for
+from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.status_harms import search_for_line
 from app.runs.rewinding.explainer import Explainer
 from app.ui.screens.live.controls.playback import PlaybackController
 from app.ui.screens.live.controls.selection import SelectedItem, SelectionController, TraceTarget
@@ -228,9 +228,6 @@ class CauseController:
         dialog = StoryScreen(self._run.sim, steps, title, remarks, search, self._dialog_for, position)
         self._host.app.push_screen(dialog, self._go_to_chosen_event)
 
-    def _search_for(self, index: int, text: str) -> CauseSearch | None:
-        return search_for(self._run.history, index, text) if has_control_runs(self._run.sim) else None
-
     def _explain_violation(self, symptom: Symptom) -> None:
         export = self._host.export_trace if self.CAN_EXPORT else None
         dialog = ViolationScreen(Explainer(self._run.history, symptom), export)
@@ -302,7 +299,7 @@ class CauseController:
             return None
         self._panes.messages.sequence.causal_path = [event.index for event in events]
         description = description or ". ".join(narrate_event(run.sim, events[-1])) or f"event {format_count(index)}"
-        search = self._search_for(events[-1].index, description)
+        search = search_for_line(run.history, events[-1].index, description)
         return WhyScreen(run.sim, events, run.find_event, description, self._host.export_trace, search)
 
     def _chain_to(self, index: int) -> list[TraceEvent]:

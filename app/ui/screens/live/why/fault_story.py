@@ -11,8 +11,8 @@ from typing import NamedTuple
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.harm_search import HarmSearch
 from app.runs.control_run.sentences import format_moment, summarize
-from app.runs.control_run.status_harms import search_for_harm
-from app.runs.rewinding.cause_search import CauseSearch, search_for
+from app.runs.control_run.status_harms import search_for_harm, search_for_line
+from app.runs.rewinding.cause_search import CauseSearch
 from app.runs.rewinding.history import History
 from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.why.cause_list import ListedStep
@@ -72,12 +72,10 @@ def latest_story(run: ShownRun, headline: Headline, controls: ControlRuns | None
 
 def search_for_warning(history: History, lines: Sequence[NarrationLine]) -> StorySearch | None:
     """Return the search for the first warning after the latest fault in `lines` that has one, or None."""
-    if not has_control_runs(history.sim):
-        return None
     ends = [position for position, line in enumerate(lines) if line.role == "fault"]
     for start, end in reversed(list(pairwise([0, *ends, len(lines)]))):
         for line in lines[start:end]:
-            if line.tone in ("warn", "bad") and (search := search_for(history, line.index, line.text)):
+            if line.tone in ("warn", "bad") and (search := search_for_line(history, line.index, line.text)):
                 return StorySearch(search, [f"Warning at {format_moment(line.time)}: {line.text}"])
     return None
 
