@@ -81,16 +81,19 @@ def _gauges_of_work(
 ) -> list[Gauge]:
     """Return the gauges of the harms that `snapshot` reports since the faults at `start` (µs).
 
-    If `headline` says something else, it is about the present, and only the recent window counts. Without a snapshot,
-    a warning gets the gauges of the usual harms.
+    If `headline` is a warning of the scenario instead, it is about the present, and only the recent window counts.
+    Without a snapshot, such a warning gets the gauges of the usual harms.
     """
-    if snapshot is None or snapshot.is_outdated:
-        harms = _usual_harms(work) if headline.tone in ("warn", "bad") else []
-    elif describe_beside_badges(snapshot)[0] in headline.texts or headline.rank == COST:
+    snapshot = None if snapshot is None or snapshot.is_outdated else snapshot
+    if snapshot and (describe_beside_badges(snapshot)[0] in headline.texts or headline.rank == COST):
         return [_gauge_of(harm, snapshot) for harm in reported_harms(snapshot)]
+    if headline.tone not in ("warn", "bad"):
+        return []
+    if snapshot is None:
+        harms = _usual_harms(work)
     else:
         harms = [harm for harm in reported_harms(snapshot) if not (harm.is_past or snapshot.recovery.is_final)]
-    if harms and work.waiting and headline.tone in ("warn", "bad"):  # such as a client that waits for its reply
+    if harms and work.waiting:  # such as a client that waits for its reply
         harms = list(dict.fromkeys([*harms, ReportedHarm(Measure.OUTAGE)]))
     return [Gauge(harm, max(start, _rounded_down(sim.now - sim.meters.window)), sim.now) for harm in harms]
 
