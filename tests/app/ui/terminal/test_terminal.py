@@ -104,9 +104,9 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
     here.press("escape")
     here.wait_for("1 Block tree", gone="branch 1: Block tree")
     here.press("w", "w")
-    here.wait_for("Why: ")
+    here.wait_for("What the faults did to ")
     here.press("escape")
-    here.wait_for("1 Block tree", gone="Why: ")
+    here.wait_for("1 Block tree", gone="What the faults did to ")
     file = tmp_path / "two.swarm"
     here.press("s")
     here.wait_for("Save the run as a recording")
