@@ -29,7 +29,8 @@ def _fork_headlines(sim: Simulation) -> Iterator[Headline]:
     *longer, shortest = [f"{height - fork_height:,}" for height in heights[:4]]
     since = " since" if len(trees) == 2 else ", the first split after"
     brief = f"Fork: {len(trees)} branches{since} height {fork_height:,}"
-    full = f"{brief} ({', '.join(longer)} and {shortest} blocks); the most work wins"
+    which = "the longest have " if len(heights) > len(longer) + 1 else ""
+    full = f"{brief} ({which}{', '.join(longer)} and {shortest} blocks); the most work wins"
     answer = "heal" if sim.network.cuts else ""
     yield Headline((full, brief, "Fork"), "warn", FORK_RANK, answer, _event_of_fork(sim, fork_height + 1))
 

@@ -76,7 +76,9 @@ class HarmSearch:
         if self._untested:
             paragraphs.append(f"Not tested: {plural(self._untested, 'fault')}, whose replays are too long or failed.")
         if self._warning is not None:
-            paragraphs.append(f"First resulting warning, at {format_moment(self._warning.time)}: {self._warning.text}")
+            subject = "one of them" if len(self.causes) > 1 else "it"
+            time, text = format_moment(self._warning.time), self._warning.text
+            paragraphs.append(f"First warning that {subject} caused, at {time}: {text}")
         return paragraphs
 
     def steps(self) -> Iterator[None]:

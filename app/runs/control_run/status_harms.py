@@ -31,7 +31,7 @@ def search_for_harm(history: History, headline: Headline, controls: ControlRuns 
     if work is None or not has_control_runs(sim) or not sim.fault_log.periods:
         return None
     faults = faults_until(sim, sim.events + 1)
-    if headline.index:
+    if headline.index and not is_about_command(sim, headline):
         gauges = _gauges_of_fork(sim, work, headline)
         faults = [fault for fault in faults if gauges and end_of(fault) >= gauges[0].start]
     else:
@@ -44,6 +44,11 @@ def search_for_harm(history: History, headline: Headline, controls: ControlRuns 
     end = max([gauge.end for gauge in gauges], default=0)
     faults = [fault for fault in faults if fault[0].start.time < end]
     return HarmSearch(history, gauges, faults) if faults else None
+
+
+def is_about_command(sim: Simulation, headline: Headline) -> bool:
+    """Return whether the status line `headline` only says what a command did, whose cause the user knows."""
+    return bool(headline.index) and sim.trace.is_command(headline.index)
 
 
 def search_for_line(history: History, index: int, text: str) -> CauseSearch | HarmSearch | None:
@@ -85,9 +90,13 @@ def _gauges_of_work(
     Without a snapshot, such a warning gets the gauges of the usual harms.
     """
     snapshot = None if snapshot is None or snapshot.is_outdated else snapshot
-    if snapshot and (describe_beside_badges(snapshot)[0] in headline.texts or headline.rank == COST):
+    if is_about_command(sim, headline):
+        is_reported = snapshot is not None and snapshot.is_harmed  # by Metrics
+    else:
+        is_reported = snapshot is not None and describe_beside_badges(snapshot)[0] in headline.texts
+    if snapshot and (is_reported or headline.rank == COST):
         return [_gauge_of(harm, snapshot) for harm in reported_harms(snapshot)]
-    if headline.tone not in ("warn", "bad"):
+    if headline.index or headline.tone not in ("warn", "bad"):
         return []
     if snapshot is None:
         harms = _usual_harms(work)

@@ -15,7 +15,8 @@ from typing import NamedTuple
 from app.runs.rewinding.likeness import Likeness, RealNote
 from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayPlan, Steps, can_repair
 from engine.base.duration import MILLISECOND
-from engine.runtime.events import SOURCE, TARGET, Event
+from engine.declarations.items import item_names
+from engine.runtime.events import MESSAGE, SOURCE, TARGET, Event
 from engine.runtime.execution.holds import HoldRule
 from engine.runtime.topology.latency import quantiles
 from engine.tools.explanation.cause import RepairEvidence
@@ -139,7 +140,7 @@ class RepairSearch:
         """
         by_label: dict[str, list[MissingMessage]] = {}
         for message in missing:
-            if not self._recorded.is_for_absent_agent(message.event):
+            if self._may_matter(message.event):
                 by_label.setdefault(message.label, []).append(message)
         holds = {label: _hold_of(messages) for label, messages in by_label.items()}
         labels = list(holds)[:MAX_MESSAGE_TYPES]
@@ -158,6 +159,14 @@ class RepairSearch:
                 if (yield from self._replay(repair._replace(holds=others))).likeness <= left:
                     return by_label[label][0]
         return None
+
+    def _may_matter(self, message: Event) -> bool:
+        """Return whether `message` had a running receiver, and is about the note rather than about another item."""
+        name_of = self._replays.sim.name_of
+        wanted = set(item_names(self._note.data, name_of(self._note.agent), name_of).items)
+        own = item_names(message[MESSAGE], name_of(message[SOURCE]), name_of).items
+        is_about_other_item = bool(wanted and own) and wanted.isdisjoint(own)
+        return not (is_about_other_item or self._recorded.is_for_absent_agent(message))
 
     def _end_of(self, plan: ReplayPlan) -> int:
         """Return the time (µs) up to which `plan` runs. It is round, as the answer names it."""

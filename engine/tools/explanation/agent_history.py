@@ -121,7 +121,7 @@ def _count_labels(messages: Sequence[SentMessage]) -> str:
     counts = Counter([message.label for message in messages]).most_common()
     listed = [f"{count:,} {label}" for label, count in counts[:MAX_LABELS]]
     others = sum([count for _, count in counts[MAX_LABELS:]])
-    return ", ".join(listed) + (f" and {others:,} more" if others else "")
+    return ", ".join(listed) + (f" and {plural(others, 'other')}" if others else "")
 
 
 def _latest_warnings(sim: Simulation, agent: int, since: int) -> list[HistoryStep]:

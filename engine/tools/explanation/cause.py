@@ -67,14 +67,14 @@ def describe_repair_evidence(sim: Simulation, evidence: RepairEvidence) -> str:
     """Return the sentences about the fault, the message that it withheld, and the replay that shows this."""
     message = f"{_describe_message(sim, evidence.message)}. " if evidence.message else ""
     return (
-        f"Cause: {_name_with_period(sim, evidence.fault)}. {message}"
+        f"Cause: {name_with_period(sim, evidence.fault)}. {message}"
         f"A replay {_describe_repair(evidence)} does not have this event by t={brief_duration(evidence.until)}."
     )
 
 
 def describe_seed_evidence(sim: Simulation, evidence: SeedEvidence) -> str:
     """Return the sentences that name the faults, and give the size of the harm without them."""
-    names = "; or ".join([_name_with_period(sim, fault) for fault in evidence.faults])
+    names = "; or ".join([name_with_period(sim, fault) for fault in evidence.faults])
     either = " Each alone is enough." if len(evidence.faults) > 1 else ""
     return f"Cause: {names}.{either} {describe_own_seed(evidence)}"
 
@@ -100,7 +100,8 @@ def describe_other_seeds(evidence: SeedEvidence) -> str:
     return f"{means} In {as_bad} of them, this also happens without the {faults}." if as_bad else means
 
 
-def _name_with_period(sim: Simulation, fault: Fault) -> str:
+def name_with_period(sim: Simulation, fault: Fault) -> str:
+    """Return a phrase such as `the crash of r0, since t=3s`."""
     return f"{name_fault(sim, fault)}, {describe_period(fault)}"
 
 

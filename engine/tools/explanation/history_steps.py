@@ -17,7 +17,7 @@ from engine.runtime.events import NOBODY, TIME
 from engine.runtime.observers.fault_spans import FaultChange, FaultSpan
 from engine.runtime.trace.trace import Noted, Notes
 from engine.simulation import Simulation
-from engine.tools.explanation.cause import describe_period, name_fault
+from engine.tools.explanation.cause import name_with_period
 from engine.views.events import event_line
 
 
@@ -47,8 +47,8 @@ def notes_of_event(notes: Sequence[Noted] | Notes, index: int) -> Iterator[Noted
 
 def describe_fault(sim: Simulation, fault: Sequence[FaultSpan]) -> str:
     """Return the start of a sentence, such as `The crash of r0, since t=3s`."""
-    name = name_fault(sim, fault)
-    return f"{name[0].upper()}{name[1:]}, {describe_period(fault)}"
+    phrase = name_with_period(sim, fault)
+    return phrase[0].upper() + phrase[1:]
 
 
 def step_of_change(sim: Simulation, notes: Sequence[Noted], span: FaultSpan, change: FaultChange) -> HistoryStep | None:

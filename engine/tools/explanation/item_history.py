@@ -11,6 +11,7 @@ from engine.base.duration import NEVER
 from engine.base.tone import Tone
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import SOURCE, TARGET
+from engine.runtime.observers.fault_kinds import LINK_COMMANDS
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.latency import quantiles
 from engine.runtime.trace.trace import Noted
@@ -93,7 +94,11 @@ def _fault_steps(
         untold = HistoryStep(span.start.event, span.start.time, span.traits.tone, f"{describe_fault(sim, [span])}.")
         steps.append(step_of_change(sim, notes, span, span.start) or untold)
         if span.end is not None and not span.is_brief and span.end.time <= end:
-            steps.append(step_of_change(sim, notes, span, span.end))
+            repair = step_of_change(sim, notes, span, span.end)
+            parts = faults_by_start(sim).get(span.start.event, ()) if span.kind in LINK_COMMANDS else ()
+            if repair and any(part.end_time > span.end_time for part in parts):
+                repair = repair._replace(text=f"{repair.text} The fault remains on its other links.")
+            steps.append(repair)
     return filter(None, dict.fromkeys(steps))
 
 

@@ -127,7 +127,7 @@ def describe_phase(
     step = _describe_entries(sim, phase, faults, long_wait)
     if phase.wait < long_wait or phase.first.time - phase.wait < trace_start(sim):  # older messages are unknown
         return step
-    return step._replace(text=f"After a wait of {brief_duration(phase.wait)}: {step.text}")
+    return step._replace(text=f"After a gap of {brief_duration(phase.wait)}: {step.text}")
 
 
 def _describe_entries(

@@ -53,6 +53,7 @@ def test_a_fork_shows_the_length_of_each_branch() -> None:
     assert text.startswith("Fork: 2 branches since height 7 (9 and 3 blocks)")
     assert answer == "heal"
     assert said("pow", 200.0, "at 50s partition 2 | 3 | *")[0].startswith("Fork: 3 branches, the first split after")
+    assert "(the longest have " in said("pow", 200.0, "at 50s partition 1 | 1 | 1 | 1 | 2 | *")[0]
 
 
 @pytest.mark.integration(everywhere=True)

@@ -104,8 +104,12 @@ def test_the_answer_names_the_fault_the_message_and_the_replay(name, seed, scrip
             "scaling", 3, "at 10s spike x10 for 20s", 25, "saturated",
             "Cause: the command “spike x10 for 20s”, since t=10s. Without it: 0 warnings of this kind by t=",
         ),
+        (
+            "auction", 7301, "at 9.417s partition c-04,c-05 | *; at 10.673s freeze c-05", 16, "re-announces t-14",
+            "Cause: the partition {c-04, c-05} | {c-01…c-03, c-06, m-1, s-1, w-1}, since t=9.42s. A replay",
+        ),
     ],
-    ids=["frozen receiver", "departure", "receiver is down", "bystander", "silent primary", "hold", "load spike"],
+    ids=["frozen receiver", "departure", "down receiver", "bystander", "silent", "hold", "spike", "other task"],
 )  # fmt: skip
 def test_the_answer_names_the_message_that_mattered_or_none(name, seed, script, until, words, start):
     assert finish(search_of(name, seed, script, until, words)[2]).startswith(start)

@@ -53,12 +53,18 @@ def test_a_request_crosses_a_view_change():
         "r0 crashed",
         "c-1 sends request 5.",
         "REQUEST from c-1 to r0: 1 sent, 1 lost (r0 was down).",
-        "After a wait of 1s: c-1 timed out on request 5 and resends it to all replicas (2 times, the last at t=3.34s).",
+        "After a gap of 1s: c-1 timed out on request 5 and resends it to all replicas (2 times, the last at t=3.34s).",
         "View 1 started with primary r1",
         "PREPARE: 6 sent, 2 lost (r0 was down).",
         "Request 5 from c-1 completed",
     )
     assert "timed out on request 5" in history.steps[history.position].text
+
+
+def test_a_repair_of_some_links_says_that_the_fault_remains():
+    script = "at 2.387s loss 30% r0 - *", "at 2.851s freeze r1", "at 3.806s loss 0% r0 > *", "at 4.474s thaw r1"
+    history = history_of_line(demo("pbft", 7300, 6.8, *script), "c-1 timed out on request 4")
+    assert_in_order(history, "loss 0% r0 > *. The fault remains on its other links.")
 
 
 def test_a_request_without_a_quorum_is_unfinished():
@@ -91,7 +97,7 @@ def test_a_payment_in_a_reverted_block_crosses_a_partition():
         "miner-6 mines it into block c206",
         "Its block f646 is reverted in a reorg on miner-8.",
         "Partition healed.",
-        "After a wait of 33.79s: Block c206 joins the chain of miner-3",
+        "After a gap of 33.79s: Block c206 joins the chain of miner-3",
     )
 
 
@@ -111,7 +117,7 @@ def test_a_task_keeps_the_failover_that_it_waited_for():
 def test_the_line_about_reclaimed_tasks_leads_to_a_retried_task():
     history = history_of_line(demo("scaling", 5, 40, "at 10.2s freeze w-2"), "reclaimed")
     assert re.fullmatch(r"done by w-\d+", history.state)
-    assert_in_order(history, "AssignTask from coordinator to w-2", "w-2 is frozen", "After a wait of", "AssignTask")
+    assert_in_order(history, "AssignTask from coordinator to w-2", "w-2 is frozen", "After a gap of", "AssignTask")
     assert "scales" not in " ".join(texts(history))
 
 

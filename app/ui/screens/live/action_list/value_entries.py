@@ -106,7 +106,7 @@ def _with_derived_size(
         if size == count:
             return entry._replace(
                 title=f"Set {spec.name}: {value}",
-                help=f"New run with {count} {label}: {spec.help}",
+                help=f"New run with {count} {label}",
                 run=partial(open_dialog, spec.name, str(value)),
                 ignores=query.unused(amounts=[query.how_many]),
             )

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.harm_search import HarmSearch
 from app.runs.control_run.sentences import format_moment, summarize
-from app.runs.control_run.status_harms import search_for_harm, search_for_line
+from app.runs.control_run.status_harms import is_about_command, search_for_harm, search_for_line
 from app.runs.rewinding.cause_search import CauseSearch
 from app.runs.rewinding.history import History
 from app.ui.screens.live.shown_run import ShownRun
@@ -67,7 +67,11 @@ def latest_story(run: ShownRun, headline: Headline, controls: ControlRuns | None
     if harm is None:
         return FaultStory(lines, context, search_for_warning(run.history, lines)) if lines else None
     measured = [f"{summarize(snapshot)}."] if snapshot and not snapshot.is_outdated else []
-    return FaultStory(lines, context, StorySearch(harm, measured=measured)) if lines else None
+    if is_about_command(sim, headline):  # the title then lacks the harm
+        search = StorySearch(harm, preface=measured)
+    else:
+        search = StorySearch(harm, measured=measured)
+    return FaultStory(lines, context, search) if lines else None
 
 
 def search_for_warning(history: History, lines: Sequence[NarrationLine]) -> StorySearch | None:

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from app.ui.screens.live.why.cause_list import ListedStep
 from engine.base.duration import brief_duration
+from engine.declarations.labels import label_of
 from engine.simulation import Simulation
 from engine.tools.explanation.agent_history import history_of_agent
 from engine.tools.explanation.history_steps import HistoryStep
@@ -38,7 +39,8 @@ def list_agent(sim: Simulation, agent: int, last_change: int) -> ListedHistory |
         return None
     name, steps = sim.names[agent], list(history.steps)
     if last_change > steps[-1].event and (event := sim.trace.event(last_change)):
-        steps.append(HistoryStep(event.index, event.time, "dim", f"The latest event that changed {name}."))
+        what = f"received {label_of(event.message)} from {event.peer}" if event.kind == "deliver" else "changed"
+        steps.append(HistoryStep(event.index, event.time, "dim", f"Latest event: {name} {what}."))
     title = f"What the faults did to {name}, until t={brief_duration(sim.now)}"
     return ListedHistory(title, history.remarks, _listed(steps))
 

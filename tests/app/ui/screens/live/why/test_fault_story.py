@@ -30,7 +30,12 @@ async def test_the_story_has_the_fault_its_detection_and_the_recovery():
         await press(pilot, "W")
         text = await answer(pilot)
         assert text.startswith("╭") and "Why" not in text and "Active fault" not in text
-        parts = ["Events since the fault", "Cause: the crash of r0, since t=3s", "First resulting warning", "3.000s"]
+        parts = [
+            "Events since the fault",
+            "Cause: the crash of r0, since t=3s",
+            "First warning that it caused",
+            "3.000s",
+        ]
         parts += ["timed out waiting for r0", "View 1 started"]
         assert [text.index(part) for part in parts] == sorted(map(text.index, parts))
         await press(pilot, "enter")
@@ -189,3 +194,11 @@ async def test_the_dialog_shows_the_control_runs_result_and_the_progress_until_t
         await press(pilot, "W")
         await until(pilot, lambda: "(replay 3)" in dialog_text(pilot))
         assert "During the crash: resumed after an outage of 2.1 s" in dialog_text(pilot)
+
+
+async def test_just_after_a_repair_the_answer_is_about_the_harm_and_not_the_command():
+    async with demo_at("pbft", 1, "at 3s crash r0; at 5s restart r0", 5, NARROW) as (screen, pilot):
+        assert screen.sim.trace.is_command(screen.renderer.headline.index)
+        await press(pilot, "W")
+        text = await answer(pilot)
+        assert "no request answered for" in text and "Cause: the crash of r0, from t=3s to t=5s" in text
