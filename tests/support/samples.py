@@ -38,6 +38,7 @@ NEED_ALL_SAMPLES = (
     "app/runs/live/commands/test_fault_*",
     "app/runs/live/pacing/test_step_summary.py",
     "app/runs/rewinding/test_fault_*",
+    "app/runs/rewinding/test_history.py",  # the samples make up most of a checkpoint
     "engine/analysis/*",
     "engine/declarations/test_work.py",
     "engine/runtime/execution/test_cuts.py",
