@@ -4,7 +4,7 @@ from contextlib import suppress
 
 import pytest
 
-from engine.base.errors import CommandError, ParameterError
+from engine.base.errors import CommandError, ParameterError, ScenarioError
 from engine.declarations.params import specs
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, SOURCE
 from scenarios.auction.notes import Delivered
@@ -73,8 +73,11 @@ def test_no_command_makes_a_stopped_agent_send_with_any_choice_of_a_parameter(na
     for parameter in specs(find(name).Params):
         for value in parameter.choices:
             params = with_preset(find(name), DEMO, {parameter.name: value})
-            with suppress(ParameterError):  # the value needs another parameter
-                assert list(offences(name, params)) == [], params
+            try:
+                launch_sides(find(name), params, 1)
+            except (ParameterError, ScenarioError):  # the value needs another parameter, or more agents
+                continue
+            assert list(offences(name, params)) == [], params
 
 
 @pytest.mark.integration
