@@ -7,6 +7,7 @@ import pytest
 from engine.base.errors import CommandError, ParameterError, ScenarioError
 from engine.declarations.params import specs
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, SOURCE
+from scenarios.auction.manager import Manager
 from scenarios.auction.notes import Delivered
 from scenarios.launch import launch_sides
 from scenarios.presets import DEMO, with_preset
@@ -134,3 +135,21 @@ def test_an_invalid_command_for_a_frozen_agent_is_refused_at_once():
     sim.apply("freeze a-01")
     with pytest.raises(CommandError, match="a-01 is not subscribed to 'tea'"):
         sim.apply("unsubscribe a-01 tea")
+
+
+@pytest.mark.parametrize("script", [["announce m-1"], ["freeze m-1", "announce m-1", "thaw m-1"]], ids=["up", "frozen"])
+def test_a_manager_that_raises_on_an_extra_task_fails_and_its_standby_gets_the_task(script, monkeypatch):
+    sim = demo("auction")
+    sim.run(until=1)
+    accepted = []
+
+    def accept_task(manager, task):
+        if manager.name == "m-1":
+            raise ValueError("a bug in a user's manager")
+        accepted.append((manager.name, task.id))
+
+    monkeypatch.setattr(Manager, "accept_task", accept_task)
+    for command in script:
+        sim.apply(command)
+    assert not sim.lifecycle.is_alive(sim.ids["m-1"])
+    assert accepted == [("s-1", "x-01")]
