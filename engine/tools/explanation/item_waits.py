@@ -17,7 +17,7 @@ from engine.simulation import Simulation
 from engine.tools.explanation.history_steps import HistoryStep, line_of, notes_of_event
 from engine.tools.explanation.item_phases import ItemEntry
 
-DELAYING_KINDS = (*DOWN_KINDS, FaultKind.FREEZE, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
+HOLDER_FAULT_KINDS = (*DOWN_KINDS, FaultKind.FREEZE, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
 AWAITED_TONES = ("warn", "bad", "accent")
 
 
@@ -49,7 +49,7 @@ def _holders(burst: Sequence[ItemEntry]) -> set[int]:
 
 
 def _faults_of(sim: Simulation, agents: set[int], start: int, end: int) -> list[FaultSpan]:
-    return [span for span in sim.fault_log.spans.between(start, end, *DELAYING_KINDS) if span.agent in agents]
+    return [span for span in sim.fault_log.spans.between(start, end, *HOLDER_FAULT_KINDS) if span.agent in agents]
 
 
 def awaited_events(
