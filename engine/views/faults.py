@@ -79,15 +79,24 @@ def agent_marks(sim: Simulation) -> dict[int, str]:
     """Return glyphs for the faults that an agent's health does not show: degraded links and clock skew.
 
     A link marks both its ends, but an agent with degraded links to most others is marked alone. A fault of the whole
-    network marks no agent.
+    network marks no agent, and neither does a link to an agent that has left.
     """
-    links = {frozenset(pair) for span in sim.fault_log.spans.link_changes() for pair in span.target or ()}
-    counts = Counter([agent for link in links for agent in link])
-    hubs = {agent for agent, count in counts.items() if count > max(1, len(sim.present()) // 2)}
-    marks = {agent: LINK_GLYPH for link in links for agent in link & hubs or link}
+    marks = dict.fromkeys(_ends_of_bad_links(sim), LINK_GLYPH)
     for agent in {span.target for span in sim.fault_log.spans.active(*CLOCK_KINDS)}:
         marks[agent] = marks.get(agent, "") + CLOCK_GLYPH
     return marks
+
+
+def _ends_of_bad_links(sim: Simulation) -> list[int]:
+    spans, lifecycle = sim.fault_log.spans.link_changes(), sim.lifecycle
+    links = {frozenset(pair) for span in spans for pair in span.target or () if lifecycle.left.isdisjoint(pair)}
+    if not links:
+        return []
+    counts = Counter([agent for link in links for agent in link])
+    latest = max([span.start.time for span in spans])  # agents that have joined since then do not change the marks
+    agents = [agent for agent in sim.present() if agent in counts or lifecycle.joined.get(agent, -1) < latest]
+    hubs = {agent for agent, count in counts.items() if count > max(1, len(agents) // 2)}
+    return [agent for link in links for agent in link & hubs or link]
 
 
 def is_one_way(sim: Simulation) -> bool:

@@ -57,6 +57,19 @@ def test_a_link_fault_marks_both_ends_unless_one_has_such_links_to_most_agents(c
     assert sorted(agent_marks(run_with(command))) == marked
 
 
+@pytest.mark.parametrize(
+    ("commands", "marked"),
+    [
+        (["latency 2s a-02 - *", "join 10"], [1]),
+        (["latency 2s a-02 - *", "join 10", "leave a-02"], []),
+        (["latency 2s a-02 - *", "leave a-03,a-04,a-05"], [1]),
+        (["loss 20% a-01 > a-02", "leave a-01"], []),
+    ],
+)
+def test_the_mark_of_a_bad_link_does_not_move_when_agents_join_or_leave(commands, marked):
+    assert sorted(agent_marks(run_with(*commands))) == marked
+
+
 def test_loss_from_the_parameters_is_not_a_fault():
     assert active_faults(run_with(loss=0.2)) == ()
     assert agent_marks(run_with(loss=0.2)) == {}
