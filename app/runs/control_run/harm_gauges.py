@@ -103,7 +103,8 @@ class Gauge(NamedTuple):
             case Measure.FAILURES:
                 return Quantity("", harm.kind[0], f"{harm.kind[1]} {period}")
             case Measure.OUTAGE:
-                return Quantity(f"the longest pause in {plural_noun(work.noun)} {period} is about", "", "")
+                remark = "" if work.waiting is None else "(not counting idle time)"
+                return Quantity(f"the longest pause in {plural_noun(work.noun)} {period} is about", "", remark)
             case Measure.FORK:
                 return Quantity(f"the longest fork {period} has", "block", "")
             case Measure.BACKLOG if harm.is_past:

@@ -11,7 +11,7 @@ from engine.base.duration import NEVER, brief_duration
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import CAUSE, SENT, SOURCE, TARGET, TIME
-from engine.runtime.observers.fault_kinds import AGENT_KINDS, DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
+from engine.runtime.observers.fault_kinds import AGENT_KINDS, DOWN_KINDS, LINK_COMMANDS, NORMAL_SLOWNESS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
 from engine.tools.explanation.cause import describe_period
@@ -88,6 +88,10 @@ def _counts(sim: Simulation, agent: int, messages: Sequence[SentMessage], fault:
             if len(peers) <= MAX_PEERS:
                 others = f"{word} {abbreviate_list([sim.name_of(peer) for peer in peers], MAX_PEERS)}"
                 route = f"{others} {route}" if own_end == TARGET else f"{route} {others}"
+            elif fault[0].kind is FaultKind.PARTITION:
+                route += " across the partition"
+            elif fault[0].kind in LINK_COMMANDS and fault[0].target is not None:
+                route += " on these links"
             verb = "was" if len(own) == 1 else "were"
             total = plural(len(directed), "message")
             yield f"{len(own):,} of {total} {route} {verb} {fate}{_longest_delay(own)}: {_count_labels(own)}"

@@ -86,6 +86,7 @@ def test_two_faults_of_which_each_is_enough_are_both_named():
 def test_the_first_warning_follows_the_cause():
     _, _, answer = ask("pbft", 1, "at 3s crash r0", 8)
     assert answer.startswith("Cause: the crash of r0, since t=3s. Without it, the longest pause in requests")
+    assert " s (not counting idle time)." in answer  # the status line counts from the last reply
     assert answer.endswith("timed out on request 5 and resends it to all replicas.")
 
 

@@ -42,6 +42,19 @@ def test_the_total_includes_the_peers_that_lost_nothing():
 
 
 @pytest.mark.parametrize(
+    ("command", "scope"),
+    [
+        ("partition a-0[1-6] | *", " across the partition"),
+        ("loss 100% a-0[2-7] - a-01", " on these links"),
+        ("loss 100%", ""),
+    ],
+)
+def test_a_count_that_names_no_peers_says_which_messages_it_covers(command, scope):
+    text = texts(history_in_demo("gossip", "a-01", 40, f"at 5s {command}"))[0]
+    assert f"messages to a-01{scope} were lost" in text and f"messages from a-01{scope} were lost" in text
+
+
+@pytest.mark.parametrize(
     ("script", "words"),
     [
         (["at 1s crash r3"], "r3 has been down since t=1s. "),
