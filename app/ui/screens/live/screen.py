@@ -646,6 +646,12 @@ class LiveScreen(SizedScreen):
         self.causes.explain_selection()
 
     def action_explain_status_line(self) -> None:
+        if self.driver.is_seeking:  # the run may be far from the last frame
+            self.draw(everything=True)
+        self.explain_status_line()
+
+    def explain_status_line(self) -> None:
+        """Explain the status line as it is drawn."""
         self.causes.explain_status_line(self.renderer.headline, self.control.controls)
 
     def action_inspect(self) -> None:

@@ -66,10 +66,10 @@ class CompareScreen(MultiRunScreen):
             headings = [f"{pane.PANE_TITLE}: {legend}" for legend in legends]
             pane.heading = first_fitting(headings, pane.heading_width, pane.PANE_TITLE)
 
-    def action_explain_status_line(self) -> None:
+    def explain_status_line(self) -> None:
         """Explain a stall or an error. Otherwise the status line has the divergence, so give that in full."""
         if self.renderer.headline.rank >= STALLED:
-            super().action_explain_status_line()
+            super().explain_status_line()
         else:
             self.inform("\n".join(self.branches.shared_prefix.describe(self.branches.labels)))
 

@@ -47,10 +47,10 @@ class MultiRunScreen(LiveScreen):
             self.show_side((self._runs_framer.shown + 1) % len(self.panes.main_views))
         super().action_pane(number)
 
-    def action_explain_status_line(self) -> None:
+    def explain_status_line(self) -> None:
         """Select the side that the status line is about, and explain it."""
         self.show_side(self._runs_framer.reported)
-        super().action_explain_status_line()
+        super().explain_status_line()
 
     def on_descendant_focus(self) -> None:
         """Select the side whose main view has received the focus."""

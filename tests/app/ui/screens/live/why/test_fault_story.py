@@ -9,8 +9,8 @@ from app.runs.control_run.harm_search import HarmSearch
 from app.runs.rewinding.cause_search import UNKNOWN_CAUSE
 from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import REPLAYING, StoryScreen, WhyScreen
-from engine.base.duration import SECOND
-from tests.support.app import NARROW, open_live_screen, press, screen_text, toasts, until
+from engine.base.duration import NEVER, SECOND
+from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, toasts, until
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
 
 pytestmark = pytest.mark.integration
@@ -50,6 +50,20 @@ async def test_the_story_says_which_faults_cost_the_quorum():
         losses = [(step.time, step.text[:10]) for step in steps if "2 of 4 replicas up, 3 needed" in step.detail]
         assert losses == [(930_000, "r2 crashed"), (8_770_000, "r2 crashed")]
         assert dialog_text(pilot).count("r2 restarted") == 2
+
+
+async def test_during_a_skip_the_title_is_about_the_moment_that_the_run_has_reached():
+    async with demo_at("pbft", 1, "at 3s crash r0,r1", 6) as (screen, pilot):
+        drawn = screen.renderer.headline
+        screen.driver.skip_ahead(lambda _: None)
+        screen.driver.history.advance(12 * SECOND, NEVER)  # a seek draws few frames
+        screen.action_explain_status_line()
+        explained = screen.renderer.headline
+        screen.draw(everything=True)
+        assert drawn.texts != explained.texts == screen.renderer.headline.texts
+        screen.driver.go_to_time(12 * SECOND)
+        await settle(pilot)
+        assert explained.texts[0][:40] in dialog_text(pilot)
 
 
 async def test_a_fork_long_after_the_recovery_is_not_part_of_the_story():
