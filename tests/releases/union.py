@@ -72,4 +72,4 @@ def add_release(release, path=UNION):
 
 
 if __name__ == "__main__":
-    add_release(surface() | {"outputs": outputs()})
+    add_release(without_findings(surface()) | {"outputs": outputs()})
