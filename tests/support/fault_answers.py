@@ -41,6 +41,16 @@ class Demo:
     def play(self, seconds):
         self.go_to(self.sim.now / SECOND + seconds * self.driver.speed)
 
+    def play_with_checkpoint(self, seconds):
+        """Play, and take a checkpoint shortly before the end, from which an undo or a control run can start.
+
+        The manual clock never makes a checkpoint due, and a seek uses only those from before its target event.
+        """
+        self.play(0.9 * seconds)
+        for history in self.runs.histories:
+            history.take_checkpoint()
+        self.play(0.1 * seconds)
+
     def give(self, command):
         self.driver.apply(parse(command, self.specs, typed=True))
 

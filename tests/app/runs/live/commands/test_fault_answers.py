@@ -26,18 +26,16 @@ def status_at_80_columns(demo):
 def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier_verdict(name):
     demo = Demo(name, 11)
     first, last = demo.sim.names[0], demo.sim.names[demo.sim.present()[-1]]
-    demo.play(1)
+    demo.play_with_checkpoint(1)
     demo.give(f"slow {last} 2x")
     demo.play(0.5)
     demo.give(f"slow {last} 1x")
-    demo.play(0.5)
+    demo.play_with_checkpoint(0.5)
     assert demo.snapshot() or demo.controls is None
     with_badge = [f"crash {first}", f"partition {first} | *", "loss 30%"]
     behaviours = demo.behaviour_commands()
     commands = [*demo.listed_commands(), *behaviours]
     assert len(commands) > 4
-    for history in demo.runs.histories:
-        history.take_checkpoint()  # so that an undo does not replay the whole run
 
     for command in dict.fromkeys((*with_badge, *commands)):
         before, periods = demo.events(), list(demo.sim.fault_log.periods)
