@@ -30,8 +30,9 @@ setup: $(VENV)/.dev ## create .venv with the development tools
 run: $(VENV)/.run ## open Swarmscope; ARGS="play gossip" skips the menu
 	@$(VENV)/bin/swarmscope $(ARGS)
 
+# No test uses pytest's log capture, which takes 3% of the time of such short tests.
 test: $(VENV)/.dev ## run the quick tests
-	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m "quick$(NOT_RUN_YET)" $(ARGS)
+	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -p no:logging -m "quick$(NOT_RUN_YET)" $(ARGS)
 
 test-integration: $(VENV)/.dev ## run the integration tests
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m "integration and $(NOT_LONG)$(NOT_RUN_YET)" $(ARGS)

@@ -157,6 +157,7 @@ def test_each_scenario_page_links_to_its_tables_and_shows_its_picture():
         assert f"(../reference/scenarios/{item.name}.md)" in page and f"(../pictures/{item.name}.svg)" in page
 
 
+@pytest.mark.integration(everywhere=True)
 def test_the_pages_that_the_source_names_exist():
     files = [ROOT / "swarmscope.py", ROOT / "Makefile"]
     files += [file for package in ("app", "engine", "scenarios", "widgets") for file in (ROOT / package).rglob("*.py")]

@@ -11,6 +11,7 @@ pytestmark = pytest.mark.usefixtures("few_samples")
 
 
 @pytest.mark.parametrize("script", ["", "at 20s partition miner-[1-5] | *"])
+@pytest.mark.integration(everywhere=True)
 def test_a_larger_pane_never_has_smaller_tiles(script):
     sim = launch("pow", {"bits": 6.0, "retarget": 0}, 3, script)
     sim.run(until=60)
