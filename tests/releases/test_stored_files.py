@@ -74,6 +74,10 @@ SETTINGS = {
     "638bac33/settings/keys.toml": ({"crash": "f8", "heal": "f7"}, "swarmscope-light"),
     "36653122/settings/keys.toml": ({"crash": "f8", "cause": "f7"}, "swarmscope-light"),
     "fe3960b9/settings/keys.toml": ({"crash": "f8", "restart": "f7"}, "swarmscope-light"),
+    "73b998e0/settings/keys.toml": (
+        {"crash": "ctrl+right_square_bracket", "restart": "delete", "pause": "f5", "inspect.hold": "escape"},
+        "swarmscope-light",
+    ),
     "ce7a2ccf/settings/keys.toml": (
         {"crash": "f8", "links": "f7", "face": "ctrl+l", "next-fault": "ctrl+n"},
         "swarmscope-light",
