@@ -131,6 +131,11 @@ def spaced_duration(micros: int) -> str:
     return f"{brief[:digits]} {brief[digits:]}"
 
 
+def format_moment(time: int) -> str:
+    """Format a virtual `time` (µs) so that it cannot be read as a duration."""
+    return f"t={time / SECOND:,.2f}".rstrip("0").rstrip(".") + "s"
+
+
 def seconds(micros: int) -> float:
     """Convert microseconds to seconds."""
     return micros / SECOND

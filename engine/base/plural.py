@@ -26,3 +26,8 @@ def abbreviate_list(names: Sequence[str], limit: int = 3) -> str:
     """List the first `limit` of `names` and count the rest: `r0, r1, r2 and 4 more`."""
     more = f" and {len(names) - limit:,} more" if len(names) > limit else ""
     return ", ".join(names[:limit]) + more
+
+
+def join_with_and(texts: Sequence[str]) -> str:
+    """List all `texts` as a sentence does: `r0, r1 and r2`."""
+    return " and ".join(filter(None, [", ".join(texts[:-1]), *texts[-1:]]))

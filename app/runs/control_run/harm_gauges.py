@@ -6,13 +6,12 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from app.runs.control_run.reported_harm import Measure, ReportedHarm
-from app.runs.control_run.sentences import format_moment
-from engine.base.duration import SECOND
+from engine.base.duration import SECOND, format_moment
 from engine.base.plural import plural_noun
 from engine.declarations.work import Work, work_of
 from engine.simulation import Simulation
 from engine.tools.explanation.cause import Quantity
+from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 
 
 class ReplayReading(NamedTuple):

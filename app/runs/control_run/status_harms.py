@@ -8,7 +8,6 @@ from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.faults import FORKING_KINDS
 from app.runs.control_run.harm_gauges import Gauge
 from app.runs.control_run.harm_search import HarmSearch
-from app.runs.control_run.reported_harm import Measure, ReportedHarm
 from app.runs.control_run.sentences import describe_beside_badges, reported_harms
 from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.rewinding.cause_search import CauseSearch, search_for
@@ -19,8 +18,9 @@ from engine.declarations.notes import Note, tone_of
 from engine.declarations.work import Work, work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
+from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 from engine.tools.explanation.suspects import end_of, faults_until
-from engine.views.headline import COST, STALLED
+from engine.views.headline import COST, COST_SO_FAR, STALLED, is_warning
 
 ROUTINE_FORK = 2  # blocks. The event that started such a fork explains it.
 
@@ -31,15 +31,14 @@ def search_for_harm(history: History, headline: Headline, controls: ControlRuns 
     if work is None or not has_control_runs(sim) or not sim.fault_log.periods:
         return None
     faults = faults_until(sim, sim.events + 1)
-    if headline.index and not is_about_command(sim, headline):
-        gauges = _gauges_of_fork(sim, work, headline)
-        faults = [fault for fault in faults if gauges and end_of(fault) >= gauges[0].start]
+    if headline.index and not is_about_command(sim, headline) and (gauges := _gauges_of_fork(sim, work, headline)):
+        faults = [fault for fault in faults if end_of(fault) >= gauges[0].start]
     else:
         first = controls.compared[-1].first if controls else sim.fault_log.periods[-1]
         snapshot = controls.snapshot(controls.compared[-1]) if controls else None
         gauges = _gauges_of_work(sim, work, headline, snapshot, first.start.time)
-        if headline.rank == STALLED and (stall := stall_of(sim)):
-            gauges.insert(0, Gauge(ReportedHarm(Measure.OUTAGE), _rounded_down(sim.now - stall.duration), sim.now))
+        if headline.rank == STALLED and (stall := stall_gauge(sim)):
+            gauges.insert(0, stall)
         faults = [fault for fault in faults if fault[0].start.event > first.events or end_of(fault) > first.start.time]
     end = max([gauge.end for gauge in gauges], default=0)
     faults = [fault for fault in faults if fault[0].start.time < end]
@@ -49,6 +48,35 @@ def search_for_harm(history: History, headline: Headline, controls: ControlRuns 
 def is_about_command(sim: Simulation, headline: Headline) -> bool:
     """Return whether the status line `headline` only says what a command did, whose cause the user knows."""
     return bool(headline.index) and sim.trace.is_command(headline.index)
+
+
+def hides_harm(sim: Simulation, headline: Headline) -> bool:
+    """Return whether `headline` answers a command, or warns of a lasting state. Only Metrics may then have the harm."""
+    return is_about_command(sim, headline) or (
+        bool(headline.index) and headline.answer != "cause" and is_warning(headline)
+    )
+
+
+def reports_recovery(headline: Headline, snapshot: RecoverySnapshot) -> bool:
+    """Return whether the status line `headline` is a verdict, or starts with the sentence about `snapshot`."""
+    return headline.rank in (COST, COST_SO_FAR) or describe_beside_badges(snapshot)[0] in headline.texts
+
+
+def gauges_of_recovery(snapshot: RecoverySnapshot) -> list[Gauge]:
+    """Return a gauge for each harm that the sentence about `snapshot` reports, the worst first.
+
+    A gap that remains is also measured where it was largest, because other seeds may have closed it sooner.
+    """
+    harms = reported_harms(snapshot)
+    if ReportedHarm(Measure.WORK) in harms and snapshot.recovery.worst > snapshot.recovery.gap:
+        harms = list(dict.fromkeys([*harms, ReportedHarm(Measure.WORK, is_past=True)]))
+    return [_gauge_of(harm, snapshot) for harm in harms]
+
+
+def stall_gauge(sim: Simulation) -> Gauge | None:
+    """Return the gauge of the present stall, or None."""
+    stall = stall_of(sim)
+    return stall and Gauge(ReportedHarm(Measure.OUTAGE), _rounded_down(sim.now - stall.duration), sim.now)
 
 
 def search_for_line(history: History, index: int, text: str) -> CauseSearch | HarmSearch | None:
@@ -90,12 +118,8 @@ def _gauges_of_work(
     Without a snapshot, such a warning gets the gauges of the usual harms.
     """
     snapshot = None if snapshot is None or snapshot.is_outdated else snapshot
-    if is_about_command(sim, headline):
-        is_reported = snapshot is not None and snapshot.is_harmed  # by Metrics
-    else:
-        is_reported = snapshot is not None and describe_beside_badges(snapshot)[0] in headline.texts
-    if snapshot and (is_reported or headline.rank == COST):
-        return [_gauge_of(harm, snapshot) for harm in reported_harms(snapshot)]
+    if snapshot and (reports_recovery(headline, snapshot) or (snapshot.is_harmed and hides_harm(sim, headline))):
+        return gauges_of_recovery(snapshot)
     if headline.index or headline.tone not in ("warn", "bad"):
         return []
     if snapshot is None:

@@ -16,7 +16,7 @@ from app.runs.rewinding.likeness import Likeness, RealNote
 from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayPlan, Steps, can_repair
 from engine.base.duration import MILLISECOND
 from engine.declarations.items import item_names
-from engine.runtime.events import MESSAGE, SOURCE, TARGET, Event
+from engine.runtime.events import MESSAGE, SOURCE, TARGET, TIME, Event
 from engine.runtime.execution.holds import HoldRule
 from engine.runtime.topology.latency import quantiles
 from engine.tools.explanation.cause import RepairEvidence
@@ -111,6 +111,8 @@ class RepairSearch:
         if not (yield from self._is_confirmed(redrawn, left, wanted, confirmations)):
             return None
         message = yield from self._needed_message(repair, missing, left)
+        if message is not None and message.fate == "delayed" and message.event[TIME] <= self._note.time:
+            message = None  # it had arrived, so the agent was waiting for something else
         return RepairEvidence(repair.fault, repair.start, self._end_of(repair), message)
 
     def _is_confirmed(self, repair: ReplayPlan, left: Likeness, wanted: Likeness, confirmations: int) -> Steps[bool]:

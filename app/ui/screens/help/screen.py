@@ -9,11 +9,11 @@ from textual import events
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.containers import Vertical, VerticalScroll
-from textual.screen import ModalScreen
 from textual.widget import Widget
 
 from app.ui.bindings.actions import BY_ID, Action
 from app.ui.bindings.clicks import action_of, clicked_target
+from app.ui.screens.dialog import PausingScreen
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.help.blocks import SectionView
 from app.ui.screens.help.key_section import key_section
@@ -24,7 +24,7 @@ from widgets.messages.pending import PendingPane
 SECTION_LABELS = ("Scenario", "Main view", "Faults", "Metrics", "Keys", "Reference")
 
 
-class HelpScreen(ModalScreen[None]):
+class HelpScreen(PausingScreen[None]):
     """A scrolling page that explains `topic`, and then lists the keys of `actions`. A number jumps to a section.
 
     The actions whose ids are in `unavailable` are marked. The keys of the widget `pane` follow them, and then

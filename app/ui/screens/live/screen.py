@@ -180,7 +180,7 @@ class LiveScreen(SizedScreen):
         return PlaybackController(self, self.run, self.selection)
 
     def _create_causes(self) -> CauseController:
-        return CauseController(self, self.run, self.panes, self.selection, self.playback)
+        return CauseController(self, self.run, self.panes, self.selection, self.playback, lambda: self.control.controls)
 
     def copy_view_from(self, other: LiveScreen) -> None:
         """Start with the layout, the filters and the selected agent of another screen."""
@@ -646,13 +646,14 @@ class LiveScreen(SizedScreen):
         self.causes.explain_selection()
 
     def action_explain_status_line(self) -> None:
-        if self.driver.is_seeking:  # the run may be far from the last frame
+        is_outdated = not self.driver.paused and self.renderer.headline.answer != "cause"  # an event stays true
+        if self.driver.is_seeking or is_outdated:  # the run has left the last frame
             self.draw(everything=True)
         self.explain_status_line()
 
     def explain_status_line(self) -> None:
         """Explain the status line as it is drawn."""
-        self.causes.explain_status_line(self.renderer.headline, self.control.controls)
+        self.causes.explain_status_line(self.renderer.headline)
 
     def action_inspect(self) -> None:
         """Open the selected call, or explain any other selection."""

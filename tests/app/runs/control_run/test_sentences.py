@@ -9,10 +9,10 @@ from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import cost_lines
 from app.runs.control_run.report import fault_costs
-from app.runs.control_run.reported_harm import Measure, ReportedHarm
 from app.runs.control_run.sentences import describe_beside_badges, describe_recovery, reported_harms
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
+from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 from engine.views.framing import Framer
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find

@@ -11,8 +11,7 @@ from app.runs.live.pacing.steps import Stepper
 from app.runs.live.several_runs.side_by_side_frames import RunsFramer
 from app.runs.rewinding.history import History
 from app.runs.rewinding.lookahead import Lookahead
-from app.ui.screens.dialog import Dialog
-from app.ui.screens.help.screen import HelpScreen
+from app.ui.screens.dialog import PausingScreen
 from app.ui.screens.live.controls.selection import SelectionController
 from app.ui.screens.live.dialogs.branches import ChooseBranchDialog, NewBranchDialog, describe_branch
 from app.ui.screens.live.dialogs.go_to import GoToDialog
@@ -106,7 +105,7 @@ class PlaybackController:
         session = self._run.session
         if session.real_time is not None or session.program is not None:
             return False
-        return isinstance(self._host.app.screen, Dialog | HelpScreen)
+        return isinstance(self._host.app.screen, PausingScreen)
 
     def pause_for_mode(self) -> Callable[..., None]:
         """Pause the run while another screen covers it. Return the function that restores the pause and redraws."""

@@ -17,6 +17,7 @@ from app.ui.screens.live.why.why import PADDING_CELLS, REPLAYING, EventListScree
 from engine.base.duration import seconds
 from engine.tools.explanation.builder import ExplainedEvent, ViolationReport
 from engine.tools.explanation.plain_text import event_lines
+from engine.tools.explanation.reasons.answers import NO_ANSWER, Answer
 from widgets.kit.text import clean, clip, wrap
 
 MAX_DETAIL_ROWS = 4
@@ -28,8 +29,11 @@ class ViolationScreen(EventListScreen):
 
     BINDINGS: ClassVar[list[BindingType]] = [Binding("w", "toggle_details", "Details", id="why.details")]
 
-    def __init__(self, explainer: Explainer, export: Callable[[Sequence[int]], None] | None = None) -> None:
-        super().__init__(explainer.sim, [], f"Why: {explainer.symptom.title}: {explainer.symptom.detail}", export)
+    def __init__(
+        self, explainer: Explainer, export: Callable[[Sequence[int]], None] | None = None, reason: Answer = NO_ANSWER
+    ) -> None:
+        title = f"Why: {explainer.symptom.title}: {explainer.symptom.detail}"
+        super().__init__(explainer.sim, [], title, export, reason)
         self._explainer = explainer
         self._explanation = ViolationReport((), (), "")
         self._shows_details = False
@@ -41,6 +45,7 @@ class ViolationScreen(EventListScreen):
         with Vertical(id="why-box"):
             yield Static(f"Why: {clean(self._explainer.symptom.title)}", id="why-title", markup=False)
             yield self._detail
+            yield Static(id="why-reason", markup=False)
             yield self._scope
             yield self._diagram
             yield self._causes
@@ -105,7 +110,7 @@ class ViolationScreen(EventListScreen):
     def _list_text(self) -> str:
         selected = self._explanation.selected
         steps = [(seconds(event.time), clean(text), event.index in selected) for event, text in self._steps]
-        return "\n".join(event_lines(steps, self._scope_text))
+        return "\n".join([*map(clean, self.reason.points), *event_lines(steps, self._scope_text)])
 
     def _fit_height(self) -> None:
         """Give the sentences the rows that they need, and show the diagram only if it fits as well."""
@@ -118,7 +123,8 @@ class ViolationScreen(EventListScreen):
         self._detail.update("\n".join(detail))
         self._remark.update("\n".join(remark))
         self._remark.display = bool(remark)
-        rows = FIXED_ROWS + len(detail) + len(scope) + self._causes.height_for(self.size.width - 2) + len(remark)
+        heading_rows = FIXED_ROWS + len(detail) + self._show_reason(width, ends_with_gap=bool(scope)) + len(scope)
+        rows = heading_rows + self._causes.height_for(self.size.width - 2) + len(remark)
         with_diagram = rows + len(self._events) + 2  # its header and margin
         self._diagram.display = bool(self._events) and with_diagram < self.size.height
         height = with_diagram if self._diagram.display else rows

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from enum import Enum, auto
 from typing import NamedTuple
 
+from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.observers.work_trail import HarmKind
 
 
@@ -30,3 +32,14 @@ class ReportedHarm(NamedTuple):
     kind: HarmKind = ("", "")
     is_past: bool = False
     """Whether it is the worst value of the chart, rather than the value at its end."""
+
+
+class HarmPeriod(NamedTuple):
+    """A `harm` that lies between the times `start` and `end` (µs), and the `faults` that it has followed."""
+
+    harm: ReportedHarm
+    start: int
+    end: int
+    faults: Sequence[FaultSpan]
+    is_over: bool
+    """Whether the harm has ended, or was measured earlier. The present state of the agents then says nothing about it."""

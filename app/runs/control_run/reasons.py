@@ -1,0 +1,207 @@
+"""Chooses the scenario's reasons that answer a question about the status line, a line of Events or an agent."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.snapshot import RecoverySnapshot
+from app.runs.control_run.status_harms import gauges_of_recovery, is_about_command, reports_recovery, stall_gauge
+from app.runs.rewinding.cause_search import has_notes_since
+from app.runs.rewinding.history import History
+from engine.base.viewdata.panes import Headline, NarrationLine
+from engine.runtime.observers.fault_kinds import HONEST
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.history_steps import line_of, notes_of_event
+from engine.tools.explanation.reasons.answers import NO_ANSWER, Answer, AnswerWriter, AnyReason
+from engine.tools.explanation.reasons.evidence import Evidence
+from engine.tools.explanation.reasons.fault_effects import count_affected_messages, describe_stop
+from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
+from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Points, Reasons
+from engine.tools.explanation.suspects import Fault, faults_until
+from engine.tools.explanation.symptom import Symptom
+from engine.views.headline import ACTED, SPLIT, STALLED, WAITING, is_warning
+from scenarios.reasons import reasons_of
+
+
+def questions_about(history: History, controls: ControlRuns | None) -> Questions | None:
+    """Return the questions about the run of `history`, or None if its scenario gives no reasons."""
+    reasons = reasons_of(history.sim.scenario)
+    return None if reasons is None else Questions(history, controls, reasons)
+
+
+class Questions:
+    """Answers questions about the present of `history`, which stays where it is. An answer may have no points."""
+
+    def __init__(self, history: History, controls: ControlRuns | None, reasons: Reasons) -> None:
+        self._history = history
+        self._sim = history.sim
+        self._controls = controls
+        self._reasons = reasons
+        self._writer = AnswerWriter(history.sim, reasons, history.simulation_at)
+
+    def about_agent(self, agent: int) -> Answer:
+        """Say what `agent` waits for. One that has stopped or is Byzantine starts with that."""
+        sim = self._sim
+        if not sim.lifecycle.is_up(agent):
+            return self._writer.answer([partial(describe_stop, agent=agent), *self._agent_fault(agent)])
+        return self._writer.answer(
+            [*self._agent_fault(agent), lambda evidence: self._reasons.agent(evidence, sim.agents[agent])]
+        )
+
+    def about_line(self, line: NarrationLine) -> Answer:
+        """Give the rule behind a `line` of Events, or say how the faults did the harm that it sums up."""
+        if not line.is_summary:
+            return self.about_event(line.index, line.text)
+        controls = self._controls
+        snapshots = [
+            snapshot
+            for faults in (controls.compared if controls else ())
+            if controls and faults.first.events + 1 == line.index
+            for snapshot in controls.milestones(faults)
+            if snapshot.time == line.time
+        ]
+        return self._writer.answer(self._harm(snapshots[-1], is_over=True) if snapshots else [])
+
+    def about_event(self, index: int, text: str = "") -> Answer:
+        """Give the rule behind the sentence `text` of the event `index`, or the effects of the fault that it is."""
+        return self._writer.answer(self._event(index, text))
+
+    def about_violation(self, symptom: Symptom) -> Answer:
+        """Say how the protocol came to violate the invariant of `symptom`."""
+        if symptom.invariant not in self._sim.invariant_checker.broken:
+            return NO_ANSWER
+        harm = ReportedHarm(Measure.VIOLATION, invariant=symptom.invariant, is_past=True)
+        faults = self._sim.fault_log.spans.between(0, symptom.time)
+        start = min([span.start.time for span in faults], default=0)
+        return self._writer.answer([self._harm_in(HarmPeriod(harm, start, symptom.time, faults, is_over=True))])
+
+    def about_status(self, headline: Headline) -> Answer:
+        """Give the reason for the status line. If it joins a harm and a warning, each has a point."""
+        sim, snapshot = self._sim, self._latest_snapshot()
+        own = list(self._reasons.headlines(sim))
+        if is_about_command(sim, headline) and not any(one.headline == headline for one in own):
+            return self._writer.answer(self._after_command(headline.index, own, snapshot))
+        if headline.rank == STALLED:  # it names the highest warning as its cause
+            return self._writer.answer(_highest_warning(own) or self._stall())
+        is_recovery = snapshot is not None and reports_recovery(headline, snapshot)
+        parts: list[AnyReason] = [one.reason for one in own if one.headline == headline]
+        parts = parts[:1]
+        if snapshot is not None and is_recovery:
+            parts = [*self._harm(snapshot), *[one.reason for one in own if _is_same_line(one.headline, headline)][:1]]
+        if headline.rank in (ACTED, WAITING) and not parts:
+            parts = self._attack_in(headline)
+        if headline.index and not any(_is_same_line(one.headline, headline) for one in own):
+            parts = [*parts, *self._note(headline.index, headline.texts[0])]
+        if not parts and snapshot is not None and (is_recovery or headline.rank == SPLIT):
+            parts = self._harm(snapshot) or self._no_harm(snapshot)
+        return self._writer.answer(parts)
+
+    # Notes and faults
+
+    def _event(self, index: int, text: str) -> list[AnyReason]:
+        if note := self._note(index, text):
+            return note
+        for fault in faults_until(self._sim, self._sim.events + 1):
+            if index in [change.event for span in fault for change in (span.start, span.end) if change]:
+                return self._fault(fault)
+        return self._first_action(index)
+
+    def _note(self, index: int, text: str) -> list[AnyReason]:
+        """Return the note of the event `index` whose line is `text`, or without such a line any note with a rule."""
+        if index <= 0:
+            return []
+        sim = self._sim if has_notes_since(self._sim, index) else self._history.simulation_at(index)
+        lines = [(note, line) for note in notes_of_event(sim.trace.notes, index) if (line := line_of(sim, note))]
+        named = [note for note, line in lines if line.text.removesuffix(".") == text.removesuffix(".")]
+        notes: list[Noted[Any]] = [
+            note for note in named or [note for note, _ in lines] if type(note.data) in self._reasons.rules
+        ]
+        return [lambda _: notes[:1]] if notes else []
+
+    def _fault(self, fault: Fault) -> list[AnyReason]:
+        """Return what `fault` has done. The harm of several faults together is left to the status line."""
+        snapshot, start = self._latest_snapshot(), fault[0].start.event
+        agents = [span.agent for span in fault if span.agent is not None and span.end is None]
+        parts = self._agent_fault(agents[0]) if agents and agents[0] not in self._sim.lifecycle.left else []
+        if snapshot is not None and {span.start.event for span in snapshot.spans} == {start}:
+            parts += self._harm(snapshot) or ([] if parts else self._no_harm(snapshot))
+        return [*parts, partial(count_affected_messages, fault=fault)]
+
+    def _after_command(
+        self, index: int, own: Sequence[ExplainedHeadline], snapshot: RecoverySnapshot | None
+    ) -> list[AnyReason]:
+        """Return the reason for what the answer to the command `index` hides for a moment."""
+        sim = self._sim
+        spans = [span for span in sim.fault_log.spans.active() if span.start.event == index]
+        agents = [span.agent for span in spans if span.agent is not None and span.agent not in sim.lifecycle.left]
+        parts = self._agent_fault(agents[0]) if agents else []
+        if warning := _highest_warning(own):
+            return [*parts, *warning]
+        if snapshot is not None and snapshot.has_had_effect and (harm := self._harm(snapshot)):
+            return [*parts, *harm]
+        return parts or self._note(index, "") or (self._no_harm(snapshot) if snapshot and spans else [])
+
+    def _agent_fault(self, agent: int) -> list[AnyReason]:
+        """Return the reason for `agent` if it has stopped or is Byzantine."""
+        subject = self._sim.agents[agent]
+        if not self._sim.lifecycle.is_up(agent):
+            return [lambda evidence: self._reasons.stopped_agent(evidence, subject)]
+        return [] if subject.mode == HONEST else [lambda evidence: self._reasons.attack(evidence, subject)]
+
+    def _attack_in(self, headline: Headline) -> list[AnyReason]:
+        """Return the attack whose first action `headline` reports, or else the first one that has yet to act."""
+        if headline.index:
+            return self._first_action(headline.index)
+        waiting = sorted(self._sim.lifecycle.yet_to_act - self._sim.lifecycle.left)
+        return self._agent_fault(waiting[0]) if waiting else []
+
+    def _first_action(self, index: int) -> list[AnyReason]:
+        """Return the attack that first acted in the event `index`, if its agent still has that mode."""
+        for note in notes_of_event(self._sim.trace.notes, index):
+            if note.kind == "byzantine-first-action" and self._sim.agents[note.agent].mode == note.data.get("mode"):
+                return self._agent_fault(note.agent)
+        return []
+
+    # Harms
+
+    def _latest_snapshot(self) -> RecoverySnapshot | None:
+        controls = self._controls
+        snapshot = controls.snapshot(controls.compared[-1]) if controls and self._sim.fault_log.periods else None
+        return None if snapshot is None or snapshot.is_outdated else snapshot
+
+    def _harm(self, snapshot: RecoverySnapshot, *, is_over: bool = False) -> list[AnyReason]:
+        """Return the reason for the worst harm that `snapshot` reports, if it reports any."""
+        for harm, start, end in gauges_of_recovery(snapshot)[:1]:
+            has_ended = is_over or harm.is_past or snapshot.recovery.is_final or snapshot.has_recovered
+            return [self._harm_in(HarmPeriod(harm, start, end, snapshot.spans, has_ended))]
+        return []
+
+    def _stall(self) -> list[AnyReason]:
+        sim, gauge = self._sim, stall_gauge(self._sim)
+        if gauge is None:
+            return []
+        faults = sim.fault_log.spans.between(gauge.start, sim.now)
+        return [self._harm_in(HarmPeriod(gauge.harm, gauge.start, gauge.end, faults, is_over=False))]
+
+    def _harm_in(self, period: HarmPeriod) -> AnyReason:
+        def reason(evidence: Evidence) -> Points:
+            return self._reasons.harm(evidence, period)
+
+        return reason
+
+    def _no_harm(self, snapshot: RecoverySnapshot) -> list[AnyReason]:
+        is_tolerated = not snapshot.has_had_effect and bool(self._sim.fault_log.spans.active())
+        return [self._reasons.no_harm] if is_tolerated else []
+
+
+def _highest_warning(own: Sequence[ExplainedHeadline]) -> list[AnyReason]:
+    warnings = [one for one in own if is_warning(one.headline)]
+    return [max(warnings, key=lambda one: one.headline.rank).reason] if warnings else []
+
+
+def _is_same_line(own: Headline, shown: Headline) -> bool:
+    """Return whether `shown` is the scenario's `own` headline, perhaps with the effect of a fault before it."""
+    return (own.rank, own.index, own.answer) == (shown.rank, shown.index, shown.answer)

@@ -1,0 +1,103 @@
+"""Turns the points that a scenario's reasons yield into an answer of at most three."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import islice
+from operator import attrgetter
+from typing import Any, NamedTuple, TypeAlias
+
+from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from engine.tools.explanation.reasons.evidence import Evidence
+from engine.tools.explanation.reasons.fate_sentences import Statement, describe_fates
+from engine.tools.explanation.reasons.fates import Fates
+from engine.tools.explanation.reasons.hooks import Reasons
+
+MAX_POINTS = 3
+MAX_DEPTH = 2  # of notes that stand for their rules
+
+AnyReason: TypeAlias = Callable[[Evidence], Iterable["str | Statement | Fates | Noted[Any]"]]
+
+
+class Answer(NamedTuple):
+    """The `points` of a reason, and the events that started the `faults` which they name with their times.
+
+    If a reason has raised an exception, the last point says so, and `has_failed` is True.
+    """
+
+    points: Sequence[str] = ()
+    faults: frozenset[int] = frozenset()
+    has_failed: bool = False
+
+
+NO_ANSWER = Answer()
+
+
+class _RankedStatement(NamedTuple):
+    """A `statement`, and its `rank`. An answer with too many points keeps those with the lowest ranks.
+
+    The rank is the position within a note's rule, and then the position within the reason. So the first point of each
+    note comes before the details of any.
+    """
+
+    statement: Statement
+    rank: tuple[int, int]
+
+
+class AnswerWriter:
+    """Writes answers about `sim`. `simulation_at` returns the run just after an event, valid until its next call."""
+
+    def __init__(self, sim: Simulation, reasons: Reasons, simulation_at: Callable[[int], Simulation]) -> None:
+        self._sim = sim
+        self._reasons = reasons
+        self._simulation_at = simulation_at
+
+    def answer(self, parts: Sequence[AnyReason]) -> Answer:
+        """Return the points of all `parts`, in their order. Each part keeps its first point."""
+        ranked: list[_RankedStatement] = []
+        errors: list[str] = []
+        for part in parts:
+            try:
+                ranked += self._expand(part, Evidence(self._sim), MAX_DEPTH)
+            except SCENARIO_ERRORS as error:
+                errors = [f"Cannot give the reason: its code raised {format_error(error)}{error_location(error)}."]
+        statements = _best(ranked, MAX_POINTS - len(errors))
+        faults: frozenset[int] = frozenset().union(*[statement.faults for statement in statements])
+        return Answer([*[statement.text for statement in statements], *errors], faults, has_failed=bool(errors))
+
+    def _expand(self, reason: AnyReason, evidence: Evidence, depth: int) -> list[_RankedStatement]:
+        """Return the first points of `reason`, with the points of its rule in place of each note."""
+        points = list(islice(self._points(reason, evidence), MAX_POINTS))  # before a seek moves the run of `evidence`
+        ranked = []
+        for position, point in enumerate(points):
+            statements = [point] if isinstance(point, Statement) else self._rule_of(point, depth)
+            ranked += [_RankedStatement(one, (detail, position)) for detail, one in enumerate(statements)]
+        return ranked
+
+    def _points(self, reason: AnyReason, evidence: Evidence) -> Iterator[Statement | Noted[Any]]:
+        """Yield those points of `reason` that have something to say."""
+        for point in reason(evidence):
+            if isinstance(point, Noted):
+                if type(point.data) in self._reasons.rules:
+                    yield point
+                continue
+            worded = describe_fates(evidence, point) if isinstance(point, Fates) else point
+            statement = Statement(worded) if isinstance(worded, str) else worded
+            if statement.text:
+                yield statement
+
+    def _rule_of(self, note: Noted[Any], depth: int) -> list[Statement]:
+        if not depth:
+            return []
+        sim = self._sim if note.index == self._sim.events else self._simulation_at(note.index)
+        rule = self._reasons.rules[type(note.data)]
+        ranked = self._expand(lambda evidence: rule(evidence, note), Evidence(sim, is_past=True), depth - 1)
+        return _best(ranked, MAX_POINTS)
+
+
+def _best(ranked: Sequence[_RankedStatement], count: int) -> list[Statement]:
+    """Return the `count` different statements with the lowest ranks, in their original order."""
+    kept = list(dict.fromkeys([one.statement for one in sorted(ranked, key=attrgetter("rank"))]))[:count]
+    return [statement for statement in dict.fromkeys([one.statement for one in ranked]) if statement in kept]

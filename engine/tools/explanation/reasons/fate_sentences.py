@@ -1,0 +1,165 @@
+"""Says what became of the messages that a rule waited for, and of each agent that sent none."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
+
+from engine.base.commands.values import MILLION, format_percent
+from engine.base.duration import brief_duration, format_moment
+from engine.base.plural import join_with_and
+from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.tools.explanation.reasons.evidence import Evidence
+from engine.tools.explanation.reasons.fates import Fates, MessageFate, Outcome
+from engine.views.stopped import STOP_KINDS
+
+MAX_SENTENCES = 3
+MAX_ROUTE_NAMES = 3
+SENDER_FAULT_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE, FaultKind.BYZANTINE, FaultKind.SLOWDOWN)
+"""The faults that can keep an agent from sending, the most severe first."""
+
+
+class Statement(NamedTuple):
+    """A `text`, and the events that started the `faults` which it names with their times."""
+
+    text: str
+    faults: frozenset[int] = frozenset()
+
+
+def describe_fates(evidence: Evidence, fates: Fates) -> Statement:
+    """Return the sentences about `fates`. The text is empty if no sender has stopped and all messages came on time."""
+    sim = evidence.sim
+    troubled = {message.sender for message in fates.messages if message.outcome is not Outcome.ARRIVED}
+    messages = [message for message in fates.messages if message.sender in troubled or not fates.senders]
+    statements = [Statement(_describe_messages(evidence, fates, messages))] if troubled else []
+    stopped = [sender for sender in fates.senders if not sim.lifecycle.is_up(sender)]
+    statements += _describe_senders(evidence, fates, sorted({*stopped, *fates.silent}))
+    shown = statements[:MAX_SENTENCES]
+    return Statement(" ".join([one.text for one in shown]), frozenset().union(*[one.faults for one in shown]))
+
+
+def describe_own_fault(evidence: Evidence, agents: Collection[int], span: FaultSpan) -> str:
+    """Return a clause such as `r0 and r1 have been down since t=2s`, for `agents` that all have a fault like `span`."""
+    names, start, is_plural = evidence.names(agents), format_moment(span.start.time), len(agents) > 1
+    if span.kind is FaultKind.DEPARTURE:
+        return f"{names} left at {start}"
+    state = "down" if span.kind in DOWN_KINDS else span.traits.adjective
+    if span.kind is FaultKind.BYZANTINE:
+        state = f"{state} ({span.value})"
+    elif span.kind is FaultKind.SLOWDOWN:
+        state = f"{span.value / NORMAL_SLOWNESS:g}× slower"
+    if span.end is not None:
+        return f"{names} {'were' if is_plural else 'was'} {state} from {start} to {format_moment(span.end.time)}"
+    return f"{names} {_have(evidence, is_plural=is_plural)} been {state} since {start}"
+
+
+def _have(evidence: Evidence, *, is_plural: bool) -> str:
+    return "had" if evidence.is_past else "have" if is_plural else "has"
+
+
+def _scope(fates: Fates) -> str:
+    """Return a suffix that says which messages count, such as ` for seq 7` or ` since t=5s`."""
+    has_time = fates.since > 0 and not (fates.about and fates.is_complete)
+    return (f" {fates.about}" if fates.about else "") + (f" since {format_moment(fates.since)}" if has_time else "")
+
+
+# Senders
+
+
+def _describe_senders(evidence: Evidence, fates: Fates, senders: Sequence[int]) -> Iterator[Statement]:
+    """Yield a sentence for each fault of the `senders`, which have stopped or are silent, and one for the others."""
+    by_fault: dict[tuple[object, ...], list[FaultSpan]] = {}
+    healthy = []
+    for sender in senders:
+        if span := _fault_of_sender(evidence, sender, fates.since):
+            by_fault.setdefault((span.kind, span.value, span.start.time, span.end_time), []).append(span)
+        else:
+            healthy.append(sender)
+    for spans in by_fault.values():
+        agents = [span.target for span in spans]
+        text = describe_own_fault(evidence, agents, spans[0])
+        if evidence.sim.lifecycle.is_up(agents[0]):
+            text += f", and {_sent_none(evidence, fates, agents)}"
+        yield Statement(f"{text}.", frozenset([span.start.event for span in spans]))
+    if healthy:
+        yield Statement(f"{evidence.names(healthy)} {_sent_none(evidence, fates, healthy)}.")
+
+
+def _fault_of_sender(evidence: Evidence, sender: int, since: int) -> FaultSpan | None:
+    """Return the most severe active fault of `sender`, or else its latest one that ended after `since` (µs)."""
+    spans = evidence.sim.fault_log.spans
+    own = [span for span in spans.between(0, evidence.sim.now, *SENDER_FAULT_KINDS) if span.agent == sender]
+    active = [span for span in own if span.end is None or span.kind is FaultKind.DEPARTURE]
+    if active:
+        return min(active, key=lambda span: SENDER_FAULT_KINDS.index(span.kind))
+    return next((span for span in reversed(own) if span.end_time > since > 0), None)
+
+
+def _sent_none(evidence: Evidence, fates: Fates, agents: Collection[int]) -> str:
+    receivers = f" to {evidence.names(fates.receivers)}" if 0 < len(fates.receivers) <= MAX_ROUTE_NAMES else ""
+    return f"{_have(evidence, is_plural=len(agents) > 1)} sent no {fates.label}{receivers}{_scope(fates)}"
+
+
+# Messages
+
+
+def _describe_messages(evidence: Evidence, fates: Fates, messages: Sequence[MessageFate]) -> str:
+    """Return a sentence such as `Of 5 COMMIT messages from r1 to r2 for seq 7, 2 arrived and 3 were lost.`"""
+    groups: dict[Outcome, list[MessageFate]] = {}
+    for message in messages:
+        groups.setdefault(message.outcome, []).append(message)
+    senders, receivers = {message.sender for message in messages}, {message.receiver for message in messages}
+    route = f" from {evidence.names(senders)}" if fates.senders or len(senders) <= MAX_ROUTE_NAMES else ""
+    route += f" to {evidence.names(receivers)}" if fates.receivers or len(receivers) <= MAX_ROUTE_NAMES else ""
+    which = route + _scope(fates)
+    if len(messages) == 1:
+        return f"The {fates.label}{which} {_predicate(evidence, messages)}."
+    if len(groups) == 1:
+        amount = "Both" if len(messages) == 2 else f"All {len(messages):,}"
+        return f"{amount} {fates.label} messages{which} {_predicate(evidence, messages)}."
+    parts = [f"{len(own):,} {_predicate(evidence, own)}" for own in sorted(groups.values(), key=len, reverse=True)]
+    return f"Of {len(messages):,} {fates.label} messages{which}, {join_with_and(parts)}."
+
+
+def _predicate(evidence: Evidence, messages: Sequence[MessageFate]) -> str:
+    """Return the words for the outcome that all `messages` have."""
+    was = "was" if len(messages) == 1 else "were"
+    is_still = f"{was} still" if evidence.is_past else "is still" if len(messages) == 1 else "are still"
+    receivers = {message.receiver for message in messages}
+    receiver = evidence.names(receivers) if len(receivers) == 1 else "the receiver"
+    match messages[0].outcome:
+        case Outcome.ARRIVED:
+            return "arrived"
+        case Outcome.LATE:
+            return f"took {_delay(messages)} to arrive"
+        case Outcome.IN_FLIGHT:
+            return f"{is_still} in flight"
+        case Outcome.SLOW:
+            return f"{is_still} in flight with a delay of {_delay(messages)}"
+        case Outcome.CUT:
+            return f"{was} lost in the partition"
+        case Outcome.LOST:
+            return f"{was} lost{_loss_rate(messages)}"
+        case Outcome.RECEIVER_DOWN:
+            has_left = receivers <= set(evidence.sim.lifecycle.left)
+            return f"{was} lost because {receiver} {'had stopped' if has_left else 'was down'}"
+        case Outcome.INTERCEPTED:
+            return f"{was} intercepted by the Byzantine mode of {receiver}"
+        case Outcome.DROPPED:
+            return f"{was} dropped at {receiver}"
+        case Outcome.QUEUED:
+            return f"{is_still} waiting for {receiver} to thaw"
+        case Outcome.HELD:
+            return f"{is_still} held"
+
+
+def _delay(messages: Sequence[MessageFate]) -> str:
+    shortest, longest = (brief_duration(pick([message.delay for message in messages])) for pick in (min, max))
+    return longest if shortest == longest else f"up to {longest}"
+
+
+def _loss_rate(messages: Sequence[MessageFate]) -> str:
+    """Return a suffix with the injected loss, if the same share has lost all `messages`."""
+    rates = {one.fault.value if one.fault and one.fault.kind is FaultKind.LOSS else MILLION for one in messages}
+    return f" ({format_percent(min(rates))} loss)" if len(rates) == 1 and MILLION not in rates else ""

@@ -1,0 +1,56 @@
+"""The functions with which a built-in scenario gives its reasons. `scenarios/reasons.py` finds them.
+
+Each yields points, the most important first, and changes no state. An answer shows at most three. A point is:
+
+- One or two short sentences with their full stops: a rule, and then this run's numbers.
+- `Fates`, which becomes a sentence about those messages. It is left out if they all arrived on time.
+- An earlier note, which stands for the first point of its rule, and for further ones if the answer has room.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+
+if TYPE_CHECKING:
+    from engine.base.viewdata.panes import Headline
+    from engine.declarations.notes import Note
+    from engine.runtime.trace.trace import Noted
+    from engine.simulation import Simulation
+    from engine.tools.explanation.reasons.evidence import Evidence
+    from engine.tools.explanation.reasons.fates import Fates
+    from engine.tools.explanation.reasons.harms import HarmPeriod
+
+Points: TypeAlias = Iterable["str | Fates | Noted[Any]"]
+Reason: TypeAlias = Callable[["Evidence"], Points]
+Rule: TypeAlias = Callable[["Evidence", "Noted[Any]"], Points]
+AgentReason: TypeAlias = Callable[["Evidence", Any], Points]
+
+
+class ExplainedHeadline(NamedTuple):
+    """A `headline` of a scenario, and its `reason`, which only `W` calls."""
+
+    headline: Headline
+    reason: Reason
+
+
+class Reasons(NamedTuple):
+    """The reasons of one scenario."""
+
+    rules: Mapping[type[Note], Rule]
+    """The rule that led to each kind of note. It sees the run just after the note's event, which may be long ago.
+
+    Its first point must stand alone, with its times in the past tense.
+    """
+    headlines: Callable[[Simulation], Iterable[ExplainedHeadline]]
+    """The headlines of `Scenario.headlines`, each with the reason that its own code has attached."""
+    agent: AgentReason
+    """What a running agent waits for, or why its row reads as it does."""
+    stopped_agent: AgentReason
+    """What the others do about an agent that is down or frozen. The answer has already said since when it is."""
+    attack: AgentReason
+    """What the mode of a running Byzantine agent does, and which rule stops it or lets it succeed."""
+    harm: Callable[[Evidence, HarmPeriod], Points]
+    """How the faults do a harm. For one that is over, the notes through which it passed, oldest first."""
+    no_harm: Reason
+    """The rule by which the run tolerates the active faults, if they have done no measured harm."""
