@@ -15,8 +15,8 @@ from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import HONEST
 from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.history_steps import line_of, notes_of_event
-from engine.tools.explanation.reasons.answers import NO_ANSWER, Answer, AnswerWriter, AnyReason
-from engine.tools.explanation.reasons.evidence import Evidence
+from engine.tools.explanation.reasons.answers import NO_REASON, AnswerWriter, AnyReason, ReasonText
+from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages, describe_stop
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Points, Reasons
@@ -42,7 +42,7 @@ class Questions:
         self._reasons = reasons
         self._writer = AnswerWriter(history.sim, reasons, history.simulation_at)
 
-    def about_agent(self, agent: int) -> Answer:
+    def about_agent(self, agent: int) -> ReasonText:
         """Say what `agent` waits for. One that has stopped or is Byzantine starts with that."""
         sim = self._sim
         if not sim.lifecycle.is_up(agent):
@@ -51,7 +51,7 @@ class Questions:
             [*self._agent_fault(agent), lambda evidence: self._reasons.agent(evidence, sim.agents[agent])]
         )
 
-    def about_line(self, line: NarrationLine) -> Answer:
+    def about_line(self, line: NarrationLine) -> ReasonText:
         """Give the rule behind a `line` of Events, or say how the faults did the harm that it sums up."""
         if not line.is_summary:
             return self.about_event(line.index, line.text)
@@ -65,20 +65,20 @@ class Questions:
         ]
         return self._writer.answer(self._harm(snapshots[-1], is_over=True) if snapshots else [])
 
-    def about_event(self, index: int, text: str = "") -> Answer:
+    def about_event(self, index: int, text: str = "") -> ReasonText:
         """Give the rule behind the sentence `text` of the event `index`, or the effects of the fault that it is."""
         return self._writer.answer(self._event(index, text))
 
-    def about_violation(self, symptom: Symptom) -> Answer:
+    def about_violation(self, symptom: Symptom) -> ReasonText:
         """Say how the protocol came to violate the invariant of `symptom`."""
         if symptom.invariant not in self._sim.invariant_checker.broken:
-            return NO_ANSWER
+            return NO_REASON
         harm = ReportedHarm(Measure.VIOLATION, invariant=symptom.invariant, is_past=True)
         faults = self._sim.fault_log.spans.between(0, symptom.time)
         start = min([span.start.time for span in faults], default=0)
         return self._writer.answer([self._harm_in(HarmPeriod(harm, start, symptom.time, faults, is_over=True))])
 
-    def about_status(self, headline: Headline) -> Answer:
+    def about_status(self, headline: Headline) -> ReasonText:
         """Give the reason for the status line. If it joins a harm and a warning, each has a point."""
         sim, snapshot = self._sim, self._latest_snapshot()
         own = list(self._reasons.headlines(sim))
@@ -187,7 +187,7 @@ class Questions:
         return [self._harm_in(HarmPeriod(gauge.harm, gauge.start, gauge.end, faults, is_over=False))]
 
     def _harm_in(self, period: HarmPeriod) -> AnyReason:
-        def reason(evidence: Evidence) -> Points:
+        def reason(evidence: RunEvidence) -> Points:
             return self._reasons.harm(evidence, period)
 
         return reason

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, TypeAlias
 from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.tools.explanation.reasons.evidence import Evidence
+from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import Statement, describe_fates
 from engine.tools.explanation.reasons.fates import Fates
 from engine.tools.explanation.reasons.hooks import Reasons
@@ -18,10 +18,10 @@ from engine.tools.explanation.reasons.hooks import Reasons
 MAX_POINTS = 3
 MAX_DEPTH = 2  # of notes that stand for their rules
 
-AnyReason: TypeAlias = Callable[[Evidence], Iterable["str | Statement | Fates | Noted[Any]"]]
+AnyReason: TypeAlias = Callable[[RunEvidence], Iterable["str | Statement | Fates | Noted[Any]"]]
 
 
-class Answer(NamedTuple):
+class ReasonText(NamedTuple):
     """The `points` of a reason, and the events that started the `faults` which they name with their times.
 
     If a reason has raised an exception, the last point says so, and `has_failed` is True.
@@ -32,7 +32,7 @@ class Answer(NamedTuple):
     has_failed: bool = False
 
 
-NO_ANSWER = Answer()
+NO_REASON = ReasonText()
 
 
 class _RankedStatement(NamedTuple):
@@ -54,20 +54,20 @@ class AnswerWriter:
         self._reasons = reasons
         self._simulation_at = simulation_at
 
-    def answer(self, parts: Sequence[AnyReason]) -> Answer:
+    def answer(self, parts: Sequence[AnyReason]) -> ReasonText:
         """Return the points of all `parts`, in their order. Each part keeps its first point."""
         ranked: list[_RankedStatement] = []
         errors: list[str] = []
         for part in parts:
             try:
-                ranked += self._expand(part, Evidence(self._sim), MAX_DEPTH)
+                ranked += self._expand(part, RunEvidence(self._sim), MAX_DEPTH)
             except SCENARIO_ERRORS as error:
                 errors = [f"Cannot give the reason: its code raised {format_error(error)}{error_location(error)}."]
         statements = _best(ranked, MAX_POINTS - len(errors))
         faults: frozenset[int] = frozenset().union(*[statement.faults for statement in statements])
-        return Answer([*[statement.text for statement in statements], *errors], faults, has_failed=bool(errors))
+        return ReasonText([*[statement.text for statement in statements], *errors], faults, has_failed=bool(errors))
 
-    def _expand(self, reason: AnyReason, evidence: Evidence, depth: int) -> list[_RankedStatement]:
+    def _expand(self, reason: AnyReason, evidence: RunEvidence, depth: int) -> list[_RankedStatement]:
         """Return the first points of `reason`, with the points of its rule in place of each note."""
         points = list(islice(self._points(reason, evidence), MAX_POINTS))  # before a seek moves the run of `evidence`
         ranked = []
@@ -76,7 +76,7 @@ class AnswerWriter:
             ranked += [_RankedStatement(one, (detail, position)) for detail, one in enumerate(statements)]
         return ranked
 
-    def _points(self, reason: AnyReason, evidence: Evidence) -> Iterator[Statement | Noted[Any]]:
+    def _points(self, reason: AnyReason, evidence: RunEvidence) -> Iterator[Statement | Noted[Any]]:
         """Yield those points of `reason` that have something to say."""
         for point in reason(evidence):
             if isinstance(point, Noted):
@@ -93,7 +93,7 @@ class AnswerWriter:
             return []
         sim = self._sim if note.index == self._sim.events else self._simulation_at(note.index)
         rule = self._reasons.rules[type(note.data)]
-        ranked = self._expand(lambda evidence: rule(evidence, note), Evidence(sim, is_past=True), depth - 1)
+        ranked = self._expand(lambda evidence: rule(evidence, note), RunEvidence(sim, is_past=True), depth - 1)
         return _best(ranked, MAX_POINTS)
 
 

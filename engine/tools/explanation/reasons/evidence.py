@@ -19,7 +19,7 @@ MAX_NAMES = 4  # in a complete list
 Kinds: TypeAlias = type | tuple[type, ...]
 
 
-class Evidence(NamedTuple):
+class RunEvidence(NamedTuple):
     """The run `sim`, which a reason only reads. It `is_past` if it stands just after an earlier note.
 
     The trace has only the latest events and notes. What it lacks may still have happened.

@@ -10,8 +10,8 @@ from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import join_with_and
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.tools.explanation.reasons.evidence import Evidence
-from engine.tools.explanation.reasons.fates import Fates, MessageFate, Outcome
+from engine.tools.explanation.reasons.evidence import RunEvidence
+from engine.tools.explanation.reasons.fates import Fates, MessageFate, MessageOutcome
 from engine.views.stopped import STOP_KINDS
 
 MAX_SENTENCES = 3
@@ -27,10 +27,10 @@ class Statement(NamedTuple):
     faults: frozenset[int] = frozenset()
 
 
-def describe_fates(evidence: Evidence, fates: Fates) -> Statement:
+def describe_fates(evidence: RunEvidence, fates: Fates) -> Statement:
     """Return the sentences about `fates`. The text is empty if no sender has stopped and all messages came on time."""
     sim = evidence.sim
-    troubled = {message.sender for message in fates.messages if message.outcome is not Outcome.ARRIVED}
+    troubled = {message.sender for message in fates.messages if message.outcome is not MessageOutcome.ARRIVED}
     messages = [message for message in fates.messages if message.sender in troubled or not fates.senders]
     statements = [Statement(_describe_messages(evidence, fates, messages))] if troubled else []
     stopped = [sender for sender in fates.senders if not sim.lifecycle.is_up(sender)]
@@ -39,7 +39,7 @@ def describe_fates(evidence: Evidence, fates: Fates) -> Statement:
     return Statement(" ".join([one.text for one in shown]), frozenset().union(*[one.faults for one in shown]))
 
 
-def describe_own_fault(evidence: Evidence, agents: Collection[int], span: FaultSpan) -> str:
+def describe_own_fault(evidence: RunEvidence, agents: Collection[int], span: FaultSpan) -> str:
     """Return a clause such as `r0 and r1 have been down since t=2s`, for `agents` that all have a fault like `span`."""
     names, start, is_plural = evidence.names(agents), format_moment(span.start.time), len(agents) > 1
     if span.kind is FaultKind.DEPARTURE:
@@ -54,7 +54,7 @@ def describe_own_fault(evidence: Evidence, agents: Collection[int], span: FaultS
     return f"{names} {_have(evidence, is_plural=is_plural)} been {state} since {start}"
 
 
-def _have(evidence: Evidence, *, is_plural: bool) -> str:
+def _have(evidence: RunEvidence, *, is_plural: bool) -> str:
     return "had" if evidence.is_past else "have" if is_plural else "has"
 
 
@@ -67,7 +67,7 @@ def _scope(fates: Fates) -> str:
 # Senders
 
 
-def _describe_senders(evidence: Evidence, fates: Fates, senders: Sequence[int]) -> Iterator[Statement]:
+def _describe_senders(evidence: RunEvidence, fates: Fates, senders: Sequence[int]) -> Iterator[Statement]:
     """Yield a sentence for each fault of the `senders`, which have stopped or are silent, and one for the others."""
     by_fault: dict[tuple[object, ...], list[FaultSpan]] = {}
     healthy = []
@@ -86,7 +86,7 @@ def _describe_senders(evidence: Evidence, fates: Fates, senders: Sequence[int]) 
         yield Statement(f"{evidence.names(healthy)} {_sent_none(evidence, fates, healthy)}.")
 
 
-def _fault_of_sender(evidence: Evidence, sender: int, since: int) -> FaultSpan | None:
+def _fault_of_sender(evidence: RunEvidence, sender: int, since: int) -> FaultSpan | None:
     """Return the most severe active fault of `sender`, or else its latest one that ended after `since` (µs)."""
     spans = evidence.sim.fault_log.spans
     own = [span for span in spans.between(0, evidence.sim.now, *SENDER_FAULT_KINDS) if span.agent == sender]
@@ -96,7 +96,7 @@ def _fault_of_sender(evidence: Evidence, sender: int, since: int) -> FaultSpan |
     return next((span for span in reversed(own) if span.end_time > since > 0), None)
 
 
-def _sent_none(evidence: Evidence, fates: Fates, agents: Collection[int]) -> str:
+def _sent_none(evidence: RunEvidence, fates: Fates, agents: Collection[int]) -> str:
     receivers = f" to {evidence.names(fates.receivers)}" if 0 < len(fates.receivers) <= MAX_ROUTE_NAMES else ""
     return f"{_have(evidence, is_plural=len(agents) > 1)} sent no {fates.label}{receivers}{_scope(fates)}"
 
@@ -104,9 +104,9 @@ def _sent_none(evidence: Evidence, fates: Fates, agents: Collection[int]) -> str
 # Messages
 
 
-def _describe_messages(evidence: Evidence, fates: Fates, messages: Sequence[MessageFate]) -> str:
+def _describe_messages(evidence: RunEvidence, fates: Fates, messages: Sequence[MessageFate]) -> str:
     """Return a sentence such as `Of 5 COMMIT messages from r1 to r2 for seq 7, 2 arrived and 3 were lost.`"""
-    groups: dict[Outcome, list[MessageFate]] = {}
+    groups: dict[MessageOutcome, list[MessageFate]] = {}
     for message in messages:
         groups.setdefault(message.outcome, []).append(message)
     senders, receivers = {message.sender for message in messages}, {message.receiver for message in messages}
@@ -122,35 +122,35 @@ def _describe_messages(evidence: Evidence, fates: Fates, messages: Sequence[Mess
     return f"Of {len(messages):,} {fates.label} messages{which}, {join_with_and(parts)}."
 
 
-def _predicate(evidence: Evidence, messages: Sequence[MessageFate]) -> str:
+def _predicate(evidence: RunEvidence, messages: Sequence[MessageFate]) -> str:
     """Return the words for the outcome that all `messages` have."""
     was = "was" if len(messages) == 1 else "were"
     is_still = f"{was} still" if evidence.is_past else "is still" if len(messages) == 1 else "are still"
     receivers = {message.receiver for message in messages}
     receiver = evidence.names(receivers) if len(receivers) == 1 else "the receiver"
     match messages[0].outcome:
-        case Outcome.ARRIVED:
+        case MessageOutcome.ARRIVED:
             return "arrived"
-        case Outcome.LATE:
+        case MessageOutcome.LATE:
             return f"took {_delay(messages)} to arrive"
-        case Outcome.IN_FLIGHT:
+        case MessageOutcome.IN_FLIGHT:
             return f"{is_still} in flight"
-        case Outcome.SLOW:
+        case MessageOutcome.SLOW:
             return f"{is_still} in flight with a delay of {_delay(messages)}"
-        case Outcome.CUT:
+        case MessageOutcome.CUT:
             return f"{was} lost in the partition"
-        case Outcome.LOST:
+        case MessageOutcome.LOST:
             return f"{was} lost{_loss_rate(messages)}"
-        case Outcome.RECEIVER_DOWN:
+        case MessageOutcome.RECEIVER_DOWN:
             has_left = receivers <= set(evidence.sim.lifecycle.left)
             return f"{was} lost because {receiver} {'had stopped' if has_left else 'was down'}"
-        case Outcome.INTERCEPTED:
+        case MessageOutcome.INTERCEPTED:
             return f"{was} intercepted by the Byzantine mode of {receiver}"
-        case Outcome.DROPPED:
+        case MessageOutcome.DROPPED:
             return f"{was} dropped at {receiver}"
-        case Outcome.QUEUED:
+        case MessageOutcome.QUEUED:
             return f"{is_still} waiting for {receiver} to thaw"
-        case Outcome.HELD:
+        case MessageOutcome.HELD:
             return f"{is_still} held"
 
 

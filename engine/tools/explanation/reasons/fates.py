@@ -14,7 +14,7 @@ from engine.simulation import Simulation
 from engine.tools.explanation.message_fates import SentMessage, faults_by_start
 
 
-class Outcome(Enum):
+class MessageOutcome(Enum):
     """What has become of one message so far."""
 
     ARRIVED = auto()
@@ -39,8 +39,8 @@ class Outcome(Enum):
     """A `hold` command keeps it."""
 
 
-DELIVERED = (Outcome.ARRIVED, Outcome.LATE)
-MISSED = (Outcome.CUT, Outcome.LOST, Outcome.RECEIVER_DOWN, Outcome.DROPPED)
+DELIVERED = (MessageOutcome.ARRIVED, MessageOutcome.LATE)
+MISSED = (MessageOutcome.CUT, MessageOutcome.LOST, MessageOutcome.RECEIVER_DOWN, MessageOutcome.DROPPED)
 """The outcomes of messages that will never arrive."""
 
 
@@ -55,7 +55,7 @@ class MessageFate(NamedTuple):
     receiver: int
     sent: int
     delay: int
-    outcome: Outcome
+    outcome: MessageOutcome
     fault: FaultSpan | None
 
 
@@ -81,7 +81,7 @@ class Fates(NamedTuple):
         heard = {message.sender for message in self.messages}
         return [sender for sender in self.senders if sender not in heard]
 
-    def with_outcome(self, *outcomes: Outcome) -> list[MessageFate]:
+    def with_outcome(self, *outcomes: MessageOutcome) -> list[MessageFate]:
         """Return the messages that have one of the `outcomes`."""
         return [message for message in self.messages if message.outcome in outcomes]
 
@@ -100,23 +100,31 @@ def fates_of(sim: Simulation, messages: Collection[SentMessage]) -> list[Message
     return fates
 
 
-def _outcome(sim: Simulation, message: SentMessage, fault: FaultSpan | None, *, is_slow: bool) -> Outcome:
+def _outcome(sim: Simulation, message: SentMessage, fault: FaultSpan | None, *, is_slow: bool) -> MessageOutcome:
     event = message.event
     if message.arrival is not None:
-        return Outcome.LATE if is_slow and message.fate in ("delayed", "held") else Outcome.ARRIVED
+        return MessageOutcome.LATE if is_slow and message.fate in ("delayed", "held") else MessageOutcome.ARRIVED
     if message.fate == "in flight":
-        return Outcome.SLOW if is_slow and event[KIND] in (Kind.DELIVER, Kind.ENVELOPE) else Outcome.IN_FLIGHT
+        return (
+            MessageOutcome.SLOW
+            if is_slow and event[KIND] in (Kind.DELIVER, Kind.ENVELOPE)
+            else MessageOutcome.IN_FLIGHT
+        )
     match event[KIND]:
         case Kind.CUT:
-            return Outcome.CUT
+            return MessageOutcome.CUT
         case Kind.LOST:
-            return Outcome.LOST
+            return MessageOutcome.LOST
         case Kind.HELD if sim.lifecycle.is_frozen(event[TARGET]):
-            return Outcome.QUEUED
+            return MessageOutcome.QUEUED
         case Kind.HELD if fault is not None and fault.kind is FaultKind.FREEZE:
-            return Outcome.RECEIVER_DOWN if sim.lifecycle.is_down(event[TARGET]) else Outcome.IN_FLIGHT
+            return MessageOutcome.RECEIVER_DOWN if sim.lifecycle.is_down(event[TARGET]) else MessageOutcome.IN_FLIGHT
         case Kind.HELD:
-            return Outcome.HELD
+            return MessageOutcome.HELD
     if fault is not None and fault.kind is FaultKind.BYZANTINE:
-        return Outcome.INTERCEPTED
-    return Outcome.RECEIVER_DOWN if fault is not None or event[TARGET] in sim.lifecycle.left else Outcome.DROPPED
+        return MessageOutcome.INTERCEPTED
+    return (
+        MessageOutcome.RECEIVER_DOWN
+        if fault is not None or event[TARGET] in sim.lifecycle.left
+        else MessageOutcome.DROPPED
+    )

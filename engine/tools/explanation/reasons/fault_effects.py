@@ -10,7 +10,7 @@ from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
 from engine.tools.explanation.history_steps import trace_start
 from engine.tools.explanation.message_fates import sent_messages
-from engine.tools.explanation.reasons.evidence import Evidence
+from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import Statement, describe_own_fault
 from engine.tools.explanation.suspects import Fault
 from engine.views.stopped import STOP_KINDS
@@ -20,7 +20,7 @@ COUNTED_KINDS = (FaultKind.PARTITION, *LINK_COMMANDS, *STOP_KINDS)
 """The faults for which it is news that they have affected no message."""
 
 
-def describe_stop(evidence: Evidence, agent: int) -> Iterator[Statement]:
+def describe_stop(evidence: RunEvidence, agent: int) -> Iterator[Statement]:
     """Yield since when `agent` has been down or frozen, and what that means for its messages."""
     for span in evidence.sim.fault_log.spans.active(*STOP_KINDS):
         if span.agent == agent:
@@ -31,7 +31,7 @@ def describe_stop(evidence: Evidence, agent: int) -> Iterator[Statement]:
             yield Statement(f"{describe_own_fault(evidence, [agent], span)}. {effect}", frozenset([span.start.event]))
 
 
-def count_affected_messages(evidence: Evidence, fault: Fault) -> Iterator[str]:
+def count_affected_messages(evidence: RunEvidence, fault: Fault) -> Iterator[str]:
     """Yield a sentence such as `This fault has affected 9 messages: 6 Push lost, 3 Pull lost.`"""
     sim, first = evidence.sim, fault[0]
     affected = [message for message in sent_messages(sim, lambda _: True) if message.fault == first.start.event]

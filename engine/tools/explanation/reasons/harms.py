@@ -42,4 +42,4 @@ class HarmPeriod(NamedTuple):
     end: int
     faults: Sequence[FaultSpan]
     is_over: bool
-    """Whether the harm has ended, or was measured earlier. The present state of the agents then says nothing about it."""
+    """Whether the harm has ended, or was measured earlier. The agents' present state then says nothing about it."""

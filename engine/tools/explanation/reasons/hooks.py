@@ -17,14 +17,14 @@ if TYPE_CHECKING:
     from engine.declarations.notes import Note
     from engine.runtime.trace.trace import Noted
     from engine.simulation import Simulation
-    from engine.tools.explanation.reasons.evidence import Evidence
+    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.harms import HarmPeriod
 
 Points: TypeAlias = Iterable["str | Fates | Noted[Any]"]
-Reason: TypeAlias = Callable[["Evidence"], Points]
-Rule: TypeAlias = Callable[["Evidence", "Noted[Any]"], Points]
-AgentReason: TypeAlias = Callable[["Evidence", Any], Points]
+Reason: TypeAlias = Callable[["RunEvidence"], Points]
+Rule: TypeAlias = Callable[["RunEvidence", "Noted[Any]"], Points]
+AgentReason: TypeAlias = Callable[["RunEvidence", Any], Points]
 
 
 class ExplainedHeadline(NamedTuple):
@@ -50,7 +50,7 @@ class Reasons(NamedTuple):
     """What the others do about an agent that is down or frozen. The answer has already said since when it is."""
     attack: AgentReason
     """What the mode of a running Byzantine agent does, and which rule stops it or lets it succeed."""
-    harm: Callable[[Evidence, HarmPeriod], Points]
+    harm: Callable[[RunEvidence, HarmPeriod], Points]
     """How the faults do a harm. For one that is over, the notes through which it passed, oldest first."""
     no_harm: Reason
     """The rule by which the run tolerates the active faults, if they have done no measured harm."""

@@ -17,7 +17,7 @@ from app.ui.screens.live.why.why import PADDING_CELLS, REPLAYING, EventListScree
 from engine.base.duration import seconds
 from engine.tools.explanation.builder import ExplainedEvent, ViolationReport
 from engine.tools.explanation.plain_text import event_lines
-from engine.tools.explanation.reasons.answers import NO_ANSWER, Answer
+from engine.tools.explanation.reasons.answers import NO_REASON, ReasonText
 from widgets.kit.text import clean, clip, wrap
 
 MAX_DETAIL_ROWS = 4
@@ -30,7 +30,10 @@ class ViolationScreen(EventListScreen):
     BINDINGS: ClassVar[list[BindingType]] = [Binding("w", "toggle_details", "Details", id="why.details")]
 
     def __init__(
-        self, explainer: Explainer, export: Callable[[Sequence[int]], None] | None = None, reason: Answer = NO_ANSWER
+        self,
+        explainer: Explainer,
+        export: Callable[[Sequence[int]], None] | None = None,
+        reason: ReasonText = NO_REASON,
     ) -> None:
         title = f"Why: {explainer.symptom.title}: {explainer.symptom.detail}"
         super().__init__(explainer.sim, [], title, export, reason)
