@@ -394,6 +394,11 @@ class EventsPane(Pane):
         return self._list.selected_line
 
     @property
+    def focused_line(self) -> NarrationLine | None:
+        """The selected sentence or, while the sentences have the focus, the last one. Otherwise None."""
+        return self._list.selected_line or (self._list.newest_line if self._list.has_focus else None)
+
+    @property
     def selected_event(self) -> int:
         """The event index of the selected sentence, or 0."""
         return 0 if self._list.selected_line is None else abs(self._list.selected_line.index)

@@ -242,7 +242,7 @@ LIVE: tuple[Action, ...] = (
         "w",
         "why",
         "Why",
-        "Show the history or the causal trace of the selection; press again for details",
+        "Explain the selection: its reason, its history or its causal trace",
         NAVIGATION,
         7,
     ),

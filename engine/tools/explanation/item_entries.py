@@ -26,8 +26,13 @@ def mention_in_line(sim: Simulation, line: NarrationLine) -> Mention | None:
     for note in () if line.is_summary else notes_of_event(sim.trace.notes, line.index):
         own = line_of(sim, note)
         if own and line.text.startswith((own.text, f"{own.text.removesuffix('.')} (")):  # Events may add a count
-            return _checked(sim, Mention(note.data, note.agent, note.index))
+            return mention_in_note(sim, note)
     return None
+
+
+def mention_in_note(sim: Simulation, note: Noted) -> Mention | None:
+    """Return `note`, if it names an item."""
+    return _checked(sim, Mention(note.data, note.agent, note.index))
 
 
 def mention_in_message(sim: Simulation, event: Event | None) -> Mention | None:

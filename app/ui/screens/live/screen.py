@@ -57,6 +57,7 @@ from app.ui.textual_internals import is_output_backlogged
 from engine.base.commands.vocabulary import Command
 from engine.base.errors import CommandError
 from engine.simulation import Simulation
+from engine.tools.explanation.created_items import CreatedItem
 from engine.views.framing import Framer
 from scenarios.registry import is_file_name
 from widgets.agents.pane import AgentsPane
@@ -105,6 +106,7 @@ class LiveScreen(SizedScreen):
         self._tutorial_forms = TutorialForms(self, run, self.commands)
         self.faults = FaultController(self, run, self.selection, self.filters, self.commands, self._tutorial_forms)
         self.suggestions = SuggestionController(self, run, panes, self.selection)
+        self.commands.on_item_created = self._offer_history
         self.clipboard = ClipboardController(self, run, self.selection, self.commands)
         self.playback = self._create_playback()
         self.causes = self._create_causes()
@@ -163,6 +165,7 @@ class LiveScreen(SizedScreen):
             self.odds.clear,
             self.pane_layout.clear_zoom,
             self.suggestions.dismiss_caption,
+            self.selection.end_offer,
         ]
         """Escape calls these in turn, until one of them has something to clear."""
         driver.idle_tasks = [
@@ -299,7 +302,13 @@ class LiveScreen(SizedScreen):
         unavailable |= self.pending.unavailable_keys() if pane else frozenset()
         labels = self.pending.key_labels() | ({UNDO_ID: ""} if self.tutorial else {})  # the panel has that key
         self.panes.footer.show(paused=self.driver.paused, unavailable=unavailable, labels=labels, pane=pane)
+        offered = self.selection.offered_item
+        self.panes.footer.show_history_offer(offered.name if offered else "")
         self.suggestions.draw()
+
+    def _offer_history(self, item: CreatedItem) -> None:
+        self.selection.offer_history(item)
+        self.suggestions.dismiss_caption()  # it would hide the offer
 
     def open_dialog(self, dialog: Dialog) -> None:
         dialog.set_class(self.tutorial is not None and self.tutorial.pane.has_class("-beside"), "-beside-tutorial")
@@ -544,6 +553,7 @@ class LiveScreen(SizedScreen):
     # Layout
 
     def action_pane(self, number: int) -> None:
+        self.selection.end_offer()
         self.pane_layout.go_to_pane(number)
 
     def action_next_pane(self) -> None:
@@ -568,7 +578,10 @@ class LiveScreen(SizedScreen):
         self.pane_layout.reset_sizes()
 
     def on_descendant_focus(self) -> None:
+        before = self.pane_layout.current
         self.pane_layout.follow_focus()
+        if self.pane_layout.current != before:
+            self.selection.end_offer()
         if self.panes.messages.view_name == "pending" or self.panes.footer.has_pane_keys:
             self.draw_selection()
 

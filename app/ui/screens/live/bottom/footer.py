@@ -14,7 +14,7 @@ from app.ui.bindings.pane_keys import pane_bindings
 from app.ui.screens.key_hints import GAP_CELLS, Hint, KeyHints, displayed_key, has_key
 from widgets.kit.clickable import KEY_INK, LABEL_INK, clickable
 from widgets.kit.glyphs import OMITTED
-from widgets.kit.text import Line, cells, clean, clip_words, line_cells
+from widgets.kit.text import Line, cells, clean, clip, clip_words, line_cells
 
 RESUME = "Resume"
 SPEED = "Speed"
@@ -40,7 +40,8 @@ class LiveFooter(KeyHints):
     Actions of rank 0 are always shown. Unavailable keys are dimmed and keep their place.
     A caption takes the place of the keys, except for those that fit at its right. A click on it acts as escape, so
     that the keys can be restored without a keyboard. While the timeline has the focus, its legend covers the last
-    keys. The keys of a focused pane take the place of the main keys and of a caption.
+    keys, and so does the offer of an item's history. The keys of a focused pane take the place of the main keys and of
+    a caption.
     """
 
     def __init__(self, actions: tuple[Action, ...]) -> None:
@@ -51,6 +52,7 @@ class LiveFooter(KeyHints):
         self._pane: type[Widget] | None = None
         self._caption: Caption | None = None
         self._legend: list[Line] = []
+        self._offered_item = ""
 
     @property
     def has_pane_keys(self) -> bool:
@@ -78,6 +80,12 @@ class LiveFooter(KeyHints):
             self._caption = caption
             self.redraw_changed()
 
+    def show_history_offer(self, item: str) -> None:
+        """Offer the history of the `item` with this name. An empty name ends the offer."""
+        if item != self._offered_item:
+            self._offered_item = item
+            self.redraw_changed()
+
     def show_legend(self, entries: list[Line]) -> None:
         """Draw these entries of the timeline's legend. Without any, draw the caption or the keys again."""
         if entries != self._legend:
@@ -87,6 +95,8 @@ class LiveFooter(KeyHints):
     def _fill_line(self, line: Line, width: int) -> None:
         if self._legend:
             self._append_legend(line, width)
+        elif self._offered_item and self._caption is None and has_key(self.app, BY_ID["why"]):
+            self._append_history_offer(line, width)
         elif self._pane is not None:
             self._append_pane_keys(line, self._pane, width)
         elif self._caption is None:
@@ -114,13 +124,26 @@ class LiveFooter(KeyHints):
             legend = [piece for entry in entries for piece in ((" " * GAP_CELLS, "plain"), *entry)][1:]
             if line_cells(legend) <= width:
                 break
-        free = width - line_cells(legend)
+        self._append_after_first_keys(line, legend, width)
+
+    def _append_history_offer(self, line: Line, width: int) -> None:
+        action = BY_ID["why"]
+        label = clip(f" History of {clean(self._offered_item)}", width // 2)
+        offer = clickable(action.target, [(displayed_key(self.app, action), KEY_INK), (label, "title")])
+        self._append_after_first_keys(line, offer, width, replaced=action.id)
+
+    def _append_after_first_keys(self, line: Line, end: Line, width: int, replaced: str = "") -> None:
+        """Append the keys that fit before `end` in their usual places, except for the action `replaced`."""
+        free = width - line_cells(end)
         for hint in self._hints_that_fit(width):
             if hint.width > free:
                 break
-            self._append_key(line, hint, GAP_CELLS)
+            if hint.action.id == replaced:
+                line.append((" " * hint.width, "plain"))
+            else:
+                self._append_key(line, hint, GAP_CELLS)
             free -= hint.width
-        line += [(" " * free, "plain"), *legend]
+        line += [(" " * free, "plain"), *end]
 
     def _append_caption(self, line: Line, caption: Caption, width: int) -> None:
         free = width - cells(f"{caption.label} ")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from functools import partial
 
 from app.runs.live.commands.timed_repairs import TimedRepairs
@@ -17,7 +18,7 @@ from engine.base.commands.grammar import parse
 from engine.base.commands.in_words import selectors_in_words
 from engine.base.commands.specs import CommandSpec
 from engine.base.commands.values import quote
-from engine.base.commands.vocabulary import ScheduledCommand, Stop
+from engine.base.commands.vocabulary import ScenarioCommand, ScheduledCommand, Stop
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import plural
@@ -27,6 +28,7 @@ from engine.runtime.execution.conditions import condition_keywords
 from engine.runtime.execution.pending_words import pending_words
 from engine.runtime.execution.role_selectors import complete_selector
 from engine.runtime.observers.fault_kinds import HONEST
+from engine.tools.explanation.created_items import CreatedItem, item_created_by
 
 UNDO = "undo"
 """The word that takes back an action at the prompt. It is no command, so scripts and recordings never have it."""
@@ -40,6 +42,8 @@ class CommandController:
     """Parses and applies commands, and owns the command prompt. `history` is the list of commands typed earlier."""
 
     def __init__(self, host: ScreenHost, run: ShownRun, history: list[str]) -> None:
+        self.on_item_created: Callable[[CreatedItem], None] = lambda _: None
+        """Called when a command creates an item with a history, such as a task, outside a tutorial."""
         self._host = host
         self._run = run
         self._history = history
@@ -81,6 +85,14 @@ class CommandController:
             self._host.inform(self._stop_conditions() or "No stop conditions are set.")
         elif self._host.tutorial:
             self._host.tutorial.on_command()
+        elif isinstance(scheduled.command, ScenarioCommand) and not scheduled.has_trigger:
+            self._report_created_item(scheduled.command)
+
+    def _report_created_item(self, command: ScenarioCommand) -> None:
+        sim = self._run.sim
+        for given in sim.series.latest_commands[-1:]:
+            if given.command == command and (item := item_created_by(sim, given)):
+                self.on_item_created(item)
 
     def _report_new_branch(self, old_branch: int, later: list[ScheduledCommand]) -> None:
         """If a command has started a branch, name those of the `later` commands that stay on the old one."""

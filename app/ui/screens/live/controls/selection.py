@@ -16,6 +16,7 @@ from engine.base.viewdata.formatting import WHOLE_RUN
 from engine.base.viewdata.main_view import OpenedCall
 from engine.runtime.trace.trace import TraceEvent, event_label
 from engine.simulation import Simulation
+from engine.tools.explanation.created_items import CreatedItem
 from engine.tools.explanation.item_entries import Mention, mention_in_line, mention_in_message
 from engine.views.details import find_message
 from engine.views.messages.log import format_event
@@ -56,6 +57,7 @@ class SelectionController:
         """Whether the user has selected an agent. Until then, the marked agent is only a default."""
         self.traced: TraceTarget | None = None
         """The target whose causes the panes currently number. Changing the selection clears it."""
+        self._created: CreatedItem | None = None
         if run.session.found and run.sim.events and (event := run.find_event(run.sim.events)):
             self.marked_agent = run.sim.ids.get(event.agent)  # so that `w` explains the violation that a hunt found
 
@@ -136,6 +138,11 @@ class SelectionController:
             return mention_in_message(sim, find_message(sim, int(number)))
         return mention_in_message(sim, sim.trace.raw_event(item.event)) if item.kind == "event" else None
 
+    @property
+    def offered_item(self) -> CreatedItem | None:
+        """The item that the user has just created, while the footer offers its history."""
+        return self._created if self._created and self._created.exists_in(self._run.sim) else None
+
     def summary(self) -> SelectionSummary:
         """Describe the selection for the selection line. The key for the history of a piece of work comes first."""
         summary = self._describe_selection()
@@ -198,6 +205,18 @@ class SelectionController:
         return self._panes.main_view_with_selection(item.key).open_selection()
 
     # Changing the selection
+
+    def offer_history(self, item: CreatedItem) -> None:
+        """Let `item` take the place of any selected one, until the user selects something or focuses a pane."""
+        self.deselect_items()
+        self._created = item
+
+    def end_offer(self) -> bool:
+        """Stop offering the history of a created item. Return False if none was offered."""
+        was_offered, self._created = self.offered_item is not None, None
+        if was_offered:
+            self._host.draw_selection()
+        return was_offered
 
     def mark_agent(self, agent: int) -> None:
         """Mark `agent` in all panes. A selected item stays selected."""
@@ -280,13 +299,14 @@ class SelectionController:
                 pane.clear_selection()
         self._invariant = ""
         self._clear_trace()
+        self.end_offer()
         return had_item
 
     def clear(self) -> bool:
         """Clear the trace or, if there is none, the selected item. Return False if there was neither."""
         if self.traced is not None or self._panes.messages.sequence.causal_path:
             self._clear_trace()
-        elif not self.deselect_items():
+        elif self.offered_item is not None or not self.deselect_items():
             return False
         self._host.draw(everything=True)
         return True
