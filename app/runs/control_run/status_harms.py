@@ -20,7 +20,7 @@ from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 from engine.tools.explanation.suspects import end_of, faults_until
-from engine.views.headline import COST, COST_SO_FAR, STALLED, is_warning
+from engine.views.headline import COST, COST_SO_FAR, NEWS, STALLED, is_warning
 
 ROUTINE_FORK = 2  # blocks. The event that started such a fork explains it.
 
@@ -51,10 +51,13 @@ def is_about_command(sim: Simulation, headline: Headline) -> bool:
 
 
 def hides_harm(sim: Simulation, headline: Headline) -> bool:
-    """Return whether `headline` answers a command, or warns of a lasting state. Only Metrics may then have the harm."""
-    return is_about_command(sim, headline) or (
-        bool(headline.index) and headline.answer != "cause" and is_warning(headline)
-    )
+    """Return whether `headline` leaves a harm to Metrics: it answers a command, or reports a detail of the run's state.
+
+    Such a detail is a short fork, or a task that was awarded again. A key event has a cause of its own.
+    """
+    is_state = NEWS < headline.rank < STALLED and headline.answer != "cause"
+    is_detail = is_state and (is_warning(headline) if headline.index else headline.tone == "accent")
+    return is_detail or is_about_command(sim, headline)
 
 
 def reports_recovery(headline: Headline, snapshot: RecoverySnapshot) -> bool:

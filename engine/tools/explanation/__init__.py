@@ -9,6 +9,7 @@
 | List the other events | `listing`: all of its agents' events, with `folding`, or those of all agents by `rarity` |
 | Describe them | `sentences`, `effects`, `actions` and `values`; `plain_text` writes the lines |
 | Tell the cause of a warning | `missing` finds the messages that a fault withheld, and `cause` has the sentences |
+| Give a scenario's rule, with this run's numbers | `reasons/` |
 
 The selection is a heuristic, so a sentence states only what happened. Only a replay without a fault can show that the
 fault was needed.

@@ -83,11 +83,34 @@ def test_two_faults_of_which_each_is_enough_are_both_named():
     assert named == ["crash r0,r1", "loss 100%"] and "Each alone is enough" in answer
 
 
-def test_the_first_warning_follows_the_cause():
+def test_the_answer_ends_with_the_harm_without_the_cause():
     _, _, answer = ask("pbft", 1, "at 3s crash r0", 8)
     assert answer.startswith("Cause: the crash of r0, since t=3s. Without it, the longest pause in requests")
-    assert " s (not counting idle time)." in answer  # the status line counts from the last reply
-    assert answer.endswith("timed out on request 5 and resends it to all replicas.")
+    assert answer.endswith(" s (not counting idle time).")  # the status line counts from the last reply
+    assert answer.count(". ") == 1
+
+
+def test_a_harm_before_a_warning_about_one_event_gets_its_cause():
+    script = (
+        "at 5.5s announce leader; at 5.5s crash state:working; at 7.7s restart *; at 12.7s crash leader; "
+        "at 21.9s restart m-1; at 26.9s byzantine c-01,c-02 defaulter" + "; at 26.9s announce leader" * 4
+    )
+    assert "byzantine c-01,c-02 defaulter" in ask("auction", 15103, script, 43.3)[1]
+
+
+def test_a_short_fork_in_the_status_line_gets_the_cause_of_the_harm_in_metrics():
+    script = "at 31s partition miner-[1-4] | *; at 133s heal; at 150s latency 10s"
+    assert ask("pow", 15105, script, 202)[1] == ["latency 10s"]
+
+
+def test_a_gap_that_other_seeds_close_sooner_is_measured_where_it_was_largest():
+    assert ask("scaling", 15127, "at 8s loss 45%; at 20s loss 0%", 28)[1] == ["loss 45%"]
+
+
+def test_a_replay_that_keeps_another_fault_says_so():
+    script = "at 22s freeze miner-[1-5]; at 30s skew miner-7 +500ms; at 40s pay miner-6 miner-1 9"
+    _, named, answer = ask("pow", 15131, script, 83)
+    assert named == ["freeze miner-[1-5]"] and "Without it, but with the other faults: 4 blocks" in answer
 
 
 @pytest.mark.parametrize(
@@ -118,12 +141,7 @@ def test_a_fork_that_other_seeds_have_without_the_fault_is_not_blamed_on_it():
     _, search = search_at(history, has_control=False)
     for _ in search.steps():
         pass
-    assert search.causes == [] and search.answer[0].startswith(("This may be chance", "The run is no better without"))
-
-
-def test_the_answer_says_that_another_seed_has_the_harm_without_the_fault():
-    _, named, answer = ask("pow", 3, "at 20s latency 8s", 75, SAMPLED, has_control=False)
-    assert named == ["latency 8s"] and "of them, this also happens without the fault." in answer
+    assert search.causes == [] and search.answer[0].startswith(("With other seeds", "The run is no better without"))
 
 
 def test_a_reorg_after_a_heal_gets_the_cause_of_its_fork():

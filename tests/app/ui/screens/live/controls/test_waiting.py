@@ -1,4 +1,4 @@
-"""A simulated run waits while the help, the list of actions or a form covers it."""
+"""A simulated run waits while the help, the list of actions, a form or an explanation covers it."""
 
 import asyncio
 
@@ -38,6 +38,21 @@ async def test_a_run_waits_behind_the_help_the_list_and_forms_and_then_continues
             assert (screen.sim.now, screen.driver.paused) == (before, False)
             await play(screen, pilot, clock, 0.25)
             assert screen.sim.now == before + SECOND // 2
+
+
+@pytest.mark.parametrize(("scenario", "key"), [("gossip", "w"), ("gossip", "W"), ("paxos", "W")])
+async def test_a_run_waits_behind_an_explanation_and_then_continues(scenario, key):
+    clock = Clock()
+    async with open_live_screen(scenario=scenario, clock=clock, paused=False, speed=1.0) as (screen, pilot):
+        await play(screen, pilot, clock, 0.2)
+        await press(pilot, key)
+        before = screen.sim.now
+        await play(screen, pilot, clock, 0.2)
+        assert pilot.app.screen is not screen and screen.sim.now == before
+        await press(pilot, "escape")
+        await play(screen, pilot, clock, 0)
+        await play(screen, pilot, clock, 0.05)
+        assert screen.sim.now > before and not screen.driver.paused
 
 
 async def test_a_run_plays_behind_the_inspector_but_waits_for_its_help():
