@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from operator import attrgetter
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 
 class Formatter(Protocol):
@@ -70,6 +71,46 @@ class Field(Struct, frozen=True):
         return self.source(owner) if callable(self.source) else attrgetter(self.path)(owner)
 
 
+class DisplayArguments(Struct, frozen=True):
+    """The arguments that a display class has gained since its first release.
+
+    An author's subclass may be older, and use one of these names for something else. Swarmscope therefore reads them
+    with `arguments_of`, and never as attributes of the display.
+    """
+
+    about: tuple[str, ...] = ()
+    history: str = ""
+    short_label: str = ""
+    meaning: str = ""
+    formats: Mapping[str, str] = {}
+    timer_aliases: Mapping[str, str] = {}
+
+
+_NO_ARGUMENTS = DisplayArguments()
+_ARGUMENTS = "__swarmscope_arguments__"  # a subclass may also have a private name such as `_about`
+_ASSIGNABLE = {"short_label": str, "meaning": str, "formats": Mapping, "timer_aliases": Mapping}
+"""The arguments that an instance attribute of the same name replaces, if it has this type."""
+
+
+def arguments_of(display: object) -> DisplayArguments:
+    """Return the later arguments of `display`. An object that is not a display has the defaults."""
+    if not isinstance(display, MessageDisplay | NoteDisplay | AgentDisplay):
+        return _NO_ARGUMENTS
+    attributes = vars(display)
+    assigned = {name: attributes[name] for name, kind in _ASSIGNABLE.items() if isinstance(attributes.get(name), kind)}
+    arguments: DisplayArguments = attributes.get(_ARGUMENTS, _NO_ARGUMENTS)
+    return replace(arguments, **assigned)
+
+
+def _store_arguments(display: object, **arguments: Any) -> None:
+    """Store the later `arguments` of `display`. Each also becomes an attribute, unless a subclass has that name."""
+    attributes = vars(display)
+    attributes[_ARGUMENTS] = DisplayArguments(**arguments)
+    for name, value in arguments.items():
+        if not any(name in vars(base) for base in type(display).__mro__):
+            attributes.setdefault(name, value)
+
+
 class MessageDisplay:
     """How a message class is displayed. `swarmscope check` reports a field that does not exist.
 
@@ -85,6 +126,11 @@ class MessageDisplay:
             the first, such as the digest of a batch of requests.
     """
 
+    if TYPE_CHECKING:
+        short_label: str
+        meaning: str
+        about: tuple[str, ...]
+
     def __init__(
         self,
         label: str,
@@ -97,9 +143,7 @@ class MessageDisplay:
         self.label = label
         self.fields = fields
         self.rule = rule
-        self.short_label = short_label
-        self.meaning = meaning
-        self.about = _templates(about)
+        _store_arguments(self, short_label=short_label, meaning=meaning, about=_templates(about))
 
 
 class NoteDisplay:
@@ -115,6 +159,10 @@ class NoteDisplay:
     record the same sentence, `{who}` lists them, as in `"Stored by {who}."`.
     """
 
+    if TYPE_CHECKING:
+        about: tuple[str, ...]
+        history: str
+
     def __init__(
         self,
         *fields: Field,
@@ -126,8 +174,7 @@ class NoteDisplay:
         self.fields = fields
         self.label = label
         self.hidden = frozenset(hidden)
-        self.about = _templates(about)
-        self.history = history
+        _store_arguments(self, about=_templates(about), history=history)
 
 
 def _templates(about: str | Iterable[str]) -> tuple[str, ...]:
@@ -154,6 +201,10 @@ class AgentDisplay:
     fields fit a small terminal.
     """
 
+    if TYPE_CHECKING:
+        formats: Mapping[str, str]
+        timer_aliases: Mapping[str, str]
+
     def __init__(
         self,
         *fields: Field,
@@ -162,6 +213,5 @@ class AgentDisplay:
         timer_aliases: Mapping[str, str] | None = None,
     ) -> None:
         self.fields = fields
-        self.formats = formats or {}
         self.timers = timers or {}
-        self.timer_aliases = timer_aliases or {}
+        _store_arguments(self, formats=formats or {}, timer_aliases=timer_aliases or {})

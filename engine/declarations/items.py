@@ -6,6 +6,7 @@ from functools import lru_cache
 from string import Formatter
 from typing import Any, NamedTuple
 
+from engine.declarations.display import arguments_of
 from engine.declarations.envelope import Envelope
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.labels import display_of, note_display_of
@@ -41,7 +42,7 @@ def about_of(payload: Any) -> tuple[str, ...]:
 @lru_cache(maxsize=1024)
 def _declared_about(kind: Any) -> tuple[str, ...]:
     displays = [vars(base).get("display") for base in kind.__mro__]
-    return next((about for display in displays if (about := getattr(display, "about", ()))), ())
+    return next((about for display in displays if (about := arguments_of(display).about)), ())
 
 
 def item_names(payload: Any, author: str, name_of: NameOf) -> ItemNames:
@@ -92,9 +93,11 @@ def _join(parts: tuple[_Part, ...], fields: dict[str, Any], name_of: NameOf) -> 
 
 
 def _attribute(owner: Any, name: str, name_of: NameOf) -> Any:
-    """Return the attribute `name` of `owner`, or the agent's name if it is declared to hold an agent's id."""
+    """Return the attribute `name` of `owner`, with the names of agents if it is declared to hold their ids."""
     kind: Any = type(owner)
     value = getattr(owner, name)
+    if type(value) is tuple and name in _agent_fields(kind):
+        return tuple([name_of(one) if type(one) is int else one for one in value])
     return name_of(value) if type(value) is int and name in _agent_fields(kind) else value
 
 

@@ -11,7 +11,16 @@ from typing import TYPE_CHECKING, Any
 from engine.base.commands.selection import suggest
 from engine.declarations.agent import Agent
 from engine.declarations.describe import kind_of_type
-from engine.declarations.display import NO_FORMAT, NUMBER_FORMATS, AgentDisplay, Field, Format, MessageDisplay
+from engine.declarations.display import (
+    NO_FORMAT,
+    NUMBER_FORMATS,
+    AgentDisplay,
+    Field,
+    Format,
+    MessageDisplay,
+    NoteDisplay,
+    arguments_of,
+)
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.items import about_of, fill_template
 from engine.declarations.labels import display_of, fold_name, is_declared, label_of_type, note_display_of
@@ -40,7 +49,7 @@ def message_class_problems(classes: Iterable[type]) -> Iterator[str]:
             yield f"the display of {kind.__name__} has no label; pass it as the first argument"
             return
         yield from _field_problems(kind, display_of(kind).fields)
-        if len(display_of(kind).short_label) >= len(label) > 0:
+        if len(arguments_of(display_of(kind)).short_label) >= len(label) > 0:
             yield f"the short label of {kind.__name__} is not shorter than its label {label!r}; shorten or remove it"
         for other in classes:
             names = fold_name(kind_of_type(other)), fold_name(str(label_of_type(other)))
@@ -112,7 +121,8 @@ def _note_problems(formatter: ValueFormatter, note: Note) -> Iterator[str]:
     if isinstance(vars(kind).get("display"), (MessageDisplay, AgentDisplay)):
         yield f"{kind.__name__} is a note, so its display must be a NoteDisplay"
     display = note_display_of(kind)
-    yield from _field_problems(kind, getattr(getattr(kind, "display", None), "fields", ()))
+    if isinstance(declared := getattr(kind, "display", None), NoteDisplay):
+        yield from _field_problems(kind, declared.fields)
     yield from _value_problems(formatter, note, display.fields)
     yield from _template_problems(note, [*about_of(note), display.history])
     for name in sorted(display.hidden.difference(note.keys())):

@@ -11,7 +11,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.declarations.describe import summary_of
-from engine.declarations.display import Field
+from engine.declarations.display import Field, arguments_of
 from engine.declarations.envelope import ENVELOPE_DISPLAYS, Envelope
 from engine.declarations.labels import display_of, is_declared, label_of
 from engine.declarations.messages import Wrapped
@@ -68,12 +68,12 @@ class Summary(Struct, eq=False):
     @property
     def short_label(self) -> str:
         """The label for a narrow pane: the declared short one, or else the label."""
-        return display_of(type(self.layers()[-1])).short_label or self.label
+        return arguments_of(display_of(type(self.layers()[-1]))).short_label or self.label
 
     @property
     def meaning(self) -> str:
         """The full name behind the label, if that is an abbreviation."""
-        return display_of(type(self.layers()[-1])).meaning
+        return arguments_of(display_of(type(self.layers()[-1]))).meaning
 
     @property
     def fields(self) -> tuple[str, ...]:

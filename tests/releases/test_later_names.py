@@ -1,7 +1,7 @@
 """A class written for a release keeps working if a base class has since gained the name of one of its attributes.
 
 The names are those that a base class has today and lacked in the oldest releases, so a new member is tested
-without an edit.
+without an edit. The last section checks every other public class against `original_names.json`.
 """
 
 import ast
@@ -9,21 +9,31 @@ import inspect
 import json
 import re
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
-from msgspec import defstruct
+from msgspec import Struct, defstruct
 
+from app.entry.commandline.check import Subject, check_displays
 from app.entry.commandline.cli import main
-from engine.declarations.authoring.members import original_members
+from engine.declarations.authoring.members import base_members, original_members
 from engine.declarations.authoring.overrides import declared_by
-from engine.runtime.trace.value_text import has_display_text
+from engine.declarations.display import DisplayArguments, arguments_of
+from engine.declarations.items import about_of
+from engine.declarations.labels import note_display_of
+from engine.runtime.trace.timer_labels import timer_aliases
+from engine.runtime.trace.value_text import ValueFormatter, has_display_text
 from engine.views.framing import Framer
+from engine.views.summaries import Summary
 from swarmscope import (
     Agent,
+    AgentDisplay,
     Message,
+    MessageDisplay,
     Misbehaviour,
     NetworkParams,
     Note,
+    NoteDisplay,
     Role,
     Scenario,
     command,
@@ -34,6 +44,7 @@ from swarmscope import (
     safety,
     simulate,
 )
+from tests.releases.class_names import names_of, original_names, public_classes
 from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning", "ignore::UserWarning")
@@ -318,3 +329,146 @@ def test_declared_methods_can_have_the_names_of_original_members():
         sim = simulate(kind, script="at 1s begin\nat 2s crash a1")
         assert (sim.metrics(), sim.invariants()[0]["holds"], sim.warnings) == ({"commands": 1, "twice": 2}, False, ())
     assert hunt(Named, budget=20, jobs=1)
+
+
+# Displays
+
+PUBLIC_CLASSES = public_classes()
+DISPLAYS = (MessageDisplay, NoteDisplay, AgentDisplay)
+
+
+def gained_names(public_name):
+    """The members and instance attributes that a class has gained since its first release."""
+    names = names_of(PUBLIC_CLASSES[public_name])
+    return names - original_names().get(public_name, names)
+
+
+def own_definitions(base, name):
+    """Yield a subclass of `base` for each way to define `name`, with the value that its instances must have."""
+
+    def subclass(*mixins, **body):
+        return type("Own", (base, *mixins), body)
+
+    def assign_first(self, *args):
+        setattr(self, name, [0.25j])
+        base.__init__(self, *args)
+
+    def assign_last(self, *args):
+        base.__init__(self, *args)
+        setattr(self, name, [0.25j])
+
+    yield subclass(**{name: "Carries {a, b}"}), "Carries {a, b}"
+    yield subclass(**{name: staticmethod(print)}), print
+    yield subclass(**{name: property(lambda self: [0.25j])}), [0.25j]
+    yield subclass(type("Mixin", (), {name: [0.25j]})), [0.25j]
+    yield subclass(__init__=assign_first), [0.25j]
+    yield subclass(__init__=assign_last), [0.25j]
+
+
+def game_with_displays(displays):
+    """Return the scenario, with the display that `displays` has for each of the three display classes."""
+    kind, _ = build()
+    for display_class, name in zip(DISPLAYS, ("Ball", "Hit", "Player"), strict=True):
+        globals()[name].display = displays.get(display_class)
+    return kind
+
+
+def shown(kind):
+    """Return what `check` says about the displays of `kind`, and what the panes show of them."""
+    subject = Subject("game", kind, {})
+    sim = simulate(kind, seed=1, events=4)
+    ball = Summary(globals()["Ball"](), ValueFormatter.for_agent(sim, 0))
+    return (
+        check_displays(subject),
+        subject.warnings,
+        (ball.short_label, ball.meaning, about_of(globals()["Ball"]()), about_of(globals()["Hit"]())),
+        note_display_of(globals()["Hit"]).history,
+        timer_aliases(globals()["Player"]),
+        Framer(sim).inspect(0),
+        outcome(kind),
+    )
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("base", "name"), [(base, name) for base in DISPLAYS for name in sorted(gained_names(base.__name__))]
+)
+def test_a_display_keeps_its_own_definition_and_swarmscope_ignores_it(base, name):
+    arguments = ("Ball",) if base is MessageDisplay else ()
+    expected = shown(game_with_displays({base: base(*arguments)}))
+    for own, value in own_definitions(base, name):
+        display = own(*arguments)
+        assert getattr(display, name) == value
+        assert shown(game_with_displays({base: display})) == expected
+
+
+@pytest.mark.parametrize(("name", "value"), [("about", "Carries {a, b}"), ("about", ("{a}",)), ("history", "{a}")])
+def test_only_the_arguments_of_a_display_declare_an_item(name, value):
+    display = NoteDisplay(about="hit {number}", history="Hit by {who}.")
+    setattr(display, name, value)
+    hit = defstruct("Hit", [], bases=(Note,), namespace={"display": display})
+    assert (about_of(hit()), note_display_of(hit).history) == (("hit {number}",), "Hit by {who}.")
+
+
+@pytest.mark.integration
+def test_a_display_of_an_unrelated_class_is_ignored():
+    card = SimpleNamespace(about="A greeting {from a peer}", history="{", fields=["front", "back"], meaning="a card")
+    assert shown(game_with_displays(dict.fromkeys(DISPLAYS, card))) == shown(game_with_displays({}))
+
+
+def test_the_arguments_of_a_display_can_be_read_as_attributes():
+    class Own(NoteDisplay):
+        pass
+
+    assert MessageDisplay("Ball", about="ball {number}").about == ("ball {number}",)
+    assert (Own(about=["a", "b"]).about, Own(history="Hit.").history) == (("a", "b"), "Hit.")
+    assert (Own().about, Own().history) == ((), "")
+
+
+def test_a_subclass_can_still_assign_its_short_label():
+    class Abbreviated(MessageDisplay):
+        def __init__(self, label):
+            super().__init__(label)
+            self.short_label = label[:2]
+
+    assert arguments_of(Abbreviated("Ball")).short_label == "Ba"
+
+
+# All other public classes
+
+CREATED_BY_SWARMSCOPE = ("Context", "Finds", "Health", "HuntResult", "Simulation", "SweepRows", "TraceEvent")
+"""A program receives their instances, so no run uses a subclass of them."""
+RECORD_PACKAGES = ("engine.base.commands", "engine.base.viewdata", "engine.declarations")
+RECOGNIZED_BY_TYPE = {"display", "display_text"}
+
+
+def is_record(kind):
+    """Whether `kind` is data for a view or a declaration. A new field would move the fields of a subclass."""
+    return issubclass(kind, Struct) and not issubclass(kind, BASES) and kind.__module__.startswith(RECORD_PACKAGES)
+
+
+def unprotected_names(public_name):
+    """The names that a class has gained, and that Swarmscope reads or assigns without regard for a subclass."""
+    kind = PUBLIC_CLASSES[public_name]
+    names = gained_names(public_name) - base_members(kind).keys() - RECOGNIZED_BY_TYPE
+    if kind in DISPLAYS:
+        return names - set(DisplayArguments.__struct_fields__)
+    paths = (path for folder in ("app", "engine", "widgets") for path in Path(ROOT, folder).rglob("*.py"))
+    source = "".join(path.read_text("utf-8") for path in paths) if names else ""
+    return {name for name in names if re.search(rf"\.{name}\b", source)}
+
+
+@pytest.mark.integration
+def test_no_public_class_has_gained_a_name_that_can_break_a_subclass():
+    extensible = [name for name, kind in PUBLIC_CLASSES.items() if not is_record(kind)]
+    found = {name: unprotected_names(name) for name in extensible if name not in CREATED_BY_SWARMSCOPE}
+    assert {"Agent", "Load", "Model", "NoteDisplay", "Repeated", "Votes", "protocols.Log"} <= found.keys()
+    broken = {name: names for name, names in found.items() if names}
+    assert broken == {}, "see Compatibility in docs/reference/checklists.md"
+
+
+@pytest.mark.integration
+def test_a_new_attribute_of_instances_is_found(monkeypatch):
+    older = original_names() | {"Leases": original_names()["Leases"] - {"held"}}
+    monkeypatch.setitem(globals(), "original_names", lambda: older)
+    assert unprotected_names("Leases") == {"held"}

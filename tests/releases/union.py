@@ -4,6 +4,7 @@ import json
 import math
 from pathlib import Path
 
+from tests.releases.class_names import add_new_classes
 from tests.releases.surface import outputs, surface
 
 UNION = Path(__file__).with_name("surface.json")
@@ -73,3 +74,4 @@ def add_release(release, path=UNION):
 
 if __name__ == "__main__":
     add_release(without_findings(surface()) | {"outputs": outputs()})
+    add_new_classes()

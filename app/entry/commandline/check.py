@@ -79,7 +79,7 @@ class Subject(Struct, frozen=True):
     seed: int = 0
     current_run: list[Simulation] = []  # The current run, if there is one.
     judged_runs: list[Evidence] = []  # The runs in which a safety violation would have failed a check.
-    row_warnings: dict[str, str] = {}  # By role: how its rows in the Agents pane differ from the columns.
+    warnings: dict[str, str] = {}  # The mistakes that fail no check, by the role or the template that has each.
 
     @property
     def evidence(self) -> Evidence:
@@ -269,7 +269,7 @@ def check_views(subject: Subject) -> Problem | None:
         framer.frame()
         for agent in displayed.present()[index::FRAMES_PER_RUN]:
             framer.inspect(agent)
-        subject.row_warnings.update(_row_warnings(displayed))
+        subject.warnings.update(_row_warnings(displayed))
     headless.run(events=MAX_EVENTS // FRAMES_PER_RUN * FRAMES_PER_RUN)
     if _digest_and_metrics(displayed) != _digest_and_metrics(headless):
         return Problem(

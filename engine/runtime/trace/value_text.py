@@ -18,7 +18,7 @@ from engine.base.streams import Stream
 from engine.declarations.authoring.members import can_take
 from engine.declarations.authoring.overrides import member_in
 from engine.declarations.describe import NAMES, kind_of_type
-from engine.declarations.display import NO_FORMAT, AgentDisplay, Field, Format
+from engine.declarations.display import NO_FORMAT, Field, Format, arguments_of
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.messages import Message, Wrapped
 from engine.declarations.notes import agent_id_fields
@@ -235,8 +235,7 @@ def attribute_formats(kind: Any) -> dict[str, str]:
     """Return the format of each attribute name, from the `display` of the class `kind` and its bases."""
     formats: dict[str, str] = {}
     for base in reversed(kind.__mro__):
-        display = vars(base).get("display")
-        declared = display.formats if isinstance(display, AgentDisplay) else {}
+        declared = arguments_of(vars(base).get("display")).formats
         for format, names in (*member_in(base, "shown_as", {}).items(), *declared.items()):
             formats |= dict.fromkeys(names.split(), format)
     return formats
