@@ -34,7 +34,7 @@ from engine.declarations.decorators import method_named
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.ignored_params import ignored_warnings
 from engine.declarations.notes import Note, traits_of
-from engine.declarations.scenario import Scenario
+from engine.declarations.scenario import Scenario, requested_params
 from engine.runtime.calendar import Calendar
 from engine.runtime.checkpoints.encoding import Checkpoint, gather_attributes
 from engine.runtime.checkpoints.saving import Savable, restore, take_checkpoint
@@ -370,7 +370,7 @@ class Simulation(compat.DeprecatedSimulation):
         """The warnings about declarations, the `input_warnings`, and one for each parameter that has no effect."""
         if self.twins:  # the parameters of a side are derived, not set by the user
             return (*run_warnings(self), *self.input_warnings)
-        requested = getattr(self.scenario, "_requested_params", self.params)
+        requested = requested_params(self.scenario)
         commands = [*self.user_commands, *map(str, self.pending)]
         ignored = ignored_warnings(requested, self.declared.presets.values(), commands)
         return (*run_warnings(self), *self.input_warnings, *ignored)

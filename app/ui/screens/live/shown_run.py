@@ -12,7 +12,7 @@ from app.runs.rewinding.history import History
 from app.ui.screens.fields import format_value
 from engine.base.errors import SwarmscopeError
 from engine.declarations.params import all_file_parameters, named_values, read_params
-from engine.declarations.scenario import Scenario
+from engine.declarations.scenario import Scenario, requested_params
 from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
 from engine.views.frame_inputs import DEFAULT_INPUTS
@@ -65,7 +65,7 @@ class ShownRun:
         scenario = self.scenario
         if self.has_real_programs:  # Their parameters name private servers.
             return ChangedParams("", {})
-        return find_changed_params(type(scenario), getattr(scenario, "_requested_params", scenario.params))
+        return find_changed_params(type(scenario), requested_params(scenario))
 
     @cached_property
     def is_demo(self) -> bool:
