@@ -63,17 +63,27 @@ def quote_windows_word(word: str) -> str:
 def program_command() -> str:
     """Return the start of a shell command that runs this program: its name if that is on the path, or else its file.
 
-    `make run` starts the program from an environment that is not on the path.
+    `make run` and `uvx` start the program from an environment that is not on the shell's path.
     """
     started = Path(sys.argv[0]).absolute()
     if started.stem != PROGRAM:  # another program has imported this one
         return PROGRAM
     if started.suffix == ".py":
         return " ".join([quote_word(portable_path(path)) for path in (sys.executable, str(started))])
-    found = shutil.which(PROGRAM)
+    found = shutil.which(PROGRAM, path=_path_of_shell(started.parent))
     if found and Path(found).resolve().with_suffix("") == started.resolve().with_suffix(""):  # Windows omits .exe
         return PROGRAM
     return quote_word(portable_path(str(started)))
+
+
+def _path_of_shell(own_folder: Path) -> str:
+    """Return the PATH of the user's shell. `uvx` and `uv run`, which set UV, add `own_folder` only for this process."""
+    folders = os.get_exec_path()
+    if "UV" in os.environ:
+        added = next((folder for folder in folders if Path(folder).resolve() == own_folder.resolve()), None)
+        if added is not None:
+            folders.remove(added)
+    return os.pathsep.join(folders)
 
 
 def portable_path(path: str) -> str:

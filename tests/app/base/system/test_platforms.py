@@ -68,8 +68,26 @@ def test_the_program_is_named_so_that_the_shell_finds_it(tmp_path, monkeypatch, 
         Path(file).touch(0o755)
     Path("links/swarmscope").symlink_to(tmp_path / "venv/swarmscope")
     monkeypatch.setenv("PATH", str(tmp_path / on_path))
+    monkeypatch.delenv("UV", raising=False)
     monkeypatch.setattr(sys, "argv", [started])
     assert program_command() == command.format(folder=tmp_path, python=quote_word(sys.executable))
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize(
+    ("on_shell_path", "command"),
+    [("empty", "{folder}/cache/swarmscope"), ("cache", "swarmscope"), ("links", "swarmscope")],
+)
+def test_the_folder_that_uv_adds_to_the_path_does_not_count(tmp_path, monkeypatch, on_shell_path, command):
+    program = tmp_path / "cache" / "swarmscope"
+    for folder in ("cache", "links"):
+        (tmp_path / folder).mkdir()
+    program.touch(0o755)
+    (tmp_path / "links" / "swarmscope").symlink_to(program)
+    monkeypatch.setenv("UV", "/usr/bin/uv")
+    monkeypatch.setenv("PATH", f"{program.parent}{os.pathsep}{tmp_path / on_shell_path}")
+    monkeypatch.setattr(sys, "argv", [str(program)])
+    assert program_command() == command.format(folder=tmp_path)
 
 
 def test_the_null_device_is_not_a_terminal():
