@@ -8,6 +8,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator
+from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
@@ -25,6 +26,7 @@ MAIN_SECTIONS = ("common-options", "run", "play", "hunt")
 HEADING = re.compile(r"(#+) (.+)")
 LINK = re.compile(r"\]\(([^)#]+)\.md(?:#([^)]+))?\)")
 NAME_AND_TERM = re.compile(r"(.+?)(?: \((.+)\))?")
+KEYWORD = re.compile(r"[a-z][a-z0-9_-]*")
 OPTION_NAMES = re.compile(r"(?:  |\| `)(?:-\w, )?(--[\w-]+(?:(?:, | / )--[\w-]+)*)")
 
 
@@ -82,11 +84,18 @@ def _scenario_entries() -> list[IndexEntry]:
 
 def _script_command_entries() -> list[IndexEntry]:
     """Return each command of a script once. One that several scenarios declare leads to the first in the menu."""
-    targets = {usage.name: Target(COMMANDS, "commands") for usage in BUILTIN}
+    targets = {term: Target(COMMANDS, "commands") for usage in BUILTIN for term in _terms_of_command(usage.syntax)}
     for name in names():
         for command in find(name).commands:
-            targets.setdefault(command.name, Target(f"docs/reference/scenarios/{name}", "commands"))
+            for term in _terms_of_command(command.syntax):
+                targets.setdefault(term, Target(f"docs/reference/scenarios/{name}", "commands"))
     return [IndexEntry(*entry) for entry in targets.items()]
+
+
+def _terms_of_command(syntax: str) -> list[str]:
+    """Return the name of a command, and the fixed words that begin its `syntax`, such as `stop` and `stop when`."""
+    words = list(takewhile(KEYWORD.fullmatch, syntax.split()))
+    return [words[0], " ".join(words)]
 
 
 def _command_line_entries() -> Iterator[IndexEntry]:

@@ -38,6 +38,7 @@ def test_the_page_of_each_term_is_among_the_first_three_results(manual, window):
         ("double spend", "docs/scenarios/pow.html"),
         ("pow", "docs/scenarios/pow.html"),
         ("crash", "docs/reference/commands.html#commands"),
+        ("stop when", "docs/reference/commands.html#commands"),
         ("at most once", "docs/scenarios/messaging.html"),
         ("--until", "docs/reference/cli.html#run"),
     ],

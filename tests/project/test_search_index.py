@@ -54,6 +54,11 @@ def test_a_command_of_a_script_leads_to_its_table(targets):
     assert targets["hashpower"] == [("docs/reference/scenarios/pow", "commands")]
 
 
+@pytest.mark.parametrize("command", ["stop when", "stop never", "hold timers"])
+def test_a_command_of_two_words_leads_to_its_table(targets, command):
+    assert targets[command] == [("docs/reference/commands", "commands")]
+
+
 def test_a_feature_leads_to_the_section_that_it_links_to(targets):
     assert targets["rolling upgrades"] == [("docs/protocols", "rolling-upgrades")]
 
