@@ -30,6 +30,11 @@ _STANDARD_COMBINATIONS = frozenset(
     ]
 )
 """The other keys with modifiers that arrive as themselves without the kitty keyboard protocol."""
+_UNSHIFTED = {
+    key_name(shifted): key_name(plain)
+    for shifted, plain in zip('~!@#$%^&*()_+{}|:"<>?', "`1234567890-=[]\\;',./", strict=True)
+}
+"""The key of each shifted symbol on a US keyboard. With a modifier, the kitty protocol reports that key and shift."""
 
 
 def read_key(written: str) -> tuple[str, ...]:
@@ -47,7 +52,16 @@ def read_key(written: str) -> tuple[str, ...]:
         capital = name.upper()
         return (capital,) if len(capital) == 1 and capital.isalpha() else ()
     key = "+".join([*modifiers, name])
-    return _NUL if key in _NUL else (key,)
+    names = _NUL if key in _NUL else (key,)
+    if modifiers and name in _UNSHIFTED:
+        return (*names, "+".join([*sorted({*modifiers, "shift"}), _UNSHIFTED[name]]))
+    return names
+
+
+def ignores_capital(written: str, key: str) -> bool:
+    """Return whether `written` has a capital that `key` lacks. After ctrl, a capital is only the usual spelling."""
+    *modifiers, name = key.split("+")
+    return bool(modifiers) and len(name) == 1 and written[-1].isupper() and {"ctrl", "shift"}.isdisjoint(modifiers)
 
 
 def needs_kitty_protocol(key: str) -> bool:

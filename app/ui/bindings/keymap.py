@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from app.ui.bindings.actions import ALIASES, CALL, FOLLOWS, INSPECT, LIVE, MERGED, PALETTE_KEY, SCREENS, SUSPEND
-from app.ui.bindings.key_names import needs_kitty_protocol, read_key
+from app.ui.bindings.key_names import ignores_capital, needs_kitty_protocol, read_key
 from app.ui.bindings.pane_keys import SAME_KEYS_AS, hjkl_keys, pane_keys
 
 RESERVED = {"ctrl+q": "quits Swarmscope", PALETTE_KEY: "opens the command palette"}
@@ -49,10 +49,17 @@ class KeyBindings:
                 warnings.append(f"{written!r} is not a key; use a name such as x, F, ctrl+x, f5 or space")
             elif key in RESERVED:
                 warnings.append(f"{key} always {RESERVED[key]}; bind {name} to another key")
-            elif conflicts := self._conflicting_actions(action_id, key, self._user_keys):
+            elif conflicts := [
+                other for one in names for other in self._conflicting_actions(action_id, one, self._user_keys)
+            ]:
                 warnings.append(f"{written.strip()} is already bound to {conflicts[0]}; bind {name} to another key")
             else:
                 accepted += names
+                if ignores_capital(written.strip(), key):
+                    modifiers, _, letter = key.rpartition("+")
+                    warnings.append(
+                        f"{written.strip()} is read as {key}; write that, or {modifiers}+shift+{letter} for the capital"
+                    )
                 if needs_kitty_protocol(key):
                     warnings.append(
                         f"{written.strip()} works only in a terminal with the kitty keyboard protocol; "

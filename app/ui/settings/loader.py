@@ -72,4 +72,4 @@ class SettingsLoader:
         lines = [warning.removeprefix(folder) for warning in self.warnings[:MAX_WARNINGS_SHOWN]]
         if hidden := len(self.warnings) - len(lines):
             lines.append(f"And {hidden} more, listed when you quit.")
-        self._app.notify("\n".join(lines), title="Some settings were ignored", severity="warning", timeout=10)
+        self._app.notify("\n".join(lines), title="Warnings about your settings", severity="warning", timeout=10)

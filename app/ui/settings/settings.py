@@ -24,7 +24,8 @@ class Settings(Struct, frozen=True):
     """The user's choices.
 
     `keys` maps action ids to comma-separated keys, or to "" for an action whose keys the user bound to other actions.
-    `trusted` lists the folders whose Python files a recording may run. `warnings` describes each ignored line.
+    `trusted` lists the folders whose Python files a recording may run. `warnings` describes each line that is
+    ignored or may not work.
     """
 
     keys: dict[str, str] = {}

@@ -8,6 +8,7 @@ import string
 import pytest
 from textual.events import Key
 
+from app.ui.application import SwarmscopeApp
 from app.ui.bindings.keymap import RESERVED, KeyBindings
 from app.ui.settings.settings import Settings
 from app.ui.terminal import parser
@@ -119,3 +120,50 @@ def test_a_key_that_only_some_terminals_send_stays_bound() -> None:
     )
     [sent] = parser.TolerantParser().feed(f"{ESC}[47;5u")
     assert isinstance(sent, Key) and bind("ctrl+/") == ([sent.key], [warning])
+
+
+def received_with_kitty(unshifted: str, *modifiers: str) -> str:
+    mask = 1 + sum(MODIFIER_BITS[modifier] for modifier in modifiers)
+    [sent] = parser.TolerantParser().feed(f"{ESC}[{ord(unshifted)};{mask}u")
+    assert isinstance(sent, Key)
+    return sent.key
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("modifiers", ["ctrl", "alt", "ctrl+shift", "ctrl+alt"])
+def test_a_shifted_symbol_works_with_the_kitty_protocol(modifiers: str) -> None:
+    for unshifted, symbol in re.findall("(.)(.)", "`~1!2@3#4$5%6^7&8*9(0)-_=+[{]}\\|;:'\",<.>/?"):
+        keys, warnings = bind(f"{modifiers}+{symbol}")
+        assert received_with_kitty(unshifted, *{*modifiers.split("+"), "shift"}) in keys, symbol
+        assert bool(warnings) == (modifiers != "ctrl" or symbol not in "@^_"), symbol
+
+
+@pytest.mark.integration
+async def test_a_shifted_symbol_runs_its_action_in_both_kinds_of_terminal() -> None:
+    bindings = KeyBindings()
+    bindings.bind("step", ["ctrl+_"])
+    async with open_live_screen(settings=Settings(bindings.changed_keys())) as (screen, pilot):
+        before = screen.sim.events
+        await press(pilot, received_key("ctrl+_"), received_with_kitty("-", "ctrl", "shift"))
+        assert screen.sim.events == before + 2
+
+
+def test_both_spellings_of_a_shifted_symbol_are_one_key() -> None:
+    bindings = KeyBindings()
+    bindings.bind("pause", ["ctrl+shift+-"])
+    assert bindings.bind("crash", ["ctrl+_"]) == ["ctrl+_ is already bound to pause; bind crash to another key"]
+
+
+def test_a_capital_after_alt_gives_a_warning_with_the_spelling_that_works() -> None:
+    assert bind("alt+N") == (["alt+n"], ["alt+N is read as alt+n; write that, or alt+shift+n for the capital"])
+    assert bind("alt+shift+n") == ([received_with_kitty("n", "alt", "shift")], []) == ([received_key("alt+N")], [])
+    assert bind("Ctrl+X") == (["ctrl+x"], [])
+
+
+@pytest.mark.integration
+async def test_the_notice_about_a_key_that_is_bound_does_not_call_it_ignored(monkeypatch: pytest.MonkeyPatch) -> None:
+    titles: list[str] = []
+    monkeypatch.setattr(SwarmscopeApp, "notify", lambda _, text, title="", **__: titles.append(title))
+    keys, warnings = bind("ctrl+i")
+    async with open_live_screen(settings=Settings({"crash": keys[0]}, warnings=tuple(warnings))):
+        assert (keys, titles) == (["ctrl+i"], ["Warnings about your settings"])
