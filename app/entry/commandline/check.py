@@ -46,6 +46,7 @@ from engine.simulation import Simulation
 from engine.tools.hunt.survey import joins_empty_role
 from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
 from engine.views.framing import Framer
+from engine.views.item_check import ItemNameCheck
 from engine.views.rows import shown_row
 from scenarios.guides import declared_faults
 from scenarios.launch import launch
@@ -79,7 +80,7 @@ class Subject(Struct, frozen=True):
     seed: int = 0
     current_run: list[Simulation] = []  # The current run, if there is one.
     judged_runs: list[Evidence] = []  # The runs in which a safety violation would have failed a check.
-    warnings: dict[str, str] = {}  # The mistakes that fail no check, by the role or the template that has each.
+    warnings: dict[str, str] = {}  # The mistakes that fail no check, by the role or the placeholder that has each.
 
     @property
     def evidence(self) -> Evidence:
@@ -198,12 +199,15 @@ def check_displays(subject: Subject) -> Problem | None:
     sim = subject.start_run()
     problems = [*message_class_problems(protocol_of(sim).routes)]
     problems += [problem for kind in dict.fromkeys(map(type, sim.agents)) for problem in agent_class_problems(kind)]
+    item_names = ItemNameCheck(sim)
     for _ in range(FRAMES_PER_RUN):
         if problems:
             break
         first_event = sim.events + 1
         sim.run(events=MAX_EVENTS // FRAMES_PER_RUN)
         problems += run_problems(sim, first_event)
+        item_names.read(first_event)
+    subject.warnings.update(item_names.warnings())
     return Problem(problems[0], sim.seed, dict(subject.params)) if problems else None
 
 

@@ -219,3 +219,74 @@ def test_a_row_with_more_or_fewer_cells_than_columns_is_a_warning(cells, warning
     monkeypatch.setattr(check, "CHECKS", [one for one in CHECKS if one.find is check.check_views])
     assert main(["check", str(write("rows.py", POSITIONAL_ROWS.replace("CELLS", str(cells))))]) == 0
     assert len(re.findall(rf"warning: .* {cells} cells? for 2 columns", capsys.readouterr().err)) == warnings
+
+
+REQUESTS = """
+from msgspec import Struct
+from swarmscope import Agent, Field, Message, MessageDisplay, Note, NoteDisplay, Role, Scenario
+
+class Command(Struct, frozen=True):
+    serial: int
+    client: int
+    DECLARATION
+
+class Ask(Message):
+    command: Command
+    commands: tuple[Command, ...]
+    clients: tuple[int, ...]
+    display = MessageDisplay("Ask", FIELDS about="TEMPLATE")
+
+class Asked(Note):
+    serial: int
+    display = NoteDisplay(about="request {serial} of {who}")
+
+class Client(Agent):
+    def on_start(self):
+        self.ctx.note(Asked(1))
+        self.ctx.broadcast(Ask(Command(1, self.id), (Command(7, self.id), Command(1, self.id)), (self.id,)))
+
+    def on_ask(self, sender, message):
+        pass
+
+class Requests(Scenario):
+    name, title = "requests", "Requests"
+    roles = (Role("c-{}", Client, count=2),)
+"""
+CLIENT_FIELD = 'display = MessageDisplay("Command", Field("client", "who asks", format="agent"))'
+
+
+@pytest.fixture
+def item_warnings(write, capsys, monkeypatch):
+    """Return a function that checks the displays of `REQUESTS`, which must pass, and returns the warnings."""
+    monkeypatch.setattr(check, "CHECKS", [one for one in CHECKS if one.find is check.check_displays])
+
+    def run(template, declaration="", fields=""):
+        source = REQUESTS.replace("TEMPLATE", template).replace("DECLARATION", declaration).replace("FIELDS", fields)
+        assert main(["check", str(write("asking.py", source))]) == 0
+        return [" ".join(text.split()) for text in capsys.readouterr().err.split("warning: ")[1:]]
+
+    return run
+
+
+@pytest.mark.parametrize("path", ["command", "commands"])
+def test_an_item_with_the_number_of_an_agent_is_a_warning(path, item_warnings):
+    template = f"request {{{path}.serial}} of {{{path}.client}}"
+    assert item_warnings(template) == [
+        f"{{{path}.client}} in the template '{template}' of Ask gives an agent's number, so 'request 1 of 0' and "
+        "'request 1 of c-1' of Asked have separate histories; "
+        'add Field("client", MEANING, format="agent") to a MessageDisplay in Command.display'
+    ]
+
+
+@pytest.mark.parametrize(
+    ("template", "declaration", "fields"),
+    [
+        ("request {command.serial} of {command.client}", CLIENT_FIELD, ""),
+        ("request {commands.serial} of {commands.client}", CLIENT_FIELD, ""),
+        ("request {command.serial} of {clients}", "", 'Field("clients", "who asks", format="agent"),'),
+        ("request {command.serial} of {who}", "", ""),
+        ("slot {command.client}", "", ""),
+    ],
+)
+def test_an_item_with_one_name_is_no_warning(template, declaration, fields, item_warnings):
+    assert item_warnings(template, declaration, fields) == []
