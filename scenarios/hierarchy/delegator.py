@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from engine.base.duration import NEVER, SECOND
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field
+from scenarios.common.order_timeout import OrderTimeout
 from scenarios.common.tasks import Task
 from scenarios.common.timers import unknown_timer
 from scenarios.hierarchy import notes
@@ -43,6 +44,12 @@ class Share(Struct):
     missed: int = 0  # heartbeat intervals since its last report
     since_order: int = 0  # heartbeat intervals since its last order
     has_resigned: bool = False
+    order_timeout: OrderTimeout = field(default_factory=OrderTimeout)
+
+    @property
+    def is_available(self) -> bool:
+        """Whether the member still accepts orders: it has not resigned, and has no overdue order."""
+        return not self.has_resigned and not self.order_timeout.is_overdue
 
     @property
     def load(self) -> int:
@@ -109,7 +116,7 @@ class Delegator(Agent):
 
     def is_silent(self, share: Share) -> bool:
         """Return whether a member seems to be gone. It keeps its tasks until the timeout, but gets no new ones."""
-        return share.has_resigned or share.missed >= self._max_missed
+        return not share.is_available or share.missed >= self._max_missed
 
     def assign(self, task_id: str, member: int | None) -> None:
         """Move an unfinished task to the share of `member`, or to none."""
@@ -160,7 +167,8 @@ class Delegator(Agent):
         if share := self.team.get(member):
             share.since_order = 0
             self.ctx.send(member, Order(share.epoch, share.serial, tuple(self.tasks_of(share))))
-            self.ctx.note(notes.Ordered(len(share.tasks), member))
+            if not share.order_timeout.is_overdue:  # Otherwise this repeats for as long as the member is suspended.
+                self.ctx.note(notes.Ordered(len(share.tasks), member))
         if self.outbox:
             self.queue_order(next(iter(self.outbox)))
 
@@ -206,6 +214,7 @@ class Delegator(Agent):
             self.admit(sender, report)
             return
         share.missed = 0
+        share.order_timeout.confirm(report.serial, share.serial, self.params.resend_after)
         is_current = report.serial == share.serial
         if report.has_adopted and is_current:
             self.confirm_tasks(sender, report.tasks)
@@ -274,6 +283,8 @@ class Delegator(Agent):
         for member, share in list(self.team.items()):
             if member == self.id:
                 continue
+            if not share.missed and member not in self.outbox:
+                self.check_order(member)
             share.missed += 1
             share.since_order += 1
             is_overdue = share.missed > self._max_missed
@@ -282,6 +293,13 @@ class Delegator(Agent):
             if is_overdue or self.ctx.has_left(member):
                 self.remove(member)
         self.delegate()
+
+    def check_order(self, member: int) -> None:
+        """Take back the tasks of a member that reports, but whose order is overdue. It stays in the team."""
+        share = self.team[member]
+        if share.order_timeout.count_interval(share.serial, self.params.resend_after):
+            self.ctx.note(notes.OrderOverdue(len(self.release(member)), member))
+            self.issue_order(member)
 
     def remove(self, member: int) -> None:
         """Remove a member from the team. Its tasks become unassigned."""

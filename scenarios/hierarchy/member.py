@@ -132,7 +132,7 @@ class Member(Delegator):
 
     def report(self) -> None:
         """Send the progress of the whole subtree to the lead."""
-        capacity = sum([share.capacity for share in self.team.values() if not share.has_resigned])
+        capacity = sum([share.capacity for share in self.team.values() if share.is_available])
         tasks, values = tuple(self.tasks.values()), tuple(self.values.items())
         self.ctx.send(self.lead, Progress(self.epoch, self.serial, capacity, tasks, values, self.has_adopted))
 

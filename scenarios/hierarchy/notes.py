@@ -94,6 +94,17 @@ class Released(AboutTasks):
     tone = "warn"
 
 
+class OrderOverdue(AboutTasks):
+    """A lead suspends a member that sends reports, but confirms no order."""
+
+    member: AgentId
+    key_event = "⇄ {who} suspended {member}"
+    tone = "warn"
+
+    def get_event_text(self) -> str:
+        return "{who} suspends {member} for confirming no order" + (", and reassigns {tasks}." if self.count else ".")
+
+
 class MemberLost(AboutTasks):
     """A lead removes a member that is silent or has left."""
 

@@ -211,10 +211,8 @@ class Hierarchy(HierarchyInvariants):
         meters.count("job time", noted.data.duration)
         meters.gauge("last job end", noted.time)
 
-    @hears(notes.MemberLost, notes.Released, notes.Inherited, notes.Shared)
-    def count_reassigned(
-        self, sim: Simulation, noted: Noted[notes.MemberLost | notes.Released | notes.Inherited | notes.Shared]
-    ) -> None:
+    @hears(notes.MemberLost, notes.OrderOverdue, notes.Released, notes.Inherited, notes.Shared)
+    def count_reassigned(self, sim: Simulation, noted: Noted[notes.AboutTasks]) -> None:
         sim.meters.count("reassigned", noted.data.count)
 
     @sees(Order, Result)

@@ -41,7 +41,7 @@ def worker_status(sim: Simulation, worker: Worker) -> tuple[str, str, Tone]:
     if worker.id in sim.lifecycle.left:
         return "left", "", "dim"
     if record is not None and record.state != "active":
-        return ("suspended", "", "warn") if record.state == "slow" else ("silent", "", "bad")
+        return ("silent", "", "bad") if record.state == "dead" else ("suspended", "", "warn")
     if worker.task is None:
         return "idle", "", "dim"
     return (f"runs {worker.task.id}", "runs", "plain") if worker.started_at is not None else ("fetching", "", "dim")

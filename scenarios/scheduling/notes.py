@@ -104,6 +104,13 @@ class WorkerDead(Rebalancing):
     key_event = "⇄ {worker} declared dead"
 
 
+class WorkerUnreachable(Rebalancing):
+    """A worker sends heartbeats, but confirms no assignment."""
+
+    event_text = "The scheduler suspends {worker} for confirming no assignment{consequence}."
+    key_event = "⇄ {worker} is unreachable"
+
+
 class WorkerSlow(Rebalancing):
     """A worker's progress is far behind its plan."""
 

@@ -6,6 +6,7 @@ from typing import Literal
 
 from msgspec import Struct, field
 
+from scenarios.common.order_timeout import OrderTimeout
 from scenarios.common.tasks import Task
 from scenarios.scheduling.fleet import WorkerSpec
 
@@ -43,7 +44,7 @@ class WorkerRecord(Struct):
     """A worker as the scheduler sees it. Only an active worker gets tasks."""
 
     spec: WorkerSpec
-    state: Literal["active", "slow", "dead"] = "active"
+    state: Literal["active", "slow", "unreachable", "dead"] = "active"
     epoch: int = 0  # the number of its restarts
     serial: int = 0  # of its latest assignment
     task: str = ""  # the id of its current task
@@ -52,6 +53,7 @@ class WorkerRecord(Struct):
     missed: int = 0
     since_assignment: int = 0
     suspension: int = 0  # until a slow worker gets another chance
+    order_timeout: OrderTimeout = field(default_factory=OrderTimeout)
 
     @property
     def id(self) -> int:

@@ -221,12 +221,8 @@ class Scheduling(SchedulingInvariants):
     def count_late(self, sim: Simulation, noted: Noted[notes.FinishedLate]) -> None:
         sim.meters.count("late")
 
-    @hears(notes.WorkerDead, notes.WorkerSlow, notes.WorkerRestarted, notes.WorkerLeft)
-    def count_rebalanced(
-        self,
-        sim: Simulation,
-        noted: Noted[notes.WorkerDead | notes.WorkerSlow | notes.WorkerRestarted | notes.WorkerLeft],
-    ) -> None:
+    @hears(notes.WorkerDead, notes.WorkerUnreachable, notes.WorkerSlow, notes.WorkerRestarted, notes.WorkerLeft)
+    def count_rebalanced(self, sim: Simulation, noted: Noted[notes.Rebalancing]) -> None:
         sim.meters.count("rebalanced", noted.data.tasks)
 
     @sees(Assign, Cancel, Result)

@@ -1,4 +1,4 @@
-"""The scheduler: it admits tasks, assigns them by a policy, and takes them back from dead and slow workers.
+"""The scheduler: it admits tasks, assigns them by a policy, and takes them back from failed and slow workers.
 
 Arrivals and deadlines belong to the outside world, so they are true times. A drifting clock affects only the timers.
 
@@ -16,6 +16,7 @@ from engine.base.bounded import Recent
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.backlog import Backlog
+from scenarios.common.order_timeout import OrderTimeout
 from scenarios.common.tasks import Task
 from scenarios.common.timers import unknown_timer
 from scenarios.scheduling import notes
@@ -60,6 +61,13 @@ class Scheduler(Agent):
             "workers suspended for being too slow",
             lambda agent: [id for id, one in agent.workers.items() if one.state == "slow"],
             "agent",
+        ),
+        Field(
+            "unreachableWorkers",
+            "workers that confirm no assignment",
+            lambda agent: [id for id, one in agent.workers.items() if one.state == "unreachable"],
+            "agent",
+            when=lambda agent: any(one.state == "unreachable" for one in agent.workers.values()),
         ),
         Field(
             "deadWorkers",
@@ -236,7 +244,11 @@ class Scheduler(Agent):
         if beat.epoch > worker.epoch:
             self.rebalance(worker, notes.WorkerRestarted)
             worker.epoch, worker.serial = beat.epoch, 0
-        if worker.state == "dead":
+            worker.order_timeout = OrderTimeout()
+        worker.order_timeout.confirm(beat.serial, worker.serial, self._resend_after)
+        if worker.order_timeout.is_overdue:
+            worker.state = "unreachable"  # even if it was declared dead in the meantime
+        elif worker.state in ("dead", "unreachable"):
             self.activate(worker)
         if beat.serial != worker.serial:
             if worker.since_assignment >= self._resend_after:
@@ -262,6 +274,8 @@ class Scheduler(Agent):
         for worker in self.workers.values():
             if worker.state == "dead":
                 continue
+            if not worker.missed:
+                self.check_assignment(worker)
             worker.missed += 1
             worker.since_assignment += 1
             has_left = self.ctx.has_left(worker.id)
@@ -275,6 +289,13 @@ class Scheduler(Agent):
         if self.params.minimizes_cost and self.policy in URGENCY:
             self.request_dispatch()  # a task may no longer have time to wait for a cheap worker
         self.ctx.set_timer("check workers", self.params.heartbeat_us)
+
+    def check_assignment(self, worker: WorkerRecord) -> None:
+        """Take back the tasks of a worker that sends heartbeats, but whose assignment is overdue."""
+        if worker.order_timeout.count_interval(worker.serial, self._resend_after):
+            worker.state = "unreachable"
+            self.rebalance(worker, notes.WorkerUnreachable)
+            self.send_assignment(worker)
 
     def activate(self, worker: WorkerRecord) -> None:
         """Make a worker available for tasks."""
