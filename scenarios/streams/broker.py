@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.declarations.display import AgentDisplay, Field
 from scenarios.streams import notes
 from scenarios.streams.config import Config
@@ -55,27 +57,48 @@ class Broker(Node):
         self.metadata = Metadata()
         self.logs: dict[str, PartitionLog] = {}
         self.leaders: dict[str, Leader] = {}
+        self.missed_fetches = 0  # ticks in which in-sync followers should have fetched, since its latest message
 
     def on_start(self) -> None:
         super().on_start()
         self.broker_epoch += 1
         self.send_heartbeat()
 
+    def on_message(self, sender: int, message: Any) -> None:
+        self.missed_fetches = 0
+        super().on_message(sender, message)
+
     def tick(self) -> None:
-        config = self._config
+        self.count_missed_fetch()
         self.send_heartbeat()
         self.fetch_from_leaders()
-        live_brokers = self.metadata.live_brokers
-        reviews = [leader.review_isr(config.session_ticks, live_brokers) for leader in self.leaders.values()]
-        if changes := tuple(filter(None, reviews)):
-            self.ctx.send(config.controller, AlterPartition(changes))
+        if not self.is_cut_off:  # It would shrink each ISR to itself, and then no other replica could be elected.
+            self.propose_isr_changes()
         for log in self.logs.values():
-            log.apply_retention(config.params.retention)
+            log.apply_retention(self._config.params.retention)
+
+    @property
+    def is_cut_off(self) -> bool:
+        """Whether it has received nothing for over half a session, although its followers fetch at every tick."""
+        return self.missed_fetches > self._config.session_ticks // 2 + 1
+
+    def count_missed_fetch(self) -> None:
+        """Count a tick, if it has in-sync followers. Any other broker may receive nothing because it is idle."""
+        if not self.is_cut_off and any(len(leader.state.isr) > 1 for leader in self.leaders.values()):
+            self.missed_fetches += 1
+            if self.is_cut_off:
+                self.ctx.note(notes.HeartbeatsStopped())
 
     # Metadata
 
     def send_heartbeat(self) -> None:
-        self.ctx.send(self._config.controller, BrokerHeartbeat(self.broker_epoch, self.metadata.version))
+        """Renew the session. A broker that is cut off only asks for metadata, and resumes when a reply arrives.
+
+        Kafka's broker falls silent too, because it has only one heartbeat in flight (`BrokerLifecycleManager`).
+        """
+        version = self.metadata.version
+        request = MetadataRequest(version) if self.is_cut_off else BrokerHeartbeat(self.broker_epoch, version)
+        self.ctx.send(self._config.controller, request)
 
     def on_metadata(self, controller: int, metadata: Metadata) -> None:
         if metadata.version <= self.metadata.version:
@@ -101,6 +124,13 @@ class Broker(Node):
             self.ctx.send(client, self.metadata)
 
     # As a leader
+
+    def propose_isr_changes(self) -> None:
+        """Ask the controller to remove the followers that lag from each ISR, and to add those that have caught up."""
+        config, live_brokers = self._config, self.metadata.live_brokers
+        reviews = [leader.review_isr(config.session_ticks, live_brokers) for leader in self.leaders.values()]
+        if changes := tuple(filter(None, reviews)):
+            self.ctx.send(config.controller, AlterPartition(changes))
 
     def on_produce(self, producer: int, request: Produce) -> None:
         if leader := self.leaders.get(request.partition):

@@ -9,7 +9,14 @@ from msgspec.structs import replace
 from engine.declarations.display import AgentDisplay, Field
 from scenarios.streams import notes
 from scenarios.streams.config import Config
-from scenarios.streams.messages import NO_LEADER, AlterPartition, BrokerHeartbeat, Metadata, PartitionState
+from scenarios.streams.messages import (
+    NO_LEADER,
+    AlterPartition,
+    BrokerHeartbeat,
+    Metadata,
+    MetadataRequest,
+    PartitionState,
+)
 from scenarios.streams.node import TICK, Node
 
 FIRST_BROKER_EPOCH = 1
@@ -70,6 +77,10 @@ class Controller(Node):
             self.set_live_brokers(self.metadata.live_brokers | {broker: heartbeat.broker_epoch})
         elif heartbeat.version < self.metadata.version:
             self.ctx.send(broker, self.metadata)
+
+    def on_metadata_request(self, broker: int, request: MetadataRequest) -> None:
+        """Answer a broker that tests whether it can receive. That does not renew its session."""
+        self.ctx.send(broker, self.metadata)
 
     def on_alter_partition(self, leader: int, request: AlterPartition) -> None:
         """Apply the proposals that are based on the current state of their partition."""

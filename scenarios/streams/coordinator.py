@@ -26,6 +26,7 @@ from scenarios.streams.node import TICK, Node
 from scenarios.streams.records import Position
 
 INITIAL_DELAY = "initial rebalance delay"
+ASSIGNMENT_SESSIONS = 2  # session timeouts in which a member must confirm its assignment
 
 
 class Member(Struct):
@@ -39,6 +40,7 @@ class Member(Struct):
     has_joined: bool = False  # the current rebalance
     seek_number: int = 0
     silent_ticks: int = 0
+    unconfirmed_ticks: int = 0  # since its latest request with its current generation
 
 
 class Group(Struct):
@@ -113,6 +115,7 @@ class Coordinator(Node):
         is_overdue = (group.rebalance_ticks - config.session_ticks) * config.tick > config.max_poll_interval
         for consumer, member in list(group.members.items()):
             member.silent_ticks += 1
+            member.unconfirmed_ticks += 1
             if member.silent_ticks > config.session_ticks:
                 self.evict(consumer, "its session timed out")
             elif is_overdue and not member.has_joined:
@@ -128,8 +131,9 @@ class Coordinator(Node):
             return
         member.seek_number = max(member.seek_number, request.seek_number)
         if request.generation < member.generation:  # Its assignment is lost or still in flight.
-            self.send_assignment(consumer, member)
+            self.resend_assignment(consumer, member)
             return
+        member.unconfirmed_ticks = 0
         self.commit(consumer, member, request)
         member.kept = request.owned
         member.has_joined = True
@@ -143,6 +147,7 @@ class Coordinator(Node):
         if member is None:
             self.ctx.send(consumer, UnknownMember(heartbeat.member_epoch))
         elif heartbeat.generation == member.generation and not member.has_joined:
+            member.unconfirmed_ticks = 0
             self.commit(consumer, member, heartbeat)
             if self.group.is_rebalancing:
                 self.ctx.send(consumer, RebalanceInProgress(member.generation))
@@ -229,6 +234,14 @@ class Coordinator(Node):
         offsets = {partition: self.offsets.positions[partition] for partition in member.assigned}
         seek = self.seeks_after(member.seek_number, member)
         self.ctx.send(consumer, Assignment(member.epoch, member.generation, offsets, seek))
+
+    def resend_assignment(self, consumer: int, member: Member) -> None:
+        """Repeat an assignment, or evict a member that has failed to receive it for too long."""
+        if member.unconfirmed_ticks > ASSIGNMENT_SESSIONS * self._config.session_ticks:
+            self.evict(consumer, "it did not confirm its assignment in time")
+            self.try_to_complete_rebalance()
+        else:
+            self.send_assignment(consumer, member)
 
     # Offsets
 

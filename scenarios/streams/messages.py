@@ -73,15 +73,16 @@ class Metadata(Message):
 
 
 class MetadataRequest(Message):
-    """A client asks a broker for metadata that is newer than `version`."""
+    """A client asks a broker for metadata that is newer than `version`, or a broker probes the controller."""
 
     version: int
 
     display = MessageDisplay(
         "MetadataRequest",
-        Field("knownVersion", "the version of the metadata that the client has", "version"),
+        Field("knownVersion", "the version of the metadata that the sender has", "version"),
         short_label="MetadataReq",
-        rule="Reply with the metadata if it is newer than the client's.",
+        rule="A broker replies with the metadata if it is newer than the client's. The controller always replies, "
+        "but does not renew the sender's session.",
     )
 
 
@@ -277,7 +278,8 @@ class JoinGroup(Message):
         MEMBER_EPOCH,
         LAST_SEEK,
         rule="Add the member, commit its offsets, and start a rebalance. Once all members have joined, assign "
-        "the partitions in a new generation. Resend an assignment that the member has missed.",
+        "the partitions in a new generation. Resend an assignment that the member has missed, or evict the "
+        "member after two session timeouts.",
     )
 
 

@@ -83,6 +83,13 @@ class Fenced(Note):
     tone = "warn"
 
 
+class HeartbeatsStopped(Note):
+    """A broker with in-sync followers has received nothing for over half a session."""
+
+    event_text = "{who} stops its heartbeats: it has received nothing for half a session timeout."
+    tone = "warn"
+
+
 class Registered(Note):
     """The controller accepts a broker that is new, has restarted or was fenced."""
 

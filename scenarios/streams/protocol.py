@@ -11,7 +11,7 @@ PROTOCOL = ProtocolSpec(
     "Streams",
     Sends(CLIENTS, "broker", m.MetadataRequest, m.Produce, m.Fetch),
     Sends("broker", "broker", m.Fetch),
-    Sends("broker", "controller", m.BrokerHeartbeat, m.AlterPartition),
+    Sends("broker", "controller", m.BrokerHeartbeat, m.AlterPartition, m.MetadataRequest),
     Sends("controller", "broker", m.Metadata),
     Sends("broker", CLIENTS, m.Metadata),
     Reply(m.ProduceResponse, to=m.Produce, key="partition", deferred=True),

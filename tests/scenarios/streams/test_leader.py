@@ -156,9 +156,21 @@ def test_a_follower_that_keeps_pace_stays_in_sync_and_one_that_is_stuck_does_not
 
 def test_a_silent_follower_delays_commits_until_the_controller_removes_it() -> None:
     broker = new_leader()
-    assert [tick(broker) for _ in range(SESSION_TICKS + 1)] == [None] * SESSION_TICKS + [(LEADER,)]
+    proposals = []
+    for _ in range(SESSION_TICKS + 1):
+        fetch(broker, CONSUMER, 0)
+        proposals.append(tick(broker))
+    assert proposals == [None] * SESSION_TICKS + [(LEADER,)]
     assert produce(broker, 1) == []
-    assert announce(broker, (LEADER,), version=1) == [ack(1)]
+    assert announce(broker, (LEADER,), version=1)[:1] == [ack(1)]
+
+
+def test_a_leader_that_receives_nothing_keeps_its_followers_and_sends_no_heartbeat_until_a_reply() -> None:
+    broker = new_leader()
+    sent = [types_of(expire(broker, TICK)) for _ in range(SESSION_TICKS + 2)]
+    assert sent == [[m.BrokerHeartbeat]] * 4 + [[m.MetadataRequest]] * 4
+    receive(broker, CONTROLLER, broker.metadata)
+    assert types_of(expire(broker, TICK)) == [m.BrokerHeartbeat]
 
 
 def test_a_proposed_member_must_have_a_batch_before_it_commits() -> None:
