@@ -51,6 +51,7 @@ ROUND = Field("round", "the round of bidding", format=format_round, summary=Fals
 TERM = Field("term", "the manager's term of leadership", summary=False)
 SENT = Field("sentAt", "the requester's clock, from which the lease is counted", "sent", "time", summary=False)
 UPDATE_SENT = Field("sentAt", "the clock of the update's sender, to time the ack", "sent", "time", summary=False)
+PROBE = Field("probe", "it tests the link, and renews no lease", "is_probe", optional=True)
 EXTENSION = Field("leaseExtension", "added to the lease on a slow network", "extension", "duration", optional=True)
 TRADE_ROUND = Field("round", "counts the requests for quotes on this task", summary=False)
 
@@ -333,6 +334,7 @@ class Heartbeat(InTerm):
 
     sent: Number
     extension: Extension = 0
+    is_probe: bool = False
 
     display = MessageDisplay(
         "leader-heartbeat",
@@ -340,9 +342,10 @@ class Heartbeat(InTerm):
         LEADERSHIP_MARKET,
         SENT,
         EXTENSION,
+        PROBE,
         short_label="heartbeat",
         rule="Acknowledge it and follow this term, unless a higher term has been promised. That restarts the "
-        "election timeout.",
+        "election timeout. A probe is only acknowledged.",
     )
 
 
@@ -352,6 +355,7 @@ class HeartbeatAck(InTerm):
     sent: Number
     stale: bool = False
     extension: Extension = 0
+    is_probe: bool = False
 
     display = MessageDisplay(
         "heartbeat-ack",
@@ -360,9 +364,10 @@ class HeartbeatAck(InTerm):
         Field("needsFullCopy", "the standby's records may differ from the leader's", "stale", optional=True),
         SENT,
         EXTENSION,
+        PROBE,
         short_label="hb-ack",
         rule="Renew the leadership lease, counting from when the heartbeat was sent. Send all records to a "
-        "standby that needs them.",
+        "standby that needs them. After the ack of a probe, only resume the heartbeats.",
     )
 
 
@@ -380,7 +385,7 @@ class Claim(InTerm):
         EXTENSION,
         short_label="req-vote",
         rule="Vote for the sender if the term is higher than any promised, and no heartbeat has arrived for a "
-        "full lease.",
+        "full lease. A sender that has left four votes in a row unused must wait for three leases.",
     )
 
 

@@ -330,6 +330,14 @@ class TookOver(Note):
         return plural(self.open, "open task")
 
 
+class StoppedRenewing(Note):
+    """A leader has passed its renew deadline, and sends only probes."""
+
+    heartbeats: int
+    event_text = "{who} stops renewing its leadership lease: {heartbeats} heartbeats in a row have no ack."
+    tone = "warn"
+
+
 class SteppedDown(Note):
     """A manager learned of a higher term and became the standby."""
 

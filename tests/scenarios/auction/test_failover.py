@@ -524,3 +524,14 @@ def test_late_grants_do_not_make_a_leader_request_an_extension() -> None:
         set_time(manager, sent + 3 * SECOND)
         receive(manager, manager.partner, messages.Grant(0, 1, sent))
     assert manager.requested_extension == 0
+
+
+def test_a_probe_neither_delays_an_election_nor_renews_a_lease() -> None:
+    manager, witness = idle_agent("m-1"), idle_agent("w-1")
+    expiry = manager.lease_expiry
+    for agent in manager, witness:
+        set_time(agent, 10 * SECOND)
+    [ack] = receive(witness, manager.id, messages.Heartbeat(0, 1, 10 * SECOND, is_probe=True))
+    assert witness.time_since_heartbeat(0) == 10 * SECOND
+    receive(manager, witness.id, ack)
+    assert manager.lease_expiry == expiry
