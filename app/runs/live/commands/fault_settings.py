@@ -115,6 +115,22 @@ def names_in(selector: Selector, sims: Sequence[Simulation]) -> list[str]:
     )
 
 
+def rest_of(side: Selector, sims: Sequence[Simulation]) -> Selector:
+    """Return the side of a partition that has all agents except those of `side`.
+
+    In runs side by side, `*` has only the agents that the runs share, so the result also names the others.
+    """
+    terms = [SelectorTerm(term.name) for term in side.items if term.name != REST.name]
+    taken = names_in(Selector(tuple(terms)), sims)
+    unshared = [
+        sim.names[agent]
+        for sim in sims
+        for agent in sim.present()
+        if sim.twins is not None and sim.agent(agent).role not in sim.twins.roles
+    ]
+    return Selector((REST, *[SelectorTerm(name) for name in dict.fromkeys(unshared) if name not in taken]))
+
+
 def pairs_in(links: LinkSelector, sims: Sequence[Simulation]) -> list[Pair]:
     """Return the links that `links` names. A count or a share names none."""
     targets = names_in(links.right, sims)

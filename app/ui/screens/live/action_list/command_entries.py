@@ -9,7 +9,7 @@ from functools import partial
 
 from app.runs.live.commands.command_forms import AGENT_ARGUMENT_KINDS, WHO, CommandForm, LinkForm, switch_form
 from app.runs.live.commands.command_trial import CommandTrial
-from app.runs.live.commands.fault_settings import names_in
+from app.runs.live.commands.fault_settings import names_in, rest_of
 from app.runs.live.commands.field_values import LINK_AMOUNTS, is_amount, read_amount
 from app.runs.live.search.draws import with_live_agents
 from app.runs.live.search.query import ANY_AGENT, EVERYONE, Query, named_agent
@@ -192,11 +192,14 @@ class CommandEntries:
     def _heal_of_agents(self, query: Query, wording: Wording) -> Iterator[ActionEntry]:
         """Yield the entry that heals only the partition of the agents of `query`."""
         sides = (query.who, query.whom) if query.has_two_sides else (query.agents, (EVERYONE,))
-        text = (" > " if query.has_two_sides and query.is_one_way else " | ").join(map(",".join, sides))
-        help_text = HEAL_ONE_HELP
-        if self._trial.refusal(f"heal {text}"):
-            help_text = "Not possible: no partition has these sides"
-        yield from self._command(query, [f"heal {text}"], "", Wording(f"Heal {text}", help_text, wording.keywords))
+        first, second = map(",".join, sides)
+        mark = " > " if query.has_two_sides and query.is_one_way else " | "
+        text = mark.join((first, second))
+        commands = f"heal {text}", f"heal {mark.join(self._complete_sides(first, second))}"
+        accepted = next((command for command in dict.fromkeys(commands) if not self._trial.refusal(command)), "")
+        help_text = HEAL_ONE_HELP if accepted else "Not possible: no partition has these sides"
+        wording = Wording(f"Heal {text}", help_text, wording.keywords)
+        yield from self._command(query, [accepted or commands[0]], "", wording)
 
     def _key_of_repair(self, repair: Repair) -> Action | None:
         """Return the action whose key gives exactly this repair."""
@@ -340,11 +343,21 @@ class CommandEntries:
         elif query.agents and (query.time is not None or not ticked):  # which the dialog cannot do
             wording = wording._replace(keywords=f"{wording.keywords} {PARTITION.keywords}")
         mark = ">" if is_one_way else "|"
+        who, other = self._complete_sides(who, other)
         other_side = ArgSpec("to" if is_one_way else "from", "who", "* is all other agents")
         arguments = WHO, ArgSpec("", "word", choices=(mark,)), other_side
         form = CommandForm("partition", wording.title, wording.help, arguments, (who, mark, other), duration="")
         sides = query._replace(who=(who,), whom=(other,)) if query.agents else query
         yield from self._form(sides, form, "", wording.keywords, runs_at_once=True)
+
+    def _complete_sides(self, first: str, second: str) -> tuple[str, str]:
+        """Return two sides of a partition, in which a side `*` also has the agents that only some runs have."""
+        with suppress(CommandError):  # the form reports an invalid selector
+            if second == EVERYONE:
+                return first, str(rest_of(parse_selector(first), self._run.sims))
+            if first == EVERYONE:
+                return str(rest_of(parse_selector(second), self._run.sims)), second
+        return first, second
 
     def _ticked(self, query: Query) -> tuple[list[str], list[str]]:
         """Return the agents that `query` puts on one side of a partition, and the amount that counts them, if any."""

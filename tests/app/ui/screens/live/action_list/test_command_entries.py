@@ -151,3 +151,16 @@ def test_everything_means_all_faults_or_is_refused(wish):
     demo.commands.run("spike 3x for 9s")
     kind, reason = demo.effect_of(demo.open_list().find(wish)[0])
     assert kind == "refuse" and "spike" in reason
+
+
+@pytest.mark.integration
+def test_isolate_cuts_an_agent_off_on_each_side_and_a_search_heals_it():
+    demo, dialog = demo_after(scenario="delegation", selected="w-2")
+    demo.commands.run(dialog.find("isolate")[0].command)
+    central, hierarchy = demo.run.sims
+    for sim in central, hierarchy:
+        sim.run(until=10)
+    assert central.agent(central.ids["scheduler"]).workers[central.ids["w-2"]].state == "dead"
+    assert [agent.name for agent in hierarchy.alive() if hierarchy.ids["w-2"] in agent.team] == ["w-2"]
+    demo.commands.run(demo.open_list().find("reconnect w-2")[0].command)
+    assert not central.network.cuts and not hierarchy.network.cuts
