@@ -57,7 +57,7 @@ def _backlog(sim: Simulation) -> int | None:
 def storms_after_a_thaw(start: Start) -> Findings:
     """Find the kinds of message that a thaw multiplies, compared with the end of a partition of the same length."""
     findings = {}
-    for name in _busiest_of_each_role(start()):
+    for name in busiest_of_each_role(start()):
         frozen = _after_outage(start(), f"freeze {name}")
         queued = len(frozen.lifecycle.frozen_queues.get(frozen.ids[name], ()))
         if not queued:  # The protocol has removed the agent.
@@ -73,7 +73,7 @@ def storms_after_a_thaw(start: Start) -> Findings:
     return findings
 
 
-def _busiest_of_each_role(sim: Simulation) -> list[str]:
+def busiest_of_each_role(sim: Simulation) -> list[str]:
     """Return the names of the agents that have had the most events in their roles after 10 s."""
     watch(sim, 10)
     events = Counter(event[TARGET] for event in sim.trace.ring)
