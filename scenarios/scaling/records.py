@@ -66,12 +66,11 @@ class WorkerRecord(Struct):
     is_removed_suspect: bool = False  # whether it was scaled down while suspected, and has been silent since
     is_heard: bool = True  # false from a restart of the manager or a change of detector until the worker is heard
     delays: deque[int] = field(default_factory=lambda: deque(maxlen=DELAY_SAMPLES))  # of its latest heartbeats
-    has_slow_link: bool = False  # whether it was ejected for that
 
     @property
     def is_reusable(self) -> bool:
-        """Whether a scale-up may take the worker back while it drains."""
-        return self.pace < 2000 and not self.has_slow_link and not self.is_removed_suspect
+        """Whether the worker is healthy enough for a scale-up to take it back while it drains."""
+        return self.pace < 2000 and not self.is_removed_suspect
 
     def load(self, now: int, slack: int) -> int:
         """Return the planned number of waiting and running tasks, or all unfinished ones if the worker is behind."""

@@ -142,7 +142,8 @@ def test_a_worker_made_honest_resumes_work() -> None:
 def test_a_slow_machine_misses_its_heartbeats() -> None:
     sim = run("at 10s slow w-1 10x")
     assert all_done(sim)
-    assert [note.data["worker"] for note in notes(sim, "dead")] == ["w-1"]
+    assert [note.data["worker"] for note in notes(sim, "dead")] == ["w-1", "w-1"]
+    assert [note.data["why"] for note in notes(sim, "ejected")] == ["flaps"]
 
 
 @pytest.mark.integration
