@@ -35,9 +35,11 @@ def command_headline(sim: Simulation, speed: float) -> Headline | None:
     given = _command_to_answer(sim)
     if given is None or sim.now - given.time > DISPLAY_TIME_S * speed * SECOND:
         return None
-    if _is_answered_elsewhere(sim, given.command):
-        return None
     described = _described_notes(sim, given)
+    if warnings := [(note, line) for note, line in described if note.kind == "command-warning"]:
+        described = warnings  # no badge shows what the command has left out
+    elif _is_answered_elsewhere(sim, given.command):
+        return None
     if not described:
         text = _echo(sim, given).text.removesuffix(".")
         return Headline((text, f"Command “{given.command}”"), "accent", COMMANDED, index=given.index)

@@ -89,7 +89,7 @@ def agent_marks(sim: Simulation) -> dict[int, str]:
 
 def _ends_of_bad_links(sim: Simulation) -> list[int]:
     spans, lifecycle = sim.fault_log.spans.link_changes(), sim.lifecycle
-    links = {frozenset(pair) for span in spans for pair in span.target or () if lifecycle.left.isdisjoint(pair)}
+    links = {frozenset(pair) for span in spans for pair in span.target or ()}
     if not links:
         return []
     counts = Counter([agent for link in links for agent in link])

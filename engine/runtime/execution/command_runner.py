@@ -11,6 +11,7 @@ from engine.base.commands.vocabulary import KINDS, Command, ScheduledCommand, St
 from engine.base.errors import CommandError
 from engine.declarations.theory import disturbance_verb, verb_of
 from engine.runtime.events import KIND, MESSAGE, NOBODY, SENT, TIME, Continuation, Event, Kind
+from engine.runtime.execution.departed import Remainder, without_departed
 from engine.runtime.execution.executor import CommandExecutor
 from engine.runtime.execution.message_commands import by_number
 from engine.runtime.execution.scheduler import CommandQueue
@@ -170,23 +171,25 @@ class CommandRunner:
         text = self._replay_trigger(timed) + command_text
         command = by_number(sim, timed.command)  # only the text keeps the name, for replays with other numbers
         is_users = not is_external(command, sim.declared.external_commands)
-        disturbance = disturbance_verb(command) if is_users else ""
+        remainder = without_departed(sim, command) if is_users else Remainder(command)
+        is_users_change = is_users and remainder.command is not None  # a skipped command is neither fault nor repair
+        disturbance = disturbance_verb(command) if is_users_change else ""
         digest_before = sim.digest if text.startswith("at event") else ""
         index = sim.events + 1
         event: Event = (sim.now, 0, NOBODY, NOBODY, int(Kind.COMMAND), command, 0, sim.now)
         overwritten = sim.trace.ring.at(index - CAPACITY)
         self._count_event(+1)
         sim.trace.ring.put(index, event)
-        logged = sim.fault_log.observe(command) if is_users and sim.record else nullcontext()
-        attributed = sim.fault_log.spans.attributing_to(command) if is_users else nullcontext()
+        logged = sim.fault_log.observe(command) if is_users_change and sim.record else nullcontext()
+        attributed = sim.fault_log.spans.attributing_to(command) if is_users_change else nullcontext()
         with self._loop.forbidding_reentry(), logged, attributed:
             try:
-                self.executor.execute(command)
+                self.executor.execute(command, remainder)
             except CommandError as error:
                 self._count_event(-1)
                 sim.trace.ring.put(index, overwritten)
                 raise self._refusal(timed, error) from None
-            if is_users and (effect := describe_effect(timed.command)):
+            if is_users_change and (effect := describe_effect(timed.command)):
                 sim.note(None, "command-effect", {"text": effect})
             sim.holds.fire_restarted_timers()
         self._loop.digest.add_command(sim.now, command_text if command is timed.command else str(command))
@@ -198,7 +201,8 @@ class CommandRunner:
             if disturbance:
                 sim.disturbed.setdefault(disturbance, sim.now)
             if sim.record:
-                sim.series.mark_command(sim.now, verb_of(command))
+                if is_users_change:
+                    sim.series.mark_command(sim.now, verb_of(command))
                 sim.series.keep_command(UserCommand(index, sim.now, timed.command))
         sim.invariant_checker.after_event(event)
         self._loop.check_livelock()

@@ -12,12 +12,14 @@ from engine.base.commands.selection import REST, AgentDirectory, Sampler, resolv
 from engine.base.commands.values import PERCENT, LinkSelector, Selector
 from engine.base.duration import format_duration
 from engine.base.errors import MAX_DETAIL_CHARS, CommandError, ScenarioError, SwarmscopeError, abbreviate
+from engine.base.plural import abbreviate_list
 from engine.base.streams import Stream
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.declarations.misbehaviour import Dictated, Misbehaviour
 from engine.runtime.events import KIND, MESSAGE, NOBODY, TIME, Kind
 from engine.runtime.execution.cuts import command_of, find_partition
+from engine.runtime.execution.departed import Remainder
 from engine.runtime.execution.message_commands import MessageCommands
 from engine.runtime.execution.paired_runs import NameSampler
 from engine.runtime.execution.reseeding import reseed
@@ -30,7 +32,6 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 MAX_JOINS = 10_000  # agents that one `join` command may add
-MAX_LISTED_AGENTS = 3  # agents that a warning lists by name
 
 
 class CommandExecutor:
@@ -44,8 +45,8 @@ class CommandExecutor:
         self._messages = MessageCommands(sim, partial(self.select_agents, include_all=True))
         self._specs = {spec.name: spec for spec in sim.scenario.commands}
 
-    def execute(self, command: c.Command) -> None:
-        """Execute `command` now. If it is invalid, raise CommandError and change nothing."""
+    def execute(self, command: c.Command, remainder: Remainder) -> None:
+        """Execute the `remainder` of `command` now. If it is invalid, raise CommandError and change nothing."""
         # Each command has its own random stream, and a refused command does not use one up.
         sim = self._sim
         if sim.twins is None:
@@ -55,12 +56,16 @@ class CommandExecutor:
                 sim.stream_seed, f"command/{sim.now}/{command}/{self._count_occurrences(command)}", sim.names
             )
         try:
-            self._execute(command)
+            if remainder.command is not None:
+                self._execute(remainder.command)
         except CommandError:
             raise
         except SwarmscopeError as error:
             raise CommandError(str(error)) from error
         self.executed += 1
+        if remainder.skipped:
+            effect = "has no effect" if remainder.command is None else "applies only to the other agents"
+            self.warn(f"{remainder.reason}; “{abbreviate(str(command), MAX_DETAIL_CHARS)}” {effect}")
 
     def state(self) -> tuple[int, list[str]]:
         """Return the command count and the warnings for a checkpoint."""
@@ -274,12 +279,9 @@ class CommandExecutor:
         }
         agents = self.select_agents(who, among=suited)
         if skipped := [sim.names[agent] for agent in agents if agent not in suited]:
-            names = ", ".join(skipped[:MAX_LISTED_AGENTS])
-            if len(skipped) > MAX_LISTED_AGENTS:
-                names += f" and {len(skipped) - MAX_LISTED_AGENTS} more"
             roles = " or ".join(dict.fromkeys(suited.values()))
             scope = f"only to the role {roles}" if roles else "to no agent in this run"
-            self.warn(f"skipped {names}: the Byzantine mode {misbehaviour.name} applies {scope}")
+            self.warn(f"skipped {abbreviate_list(skipped)}: the Byzantine mode {misbehaviour.name} applies {scope}")
         return [agent for agent in agents if agent in suited]
 
     def warn(self, text: str) -> None:

@@ -11,6 +11,7 @@ from engine.base.commands.values import ANY_KIND, Selector, TimerPattern
 from engine.base.errors import CommandError
 from engine.declarations.envelope import Envelope
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NUMBER, TIME, Event, Kind
+from engine.runtime.execution.departed import split_departed
 from engine.runtime.execution.holds import HoldRule, Release
 from engine.runtime.execution.matching import check_kind, matching_messages, matching_timers
 from engine.runtime.execution.message_edits import edit_message
@@ -92,8 +93,14 @@ class MessageCommands:
         return rule
 
     def _agents_of(self, selector: Selector) -> frozenset[int] | None:
-        """Return the selected ids, or None for `*`, which includes the agents that join later."""
-        return None if REST in selector.items else frozenset(self._select(selector))
+        """Return the selected ids, or None for `*`, which includes the agents that join later.
+
+        A named agent counts even if it has left, so that `unhold` can release its messages.
+        """
+        if REST in selector.items:
+            return None
+        present, departed = split_departed(self._sim, selector)
+        return frozenset([*(self._select(present) if present else ()), *departed])
 
     def _find_message(self, number: int) -> Event:
         event = self._sim.holds.held.get(number) or self._sim.calendar.find(number)

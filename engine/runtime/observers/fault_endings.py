@@ -10,7 +10,7 @@ from engine.base.commands.values import LinkSelector, Selector
 from engine.runtime.execution.cuts import find_partition
 from engine.runtime.execution.matching import selected_agents
 from engine.runtime.observers.active_faults import link_setting
-from engine.runtime.observers.fault_kinds import AGENT_KINDS, DOWN_KINDS, FaultKind
+from engine.runtime.observers.fault_kinds import AGENT_KINDS, DOWN_KINDS, LINK_COMMANDS, FaultKind
 
 if TYPE_CHECKING:
     from engine.runtime.observers.fault_spans import FaultSpan
@@ -34,7 +34,7 @@ def spans_ended_by(sim: Simulation, command: c.Command) -> list[FaultSpan]:
         case c.Thaw(who) | c.Crash(who):
             return _of_agents(sim, who, FaultKind.FREEZE)
         case c.Leave(who):
-            return _of_agents(sim, who, *AGENT_KINDS)
+            return _of_agents(sim, who, *AGENT_KINDS) + _of_links_to(sim, who)
         case c.Byzantine(who, mode):
             return _of_agents(sim, who, FaultKind.BYZANTINE, new_value=mode)
         case c.Slow(who, factor):
@@ -59,6 +59,13 @@ def _of_agents(sim: Simulation, who: Selector, *kinds: FaultKind, new_value: Any
     spans = [span for span in sim.fault_log.spans.active(*kinds) if span.value != new_value]
     agents = _named_agents(sim, who) if spans else set()
     return [span for span in spans if span.target in agents]
+
+
+def _of_links_to(sim: Simulation, who: Selector) -> list[FaultSpan]:
+    """Return the faults whose links all have an end among the agents `who`."""
+    spans = [span for span in sim.fault_log.spans.active(*LINK_COMMANDS) if span.target is not None]
+    agents = _named_agents(sim, who) if spans else set()
+    return [span for span in spans if all(not agents.isdisjoint(pair) for pair in span.target)]
 
 
 def _of_links(sim: Simulation, links: LinkSelector | None, name: str, new_value: Any) -> list[FaultSpan]:

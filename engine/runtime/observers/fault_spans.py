@@ -205,11 +205,16 @@ class FaultSpans:
     # Agents
 
     def record_health(self, agent: int, point: str = "") -> None:
-        """Record the health of `agent`. If it has left, end all its faults. `point` is its crash point, if any."""
+        """Record the health of `agent`. `point` is its crash point, if any.
+
+        If the agent has left, end its faults and those of its links.
+        """
         lifecycle = self._sim.lifecycle
         if agent in lifecycle.left:
             for kind in AGENT_KINDS:
                 self._set(kind, agent, None)
+            for span in self.link_changes():
+                self._end_links(span, frozenset([pair for pair in span.target or () if agent in pair]))
             return
         for health, kind in _HEALTH_FAULTS.items():
             self._set(kind, agent, point if lifecycle.health[agent] is health else None)
@@ -272,14 +277,17 @@ class FaultSpans:
             self._store(replace(span, target=cut))
 
     def record_links(self, name: str) -> None:
-        """Record the values of the `Link` attribute `name`. Links that get one value together share a span."""
+        """Record the values of the `Link` attribute `name`. Links that get one value together share a span.
+
+        The network keeps the links of an agent that has left, but they have no span.
+        """
         network, kind = self._sim.network, FaultKind(name)
         default = getattr(network.default_link, name)
         value = None if network.is_as_configured(name, default) else default
         self._set(kind, None, value, is_fault=is_faulty_setting(network, name, value))
         unrecorded: dict[Any, set[tuple[int, int]]] = {}
         for pair, link in network.links.items():
-            if (value := getattr(link, name)) is not None:
+            if (value := getattr(link, name)) is not None and self._sim.lifecycle.left.isdisjoint(pair):
                 unrecorded.setdefault(value, set()).add(pair)
         for span in self._open_spans(kind):
             if span.target is not None:

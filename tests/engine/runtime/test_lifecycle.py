@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from engine.base.errors import CommandError, ScenarioError
+from engine.base.errors import ScenarioError
 from engine.base.tone import Health
 from engine.simulation import Simulation
 from tests.support.engine import MS, Do, log_of, puppet, puppet_run, received_messages
@@ -325,8 +325,8 @@ def test_an_agent_that_left_cannot_return() -> None:
     assert sim.messages["dropped"] == 1
     assert 1 not in sim.topology
     for command in ("restart", "crash", "leave", "freeze", "thaw", "byzantine"):
-        with pytest.raises(CommandError, match="no agent or role matches 'p-2'"):
-            sim.apply(f"{command} p-2" + (" liar" if command == "byzantine" else ""))
+        sim.apply(f"{command} p-2" + (" liar" if command == "byzantine" else ""))
+    assert ["p-2 has left the run" in warning for warning in sim.warnings] == [True] * 6
     sim.apply("crash *")
     assert notes(sim, "leave", "crash") == [("leave", "p-2"), ("crash", "p-1"), ("crash", "p-3")]
     sim.apply("join")

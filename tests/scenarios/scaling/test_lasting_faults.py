@@ -18,6 +18,8 @@ pytestmark = pytest.mark.integration
 SLOW_WORKER = "at 5s slow w-1 10x"
 SLOW_CLOCK = "at 5s skew w-1 -90%"
 SLOW_LINK = "at 5s latency 2s w-1 - *"
+NINE_WORKERS = ",".join(f"w-{number}" for number in range(1, 10))
+SLOW_STARTS = {"policy": "fixed", "workers": 10, "arrivals": "poisson", "arrival_rate": 5, "startup": 30}
 
 
 def run_demo(script: str, seed: int, until: float = 120, **params: Any) -> tuple[Simulation, list[tuple[str, str]]]:
@@ -40,6 +42,43 @@ def test_a_worker_that_keeps_losing_its_lease_does_not_displace_its_replacements
     sim, ejected = run_demo(script, seed)
     assert share_done(sim) >= 0.95
     assert ejected == [("w-1", "flaps")] and sim.ids["w-1"] in sim.lifecycle.left
+
+
+def test_an_ejected_worker_that_is_declared_dead_while_it_drains_does_not_return() -> None:
+    sim, ejected = run_demo(SLOW_WORKER, 15432, until=32)
+    assert ejected == [("w-1", "slow")] and sim.ids["w-1"] in sim.lifecycle.left
+
+
+def test_slow_links_to_most_workers_cause_no_backlog() -> None:
+    sim, ejected = run_demo(f"at 10s latency 400ms {NINE_WORKERS} - *", 1, until=80, **SLOW_STARTS)
+    assert [why for _, why in ejected] == ["link"]
+    assert sim.metrics()["wait_mean"] < 0.1
+
+
+def test_a_slow_network_does_not_get_the_whole_pool_ejected_for_overdue_results() -> None:
+    _, ejected = run_demo("at 10s latency 4s", 1, until=40, **SLOW_STARTS)
+    assert [why for _, why in ejected] == ["hoards"]
+
+
+def test_many_workers_that_receive_nothing_are_replaced_at_once() -> None:
+    _, ejected = run_demo(f"at 10s partition * > {NINE_WORKERS}", 1, until=40, **SLOW_STARTS)
+    assert [why for _, why in ejected] == ["hoards"] * 9
+
+
+def test_a_freeze_of_the_coordinator_does_not_discard_a_full_pool() -> None:
+    sim, _ = run_demo("at 17s freeze coordinator\nat 27s thaw coordinator", 3, until=28.5)
+    assert sim.meters.value("dead") == 8
+    assert [worker.state for worker in sim.agents[0].active_workers()] == ["ready"] * 8
+
+
+@pytest.mark.parametrize(("fault", "repair"), [(SLOW_LINK, "latency default w-1 - *"), (SLOW_WORKER, "slow w-1 1x")])
+def test_a_script_that_repairs_an_ejected_worker_runs_with_a_warning(
+    fault: str, repair: str, run_cli, tmp_path
+) -> None:
+    script = tmp_path / "script.txt"
+    script.write_text(f"{fault}\nat 40s {repair}", encoding="utf-8")
+    output = run_cli(f"run scaling --preset demo --seed 15400 --until 41 --script {script}")
+    assert f"at 40s: w-1 has left the run; “{repair}” has no effect" in " ".join(output.err.split())
 
 
 def test_two_outages_of_the_coordinator_eject_no_worker() -> None:

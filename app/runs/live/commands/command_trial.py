@@ -16,6 +16,7 @@ from engine.base.commands.values import quote
 from engine.base.errors import CommandError
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.checkpoints.encoding import Checkpoint
+from engine.runtime.execution.departed import without_departed
 from engine.simulation import Simulation
 from scenarios.common.side_by_side import runs_for_command
 from scenarios.registry import REAL_TIME_SCENARIOS
@@ -42,7 +43,7 @@ class CommandTrial:
         self._refusals: dict[str, str] = {}
 
     def refusal(self, text: str) -> str:
-        """Return why no side of the run accepts the command `text`, or an empty string."""
+        """Return why every side of the run would refuse or skip the command `text`, or an empty string."""
         if text not in self._refusals:
             self._refusals[text] = self._try(text)
         return self._refusals[text]
@@ -60,6 +61,9 @@ class CommandTrial:
                 copy = self._stale.pop()
                 copy.restore(self._copies[copy])
             for copy in runs_for_command(timed.command, list(self._copies)):
+                if (remainder := without_departed(copy, timed.command)).command is None:
+                    reasons.append(remainder.reason)
+                    continue
                 try:
                     with raise_if_stuck(lambda: 0):
                         copy.apply(timed)

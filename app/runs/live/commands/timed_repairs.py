@@ -75,6 +75,7 @@ class TimedRepairs:
             return
         named = {} if command is None else settings_set_by(command, self._sims)
         earlier, partitions = list(map(current_settings, self._sims)), self._partitions_healed_by(repairs)
+        cut_counts = [len(sim.network.cuts) for sim in self._sims]
         with self._driver.undo_log.one_action():
             yield repairs
             if command is None and (self._driver.is_seeking or self._driver.runs.next_branch):
@@ -88,7 +89,7 @@ class TimedRepairs:
                 pending = {timed: repairs[timed] for timed in self._pending_repairs() if repairs.get(timed)}
                 notices += self._update(pending, change, end)
             elif duration is not None:
-                self._give(self._heal_of(command), end)
+                notices += self._schedule_heal(command, cut_counts, end)
             if notices:
                 self._inform(" ".join(notices))
 
@@ -129,9 +130,17 @@ class TimedRepairs:
 
     # Partitions
 
-    def _heal_of(self, command: c.Partition | c.OneWay) -> c.Heal:
-        """Return the heal of the partition that `command` has just added. It names the agents if it can."""
-        return heal_of(command, [(sim, sim.network.cuts[-1]) for sim in self._sims if sim.network.cuts])
+    def _schedule_heal(self, command: c.Partition | c.OneWay, cut_counts: Sequence[int], end: int) -> list[str]:
+        """Schedule the heal of the partition that `command` has just added, at `end` (µs). Return the notices.
+
+        `cut_counts` has the number of partitions on each side before the command.
+        """
+        sides = zip(self._sims, cut_counts, strict=True)
+        added = [(sim, sim.network.cuts[-1]) for sim, count in sides if len(sim.network.cuts) > count]
+        if not added:
+            return [NOTHING_TO_REPAIR]
+        self._give(heal_of(command, added), end)
+        return []
 
     def _partitions_healed_by(self, repairs: Iterable[c.ScheduledCommand]) -> dict[c.ScheduledCommand, tuple[int, int]]:
         """Return a side of the run and the number of a partition's span there, for each heal among `repairs`."""

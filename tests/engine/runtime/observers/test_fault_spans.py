@@ -68,7 +68,8 @@ def test_only_a_change_during_a_command_has_that_command() -> None:
         ("restart *", 1),
         ("thaw p-2", 1),
         ("crash p-2", 1),
-        ("leave p-2", 2),
+        ("leave p-2", 3),
+        ("leave p-3", 0),
         ("slow * 2x", 0),
         ("slow * 3x", 1),
         ("loss 0%", 1),
@@ -112,3 +113,14 @@ def test_resetting_a_clock_ends_only_the_skew_of_that_agent() -> None:
     spans = run_with("skew p-1 +1s", "skew p-2 +1s").fault_log.spans
     first, _ = spans.active()
     assert spans.ended_by(parse("skew p-1 +0s", {}).command) == [first]
+
+
+@pytest.mark.parametrize("setting", ["latency 2s", "loss 10%", "duplicate 10%", "reorder 10%", "bandwidth 1kB/s"])
+def test_the_fault_of_a_link_ends_when_one_of_its_ends_leaves(setting: str) -> None:
+    sim = run_with(f"{setting} p-1 - *", "leave p-2")
+    assert [span.target for span in sim.fault_log.spans.active()] == [{(0, 2), (2, 0)}]
+    sim.apply("join")
+    sim.apply("leave p-1")
+    assert sim.fault_log.spans.link_changes() == []
+    sim.apply(f"{setting} p-3 > p-4")
+    assert [span.target for span in sim.fault_log.spans.active()] == [{(2, 3)}]

@@ -121,7 +121,8 @@ def _settings_of(links: LinkSelector | None, sim: Simulation) -> list[Link]:
     """Return the settings that occur on `links`, or on all links for None."""
     network = sim.network
     if links is None:
-        return [network.default_link, *[network.link_settings(*pair) for pair in network.links]]
+        own = [pair for pair in network.links if sim.lifecycle.left.isdisjoint(pair)]
+        return [network.default_link, *[network.link_settings(*pair) for pair in own]]
     left, right = ({sim.ids[name] for name in names_in(end, [sim])} for end in (links.left, links.right))
     settings = []
     for sources, targets in [(left, right), (right, left)] if links.both else [(left, right)]:

@@ -89,3 +89,10 @@ def test_a_form_accepts_a_percentage_as_a_number_and_a_factor_without_its_x():
     driver = open_demo("scaling")
     form = example_form(specs_of(driver)["spike"], driver.sim, "w-1")
     assert form._replace(values=("2.5", "for", "9s")).command() == "spike 2.5x for 9s"
+
+
+def test_a_trial_does_not_accept_a_command_that_would_be_skipped():
+    driver = open_demo("gossip")
+    give(driver, "leave a-03")
+    trial = CommandTrial(driver.runs)
+    assert (trial.refusal("crash a-03"), trial.refusal("crash a-03,a-04")) == ("a-03 has left the run", "")

@@ -263,3 +263,15 @@ def test_a_replica_that_joins_pbft_is_said_to_be_no_member():
     assert demo.status().startswith("r4 is not a member and ignores all messages")
     demo.give("join 1 client")
     assert re.fullmatch(r"c-\d joined", demo.status())
+
+
+@pytest.mark.integration
+def test_the_status_line_names_an_agent_that_a_command_has_skipped():
+    demo = Demo("gossip", 1)
+    demo.give("leave a-01")
+    demo.play_with_checkpoint(1)
+    for command in ("crash a-01", "crash a-01,a-02", "slow a-01,a-03 2x", "loss 30% a-01 - *", "partition a-01 | *"):
+        demo.give(command)
+        demo.play(0.2)
+        assert "Warning: a-01 has left the run" in status_at_80_columns(demo), command
+        demo.undo()

@@ -40,6 +40,7 @@ def link_settings(sim: Simulation) -> list[tuple]:
     return [
         (name, pair, value)
         for pair, link in {None: network.default_link, **network.links}.items()
+        if sim.lifecycle.left.isdisjoint(pair or ())
         for name in LINK_COMMANDS
         if (value := getattr(link, name)) is not None and (pair or not network.is_as_configured(name, value))
     ]

@@ -5,8 +5,10 @@ from __future__ import annotations
 import pytest
 from textual.widgets import Checkbox, Input
 
+from app.runs.live.commands.timed_repairs import NOTHING_TO_REPAIR
 from app.ui.screens.live.dialogs.byzantine import ByzantineDialog
 from app.ui.screens.live.dialogs.partition import PartitionDialog
+from engine.base.duration import SECOND
 from engine.base.tone import Health
 from engine.views.badges import active_faults
 from tests.app.ui.screens.live.support import commands, health
@@ -16,6 +18,7 @@ from tests.support.app import (
     forward,
     live,
     open_live_screen,
+    play_to,
     press,
     screen_text,
     settle,
@@ -217,3 +220,28 @@ async def test_fault_keys_target_the_agent_selected_in_the_main_view() -> None:
         assert chosen in screen.sim.ids
         await press(pilot, "c")
         assert screen.sim.commands[-1].endswith(f"crash {chosen}")
+
+
+async def test_a_timed_link_fault_ends_when_the_protocol_removes_its_worker_and_its_repair_only_warns():
+    async with open_live_screen({}, scenario="scaling", seed=15400) as (screen, pilot):
+        await play_to(screen, pilot, 4, everything=True)
+        await choose_action(pilot, "latency 2s w-1 for 30s")
+        await press(pilot, "enter")
+        assert "latency 2s on 8 links" in screen_text(screen.app)
+        await play_to(screen, pilot, 25, everything=True)
+        assert screen.sim.ids["w-1"] in screen.sim.lifecycle.left
+        assert "latency 2s on" not in screen_text(screen.app)
+        assert screen.sim.fault_log.periods[0].repaired < 25 * SECOND
+        await play_to(screen, pilot, 34.5, everything=True)
+        assert "Warning: w-1 has left the run" in screen_text(screen.app)
+        assert not active_faults(screen.sim) and not screen.sim.pending
+
+
+@pytest.mark.parametrize("earlier", [(), ("partition a-02 | *",)])
+async def test_a_timed_partition_of_an_agent_that_has_left_schedules_no_heal(earlier):
+    async with open_live_screen() as (screen, pilot):
+        for command in (*earlier, "leave a-01"):
+            screen.run_command(command)
+        screen.commands.run("partition a-01 | *", duration=5 * SECOND)
+        await settle(pilot)
+        assert not screen.sim.pending and NOTHING_TO_REPAIR in toasts(screen.app)
