@@ -96,13 +96,13 @@ class _Reducer:
                 return self._reduce_partition(command)
             case c.Heal(partition) if partition is not None and find_partition(self._sim, partition) is None:
                 remaining = self._reduce_partition(partition)
-                return remaining and c.Heal(remaining)
+                return None if remaining is None else c.Heal(remaining)
             case c.Hold(MessagePattern() as pattern):
                 messages = self._with_present_links(pattern)
-                return messages and c.Hold(messages)
+                return None if messages is None else c.Hold(messages)
             case c.Hold(TimerPattern() as pattern):
                 timers = self._with_present_agents(pattern)
-                return timers and c.Hold(timers)
+                return None if timers is None else c.Hold(timers)
             case c.ScenarioCommand():
                 return self._reduce_arguments(command)
         return command
@@ -114,7 +114,7 @@ class _Reducer:
 
     def _with_present_agents(self, value: _OnAgents) -> _OnAgents | None:
         who = self._present(value.who)
-        return who and replace(value, who=who)
+        return None if who is None else replace(value, who=who)
 
     def _with_present_links(self, value: _OnLinks) -> _OnLinks | None:
         if value.links is None:

@@ -5,9 +5,10 @@ from __future__ import annotations
 import pytest
 
 from engine.base.errors import CommandError
+from engine.runtime.execution.paired_runs import PairedRuns
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from tests.support.engine import puppet_run, received_messages
+from tests.support.engine import PuppetParams, PuppetScenario, puppet_run, received_messages
 
 
 def run_without(names: str, *earlier: str, **params: int) -> Simulation:
@@ -128,3 +129,12 @@ def test_a_skipped_command_is_no_fault() -> None:
     sim.apply("crash a-01")
     assert [period.faults for period in sim.fault_log.periods] == [("leave a-01",)]
     assert "crash" not in sim.disturbed
+
+
+def test_a_side_by_side_run_skips_an_agent_that_has_left_together_with_one_of_the_other_run() -> None:
+    plain, with_extra = PuppetScenario(PuppetParams(agents=3)), PuppetScenario(PuppetParams(agents=3, extras=1))
+    sim = Simulation(plain, 1)
+    sim.twins = PairedRuns(plain, [with_extra])
+    sim.apply("leave p-1")
+    sim.apply("crash p-1,x-1")
+    assert sim.warnings == ("at 0s: p-1 has left the run; “crash p-1,x-1” has no effect",)
