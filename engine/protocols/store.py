@@ -9,7 +9,7 @@ from msgspec import Struct, field
 
 from engine.base import deprecation
 from engine.checkers.models import Register
-from engine.declarations.display import Formatter
+from engine.declarations.display import Field, Formatter, MessageDisplay
 
 REGISTER = Register()
 
@@ -30,6 +30,8 @@ class Command(Struct, frozen=True):
     call: str
     key: str
     argument: Any = None
+
+    display = MessageDisplay("Command", Field("client", "the client that issued it", format="agent"))
 
     def display_text(self, formatter: Formatter) -> str:
         if self.call == "cas":

@@ -6,6 +6,7 @@ from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.item_roles import CreatesItem
 from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.auction.messages import TASK_NAME, format_round
 from scenarios.common.key_events import Recurring
@@ -19,7 +20,7 @@ def _format_seconds(seconds: float, formatter: Formatter) -> str:
 # --- tasks, bids and awards -----------------------------------------------------------------------
 
 
-class Announced(Recurring):
+class Announced(Recurring, CreatesItem):
     """A task was announced to `called` contractors. `about` describes it."""
 
     task: str
@@ -405,7 +406,7 @@ class Distrusts(Recurring):
         return "⊘ {other} is distrusted" if self.times == 1 else ""
 
 
-class TaskAdded(Note):
+class TaskAdded(Note, CreatesItem):
     """The `announce` command gave a manager a task."""
 
     task: str

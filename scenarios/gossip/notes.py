@@ -5,14 +5,22 @@ from __future__ import annotations
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.item_roles import CreatesItem
 from engine.declarations.notes import AgentId, Note, Quiet, Repeated
 
 UPDATE_NAME = "update {key} v{version}"
+MAX_QUOTED_LENGTH = 32  # characters
+
+
+def quote(text: str) -> str:
+    """Return the start of an update's `text` in quotation marks. It tells two writes of one version apart."""
+    return f"“{text}”" if len(text) <= MAX_QUOTED_LENGTH else f"“{text[: MAX_QUOTED_LENGTH - 1]}…”"
+
 
 # --- recorded by agents ---------------------------------------------------------------------------
 
 
-class Rumour(Note):
+class Rumour(Note, CreatesItem):
     """An agent published a new update, or a new version of one."""
 
     key: str
@@ -42,8 +50,12 @@ class Heard(Note):
         Field("origin", "the agent that published the update", format="agent"),
         label="received",
         about=UPDATE_NAME,
-        history="Stored by {who}.",
+        history="{quotation} is stored by {who}.",
     )
+
+    @property
+    def quotation(self) -> str:
+        return quote(self.text)
 
 
 class Replaced(Note):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Sequence
 
 from msgspec.structs import replace
@@ -33,7 +34,7 @@ from engine.views.messages.traffic import in_flight, latest_messages, message_of
 from engine.views.placement.layout import MAX_UNCLUSTERED, make_layout
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_state
-from scenarios.gossip import cluster, predictions, propagation
+from scenarios.gossip import cluster, notes, predictions, propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Answer, DeathCertificate, Entry, Push
 from scenarios.gossip.tally import NO_SENDER, Receipts, Version, tally_of
@@ -336,7 +337,8 @@ def detail(sim: Simulation, key: str) -> Words | None:
 def _update_state(sim: Simulation, key: str, version: int) -> tuple[str, Tone]:
     """Count the live agents that have `version` of the update `key` or something later, and name the others."""
     agents = list(cluster.live_agents(sim))
-    holders, later, deleted, lacking = 0, 0, 0, []
+    holders: Counter[str] = Counter()  # by text
+    later, deleted, lacking = 0, 0, []
     for agent in agents:
         entry = agent.facts.get(key)
         if entry is None or entry.version < version:
@@ -346,12 +348,34 @@ def _update_state(sim: Simulation, key: str, version: int) -> tuple[str, Tone]:
         elif entry.version > version:
             later += 1
         else:
-            holders += 1
-    parts = [f"stored by {holders:,} of {plural(len(agents), 'live agent')}"] if holders else []
+            holders[entry.text] += 1
+    live = plural(len(agents), "live agent")
+    if len(lacking) == len(agents):
+        return f"stored by 0 of {live}", "warn"
+    has_rivals = len({*holders, *_recent_texts(sim, key, version)}) > 1
+    parts = [f"{_count_holders(holders, with_texts=has_rivals)} of {live}"] if holders else []
     parts += [f"replaced by a later version at {plural(later, 'agent')}"] if later else []
     parts += [f"deleted at {plural(deleted, 'agent')}"] if deleted else []
     parts += [f"missing at {abbreviate_list(lacking, 4)}"] if lacking else []
-    return "; ".join(parts), "warn" if lacking else "good"
+    return "; ".join(parts), "warn" if lacking or len(holders) > 1 else "good"
+
+
+def _recent_texts(sim: Simulation, key: str, version: int) -> set[str]:
+    """Return the texts that agents have stored as `version` of `key`, as far as the trace has them."""
+    stored = [note.data for note in sim.trace.notes if isinstance(note.data, notes.Heard)]
+    return {one.text for one in stored if (one.key, one.version) == (key, version)}
+
+
+def _count_holders(holders: Counter[str], *, with_texts: bool) -> str:
+    """Return `stored by 16`, or a phrase such as `“south” stored by 12 and “north” by 4`."""
+    if not with_texts:
+        return f"stored by {holders.total():,}"
+    (text, count), *rivals = holders.most_common()
+    first = f"{notes.quote(text)} stored by {count:,}"
+    if not rivals:
+        return first
+    others = notes.quote(rivals[0][0]) if len(rivals) == 1 else plural(len(rivals), "other text")
+    return f"{first} and {others} by {holders.total() - count:,}"
 
 
 def _warning_lines(sim: Simulation, agent: int) -> list[tuple[str, Tone]]:

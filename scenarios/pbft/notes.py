@@ -8,6 +8,7 @@ from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.item_roles import CreatesItem
 from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import is_milestone
 from scenarios.common.note_fields import REASON
@@ -18,7 +19,7 @@ OWN_REQUEST = "request {timestamp} of {who}"
 # --- clients --------------------------------------------------------------------------------------
 
 
-class Asked(Note):
+class Asked(Note, CreatesItem):
     """A client sent a new request."""
 
     timestamp: int
@@ -182,7 +183,7 @@ class Rejects(Quiet):
 # --- summaries of the group -----------------------------------------------------------------------
 
 
-class TransferRequested(Note):
+class TransferRequested(Note, CreatesItem):
     """The `pay` command gave a client a transfer to request."""
 
     payee: AgentId

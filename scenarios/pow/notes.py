@@ -5,6 +5,7 @@ from __future__ import annotations
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.item_roles import CreatesItem
 from engine.declarations.notes import AgentId, Note
 from scenarios.common.key_events import is_milestone, is_notable
 from scenarios.common.note_fields import REASON
@@ -117,7 +118,7 @@ class RefusedTransfer(Note):
     )
 
 
-class Signed(Note):
+class Signed(Note, CreatesItem):
     """A node made a scheduled payment to the agent named `to`."""
 
     transfer: str
@@ -273,7 +274,7 @@ class DoubleSpendEnds(CountedNote):
 # --- commands -------------------------------------------------------------------------------------
 
 
-class Pays(Note):
+class Pays(Note, CreatesItem):
     """The `pay` command made a node sign a transaction."""
 
     to: AgentId

@@ -2,20 +2,29 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
+from collections.abc import Iterable
+from typing import Any, ClassVar
 
 from msgspec import Struct, field
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.item_roles import ImpliesNote
 from engine.declarations.messages import Message
+from engine.declarations.notes import Note
 from engine.protocols.log import Entry
-from engine.protocols.store import Store
+from engine.protocols.store import Command, Store
+from scenarios.raft import notes
 from scenarios.raft.membership import Membership
 
 LEADER_TERM = Field("term", "the leader's term")
 SENT = Field(
     "sentAt", "the leader's clock when it sent the request; the reply echoes it", "sent", "time", summary=False
 )
+
+
+def commands_in(entries: Iterable[Entry]) -> tuple[Command, ...]:
+    """Return the clients' commands in `entries`."""
+    return tuple([entry.what for entry in entries if isinstance(entry.what, Command)])
 
 
 class RequestVote(Message):
@@ -88,14 +97,20 @@ class AppendEntries(Message):
         Field("leaderCommit", "the leader's commitIndex", "commit"),
         SENT,
         short_label="Append",
+        about=notes.REQUEST_NAMES,
         rule="Reply false if term < currentTerm. Otherwise restart the election timeout. Reply false if the log "
         "has no entry at prevLogIndex with the term prevLogTerm. Delete a conflicting entry and all that "
         "follow it, and append the new entries. If leaderCommit > commitIndex, set commitIndex to "
         "min(leaderCommit, index of the last new entry) (Figure 2).",
     )
 
+    @property
+    def commands(self) -> tuple[Command, ...]:
+        """The clients' commands among the entries."""
+        return commands_in(self.entries)
 
-class Appended(Message):
+
+class Appended(Message, ImpliesNote):
     """The response to AppendEntries or InstallSnapshot.
 
     On success, the logs match up to `index`. Otherwise they differ at `index`, and match at most up to `hint`.
@@ -124,6 +139,15 @@ class Appended(Message):
         "of the current term once a majority has it. On failure, lower nextIndex to the last possible "
         "match and retry (§5.3).",
     )
+
+    def implied_note(self, cause: Any, receiver: int) -> Note | None:
+        """Say which commands of the request `cause` the follower has stored or rejected."""
+        if not (isinstance(cause, AppendEntries) and cause.entries):
+            return None
+        if self.success:
+            return notes.Stored(commands_in(cause.entries[: self.index - cause.prev_index]), cause.term)
+        why = "the sender's term is stale" if cause.term < self.term else "the previous entry does not match"
+        return notes.NotStored(cause.commands, why)
 
 
 class Heartbeat(AppendEntries):

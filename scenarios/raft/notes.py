@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from engine.base.plural import plural
+from engine.base.plural import abbreviate_list, plural
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet
+from engine.protocols.store import Command
 from scenarios.common.note_fields import REASON
+
+REQUEST_NAMES = "request {commands.serial} of {commands.client}"
 
 
 class Stands(Note):
@@ -65,26 +68,60 @@ class Received(Note):
     """A leader appends an entry to its log."""
 
     entry: int  # the index; the main view uses the same name, so that "why" can trace an entry to this note
+    term: int = 0
+    commands: tuple[Command, ...] = ()  # the entry's command, if it is a client's
     event_text = "{who} appends an entry to its log."
     tone = "dim"
 
-    display = NoteDisplay(Field("index", "the index of the new entry", "entry"), label="appended")
+    display = NoteDisplay(
+        Field("index", "the index of the new entry", "entry"),
+        label="appended",
+        hidden=("term", "commands"),
+        about=REQUEST_NAMES,
+        history="{who} appends it to its log, as leader of term {term}.",
+    )
+
+
+class Stored(Note):
+    """A follower has these `commands` in its log, from the leader of `term`. Its reply implies this note."""
+
+    commands: tuple[Command, ...]
+    term: int
+
+    display = NoteDisplay(about=REQUEST_NAMES, history="Stored by {who} in term {term}.")
+
+
+class NotStored(Note):
+    """A follower has rejected the entries with these `commands`. Its reply implies this note."""
+
+    commands: tuple[Command, ...]
+    why: str
+
+    display = NoteDisplay(about=REQUEST_NAMES, history="Rejected by {who}: {why}.")
 
 
 class Overwrites(Note):
-    """A follower deletes `count` conflicting entries, starting at index `first`."""
+    """A follower deletes `count` conflicting entries, starting at index `first`, with these clients' `requests`."""
 
     first: int
     count: int
+    requests: tuple[str, ...] = ()
     tone = "warn"
 
     display = NoteDisplay(
         Field("fromIndex", "the first deleted entry", "first"),
         Field("entries", "the number of deleted entries", "count"),
+        hidden=("requests",),
+        about="{requests}",
     )
 
+    @property
+    def listed_requests(self) -> str:
+        """The first requests in parentheses, after a space; empty if there are none."""
+        return f" ({abbreviate_list(self.requests, 2)})" if self.requests else ""
+
     def get_event_text(self) -> str:
-        return f"{{who}} deletes {plural(self.count, 'conflicting entry')} from index {{first}}."
+        return f"{{who}} deletes {plural(self.count, 'conflicting entry')} from index {{first}}{{listed_requests}}."
 
     def get_key_event(self) -> str:
         return f"↶ {{who}} deletes {plural(self.count, 'entry')}"
@@ -96,23 +133,28 @@ class Committed(Note):
     term: int
     first: int
     last: int
+    commands: tuple[Command, ...] = ()  # those of the clients, if the server is the leader
 
     display = NoteDisplay(
         Field("fromIndex", "the first newly committed entry", "first"),
         Field("toIndex", "the last newly committed entry", "last"),
+        hidden=("commands",),
+        about=REQUEST_NAMES,
+        history="{who} commits it.",
     )
 
 
 class Installed(Note):
-    """A follower installs the leader's snapshot."""
+    """A follower installs the leader's snapshot, which replaces its entries with these `requests`."""
 
     index: int
     leader: AgentId
+    requests: tuple[str, ...] = ()
     event_text = "{who} installs a snapshot from {leader}, up to index {index}."
     key_event = "↥ {who} installs a snapshot"
     tone = "accent"
 
-    display = NoteDisplay(label="snapshot-installed")
+    display = NoteDisplay(label="snapshot-installed", hidden=("requests",), about="{requests}")
 
 
 class Changes(Note):

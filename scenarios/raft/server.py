@@ -11,7 +11,7 @@ from engine.protocols.log import Entry, Log
 from engine.protocols.store import Command
 from scenarios.raft import former_names, notes, reads, reconfiguration, snapshots, transfer
 from scenarios.raft.membership import Membership
-from scenarios.raft.messages import Appended, AppendEntries, Heard, Heartbeat, RequestVote, Snapshot, Vote
+from scenarios.raft.messages import Appended, AppendEntries, Heard, Heartbeat, RequestVote, Snapshot, Vote, commands_in
 from scenarios.raft.params import RaftParams
 from scenarios.raft.stores import NOBODY, Answer, Ask, Redirect
 
@@ -274,7 +274,7 @@ class Server(Agent):
         """Append an entry in the current term and replicate it."""
         self.log.append(Entry(self.term, payload))
         self.match_index[self.id] = self.log.last
-        self.ctx.note(notes.Received(self.log.last))
+        self.ctx.note(notes.Received(self.log.last, self.term, (payload,) if isinstance(payload, Command) else ()))
         if isinstance(payload, Membership):
             self.reload_members()
         self.replicate_to(*self.next_index)
@@ -439,7 +439,7 @@ class Server(Agent):
             index += 1
             entries = entries[1:]
         if entries and index <= log.last:
-            self.ctx.note(notes.Overwrites(index, log.last - index + 1))
+            self.ctx.note(notes.Overwrites(index, log.last - index + 1, self.requests_from(index)))
             log.truncate(index)
         members_may_change = self.members_index >= index
         for entry in entries:
@@ -448,6 +448,11 @@ class Server(Agent):
                 members_may_change = True
         if members_may_change:
             self.reload_members()
+
+    def requests_from(self, index: int) -> tuple[str, ...]:
+        """Name the clients' requests in the log from `index` on, for a note. A retried request is named once."""
+        commands = commands_in(self.log.entries_from(index, len(self.log)))
+        return tuple({f"request {one.serial} of {self.ctx.name_of(one.client)}": None for one in commands})
 
     # Committing and applying entries (§5.3, §5.4)
 
@@ -465,6 +470,7 @@ class Server(Agent):
         self.commit_index = index
         first = self.last_applied + 1
         is_leader = self.raft_state == "leader"
+        answered = []
         while self.last_applied < index:
             self.last_applied = applied = self.last_applied + 1
             command = self.log[applied].what
@@ -472,7 +478,8 @@ class Server(Agent):
                 outcome = self.store.apply(command, applied)
                 if is_leader:
                     self.ctx.send(command.client, Answer(command.serial, outcome))
-        self.ctx.note(notes.Committed(self.term, first, index))
+                    answered.append(command)
+        self.ctx.note(notes.Committed(self.term, first, index, tuple(answered)))
         if self.pending_reads:
             reads.answer_ready_reads(self)
         if is_leader and first <= self.members_index <= index:

@@ -43,12 +43,14 @@ def on_install_snapshot(server: Server, leader: int, request: InstallSnapshot) -
     if is_current:
         server.accept_leader(leader, request.sent)
     if is_current and snapshot.index > server.commit_index:
+        discarded: tuple[str, ...] = ()
         if server.log.term_at(snapshot.index) != snapshot.term:
+            discarded = server.requests_from(server.commit_index + 1)
             server.log.reset(snapshot.index, snapshot.term)
         server.snapshot = snapshot
         server.store = snapshot.store.copy()
         server.commit_index = server.last_applied = snapshot.index
         server.reload_members()
-        server.ctx.note(notes.Installed(snapshot.index, leader))
+        server.ctx.note(notes.Installed(snapshot.index, leader, discarded))
     server.ctx.note(notes.AnswersSnapshot())
     server.ctx.send(leader, Appended(server.term, is_current, server.commit_index, request.sent))

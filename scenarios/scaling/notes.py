@@ -6,6 +6,7 @@ from engine.base.duration import SECOND, format_duration
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.item_roles import CreatesItem
 from engine.declarations.notes import Note, Quiet
 from scenarios.common.note_fields import REASON
 from scenarios.scaling.messages import TASK_NAME
@@ -29,7 +30,7 @@ def _format_factor(thousandths: int, _: Formatter) -> str:
 # Tasks
 
 
-class Submitted(Note):
+class Submitted(Note, CreatesItem):
     """The `submit` command has made the clients submit the `tasks` from `first` on."""
 
     first: int

@@ -28,13 +28,14 @@ from tests.support.app import open_live_screen, press
 from tests.support.guilty_faults import demo_with
 from widgets.kit.text import Line
 
+DEMOS = (*FEATURED, "raft")
 SEED = 1
 FAULT = "at 1s loss 5%"
 FULL_EVENTS = 4 * CAPACITY  # PBFT's demo has then filled the trace with notes, too
 
 
 def measure(
-    names: Sequence[str] = FEATURED, events: int = FULL_EVENTS, repetitions: int = 5, mining_events: int = 20_000
+    names: Sequence[str] = DEMOS, events: int = FULL_EVENTS, repetitions: int = 5, mining_events: int = 20_000
 ) -> list[Figure]:
     """Return the CPU time from the key to the drawn dialog in each demo, and the relative cost of a run of `pow`."""
     figures = []

@@ -2,7 +2,10 @@
 
 from random import Random
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
+from engine.declarations.items import item_names
 from engine.tools.explanation.item_entries import mention_in_line, mention_in_message
 from engine.tools.explanation.item_history import history_of_item
 from engine.views.events import lines_of_event
@@ -25,6 +28,17 @@ def run_with_random_faults(name, seed):
 def message_mentions(sim):
     """Return the messages in the trace that name an item, oldest first."""
     return [mention for event in sim.trace.ring if (mention := mention_in_message(sim, event))]
+
+
+def first_mentions(sim):
+    """Return the oldest line of Events, or else the oldest message, that leads to each item in the trace."""
+    in_lines = [mention_in_line(sim, replace(line, index=note.index)) for note, line in lines_of(sim, -1)]
+    mentions = {}
+    for mention in [*filter(None, in_lines), *message_mentions(sim)]:
+        name = item_names(mention.payload, sim.name_of(mention.author), sim.name_of).items[0]
+        if not name.startswith("batch"):  # an alias of requests that other mentions name
+            mentions.setdefault(name, mention)
+    return mentions
 
 
 def line_with(sim, words, since=0):

@@ -80,7 +80,7 @@ class ReportDraft:
         """Add a message that a fault affected. If it was dropped, say what became of the later attempts."""
         log = self.log
         self.add_event(index)
-        if log.faults.disturbances[index].verb != "dropped":
+        if log.faults.disturbances[index].verb not in ("dropped", "intercepted"):
             return
         if self._add_second_delivery(log.answered_message(index), request):
             return

@@ -16,7 +16,7 @@ from engine.runtime.topology.latency import quantiles
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 
-Verb = Literal["dropped", "queued", "delayed", "duplicated", "edited"]
+Verb = Literal["dropped", "intercepted", "queued", "delayed", "duplicated", "edited"]
 
 _Identity = tuple[int, int, int]
 
@@ -189,8 +189,10 @@ class FaultLog:
                 is_own = isinstance(own_command, c.DropMessage)
                 return "dropped", own_fault if is_own else self._link_fault(event, FaultKind.LOSS)
             case Kind.DROPPED:
-                kinds = (FaultKind.CRASH, FaultKind.DEPARTURE, FaultKind.BYZANTINE)
-                return "dropped", self._agent_fault(event[TARGET], index, *kinds)
+                stop = self._agent_fault(event[TARGET], index, FaultKind.CRASH, FaultKind.DEPARTURE)
+                attack = self._agent_fault(event[TARGET], index, FaultKind.BYZANTINE)
+                # A Byzantine mode may drop the message, but it may also answer it, or pass it on later.
+                return ("intercepted", attack) if attack and not stop else ("dropped", stop)
             case Kind.HELD:
                 fault = self._agent_fault(event[TARGET], index, FaultKind.FREEZE) or self._latest_hold
                 self._queued[_identity(event)] = fault

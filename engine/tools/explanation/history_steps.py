@@ -8,6 +8,7 @@ from contextlib import suppress
 from operator import attrgetter
 from typing import NamedTuple
 
+from engine.base.agent_names import format_agents
 from engine.base.duration import brief_duration
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine
@@ -51,12 +52,20 @@ def describe_fault(sim: Simulation, fault: Sequence[FaultSpan]) -> str:
     return phrase[0].upper() + phrase[1:]
 
 
-def step_of_change(sim: Simulation, notes: Sequence[Noted], span: FaultSpan, change: FaultChange) -> HistoryStep | None:
-    """Return the line of Events for the start or the end of `span`, or None if `notes` do not have it."""
-    author = NOBODY if span.agent is None else span.agent
+def step_of_change(
+    sim: Simulation, notes: Sequence[Noted], spans: Sequence[FaultSpan], change: FaultChange
+) -> HistoryStep | None:
+    """Return one step for the `change` that starts or ends `spans`, or None if `notes` do not have it.
+
+    The step has the line of Events for the first of their agents, and names the others.
+    """
+    author, *others = sorted({NOBODY if span.agent is None else span.agent for span in spans})
     for note in notes_of_event(notes, change.event):
         if note.kind in ENGINE_NOTE_KINDS and note.agent == author and (line := line_of(sim, note)):
-            return HistoryStep(change.event, change.time, line.tone, line.text)
+            text = line.text
+            if others:
+                text = f"{text.removesuffix('.')} (also {format_agents(others, sim.name_of)})."
+            return HistoryStep(change.event, change.time, line.tone, text)
     return None
 
 

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 from typing import NamedTuple
 
 from engine.base.duration import NEVER
 from engine.base.tone import Tone
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.item_roles import creates_item
 from engine.runtime.events import SOURCE, TARGET
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS
 from engine.runtime.observers.fault_spans import FaultSpan
@@ -58,10 +59,11 @@ def history_of_item(sim: Simulation, mention: Mention) -> ItemHistory:
     spans += faults_of_holders(sim, entries, pause, is_finished=is_finished)
     since = max(entries[0].index, min([span.start.event for span in spans], default=NEVER))
     others = [*_fault_steps(sim, found.all_notes, spans, end), *awaited_events(sim, found.all_notes, entries, since)]
-    phases = fold(entries, [step.event for step in others], long_wait)
+    phases = fold(entries, [step.event for step in others], pause, long_wait)
     if len(phases) + len(others) > MAX_FULL_STEPS:
         ends = [phases[0]] if is_finished else [phases[0], phases[-1]]
-        phases = [phase for phase in phases if phase in ends or phase.has(mention) or _matters(phase, long_wait)]
+        kept = {*ends, *_notable_phases(phases, long_wait)}
+        phases = [phase for phase in phases if phase in kept or phase.has(mention)]
 
     described = [(phase, describe_phase(sim, phase, faults, long_wait)) for phase in phases]
     placed = [*[(step.event, step) for step in others], *[(phase.first.index, step) for phase, step in described]]
@@ -88,26 +90,47 @@ def _spans_that_affected(message: SentMessage, faults: dict[int, list[FaultSpan]
 def _fault_steps(
     sim: Simulation, notes: Sequence[Noted], spans: Iterable[FaultSpan], end: int
 ) -> Iterator[HistoryStep]:
-    """Yield the start of each of `spans` once, and its repair if that came by the time `end` (µs)."""
-    steps: list[HistoryStep | None] = []
-    for span in {(span.number, span.end_time): span for span in spans}.values():
-        untold = HistoryStep(span.start.event, span.start.time, span.traits.tone, f"{describe_fault(sim, [span])}.")
-        steps.append(step_of_change(sim, notes, span, span.start) or untold)
+    """Yield a step for each command that started some of `spans`, or repaired them by the time `end` (µs)."""
+    started: dict[int, list[FaultSpan]] = {}
+    repaired: dict[int, list[FaultSpan]] = {}
+    for span in sorted({(span.number, span.end_time): span for span in spans}.values(), key=attrgetter("number")):
+        started.setdefault(span.start.event, []).append(span)
         if span.end is not None and not span.is_brief and span.end.time <= end:
-            repair = step_of_change(sim, notes, span, span.end)
-            parts = faults_by_start(sim).get(span.start.event, ()) if span.kind in LINK_COMMANDS else ()
-            if repair and any(part.end_time > span.end_time for part in parts):
+            repaired.setdefault(span.end.event, []).append(span)
+    for event, fault in started.items():
+        change = fault[0].start
+        untold = HistoryStep(change.event, change.time, fault[0].traits.tone, f"{describe_fault(sim, fault)}.")
+        yield step_of_change(sim, notes, [*fault, *repaired.pop(event, ())], change) or untold
+    for fault in repaired.values():
+        if fault[0].end and (repair := step_of_change(sim, notes, fault, fault[0].end)):
+            if any(_has_other_links(sim, span) for span in fault):
                 repair = repair._replace(text=f"{repair.text} The fault remains on its other links.")
-            steps.append(repair)
-    return filter(None, dict.fromkeys(steps))
+            yield repair
 
 
-def _matters(phase: Phase, long_wait: int) -> bool:
-    """Return whether a long history keeps `phase`."""
-    return bool(phase.first.note) or phase.wait >= long_wait or any(one.fate != "delivered" for one in phase.messages)
+def _has_other_links(sim: Simulation, span: FaultSpan) -> bool:
+    """Return whether the command that started `span` has left other links faulty beyond its end."""
+    parts = faults_by_start(sim).get(span.start.event, ()) if span.kind in LINK_COMMANDS else ()
+    return any(part.end_time > span.end_time for part in parts)
+
+
+def _notable_phases(phases: Iterable[Phase], long_wait: int) -> Iterator[Phase]:
+    """Yield the phases that a long history keeps.
+
+    These are the sentences, the messages that follow a long wait or did not all arrive, and those with which one more
+    agent repeats a step, as in a second execution.
+    """
+    senders: dict[Hashable, set[int]] = {}
+    for phase in phases:
+        earlier = senders.setdefault(phase.first.key, set())
+        is_repeat = bool(earlier) and len(phase.authors) == 1 and earlier.isdisjoint(phase.authors)
+        is_disturbed = any(message.fate != "delivered" for message in phase.messages)
+        if phase.first.note or phase.wait >= long_wait or is_disturbed or is_repeat:
+            yield phase
+        earlier |= phase.authors
 
 
 def _may_be_older_than_trace(sim: Simulation, first: ItemEntry) -> bool:
-    """Return whether the item whose oldest known entry is `first` can have messages that have left the trace."""
+    """Return whether the item whose oldest known entry is `first` can have steps that have left the trace."""
     start = first_traced_event(sim)
-    return start > 1 and (first.note is None or first.index < start)
+    return start > 1 and not (creates_item(first.payload) and first.index >= start)

@@ -2,58 +2,90 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from msgspec import Struct
 
+from engine.base.agent_names import format_agents
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list
 from engine.base.tone import Tone
+from engine.base.viewdata.panes import NarrationLine
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.items import fill_template
 from engine.declarations.labels import note_display_of
 from engine.declarations.notes import Note, tone_of
-from engine.runtime.events import CAUSE, MESSAGE, SENT, SOURCE, TARGET
+from engine.runtime.events import CAUSE, SENT, SOURCE, TARGET
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.tools.explanation.cause import name_fault
 from engine.tools.explanation.history_steps import HistoryStep, line_of, trace_start
-from engine.tools.explanation.item_entries import Mention
-from engine.tools.explanation.message_fates import SentMessage
+from engine.tools.explanation.item_entries import Mention, naming_payload
+from engine.tools.explanation.message_fates import Fate, SentMessage
+from engine.views.events import is_routine
 
 MAX_NAMED_AGENTS = 4
 SETBACK_TONES = ("warn", "bad")
 
 
+class ReceiverState(NamedTuple):
+    """The words after the names of the agents that could not receive a message."""
+
+    of_one: str
+    of_several: str
+
+    def describe(self, sim: Simulation, agents: set[int]) -> str:
+        """Return a clause such as `c-01…c-05 were down`."""
+        return f"{format_agents(agents, sim.name_of)} {self.of_one if len(agents) == 1 else self.of_several}"
+
+
+Reason = ReceiverState | str
+
+RECEIVER_STATES = {
+    **dict.fromkeys(DOWN_KINDS, ReceiverState("was down", "were down")),
+    FaultKind.FREEZE: ReceiverState("was frozen", "were frozen"),
+    FaultKind.DEPARTURE: ReceiverState("had left", "had left"),
+    FaultKind.BYZANTINE: ReceiverState("was Byzantine", "were Byzantine"),
+}
+
+
 class ItemEntry(NamedTuple):
     """A `note` or a `message` of an item, by the agent `author` in the event `index` at `time` (µs).
 
-    Entries with equal keys can share a phase.
+    Entries with equal keys can share a phase. The `payload` names the item.
     """
 
     index: int  # type: ignore[assignment]
     time: int
     author: int
     key: Hashable
+    payload: Any
     tone: Tone = "plain"
     note: Noted | None = None
     message: SentMessage | None = None
 
 
 class Phase(Struct, eq=False):
-    """Similar `entries`, and the time (µs) for which nothing had happened to the item before the first."""
+    """Similar `entries`, and the time (µs) for which nothing had happened to the item before the first.
+
+    It `has_turn` if a fault, a repair or a key event lies between its entries.
+    """
 
     entries: list[ItemEntry]
     wait: int
+    has_turn: bool = False
 
     @property
     def first(self) -> ItemEntry:
         return self.entries[0]
+
+    @property
+    def authors(self) -> set[int]:
+        return {entry.author for entry in self.entries}
 
     @property
     def messages(self) -> list[SentMessage]:
@@ -61,26 +93,27 @@ class Phase(Struct, eq=False):
 
     def has(self, mention: Mention) -> bool:
         """Return whether one of the entries is `mention`."""
-        own = [entry for entry in self.entries if entry.index == mention.event]
-        payloads = [
-            *[one.note.data for one in own if one.note],
-            *[one.message.event[MESSAGE] for one in own if one.message],
-        ]
-        return mention.payload in payloads
+        return mention.payload in [entry.payload for entry in self.entries if entry.index == mention.event]
 
 
 def entries_of(sim: Simulation, notes: Iterable[Noted], messages: Iterable[SentMessage]) -> list[ItemEntry]:
     """Return the entries of the `messages`, and of those `notes` that have a sentence, in the order of their events."""
     entries = []
     for note in notes:
-        if line := line_of(sim, note):
-            entries.append(ItemEntry(note.index, note.time, note.agent, line.text, line.tone, note))
+        if line := _own_line(sim, note):
+            entries.append(ItemEntry(note.index, note.time, note.agent, line.text, note.data, line.tone, note))
         elif text := _declared_sentence(sim, note, ""):
-            entries.append(ItemEntry(note.index, note.time, note.agent, text, tone_of(note.data), note))
+            entries.append(ItemEntry(note.index, note.time, note.agent, text, note.data, tone_of(note.data), note))
     for message in messages:
-        event = message.event
-        entries.append(ItemEntry(event[CAUSE], event[SENT], event[SOURCE], (message.label,), message=message))
+        event, payload = message.event, naming_payload(sim, message.event)
+        entries.append(ItemEntry(event[CAUSE], event[SENT], event[SOURCE], (message.label,), payload, message=message))
     return sorted(entries, key=lambda entry: entry.index)
+
+
+def _own_line(sim: Simulation, note: Noted) -> NarrationLine | None:
+    """Return the line of Events for `note`, unless it is a routine line and the note declares a sentence instead."""
+    line = line_of(sim, note)
+    return None if line and is_routine(note.kind, line) and _declared_sentence(sim, note, "") else line
 
 
 def _declared_sentence(sim: Simulation, note: Noted, who: str) -> str:
@@ -91,19 +124,25 @@ def _declared_sentence(sim: Simulation, note: Noted, who: str) -> str:
     return ""
 
 
-def fold(entries: Sequence[ItemEntry], turns: Sequence[int], long_wait: int) -> list[Phase]:
+def fold(entries: Sequence[ItemEntry], turns: Sequence[int], pause: int, long_wait: int) -> list[Phase]:
     """Return the phases of `entries`, by their start.
 
-    An entry joins the latest phase with its key, unless the story has moved on since then: by a new setback, or during
-    a pause of `long_wait` µs by another new sentence or by one of the events in `turns`.
+    An entry joins the latest phase with its key, unless the story has moved on since then: by a new setback, by one of
+    the events in `turns` during a `pause` (µs), or by a new sentence during a pause of `long_wait` µs. The shorter pause
+    is enough before a message from another agent than the phase's only one, such as the result of a second execution.
     """
     phases: list[Phase] = []
     open_phases: dict[Hashable, Phase] = {}
-    sentences = list(turns)
+    sentences: list[int] = []
     latest = entries[0].time if entries else 0
     for entry in entries:
         phase = open_phases.get(entry.key)
-        if phase is not None and not _has_moved_on(phase.entries[-1], entry, sentences, long_wait):
+        if phase is not None:
+            previous, wait = phase.entries[-1], pause if _has_other_sender(phase, entry) else long_wait
+            if _has_moved_on(previous, entry, turns, pause) or _has_moved_on(previous, entry, sentences, wait):
+                phase = None
+        if phase is not None:
+            phase.has_turn |= _has_moved_on(phase.entries[-1], entry, turns, 0)
             phase.entries.append(entry)
         else:
             if entry.note is not None:
@@ -116,14 +155,24 @@ def fold(entries: Sequence[ItemEntry], turns: Sequence[int], long_wait: int) -> 
     return phases
 
 
-def _has_moved_on(previous: ItemEntry, entry: ItemEntry, sentences: Iterable[int], long_wait: int) -> bool:
-    return entry.time - previous.time >= long_wait and any(previous.index < one <= entry.index for one in sentences)
+def _has_other_sender(phase: Phase, entry: ItemEntry) -> bool:
+    """Return whether the messages of `phase` have one sender, and `entry` has another."""
+    sender = phase.first.author
+    return entry.message is not None and entry.author != sender and all(one.author == sender for one in phase.entries)
+
+
+def _has_moved_on(previous: ItemEntry, entry: ItemEntry, events: Iterable[int], wait: int) -> bool:
+    """Return whether at least `wait` µs and one of the `events` lie between two entries."""
+    return entry.time - previous.time >= wait and any(previous.index < one <= entry.index for one in events)
 
 
 def describe_phase(
     sim: Simulation, phase: Phase, faults: Mapping[int, Sequence[FaultSpan]], long_wait: int
 ) -> HistoryStep:
-    """Return the step for `phase`. It mentions a wait before it, and its own end, if they take `long_wait` µs."""
+    """Return the step for `phase`. It mentions a wait before it, and its own end, if they take `long_wait` µs.
+
+    It also mentions an end that follows a turn, because the step stands above that turn.
+    """
     step = _describe_entries(sim, phase, faults, long_wait)
     if phase.wait < long_wait or phase.first.time - phase.wait < trace_start(sim):  # older messages are unknown
         return step
@@ -134,12 +183,14 @@ def _describe_entries(
     sim: Simulation, phase: Phase, faults: Mapping[int, Sequence[FaultSpan]], long_wait: int
 ) -> HistoryStep:
     first, last = phase.first, phase.entries[-1]
-    remarks = [f"the last at t={brief_duration(last.time)}"] if last.time - first.time >= long_wait else []
+    end = brief_duration(last.time)
+    is_lasting = last.time - first.time >= long_wait or (phase.has_turn and end != brief_duration(first.time))
+    remarks = [f"the last at t={end}"] if is_lasting else []
     if first.note is None:
         shown = next((message for message in phase.messages if message.is_affected), phase.messages[0])
         text = _describe_messages(sim, phase.messages, faults, remarks)
         return HistoryStep(shown.index, first.time, "warn" if shown.is_affected else "plain", text)
-    if line := line_of(sim, first.note):
+    if line := _own_line(sim, first.note):
         text, times = line.text, len(phase.entries)
     else:
         authors = list(dict.fromkeys([sim.name_of(entry.author) for entry in phase.entries]))
@@ -149,7 +200,7 @@ def _describe_entries(
         remarks.insert(0, f"{times:,} times")
     if remarks:
         text = f"{text.removesuffix('.')} ({', '.join(remarks)})."
-    return HistoryStep(first.index, first.time, first.tone, text)
+    return HistoryStep(first.index, first.time, "plain" if first.tone == "dim" else first.tone, text)
 
 
 def _describe_messages(
@@ -165,21 +216,20 @@ def _describe_messages(
 def _count_fates(
     sim: Simulation, messages: Sequence[SentMessage], faults: Mapping[int, Sequence[FaultSpan]]
 ) -> Iterator[str]:
-    counts = Counter([(one.fate, _reason(sim, one, faults)) for one in messages if one.fate != "delivered"])
-    for (fate, reason), count in counts.most_common():
-        yield f"{count:,} {fate} ({reason})" if reason else f"{count:,} {fate}"
+    """Yield a clause for each fate and reason, the most frequent first, as in `2 lost (r0, r1 were down)`."""
+    receivers: dict[tuple[Fate, Reason], list[int]] = {}
+    for message in messages:
+        if message.fate != "delivered":
+            receivers.setdefault((message.fate, _reason(sim, message, faults)), []).append(message.event[TARGET])
+    for (fate, reason), agents in sorted(receivers.items(), key=lambda group: -len(group[1])):
+        words = reason if isinstance(reason, str) else reason.describe(sim, set(agents))
+        yield f"{len(agents):,} {fate} ({words})" if words else f"{len(agents):,} {fate}"
 
 
-def _reason(sim: Simulation, message: SentMessage, faults: Mapping[int, Sequence[FaultSpan]]) -> str:
-    """Return a few words about the fault that affected `message`; empty if it is unknown."""
+def _reason(sim: Simulation, message: SentMessage, faults: Mapping[int, Sequence[FaultSpan]]) -> Reason:
+    """Return the state of the receiver of `message`, or a few words about the fault; empty if that is unknown."""
     if not message.fault or message.fault not in faults:
         return ""
     fault = faults[message.fault]
-    kind, receiver = fault[0].kind, sim.name_of(message.event[TARGET])
-    if kind in DOWN_KINDS:
-        return f"{receiver} was down"
-    if kind is FaultKind.FREEZE:
-        return f"{receiver} was frozen"
-    if kind is FaultKind.DEPARTURE:
-        return f"{receiver} had left"
-    return "partition" if kind is FaultKind.PARTITION else name_fault(sim, fault)
+    kind = fault[0].kind
+    return RECEIVER_STATES.get(kind) or ("partition" if kind is FaultKind.PARTITION else name_fault(sim, fault))

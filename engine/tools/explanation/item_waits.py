@@ -38,12 +38,17 @@ def faults_of_holders(
 def _holders(burst: Sequence[ItemEntry]) -> set[int]:
     """Return the agents that have the item after a `burst` of entries, unless several got it at once.
 
-    The last kind of message may be only an acknowledgement, so the one before it counts too.
+    The last kind of message may be only an acknowledgement, so the one before it counts too. If all messages of a kind
+    were lost, their senders still have the item.
     """
     holders = set()
     for key in list(dict.fromkeys([entry.key for entry in reversed(burst)]))[:2]:
-        agents = {one.message.event[TARGET] if one.message else one.author for one in burst if one.key == key}
-        if len(agents) == 1:
+        entries = [entry for entry in burst if entry.key == key]
+        kept = [entry for entry in entries if not (entry.message and entry.message.fate == "lost")]
+        agents = {entry.message.event[TARGET] if entry.message else entry.author for entry in kept}
+        if not kept:
+            holders |= {entry.author for entry in entries}
+        elif len(agents) == 1:
             holders |= agents
     return holders
 

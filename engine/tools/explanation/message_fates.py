@@ -28,10 +28,11 @@ from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
 from engine.tools.explanation.faults import Disturbance, FaultLog, Verb
 
-Fate = Literal["delivered", "in flight", "lost", "held", "delayed", "duplicated", "edited"]
+Fate = Literal["delivered", "in flight", "lost", "intercepted", "held", "delayed", "duplicated", "edited"]
 
 _FATES: dict[Verb, Fate] = {
     "dropped": "lost",
+    "intercepted": "intercepted",
     "queued": "held",
     "delayed": "delayed",
     "duplicated": "duplicated",

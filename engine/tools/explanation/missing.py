@@ -27,7 +27,7 @@ MAX_SEARCHED_EVENTS = 1_000
 MAX_DEPTH = 3  # such as an envelope, its message, and a list in that
 MAX_ENTRIES = 16  # of a list in a message
 
-_WITHHOLDING: frozenset[Verb] = frozenset({"dropped", "queued", "delayed"})
+_WITHHOLDING: frozenset[Verb] = frozenset({"dropped", "intercepted", "queued", "delayed"})
 _SILENCING = frozenset({FaultKind.CRASH, FaultKind.FREEZE, FaultKind.DEPARTURE, FaultKind.BYZANTINE})
 
 Route = tuple[int, int, str]

@@ -102,7 +102,8 @@ def test_the_leader_answers_in_order_once_a_majority_has_the_entries() -> None:
     write(leader, 1, 2)
     assert acknowledge(leader, 1) == acknowledge(leader, 1, index=1) == []  # the second one is delayed
     assert acknowledge(leader, 2) == [Answer(1, Outcome(None, 2)), Answer(2, Outcome(None, 3))]
-    assert notes_of(leader, notes.Committed) == [notes.Committed(1, 1, 1), notes.Committed(1, 2, 3)]
+    commands = leader.log[2].what, leader.log[3].what
+    assert notes_of(leader, notes.Committed) == [notes.Committed(1, 1, 1), notes.Committed(1, 2, 3, commands)]
 
 
 def test_an_entry_of_an_earlier_term_commits_only_with_one_of_the_current_term() -> None:

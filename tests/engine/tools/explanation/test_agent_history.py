@@ -6,9 +6,11 @@ import pytest
 
 from engine.runtime.events import KIND, SOURCE, TARGET, Kind
 from engine.runtime.observers.fault_kinds import AGENT_KINDS
+from engine.runtime.trace.ring import CAPACITY
 from engine.tools.explanation.agent_history import history_of_agent
+from engine.tools.explanation.history_steps import describe_trace_start
 from scenarios.catalog import FEATURED
-from tests.support.guilty_faults import history_of
+from tests.support.guilty_faults import demo_with, history_of
 from tests.support.histories import assert_in_order, run_with_random_faults, texts
 
 pytestmark = pytest.mark.integration
@@ -79,6 +81,38 @@ def test_the_history_says_from_when_it_counts_only_if_the_fault_is_older_than_th
     assert "counted from t=" in history_in_demo("pbft", "r3", 60, "at 1s crash r3").remarks[0]
 
 
+def test_a_history_stays_when_the_trace_has_lost_the_messages_of_its_fault():
+    script = "at 1s loss 100% r0 > r3", "at 3s loss 0% r0 > r3", "at 4s crash r0", "at 7s restart r0"
+    sim = history_of("pbft", 15143, script, 50).sim
+    replica, client = (history_of_agent(sim, sim.ids[name]) for name in ("r3", "c-1"))
+    assert replica.remarks == ["Messages are counted from t=9.44s, where the trace begins."]
+    assert texts(replica)[0] == (
+        "Loss on the link from r0 to r3, from t=1s to t=3s. "
+        "The trace no longer shows whether it affected the messages of r3."
+    )
+    assert [text.partition(",")[0] for text in texts(client)] == ["The crash of r0"]
+
+
+@pytest.mark.parametrize("fault", ["crash r3", "partition r3 | *", "loss 50% r0 - r3", "freeze r3", "slow r3 20x"])
+def test_no_fault_leaves_a_history_as_the_trace_drops_its_events(fault):
+    sim = demo_with("pbft", 5, [f"at 0.2s {fault}", "at 1s heal", "at 1s loss 0%", "at 1s slow r3 1x"])
+    sim.run(events=CAPACITY)
+    touched = {agent: history.steps[0].event for agent in sim.present() if (history := history_of_agent(sim, agent))}
+    assert len(touched) > 1
+    for _ in range(3):
+        sim.run(events=150)
+        for agent, start in touched.items():
+            history = history_of_agent(sim, agent)
+            assert (history.steps[0].event, history.remarks) == (start, [describe_trace_start(sim)])
+
+
+def test_a_message_that_is_read_late_is_not_lost():
+    sim = history_of("membership", 15170, ["at 4s byzantine m4 overloaded"], 30).sim
+    own, peer = (texts(history_of_agent(sim, sim.ids[name]))[0] for name in ("m4", "m1"))
+    assert "69 of 75 messages to m4 were intercepted by the Byzantine mode: 30 ack" in own
+    assert "from m1 to m4 were intercepted" in peer and "lost" not in own + peer
+
+
 def check_run(name, seed):
     """Check the history of each agent in a run with random faults, and return the number of lost messages."""
     sim, losses = run_with_random_faults(name, seed), 0
@@ -92,7 +126,7 @@ def check_run(name, seed):
         counts = [(int(part.replace(",", "")), int(total.replace(",", "")), fate) for part, total, fate in counts]
         own = [one for one in sim.trace.ring if agent in (one[SOURCE], one[TARGET]) and one[SOURCE] != one[TARGET]]
         lost = [one for one in own if one[KIND] in (Kind.LOST, Kind.CUT, Kind.DROPPED)]
-        counted = sum([part for part, _, fate in counts if fate == "lost"])
+        counted = sum([part for part, _, fate in counts if fate in ("lost", "intercepted")])
         # A worker that the pool has removed loses messages without a fault.
         assert len([one for one in lost if one[TARGET] not in left]) <= counted <= len(lost), (agent, history)
         assert all(part <= total <= len(own) for part, total, _ in counts)

@@ -9,21 +9,28 @@ import pytest
 from engine.declarations.labels import label_of
 from engine.protocols.ledger import Transfer
 from engine.protocols.replicated import Request, digest_of
+from engine.protocols.store import Command
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Kind
+from engine.runtime.trace.ring import CAPACITY
 from engine.tools.explanation import item_history
-from engine.tools.explanation.item_entries import mention_in_line, mention_in_message
+from engine.tools.explanation.history_steps import describe_trace_start
+from engine.tools.explanation.item_entries import ItemEntries, mention_in_line, mention_in_message
 from engine.tools.explanation.item_history import history_of_item
+from engine.tools.explanation.message_fates import first_traced_event
 from scenarios.auction import cluster as auction
-from scenarios.catalog import FEATURED
 from scenarios.gossip.messages import Answer, Push
 from scenarios.pbft import cluster as pbft
 from scenarios.pbft.messages import Commit, Prepare, PrePrepare, Reply
 from scenarios.pow import cluster as mining
 from scenarios.pow.chain import short_id
+from scenarios.raft import cluster as raft
+from scenarios.raft.messages import Appended, AppendEntries
+from scenarios.raft.stores import Ask, Response
 from scenarios.scaling import cluster as scaling
-from tests.support.guilty_faults import history_of
+from tests.support.guilty_faults import demo_with, history_of
 from tests.support.histories import (
     assert_in_order,
+    first_mentions,
     history_of_line,
     line_with,
     message_mentions,
@@ -156,6 +163,65 @@ def test_a_history_says_from_when_it_counts_only_if_the_item_is_older_than_the_t
     assert new.remarks == []
 
 
+LARGE_POOL = {"workers": 40, "min_workers": 40, "max_workers": 60, "arrival_rate": 35}
+
+
+@pytest.mark.parametrize(("seconds", "params"), [(131, {}), (17, LARGE_POOL)])
+def test_a_history_that_begins_with_a_retry_says_from_when_it_counts(seconds, params):
+    sim = demo("scaling", 1, seconds, "at 10s crash w-1", **params)
+    history = history_of_line(sim, "declares w-1 dead")
+    assert texts(history)[0].startswith("Attempt 1 on w-1 has failed")
+    assert history.remarks == [describe_trace_start(sim)]
+
+
+def test_a_second_execution_has_its_own_step_even_in_a_long_history(monkeypatch):
+    sim = demo("scaling", 15144, 23, "at 9s crash w-1", "at 12s freeze w-2", "at 20s thaw w-2")
+    steps = "accepts the result of w-5", "w-2 thawed", "TaskResult from w-2 to coordinator: 1 sent."
+    assert_in_order(history_of_line(sim, "declares w-2 dead"), "TaskResult from w-5 to coordinator: 1 sent.", *steps)
+    monkeypatch.setattr(item_history, "MAX_FULL_STEPS", 5)
+    assert_in_order(history_of_line(sim, "declares w-2 dead"), *steps)
+
+
+def test_the_crash_of_the_only_holder_is_a_step_although_its_messages_were_lost():
+    sim = demo("gossip", 1, 8, "at 1s partition a-01 | *", "at 2s rumour a-01 hello", "at 4s crash a-01")
+    history = history_of_line(sim, "hello")
+    assert history.state == "stored by 0 of 15 live agents"
+    assert_in_order(history, "2 lost (partition)", "a-01 crashed")
+
+
+@pytest.mark.parametrize(
+    ("seconds", "state"),
+    [
+        (20, "“south” stored by 12 and “north” by 4 of 16 live agents"),
+        (40, "“south” stored by 16 of 16 live agents"),
+    ],
+)
+def test_concurrent_writes_of_one_version_stay_apart(seconds, state):
+    writes = "at 6s update a-01 f1 north", "at 6s update a-16 f1 south"
+    script = "at 5s partition a-01,a-02,a-03,a-04 | *", *writes, "at 21s heal"
+    history = history_of_line(demo("gossip", 1, seconds, *script, update_interval=0), "north")
+    assert history.state == state
+    assert_in_order(history, "“north” is stored by a-01, a-03, a-02, a-04", "“south” is stored by a-16")
+
+
+def test_one_command_takes_one_line():
+    history = history_of_line(demo("gossip", 15112, 22, "at 5.2s slow a-0* 8x"), "version 3")
+    assert texts(history)[0] == "a-01 now runs 8× slower (also a-02, a-04, a-05, a-07…a-09)."
+    assert "publishes version 3" in texts(history)[1]
+
+
+def test_one_reason_takes_one_clause():
+    script = "at 5.5s announce leader", "at 5.5s crash c-0[1-5]", "at 7.7s restart *"
+    steps = texts(history_of_line(demo("auction", 15103, 12, *script), "x-01"))
+    assert steps[2:4] == [
+        "cfp from m-1: 6 sent, 5 lost (c-01…c-05 were down).",
+        "c-01 crashed and lost its volatile state (also c-02…c-05).",
+    ]
+    assert [text for text in steps if "restarted" in text] == [
+        "c-01 restarted from its durable state (also c-02…c-05)."
+    ]
+
+
 def test_copies_and_queued_messages_count_once_after_a_rewind():
     history = history_of("pbft", 5, ["at 0s duplicate 100%", "at 0.15s freeze r3", "at 2s thaw r3"], 4)
     history.go_to(history.sim.events - 1)
@@ -173,13 +239,58 @@ def test_reading_a_history_changes_nothing():
 def test_other_lines_and_scenarios_name_no_item():
     sim = demo("pbft", 5, 6, "at 1s crash r0")
     assert mention_in_line(sim, line_with(sim, "View 1 started")) is None
-    assert message_mentions(demo("raft", 5, 3)) == []
+    assert message_mentions(demo("paxos", 5, 3)) == []
 
 
 def test_a_message_of_the_toolbox_leads_nowhere_without_notes_about_items():
-    sim = demo("raft", 5, 3)
+    sim = demo("paxos", 5, 3)
     event = next(one for one in demo("pbft", 5, 1).trace.ring if isinstance(one[MESSAGE], Request))
     assert mention_in_message(sim, event) is None
+
+
+# A trace that drops its events
+
+OLD_FAULTS = {
+    "pbft": "at 1s crash r0",
+    "auction": "at 3.6s crash c-0[1-4]",
+    "scaling": "at 10s crash w-1",
+    "pow": f"at 20s {HALVES}",
+    "gossip": "at 5s crash a-01",
+    "raft": "at 0.5s crash leader",
+}
+
+
+def check_dropping_trace(name, seed, events, stride):
+    """Open each history that begins in the first `events`, and again whenever the trace has lost `stride` more events.
+
+    Return how many of them had lost their start. The first opening has a whole trace, so it knows the start.
+    """
+    sim, starts, losses = demo_with(name, seed, [OLD_FAULTS[name]]), {}, 0
+    sim.run(events=events)
+    for item, mention in first_mentions(sim).items():
+        entries = ItemEntries(sim, mention)
+        messages = [message.event[CAUSE] for message in entries.messages]
+        starts[item] = min([*messages, *[note.index for note in entries.notes]])
+        assert history_of_item(sim, mention).remarks == []
+    sim.run(events=CAPACITY - sim.events)
+    while first_traced_event(sim) <= events:
+        sim.run(events=stride)
+        for item, mention in first_mentions(sim).items():
+            if starts.get(item, sim.events) < first_traced_event(sim):
+                assert history_of_item(sim, mention).remarks == [describe_trace_start(sim)], item
+                losses += 1
+    return losses
+
+
+@pytest.mark.parametrize("name", OLD_FAULTS)
+def test_a_history_says_so_once_the_trace_has_lost_its_start(name):
+    assert check_dropping_trace(name, 1, events=400, stride=140) > 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", OLD_FAULTS)
+def test_a_history_says_so_in_every_state_of_the_trace(name):
+    assert check_dropping_trace(name, 2, events=700, stride=25) > 0
 
 
 # Random faults
@@ -197,7 +308,7 @@ def carries_request(sim, item):
     digests = {proposal.digest for proposal in proposals if has_request(proposal.batch)}
     digests |= {digest_of(one.block.batch) for one in pbft.replicas(sim)[1].chain if has_request(one.block.batch)}
 
-    def carries(message):
+    def carries(message, event):
         if isinstance(message, Request | Reply):
             return has_request([message])
         if isinstance(message, PrePrepare | Prepare | Commit):
@@ -208,7 +319,7 @@ def carries_request(sim, item):
 
 
 def carries_task(sim, item):
-    def carries(message):
+    def carries(message, event):
         tasks = [*getattr(message, "tasks", ()), getattr(message, "task", None)]
         return item in [f"task {getattr(task, 'id', task)}" for task in tasks]
 
@@ -216,7 +327,7 @@ def carries_task(sim, item):
 
 
 def carries_payment(sim, item):
-    def carries(message):
+    def carries(message, event):
         ids = [message.id] if isinstance(message, Transfer) else getattr(message, "transfers", ())
         return any(str(one).startswith(item.split()[1]) for one in [*ids, getattr(message, "payment", "")])
 
@@ -224,11 +335,44 @@ def carries_payment(sim, item):
 
 
 def carries_update(sim, item):
-    def carries(message):
+    def carries(message, event):
         entries = message.entries if isinstance(message, Push | Answer) else ()
         return item in [f"update {entry.key} v{entry.version}" for entry in entries]
 
     return carries
+
+
+def carries_command(sim, item):
+    _, serial, _, client = item.split()
+
+    def is_wanted(command):
+        return isinstance(command, Command) and (command.serial, command.client) == (int(serial), sim.ids[client])
+
+    def carries(message, event):
+        if isinstance(message, Appended):
+            cause = sim.trace.raw_event(event[CAUSE])
+            if cause is None or not isinstance(request := cause[MESSAGE], AppendEntries):
+                return False
+            answered = request.entries[: message.index - request.prev_index] if message.success else request.entries
+            return any(is_wanted(entry.what) for entry in answered)
+        if isinstance(message, Response):
+            return (message.serial, event[TARGET]) == (int(serial), sim.ids[client])
+        if isinstance(message, Ask):
+            return is_wanted(message.command)
+        return any(is_wanted(entry.what) for entry in getattr(message, "entries", ()))
+
+    return carries
+
+
+def check_command(sim, item, state):
+    _, serial, _, name = item.split()
+    client = sim.agents[sim.ids[name]]
+    is_pending = client.command is not None and client.serial == int(serial)
+    assert state.startswith("unanswered" if is_pending else "answered")
+    if index := re.search(r"committed at index (\d+)", state):
+        index = int(index[1])
+        stored = [one.log[index].what for one in raft.servers(sim) if one.log.start < index <= one.commit_index]
+        assert (client.id, int(serial)) in [(command.client, command.serial) for command in stored]
 
 
 def check_request(sim, item, state):
@@ -272,7 +416,7 @@ def check_update(sim, item, state):
         getattr(sim.agents[one].facts.get(key), "version", 0) for one in sim.present() if sim.lifecycle.is_alive(one)
     ]
     assert sum(map(int, re.findall(r"stored by (\d+)", state))) == versions.count(int(version[1:]))
-    assert ("missing at" in state) == (min(versions) < int(version[1:]))
+    assert ("missing at" in state or "stored by 0 " in state) == (min(versions) < int(version[1:]))
 
 
 ORACLES = {
@@ -281,6 +425,7 @@ ORACLES = {
     "scaling": (carries_task, check_pool_task),
     "pow": (carries_payment, check_payment),
     "gossip": (carries_update, check_update),
+    "raft": (carries_command, check_command),
 }
 
 
@@ -289,7 +434,7 @@ def counts_in_trace(sim, carries):
     sent, lost, held = Counter(), Counter(), Counter()
     past = [event for event in sim.trace.ring if event[KIND] <= Kind.HELD]
     for position, event in enumerate([*past, *[event for event in sim.calendar if event[KIND] in IN_FLIGHT]]):
-        if event[SOURCE] not in (NOBODY, event[TARGET]) and carries(event[MESSAGE]):
+        if event[SOURCE] not in (NOBODY, event[TARGET]) and carries(event[MESSAGE], event):
             label, key = label_of(event[MESSAGE]), (event[CAUSE], event[TARGET], repr(event[MESSAGE]))
             sent[label] += not held[key]
             held[key] = event[KIND] == Kind.HELD
@@ -302,7 +447,7 @@ def counts_in_history(history):
     for text in texts(history):
         if phase := re.search(r"(\S+)(?: from \S+)?(?: to \S+)?: ([\d,]+) sent", text):
             sent[phase[1]] += int(phase[2].replace(",", ""))
-            lost[phase[1]] += sum(map(int, re.findall(r"(\d+) lost", text)))
+            lost[phase[1]] += sum(map(int, re.findall(r"(\d+) (?:lost|intercepted)", text)))
     return +sent, +lost
 
 
@@ -325,13 +470,13 @@ def check_run(name, seed, monkeypatch):
     return losses
 
 
-@pytest.mark.parametrize("name", FEATURED)
+@pytest.mark.parametrize("name", ORACLES)
 def test_counts_and_states_agree_with_the_run(name, monkeypatch):
     for seed in (1, 2):
         check_run(name, seed, monkeypatch)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", FEATURED)
+@pytest.mark.parametrize("name", ORACLES)
 def test_counts_and_states_agree_with_the_run_for_many_seeds(name, monkeypatch):
     assert sum([check_run(name, seed, monkeypatch) for seed in range(3, 43)]) > 0

@@ -66,6 +66,7 @@ async def test_a_vote_opens_the_history_of_its_request():
         ("scaling", 20, "at 10s submit 1", "submit task", "accepts the result"),
         ("pow", 60, "at 20s pay miner-5 miner-6 100", "pays 100", "joins the chain"),
         ("gossip", 5, "", "publishes update", "all agents have it"),
+        ("raft", 2, "at 1s put c-1 tea 5", "asks to write", "tea is written"),
     ],
 )
 async def test_an_ordinary_history_fits_a_small_terminal(name, seconds, script, words, last):
