@@ -155,8 +155,8 @@ class NoteDisplay:
         display = NoteDisplay(Field("latency", "since the request", "waited", "duration"), hidden=["nonce"])
 
     `about` names the note's item, as in `MessageDisplay`, and is inherited. The item's history shows the note's line of
-    Events. For a note without one, it shows the sentence `history`, which has the same placeholders. If several agents
-    record the same sentence, `{who}` lists them, as in `"Stored by {who}."`.
+    Events. For a note without one, or with a `dim` one, it shows the sentence `history`, which has the same
+    placeholders. If several agents record the same sentence, `{who}` lists them, as in `"Stored by {who}."`.
     """
 
     if TYPE_CHECKING:

@@ -128,8 +128,8 @@ def fold(entries: Sequence[ItemEntry], turns: Sequence[int], pause: int, long_wa
     """Return the phases of `entries`, by their start.
 
     An entry joins the latest phase with its key, unless the story has moved on since then: by a new setback, by one of
-    the events in `turns` during a `pause` (µs), or by a new sentence during a pause of `long_wait` µs. The shorter pause
-    is enough before a message from another agent than the phase's only one, such as the result of a second execution.
+    the events in `turns` during a `pause` (µs), or by a new sentence during a pause of `long_wait` µs. The shorter one
+    is enough if a single agent has sent the phase's messages, and now another does, as in a second execution.
     """
     phases: list[Phase] = []
     open_phases: dict[Hashable, Phase] = {}

@@ -284,7 +284,7 @@ def check_dropping_trace(name, seed, events, stride):
 
 @pytest.mark.parametrize("name", OLD_FAULTS)
 def test_a_history_says_so_once_the_trace_has_lost_its_start(name):
-    assert check_dropping_trace(name, 1, events=400, stride=140) > 0
+    assert check_dropping_trace(name, 1, events=400, stride=210) > 0
 
 
 @pytest.mark.slow
