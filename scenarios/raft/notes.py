@@ -97,7 +97,7 @@ class NotStored(Note):
     commands: tuple[Command, ...]
     why: str
 
-    display = NoteDisplay(about=REQUEST_NAMES, history="Rejected by {who}: {why}.")
+    display = NoteDisplay(REASON, about=REQUEST_NAMES, history="Rejected by {who}: {why}.")
 
 
 class Overwrites(Note):

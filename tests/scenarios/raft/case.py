@@ -48,7 +48,10 @@ CASE = Case(
     snapshot=("minority", 2.0),
     faults=three_faults("leader", "s1,s2,c-1", "loss 30%", at=(6, 13, 14, 17, 17)),
     crash_runs=CRASH_RUNS,
-    durable_exemptions={"raft Client.operation": "without it the operation stays open, which the checker allows"},
+    durable_exemptions={
+        "raft Client.operation": "without it the operation stays open, which the checker allows",
+        "raft Client.is_manual": "without it Events does not report the answer, which no invariant needs",
+    },
     progress=lambda sim: sim.meters.value("answered"),
     bounded_state=(300, "crash s1"),
     conditional="check_quorum snapshot_every pipeline batch membership keys prevote",

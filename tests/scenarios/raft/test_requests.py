@@ -3,9 +3,9 @@
 import pytest
 
 from engine.runtime.events import MESSAGE, TARGET
-from engine.tools.explanation.item_entries import mention_in_line, mention_in_message
+from engine.tools.explanation.created_items import item_created_by
+from engine.tools.explanation.item_entries import mention_in_message
 from engine.tools.explanation.item_history import history_of_item
-from engine.views.events import lines_of_event
 from scenarios.raft.messages import Appended, Heard, Heartbeat
 from scenarios.raft.stores import Answer, Redirect
 from tests.support.guilty_faults import demo_with, lines_of
@@ -18,7 +18,7 @@ CUT_OFF = "at 1s partition leader,c-1 | *"
 
 
 def demo(seed, seconds, *script, **params):
-    sim = demo_with("raft", seed, script, params)
+    sim = demo_with("raft", seed, script, params, record=True)
     sim.run(until=seconds)
     return sim
 
@@ -94,7 +94,7 @@ def test_the_event_of_a_command_leads_to_its_request_even_if_that_must_wait(faul
     sim, mentions = demo(5, 1, fault), {}
     for key in ("tea", "milk"):
         sim.apply(f"put c-1 {key} 5")
-        mentions[key] = mention_in_line(sim, lines_of_event(sim, sim.events)[0][1])
+        mentions[key] = item_created_by(sim, sim.series.latest_commands[-1]).mention
     sim.apply("heal" if fault == CUT_OFF else "thaw c-1")
     sim.run(until=3)
     for key, mention in mentions.items():
@@ -104,6 +104,11 @@ def test_the_event_of_a_command_leads_to_its_request_even_if_that_must_wait(faul
 def test_a_follower_that_stores_it_after_its_restart_stands_below_the_restart():
     history = history_of_line(demo(3, 5, "at 1s crash s1,s2,s3", "at 1s get c-2 tea", "at 3s restart *"), "asks to")
     assert_in_order(history, "Stored by s4 in", "s1 restarted", "Stored by s3, s2, s1 in", "s5 commits it.")
+
+
+def test_a_follower_whose_log_does_not_match_rejects_it_first():
+    script = "at 1s crash leader", "at 1s loss 20%", "at 1.1s cas c-1 tea 5 6", "at 3s restart *"
+    assert_in_order(history_of_line(demo(2, 5, *script), "asks to"), "Rejected by s4, s5: the previous entry does not")
 
 
 def test_a_snapshot_that_replaces_the_entry_is_a_step():

@@ -13,6 +13,7 @@ from engine.runtime.trace.ring import CAPACITY, PAGE, RingBuffer
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.raft.notes import Received
+from scenarios.raft.stores import Answered
 
 AMOUNTS = st.sampled_from([0, 1, 2, PAGE - 1, PAGE, PAGE + 1, CAPACITY - PAGE, CAPACITY - 1, CAPACITY, CAPACITY + 1])
 
@@ -42,6 +43,7 @@ def test_a_ring_buffer_equals_the_tail_of_a_list(steps: list[tuple[int, str, int
 @pytest.mark.integration
 def test_views_of_a_restored_run_leave_most_pages_unread_if_their_notes_have_no_text(monkeypatch) -> None:
     monkeypatch.setattr(Received, "event_text", "")  # Events reads every note that it counts
+    monkeypatch.delattr(Answered, "get_event_text")
     sim = launch("raft", {"clients": 5, "rate": 1000.0}, 7)
     sim.apply("at 3s crash s1")
     sim.run(events=3 * CAPACITY)
