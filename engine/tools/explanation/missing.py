@@ -38,7 +38,7 @@ class MissingMessage(NamedTuple):
     """A message that did not arrive in time. If it is `unsent`, the `event` is from the replay."""
 
     event: Event
-    fate: Verb | Literal["unsent", "held", "ignored"]
+    fate: Verb | Literal["unsent", "held"]
     is_about_item: bool = False
     """Whether it names an item of the note, such as its task, and the replay delivers one like it."""
 
@@ -171,7 +171,7 @@ def _with_true_fate(message: MissingMessage, fault: Fault) -> MissingMessage:
     """Return `message` with the fate that suits `fault`. A message that has waited is not slow when it arrives."""
     if isinstance(fault[0].start.command, Hold):
         return message._replace(fate="held")
-    fates: dict[FaultKind, Literal["queued", "ignored"]] = {FaultKind.FREEZE: "queued", FaultKind.BYZANTINE: "ignored"}
+    fates: dict[FaultKind, Verb] = {FaultKind.FREEZE: "queued", FaultKind.BYZANTINE: "intercepted"}
     return message._replace(fate=fates.get(fault[0].kind, message.fate))
 
 
