@@ -19,6 +19,7 @@ from engine.protocols.replicated import Batch, Request, digest_of, request_diges
 from scenarios.pbft import messages as m
 from scenarios.pbft import notes
 from scenarios.pbft.client import Client
+from scenarios.pbft.params import PbftParams
 from scenarios.pbft.replica import Replica
 
 REPLAY_BUFFER_SIZE = 64
@@ -30,6 +31,11 @@ FORGED_RESULT = "forged"
 def wrong_digest(digest: bytes) -> bytes:
     """Return a digest that matches no batch or state. All Byzantine replicas derive the same one from `digest`."""
     return sha256(b"lie" + digest).digest()
+
+
+def slow_delay(params: PbftParams) -> int:
+    """Return the µs for which a slow primary holds each request."""
+    return int(params.timeout_us * SLOW_TIMEOUT_SHARE)
 
 
 def is_current_pre_prepare(replica: Replica, message: Any) -> bool:
@@ -78,7 +84,7 @@ class Slow(Misbehaviour):
         if self.due < 0:
             for request in usual:
                 if ("propose", request.client) not in agent.ctx.timers:
-                    agent.ctx.set_timer(("propose", request.client), int(agent.params.timeout_us * SLOW_TIMEOUT_SHARE))
+                    agent.ctx.set_timer(("propose", request.client), slow_delay(agent.params))
         return [request for request in usual if request.client == self.due]
 
     def on_timer(self, agent: Agent, name: Any) -> bool:

@@ -20,8 +20,12 @@ LATE_TIMEOUT_SHARE = 0.75  # a request is late by then in any case, so that its 
 
 def is_stalled(sim: Simulation) -> bool:
     """Return whether a request is late or cannot reach the primary, or the primary is being replaced."""
-    changing = [replica for replica in _up_replicas(sim) if replica.view_pending]
-    return bool(late_clients(sim)) or len(changing) > sim.params.f
+    return bool(late_clients(sim)) or len(changing_replicas(sim)) > sim.params.f
+
+
+def changing_replicas(sim: Simulation) -> list[Replica]:
+    """Return the running replicas that wait for a new-view."""
+    return [replica for replica in _up_replicas(sim) if replica.view_pending]
 
 
 def silent_replicas(sim: Simulation) -> list[int]:
@@ -59,7 +63,7 @@ def late_clients(sim: Simulation) -> list[Client]:
 def outvoted_replicas(sim: Simulation) -> list[Replica]:
     """Return the replicas that have requested a new view while a quorum continues in the current one."""
     up = _up_replicas(sim)
-    changing = [replica for replica in up if replica.view_pending]
+    changing = changing_replicas(sim)
     is_ahead = all(replica.view > cluster.current_view(sim) for replica in changing)
     return changing if is_ahead and len(up) - len(changing) >= sim.params.quorum and not is_stalled(sim) else []
 
@@ -87,7 +91,7 @@ def next_timeout(sim: Simulation) -> Wait | None:
     then the group waits for a client to retransmit. A view-change that was lost waits for its own retransmission.
     """
     up = _up_replicas(sim)
-    changing = [replica for replica in up if replica.view_pending]
+    changing = changing_replicas(sim)
     if len(changing) > sim.params.f:  # the others join them without a timeout (§4.5.2)
         return soonest(_view_change_waits(changing)) or soonest(_resend_waits(changing))
     # The primary's own timer cannot start a view change without those of the backups.

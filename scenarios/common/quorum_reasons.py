@@ -1,0 +1,201 @@
+"""The parts that the reasons of quorum protocols share: faults of voters, lost quorums and slow requests.
+
+Status lines import this module, so it loads the code that reads the trace only when a reason needs it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+from itertools import pairwise
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from engine.base.duration import format_moment
+from engine.base.plural import join_with_and
+from engine.declarations.labels import label_of
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
+from engine.views.stopped import STOP_KINDS
+
+if TYPE_CHECKING:
+    from engine.runtime.observers.fault_spans import FaultSpan
+    from engine.runtime.trace.trace import Noted
+    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.fates import Fates, MessageFate
+
+ABSENT_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE)
+TIMER_KINDS = (FaultKind.FREEZE, FaultKind.SLOWDOWN, FaultKind.SPEEDUP, FaultKind.DRIFT)
+"""The faults that change how long a timer takes."""
+MAX_FAULT_SENTENCES = 2
+
+
+class SlowRequest(NamedTuple):
+    """The note of a request's `answer`, and the time (µs) at which its client first `sent` it."""
+
+    answer: Noted[Any]
+    sent: int
+
+
+# Words
+
+
+def join_sentences(*sentences: str) -> str:
+    """Join those `sentences` that are not empty."""
+    return " ".join(filter(None, sentences))
+
+
+def has(evidence: RunEvidence, count: int = 1) -> str:
+    """Return the form of "to have" for `count` subjects at the time of `evidence`."""
+    return "had" if evidence.is_past else "has" if count == 1 else "have"
+
+
+def be(evidence: RunEvidence, count: int = 1) -> str:
+    """Return the form of "to be" for `count` subjects at the time of `evidence`."""
+    if evidence.is_past:
+        return "was" if count == 1 else "were"
+    return "is" if count == 1 else "are"
+
+
+def describe_period(start: int, end: int) -> str:
+    """Return a phrase such as `between t=2s and t=3s`."""
+    first, last = format_moment(start), format_moment(end)
+    return f"at {first}" if first == last else f"between {first} and {last}"
+
+
+# Faults
+
+
+def describe_spans(evidence: RunEvidence, spans: Iterable[FaultSpan]) -> str:
+    """Return sentences such as `r0 and r1 have been down since t=2s.` for these faults of agents."""
+    from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
+
+    groups: dict[tuple[object, ...], list[FaultSpan]] = {}
+    for span in spans:
+        groups.setdefault((span.kind, span.value, span.start.time, span.end_time), []).append(span)
+    shown = list(groups.values())[:MAX_FAULT_SENTENCES]
+    return " ".join([f"{describe_own_fault(evidence, [one.target for one in own], own[0])}." for own in shown])
+
+
+def describe_absence(evidence: RunEvidence, agents: Collection[int]) -> str:
+    """Say since when those of `agents` that are not running have been down, frozen or gone."""
+    sim = evidence.sim
+    spans = [span for span in sim.fault_log.spans.between(0, sim.now, *ABSENT_KINDS) if span.agent in agents]
+    return describe_spans(evidence, [span for span in spans if span.end is None or span.kind is FaultKind.DEPARTURE])
+
+
+def describe_timer_fault(evidence: RunEvidence, agent: int, since: int) -> str:
+    """Name the latest fault that has changed the pace of the timers of `agent` after the time `since` (µs)."""
+    spans = evidence.sim.fault_log.spans.between(since + 1, evidence.sim.now, *TIMER_KINDS)
+    return describe_spans(evidence, [span for span in spans if span.agent == agent][-1:])
+
+
+def describe_stale_timer(evidence: RunEvidence, agent: int) -> str:
+    """Say that a timer of `agent` has expired during a freeze, if that freeze has ended at this very moment."""
+    sim = evidence.sim
+    freezes = sim.fault_log.spans.between(sim.now, sim.now, FaultKind.FREEZE)
+    if any(span.agent == agent and span.end_time == sim.now for span in freezes):
+        return "The timer had expired during the freeze, and fired before the messages that were queued behind it."
+    return ""
+
+
+def describe_lost_quorum(
+    evidence: RunEvidence, members: Sequence[int], is_quorum: Callable[[list[int]], bool], start: int, end: int
+) -> str:
+    """Say when between `start` and `end` (µs) too few of the `members` were running and connected, if ever."""
+    spans = evidence.sim.fault_log.spans.between(start, end, FaultKind.PARTITION, *STOP_KINDS)
+    changes = sorted({time for span in spans for time in (span.start.time, span.end_time) if time <= end})
+    periods = []
+    for time, until in pairwise(changes):
+        active = [span for span in spans if span.start.time <= time < span.end_time]
+        group = _largest_group(members, active)
+        if until > start and not is_quorum(group):
+            periods.append((time, until, len(group), any(span.kind is FaultKind.PARTITION for span in active)))
+    if not periods:
+        return ""
+    first, last, count, is_partitioned = max(periods, key=lambda period: period[1] - period[0])
+    state = "could exchange messages" if is_partitioned else "was running" if count == 1 else "were running"
+    return f"From {format_moment(first)} to {format_moment(last)}, {f'only {count}' if count else 'none'} {state}."
+
+
+def _largest_group(members: Sequence[int], faults: Sequence[FaultSpan]) -> list[int]:
+    """Return the most `members` that can exchange messages with one of them during these `faults`."""
+    stopped = {span.agent for span in faults}
+    cuts = [span.target for span in faults if span.kind is FaultKind.PARTITION]
+    up = [member for member in members if member not in stopped]
+    groups = [
+        [one for one in up if not any(cut.blocks(one, hub) or cut.blocks(hub, one) for cut in cuts)] for hub in up
+    ]
+    return max(groups, key=len, default=[])
+
+
+# Messages and requests
+
+
+def delivered(fates: Fates) -> list[MessageFate]:
+    """Return the messages that have arrived, in the order of their arrival."""
+    from engine.tools.explanation.reasons.fates import DELIVERED
+
+    return sorted(fates.with_outcome(*DELIVERED), key=arrival)
+
+
+def troubled(fates: Fates) -> list[MessageFate]:
+    """Return the messages that have neither arrived on time nor are in flight with a usual delay."""
+    from engine.tools.explanation.reasons.fates import MessageOutcome
+
+    return [
+        message
+        for message in fates.messages
+        if message.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT)
+    ]
+
+
+def delayed(fates: Fates) -> list[MessageFate]:
+    """Return the messages that took, or will take, longer than the parameters allow."""
+    from engine.tools.explanation.reasons.fates import MessageOutcome
+
+    return fates.with_outcome(MessageOutcome.LATE, MessageOutcome.SLOW)
+
+
+def missed(fates: Fates) -> list[MessageFate]:
+    """Return the messages that will never arrive."""
+    from engine.tools.explanation.reasons.fates import MISSED
+
+    return fates.with_outcome(*MISSED)
+
+
+def arrival(message: MessageFate) -> int:
+    """Return the time (µs) at which a delivered `message` arrived."""
+    return message.sent + message.delay
+
+
+def sent_before(fates: Fates, time: int) -> Fates:
+    """Return `fates` without the messages that were sent at `time` (µs) or later."""
+    return fates._replace(messages=[message for message in fates.messages if message.sent < time])
+
+
+def with_exact_label(fates: Fates) -> Fates:
+    """Return `fates` with the labels that its messages have in other panes. A subclass has its own label."""
+    labels = sorted({label_of(message.message) for message in fates.messages})
+    return fates._replace(label=join_with_and(labels)) if labels else fates
+
+
+def slow_request(evidence: RunEvidence, answered: type, period: HarmPeriod, startup: int = 0) -> SlowRequest | None:
+    """Return the oldest request of the longest outage of `period`, or for any other harm its slowest request.
+
+    `answered` is the class of a client's note about a result. Its field `waited` is the request's latency.
+    Requests that were sent before the time `startup` (µs) are slow in any run, and count only if there are no others.
+    """
+    requests = [SlowRequest(note, note.time - note.data.waited) for note in evidence.notes(answered, period.start)]
+    requests = [one for one in requests if one.sent >= startup] or requests
+    count = sum([request.answer.time <= period.end for request in requests])
+    if not count:
+        return None
+    if period.harm.measure is not Measure.OUTAGE:
+        return max(requests[:count], key=lambda request: request.answer.data.waited)
+    # An outage counts from the first request that had to wait, so that an idle time is none.
+    oldest, outages = requests[-1], []
+    for position in reversed(range(len(requests))):
+        oldest = min(oldest, requests[position], key=lambda request: request.sent)
+        if position < count:
+            start = max(oldest.sent, requests[position - 1].answer.time if position else 0)
+            outages.append((requests[position].answer.time - start, oldest))
+    return max(outages, key=lambda outage: outage[0])[1]

@@ -1,0 +1,219 @@
+"""Finds the step of the normal case at which a replica waits, and the messages that it lacks."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TYPE_CHECKING
+
+from engine.base.duration import brief_duration
+from engine.base.plural import plural
+from engine.protocols.quorums import Votes
+from engine.protocols.replicated import Request, digest_of
+from scenarios.common.quorum_reasons import be, delivered, describe_absence, has, join_sentences, sent_before, troubled
+from scenarios.pbft import cluster
+from scenarios.pbft import messages as m
+from scenarios.pbft.client import Client
+from scenarios.pbft.log import Slot
+from scenarios.pbft.replica import Replica, status_interval
+from scenarios.pbft.why import attacks
+
+if TYPE_CHECKING:
+    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.fates import Fates
+    from engine.tools.explanation.reasons.hooks import Points
+
+
+def quorum_rule(evidence: RunEvidence) -> str:
+    """Return the sentence about the size of a quorum."""
+    params = evidence.sim.params
+    return f"A request needs matching votes from {params.quorum} of the {params.replicas} replicas."
+
+
+def status_rule(evidence: RunEvidence) -> str:
+    """Return the sentence about the retransmission between replicas."""
+    interval = brief_duration(status_interval(evidence.sim.params))
+    return f"A replica asks the others for missing messages after {interval} without progress."
+
+
+def execution_wait(evidence: RunEvidence, replica: Replica, view: int, request: Request | None) -> Points:
+    """Say what keeps `replica` from executing its next sequence number in `view`. It waits for `request`, if given."""
+    seq = replica.last_executed + 1
+    slot = _accepted_slot(replica, seq, view)
+    if slot is None:
+        yield from _pre_prepare_wait(evidence, replica, view, seq, request)
+        return
+    if slot.prepared:
+        rule = f"Seq {seq} executes after {replica.params.quorum} matching COMMIT messages."
+    else:
+        rule = f"Seq {seq} needs {replica.params.quorum} matching prepare votes, counting the PRE-PREPARE."
+    voters = _counted_voters(replica, slot)
+    yield f"{rule} {replica.name} {has(evidence)} {len(voters)}, from {evidence.names(voters)}."
+    yield from _missing_votes(evidence, replica, seq, slot)
+
+
+def lag(evidence: RunEvidence, replica: Replica) -> Points:
+    """Say how `replica` catches up, if enough other replicas have executed more to vouch for it."""
+    sim, params = evidence.sim, replica.params
+    ahead = [one for one in cluster.replicas(sim) if one.last_executed > replica.last_executed]
+    if len(ahead) <= params.f:
+        return
+    highest = max([one.last_executed for one in ahead])
+    position = f"{replica.name} is at seq {replica.last_executed}, and the furthest replica at seq {highest}."
+    if sum([one.last_stable <= replica.last_executed for one in ahead]) > params.f:
+        yield f"A replica that lags sends STATUS, and executes each batch that {params.f + 1} others report. {position}"
+    else:
+        yield (
+            f"A replica that lags behind a stable checkpoint must fetch that state, because the log is gone. {position}"
+        )
+    since = max(0, sim.now - params.timeout_us)
+    requests = evidence.fates(m.Status, since=since, senders=[replica.id], to=[one.id for one in ahead])
+    if troubled(requests):
+        yield requests
+    elif troubled(answers := evidence.fates((m.Committed, m.Checkpoint, m.State), since=since, to=replica.id)):
+        yield answers
+    elif troubled(votes := evidence.fates(m.Commit, since=since, to=replica.id)):
+        yield votes
+    elif "retry" in replica.ctx.timers:
+        yield status_rule(evidence)
+    else:
+        yield f"{replica.name} knows of no later request, so it does not ask yet."
+
+
+def request_fates(evidence: RunEvidence, request: Request, to: int | None = None) -> Fates:
+    """Return the fates of the copies of `request` that were sent before the present moment, by anyone."""
+    client = evidence.sim.agents[request.client]
+    assert isinstance(client, Client)
+    fates = evidence.fates(
+        Request,
+        since=client.sent_at if client.timestamp == request.timestamp else 0,
+        to=to,
+        where=lambda one: (one.client, one.timestamp) == (request.client, request.timestamp),
+        about=f"for request {request.timestamp}",
+    )
+    if any(copy.sender != client.id for copy in fates.messages):
+        fates = fates._replace(about=f"{fates.about} of {client.name}")
+    return sent_before(fates, evidence.sim.now) if evidence.is_past else fates
+
+
+def knows(replica: Replica, request: Request) -> bool:
+    """Return whether `replica` has queued or executed `request`, or a later one of its client."""
+    queued = replica.pending_requests.get(request.client)
+    return has_executed(replica, request) or (queued is not None and queued.timestamp >= request.timestamp)
+
+
+def has_executed(replica: Replica, request: Request) -> bool:
+    """Return whether `replica` has executed `request`, or a later one of its client."""
+    return replica.bank.last_timestamp(request.client) >= request.timestamp
+
+
+def _accepted_slot(replica: Replica, seq: int, view: int) -> Slot | None:
+    slot = replica.log.get(seq)
+    return slot if slot is not None and slot.view == view else None
+
+
+def _voters(votes: Votes, slot: Slot, replicas: int) -> set[int]:
+    mask = votes.get(slot.vote_key(), 0)
+    return {voter for voter in range(replicas) if mask >> voter & 1}
+
+
+def _counted_voters(replica: Replica, slot: Slot) -> set[int]:
+    """Return the replicas whose votes count in the phase that `slot` is in."""
+    if slot.prepared:
+        return _voters(slot.commits, slot, replica.n)
+    return {replica.primary_of(slot.view), *_voters(slot.prepares, slot, replica.n)}
+
+
+def _step_fates(
+    evidence: RunEvidence, kind: type, view: int, seq: int, senders: Collection[int], to: Collection[int]
+) -> Fates:
+    """Return the fates of the messages of one `kind` for `seq`, without those that were forged or replayed."""
+    fates = evidence.fates(
+        kind,
+        since=0,
+        senders=senders,
+        to=to,
+        where=lambda message: (message.view, message.seq) == (view, seq),
+        about=f"for seq {seq} in view {view}" if view else f"for seq {seq}",
+    )
+    return fates._replace(messages=[one for one in fates.messages if one.sender == one.message.replica])
+
+
+def _pre_prepare_wait(evidence: RunEvidence, replica: Replica, view: int, seq: int, request: Request | None) -> Points:
+    """Say why `replica` has no pre-prepare for `seq`."""
+    sim = evidence.sim
+    primary = cluster.replicas(sim)[replica.primary_of(view)]
+    rule = f"Only the primary {primary.name} can order a request in view {view}."
+    proposals = _step_fates(evidence, m.PrePrepare, view, seq, [primary.id], [replica.id])
+    if troubled(proposals) or (proposals.messages and not delivered(proposals)):
+        yield f"{replica.name} cannot vote on seq {seq} without the PRE-PREPARE of the primary {primary.name}."
+        yield proposals
+    elif absence := describe_absence(evidence, [primary.id]):
+        yield f"{rule} {absence}"
+    elif primary.mode in attacks.OBSTRUCTING_MODES:
+        yield attacks.describe_mode(evidence, primary)
+    elif primary is not replica and primary.view > view:
+        yield f"{rule} {primary.name} {has(evidence)} left that view for view {primary.view}."
+    elif primary.is_future_view(view):
+        yield f"{rule} {primary.name} {has(evidence)} not entered that view."
+    elif request is not None and not knows(primary, request):
+        yield f"{rule} {primary.name} {has(evidence)} no copy of {sim.names[request.client]}'s request."
+        yield request_fates(evidence, request, to=primary.id)
+    elif primary.seqno >= primary.high_watermark and seq > primary.seqno:
+        yield (
+            f"A primary assigns no sequence number above its high watermark of {primary.high_watermark} until "
+            f"{primary.params.quorum} replicas confirm a later checkpoint."
+        )
+        yield evidence.fates(m.Checkpoint, since=0, to=primary.id, where=lambda one: one.seq > primary.last_stable)
+    elif seq > replica.high_watermark:
+        yield f"{replica.name} accepts no sequence number above its high watermark of {replica.high_watermark}."
+    elif primary is not replica:
+        yield f"{rule} {replica.name} {has(evidence)} accepted no PRE-PREPARE for seq {seq}."
+
+
+def _missing_votes(evidence: RunEvidence, replica: Replica, seq: int, slot: Slot) -> Points:
+    """Say what became of the votes that `replica` lacks, and why the other replicas have sent none."""
+    members, view = cluster.replicas(evidence.sim), slot.view
+    primary = members[replica.primary_of(view)]
+    counted = _counted_voters(replica, slot)
+    missing = [one for one in members if one.id not in counted]
+    kind = m.Commit if slot.prepared else m.Prepare
+    votes = _step_fates(evidence, kind, view, seq, [one.id for one in missing], [replica.id])
+    is_up = evidence.sim.lifecycle.is_up
+    quiet = [one for one in missing if one.id in votes.silent and is_up(one.id) and one.mode != "silent"]
+    if primary.mode in attacks.EQUIVOCATING_MODES:
+        yield attacks.describe_mode(evidence, primary)
+    if others := [one.id for one in missing if one not in quiet]:
+        yield votes._replace(senders=others)
+    if dissenters := {one.sender for one in delivered(votes) if one.message.digest != slot.digest}:
+        yield f"{evidence.names(dissenters)} voted for a different digest, which does not count."
+    if quiet:
+        yield from _unsent_votes(evidence, quiet, view, seq)
+
+
+def _unsent_votes(evidence: RunEvidence, quiet: list[Replica], view: int, seq: int) -> Points:
+    """Say why the running replicas `quiet` have not sent their next vote for `seq`."""
+    primary = quiet[0].primary_of(view)
+    if gone := [one.id for one in quiet if one.view > view]:
+        yield (
+            f"{evidence.names(gone)} {has(evidence, len(gone))} left view {view}, and a replica never votes in a view "
+            "that it has left."
+        )
+    if late := [one.id for one in quiet if one.is_future_view(view)]:
+        yield f"{evidence.names(late)} {be(evidence, len(late))} still waiting for the NEW-VIEW of view {view}."
+    present = [one for one in quiet if one.view == view and not one.view_pending and one.last_executed < seq]
+    slots = {one.id: _accepted_slot(one, seq, view) for one in present}
+    if uninformed := [one for one, slot in slots.items() if slot is None and one != primary]:
+        proposals = _step_fates(evidence, m.PrePrepare, view, seq, [primary], uninformed)
+        yield proposals
+        if rejecting := {
+            one.receiver for one in delivered(proposals) if one.message.digest != digest_of(one.message.batch)
+        }:
+            yield f"{evidence.names(rejecting)} rejected the PRE-PREPARE, because its digest did not match its batch."
+    if unprepared := [one for one, slot in slots.items() if slot is not None and not slot.prepared]:
+        prepares = _step_fates(evidence, m.Prepare, view, seq, range(quiet[0].n), unprepared)._replace(senders=[])
+        if troubled(prepares):
+            yield prepares
+        else:
+            count = plural(quiet[0].params.quorum, "prepare vote")
+            lack = f"{evidence.names(unprepared)} {has(evidence, len(unprepared))} fewer."
+            yield join_sentences(f"A replica sends its COMMIT only after {count}.", lack)
