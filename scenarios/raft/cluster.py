@@ -25,6 +25,16 @@ def current_leader(sim: Simulation) -> Server | None:
     return max(leaders, key=lambda leader: leader.term, default=None)
 
 
+def running_candidates(sim: Simulation) -> list[Server]:
+    """Return the running servers that have started an election. A pre-vote is none."""
+    return [server for server in servers(sim) if server.raft_state == "candidate" and sim.lifecycle.is_up(server.id)]
+
+
+def leading_candidate(candidates: list[Server]) -> Server:
+    """Return the candidate that has the most votes in the highest term."""
+    return max(candidates, key=lambda server: (server.term, len(server.votes)))
+
+
 def last_entry(server: Server) -> tuple[int, int]:
     """Return the term and index of the last entry of `server`. The greater of two is more up-to-date (§5.4.1)."""
     log = server.log
@@ -43,6 +53,12 @@ def reachable_members(sim: Simulation, leader: Server) -> list[Server]:
         for server in running
         if server is leader or (_is_open(sim, leader.id, server.id) and _is_open(sim, server.id, leader.id))
     ]
+
+
+def reached_members(sim: Simulation, leader: Server) -> set[int]:
+    """Return the ids of the running members that messages from `leader` can reach, including the leader."""
+    running = filter(sim.lifecycle.is_up, leader.members.servers)
+    return {member for member in running if member == leader.id or _is_open(sim, leader.id, member)}
 
 
 def _is_open(sim: Simulation, source: int, target: int) -> bool:

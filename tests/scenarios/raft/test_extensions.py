@@ -9,10 +9,11 @@ from engine.declarations.ignored_params import ignored_warnings
 from scenarios.launch import launch
 from scenarios.raft import transfer
 from scenarios.raft.cluster import current_leader, servers
+from scenarios.raft.headlines import headlines
 from scenarios.raft.messages import RequestVote, TimeoutNow
 from scenarios.raft.params import RaftParams
 from scenarios.raft.stores import Answered
-from scenarios.raft.views import headlines, logs_view
+from scenarios.raft.views import logs_view
 from tests.scenarios.raft.support import TIMEOUT, Cluster
 from widgets.main_view.layout import compose
 
