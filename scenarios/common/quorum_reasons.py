@@ -178,14 +178,26 @@ def with_exact_label(fates: Fates) -> Fates:
     return fates._replace(label=join_with_and(labels)) if labels else fates
 
 
-def slow_request(evidence: RunEvidence, answered: type, period: HarmPeriod, startup: int = 0) -> SlowRequest | None:
+def worse_direction(fates: Fates, agent: int) -> Fates:
+    """Return the messages from `agent` or those to it, whichever a fault has affected more of."""
+    sent = fates._replace(messages=[message for message in fates.messages if message.sender == agent])
+    received = fates._replace(messages=[message for message in fates.messages if message.receiver == agent])
+    return with_exact_label(max(sent, received, key=lambda direction: len(troubled(direction))))
+
+
+def slow_request(
+    evidence: RunEvidence,
+    answered: type,
+    period: HarmPeriod,
+    is_routine: Callable[[SlowRequest], bool] = lambda _: False,
+) -> SlowRequest | None:
     """Return the oldest request of the longest outage of `period`, or for any other harm its slowest request.
 
     `answered` is the class of a client's note about a result. Its field `waited` is the request's latency.
-    Requests that were sent before the time `startup` (µs) are slow in any run, and count only if there are no others.
+    `is_routine` selects the requests that would be as slow without a fault, which do not count.
     """
     requests = [SlowRequest(note, note.time - note.data.waited) for note in evidence.notes(answered, period.start)]
-    requests = [one for one in requests if one.sent >= startup] or requests
+    requests = [one for one in requests if not is_routine(one)]
     count = sum([request.answer.time <= period.end for request in requests])
     if not count:
         return None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND
@@ -26,6 +27,12 @@ def is_stalled(sim: Simulation) -> bool:
 def changing_replicas(sim: Simulation) -> list[Replica]:
     """Return the running replicas that wait for a new-view."""
     return [replica for replica in _up_replicas(sim) if replica.view_pending]
+
+
+def most_wanted_view(changing: list[Replica]) -> int:
+    """Return the view that most of the `changing` replicas wait for. Of several, return the highest."""
+    pending = Counter([replica.view for replica in changing])
+    return max(pending, key=lambda view: (pending[view], view))
 
 
 def silent_replicas(sim: Simulation) -> list[int]:

@@ -18,7 +18,9 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
 
 EQUIVOCATING_MODES = ("equivocator", "colluder")
-OBSTRUCTING_MODES = ("silent", "unfair", "slow", "liar", *EQUIVOCATING_MODES)
+BLOCKING_MODES = ("silent", "unfair", "liar", *EQUIVOCATING_MODES)
+"""The modes in which a primary makes the backups time out."""
+OBSTRUCTING_MODES = (*BLOCKING_MODES, "slow")
 """The modes in which a primary keeps requests from being ordered in time."""
 
 
@@ -125,7 +127,9 @@ def _defence(evidence: RunEvidence, agent: Agent) -> str:
     if cluster.is_primary(sim, agent):
         return _defence_against_primary(evidence, agent)
     role = join_sentences(
-        f"{agent.name} {be(evidence)} a backup in view {cluster.current_view(sim)}.", _replacement(evidence, agent)
+        f"{agent.name} {be(evidence)} a backup in view {cluster.current_view(sim)}, and only the primary orders "
+        "requests.",
+        _replacement(evidence, agent),
     )
     if agent.mode in ("unfair", "slow", "colluder"):
         return role

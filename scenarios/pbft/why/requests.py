@@ -20,6 +20,7 @@ from scenarios.common.quorum_reasons import (
     join_sentences,
     missed,
     sent_before,
+    worse_direction,
 )
 from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft import messages as m
@@ -80,7 +81,10 @@ def obstacle(evidence: RunEvidence, client: Client, request: Request) -> Points:
     steps = evidence.fates(STEPS, since=client.sent_at)
     if 2 * len(slow := delayed(steps)) > len(steps.messages):
         delay = brief_duration(median_low([message.delay for message in slow]))
-        yield f"{DELAY_RULE} Since {format_moment(steps.since)}, a typical message {has(evidence)} needed {delay}."
+        yield (
+            f"{DELAY_RULE} Since {format_moment(steps.since)}, a typical message {has(evidence)} needed {delay}, "
+            f"against a timeout of {brief_duration(sim.params.timeout_us)}."
+        )
     if primary.mode == "slow" and primary in up:
         yield attacks.describe_mode(evidence, primary)
     if len(executed) > sim.params.f:
@@ -90,8 +94,8 @@ def obstacle(evidence: RunEvidence, client: Client, request: Request) -> Points:
     elif waiting.count_reachable(sim) < sim.params.quorum:
         yield from no_quorum(evidence)
     elif len(changing) > sim.params.f or len(changing) == len(up):
-        latest = max(changing, key=lambda replica: replica.view)
-        yield from view_changes.new_view_wait(evidence, latest.view, latest)
+        wanted = waiting.most_wanted_view(changing)
+        yield from view_changes.new_view_wait(evidence, wanted, next(one for one in changing if one.view == wanted))
     elif active := [replica for replica in informed if not replica.view_pending]:
         furthest = max(active, key=lambda one: (one.mode == HONEST, one.view, one.last_executed, not one.is_primary))
         yield from ordering.execution_wait(evidence, furthest, furthest.view, request)
@@ -138,7 +142,9 @@ def past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
         )
         yield last
         return
-    elif attack := _attack_of_primary(evidence, [(changes[0].data.view - 1) % sim.params.replicas], start, end):
+    elif attack := _attack_of_primary(
+        evidence, [(changes[0].data.view - 1) % sim.params.replicas], start, end, attacks.BLOCKING_MODES
+    ):
         yield attack
     else:
         # A resend matters only if it came in time to start the timers of the backups.
@@ -167,37 +173,47 @@ def _slow_steps(evidence: RunEvidence, slow: SlowRequest, resends: list[Noted[no
     views = [note.data.view for note in evidence.notes(notes.Executed, since=slow.sent, until=end)]
     primaries = {view % sim.params.replicas for view in views}
     spans = sim.fault_log.spans.between(slow.sent, end)
-    own = [span for span in spans if span.agent in (*primaries, slow.answer.agent)]
-    if attack := _attack_of_primary(evidence, primaries, slow.sent, end):
+    faults = [span for span in spans if span.agent in (*primaries, slow.answer.agent)]
+    if attack := _attack_of_primary(evidence, primaries, slow.sent, end, attacks.OBSTRUCTING_MODES):
         yield attack
         yield completion
         return
-    if stops := describe_spans(evidence, [span for span in own if span.kind in (FaultKind.CRASH, FaultKind.FREEZE)]):
+    if stops := describe_spans(evidence, [span for span in faults if span.kind in (FaultKind.CRASH, FaultKind.FREEZE)]):
         yield f"A request waits for its client and for the primary, which alone can order it. {stops}"
         yield from resends
         yield completion
         return
-    fates = sent_before(evidence.fates(STEPS, since=slow.sent, about=describe_period(slow.sent, end)), end)
-    has_loss = any(sim.lifecycle.is_up(message.receiver) for message in missed(fates))
-    if has_loss:
+    sent = sent_before(evidence.fates(STEPS, since=slow.sent, about=describe_period(slow.sent, end)), end)
+    own = worse_direction(sent, slow.answer.agent)
+    votes = sent._replace(
+        label="proposal and vote",
+        messages=[one for one in sent.messages if max(one.sender, one.receiver) < sim.params.replicas],
+    )
+    if resends and missed(own):
         yield from resends
-    if has_loss and evidence.notes(notes.SendsAgain, slow.sent, end):
-        yield f"{ordering.status_rule(evidence)} {completion}"
-    elif resends and has_loss:
+        yield own
         yield completion
+    elif (
+        any(sim.lifecycle.is_up(one.receiver) for one in missed(votes))
+        and not delayed(own)
+        and evidence.notes(notes.SendsAgain, slow.sent, end)
+    ):
+        yield f"{ordering.status_rule(evidence)} {completion}"
+        yield votes
     else:
-        causes = {
-            one.fault.number: one.fault for one in delayed(fates) if one.fault and one.fault.kind is FaultKind.SLOWDOWN
-        }
-        yield join_sentences(DELAY_RULE, completion, describe_spans(evidence, causes.values()))
-    yield fates._replace(label="request, vote and reply")
+        causes = [one.fault for one in (*delayed(own), *delayed(votes)) if one.fault is not None]
+        slowdowns = {span.number: span for span in causes if span.kind is FaultKind.SLOWDOWN}
+        yield join_sentences(DELAY_RULE, completion, describe_spans(evidence, slowdowns.values()))
+        yield votes if delayed(votes) else own
 
 
-def _attack_of_primary(evidence: RunEvidence, primaries: Collection[int], start: int, end: int) -> str:
-    """Say how one of the `primaries` obstructed requests between `start` and `end` (µs), if it did."""
+def _attack_of_primary(
+    evidence: RunEvidence, primaries: Collection[int], start: int, end: int, modes: Collection[str]
+) -> str:
+    """Say what one of the `primaries` did in one of the `modes` between `start` and `end` (µs), if it did."""
     sim = evidence.sim
     for span in sim.fault_log.spans.between(start, end, FaultKind.BYZANTINE):
-        if span.agent in primaries and span.value in attacks.OBSTRUCTING_MODES:
+        if span.agent in primaries and span.value in modes:
             action = attacks.describe_mode(evidence, sim.agents[span.target], span.value)
             return join_sentences(action, describe_spans(evidence, [span]) if span.end else "")
     return ""

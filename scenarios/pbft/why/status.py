@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from engine.declarations.agent import Agent
 from engine.views.parts.countdowns import timer_countdown
-from scenarios.common.quorum_reasons import describe_absence, join_sentences
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft.client import Client
 from scenarios.pbft.replica import Replica
@@ -24,17 +23,13 @@ def no_quorum(evidence: RunEvidence) -> Points:
 
 
 def excess_faults(evidence: RunEvidence, faulty: list[Replica]) -> Points:
-    """Say why the correct replicas cannot do without the `faulty` ones, and what those do."""
+    """Say why the correct replicas cannot do without the `faulty` ones, and what a request waits for."""
     sim = evidence.sim
     correct = sim.params.replicas - len(faulty)
-    yield join_sentences(
-        ordering.quorum_rule(evidence),
-        f"Without {evidence.names([replica.id for replica in faulty])}, at most {correct} can vote.",
-    )
-    yield describe_absence(evidence, [replica.id for replica in faulty])
-    for replica in faulty:
-        if sim.lifecycle.is_up(replica.id):
-            yield attacks.describe_mode(evidence, replica)
+    names = evidence.names([replica.id for replica in faulty])
+    yield f"{ordering.quorum_rule(evidence)} With {names} faulty, the correct ones have only {correct}."
+    if late := waiting.late_clients(sim):
+        yield from late_request(evidence, late)
 
 
 def view_change(evidence: RunEvidence, view: int, changing: list[Replica]) -> Points:
