@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING
 
-from engine.base.duration import brief_duration, format_moment
+from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.views.stopped import running
@@ -19,12 +20,14 @@ from scenarios.common.quorum_reasons import (
     slow_request,
     troubled,
     with_exact_label,
+    worse_direction,
 )
 from scenarios.raft import cluster, notes
 from scenarios.raft import messages as m
+from scenarios.raft.params import RaftParams
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY, Answer, Answered, Ask, Client, Redirect
-from scenarios.raft.why import attacks, clients, elections, replication, status
+from scenarios.raft.why import attacks, clients, replication, status
 
 if TYPE_CHECKING:
     from engine.runtime.observers.fault_spans import FaultSpan
@@ -36,6 +39,8 @@ if TYPE_CHECKING:
 READ_INVARIANTS = ("linearizable", "responses-are-current")
 READ_MODES = ("answers-alone", "clings-to-power")
 STARTUP_TIMEOUTS = 2  # of a client, within which a run without faults has its first leader
+USUAL_DELAYS = 8  # message delays, within which a request is answered, even after a redirect
+USUAL_COMMIT_DELAYS = 4  # twice those of a round trip
 MIN_COMMIT_SHARE = 0.25  # of the wait for a request; a shorter commit does not explain it
 
 
@@ -52,12 +57,19 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     ]
     if idle and measure is not Measure.DELAY:
         yield f"A client makes requests only while it runs, and at its own pace. {describe_spans(evidence, idle)}"
-    if not period.is_over and (present := list(_present_obstacle(evidence))):
-        yield from present
-    elif (slow := slow_request(evidence, Answered, period, _startup(evidence))) is not None:
-        if not idle or slow.answer.data.waited > sim.params.request_timeout:
-            yield from _past_delay(evidence, slow)
-    elif not period.is_over:
+    slow = slow_request(evidence, Answered, period, partial(_waited_for_startup, _startup(evidence), sim.params))
+    leader, late = cluster.current_leader(sim), status.late_client(evidence)
+    is_blocked = leader is None or not cluster.can_commit(sim, leader)
+    is_late = late is not None and (
+        slow is None
+        or sim.now - late.issued_at > min(slow.answer.data.waited, sim.params.request_timeout)
+        or (measure is Measure.OUTAGE)
+    )
+    if not period.is_over and (is_blocked or is_late):
+        yield from _present_obstacle(evidence)
+    elif slow is not None and slow.answer.data.waited > USUAL_DELAYS * sim.params.latency * SECOND:
+        yield from _past_delay(evidence, slow)
+    elif not period.is_over and measure is Measure.OUTAGE:
         yield from _oldest_request(evidence)
 
 
@@ -91,7 +103,8 @@ def _tolerance(evidence: RunEvidence, leader: Server, span: FaultSpan) -> str:
             }
         if slowed and leader.id not in slowed and leader.members.is_quorum(set(leader.members.servers) - slowed):
             return f"{rule} It need not wait for {evidence.names(slowed)}."
-        return elections.timeout_rule(leader) if slowed else ""
+        followers = [server for server in running(evidence.sim, Server) if server is not leader]
+        return status.next_election(evidence, followers) if slowed else ""
     placement = "A follower places each entry by its index and term, and the store executes each command once."
     return {
         FaultKind.LOSS: f"{rule} It resends lost entries when a follower rejects a later request.",
@@ -121,6 +134,12 @@ def _startup(evidence: RunEvidence) -> int:
     return elections_won[0].time if elections_won else 0
 
 
+def _waited_for_startup(startup: int, params: RaftParams, request: SlowRequest) -> bool:
+    """Return whether `request` waited only for the first election, at the time `startup` (µs), and for one retry."""
+    usual = USUAL_DELAYS * params.latency * SECOND
+    return request.sent < startup and request.answer.time < startup + params.request_timeout + usual
+
+
 def _oldest_request(evidence: RunEvidence) -> Points:
     waiting = [client for client in running(evidence.sim, Client) if client.command is not None]
     if waiting:
@@ -135,7 +154,9 @@ def _past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
     is_same_cluster = not evidence.notes(notes.Changes, since=start)
     lost = describe_lost_quorum(evidence, members.servers, members.is_quorum, start, end) if is_same_cluster else ""
     # The leader may have failed before the request, and a client may only learn of its successor a timeout later.
-    elected = evidence.notes(notes.Elected, since=max(0, start - sim.params.request_timeout), until=end)
+    elected = evidence.notes(
+        notes.Elected, since=max(_startup(evidence) + 1, start - sim.params.request_timeout), until=end
+    )
     elected = [note for note in elected if note.time > start or (not lost and _has_stale_leader(evidence, slow, note))]
     retries = clients.past_request(evidence, slow)
     if lost:
@@ -148,9 +169,8 @@ def _past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
         yield from commit[:2]
     elif not lost:
         sent = evidence.fates((Ask, Answer, Redirect), since=slow.sent, about=describe_period(slow.sent, end))
-        own = [one for one in sent.messages if slow.answer.agent in (one.sender, one.receiver) and one.sent < end]
         yield retries or _round_trips(evidence, slow)
-        yield sent._replace(messages=own, label="request and reply")
+        yield worse_direction(sent_before(sent, end), slow.answer.agent)
         yield _absent_election(evidence, slow)
         return
     yield retries or _round_trips(evidence, slow)
@@ -219,7 +239,9 @@ def _slow_commit(evidence: RunEvidence, slow: SlowRequest) -> Points:
     replies = evidence.fates(m.Appended, since=append.time, to=append.agent, about=during)
     directions = [sent_before(fates, commit.time)._replace(senders=[]) for fates in (requests, replies)]
     worst = max(directions, key=lambda fates: len(troubled(fates)))
-    if troubled(worst) and wait >= MIN_COMMIT_SHARE * (end - slow.sent):
+    if troubled(worst) and wait >= max(
+        MIN_COMMIT_SHARE * (end - slow.sent), USUAL_COMMIT_DELAYS * sim.params.latency * SECOND
+    ):
         yield (
             f"A leader commits an entry once a majority has acknowledged it. {sim.names[append.agent]} appended entry "
             f"{append.data.entry:,} at {format_moment(append.time)}, and committed it {brief_duration(wait)} later."

@@ -64,7 +64,7 @@ def no_quorum(evidence: RunEvidence, leader: Server) -> Points:
     if candidates:
         yield from elections.candidacy(evidence, cluster.leading_candidate(candidates))
     elif deserted:
-        yield _next_election(evidence, deserted)
+        yield next_election(evidence, deserted)
     else:
         stays = "Its heartbeats still reach the running followers, so none starts an election." if others else ""
         yield join_sentences(stays, describe_check_quorum(leader))
@@ -102,12 +102,12 @@ def no_leader(evidence: RunEvidence, stopped: int = NOBODY) -> Points:
     else:
         recent = evidence.fates((m.RequestVote, m.Vote), since=max(0, sim.now - newest.max_election_timeout))
         yield from elections.slow_round_trip(evidence, newest, recent)
-        yield _next_election(evidence, voters)
+        yield next_election(evidence, voters)
         if (contact := elections.last_contact(evidence, newest)) is not None and contact.sender != stopped:
             yield from elections.leader_silence(evidence, newest, contact)
 
 
-def _next_election(evidence: RunEvidence, followers: list[Server]) -> str:
+def next_election(evidence: RunEvidence, followers: list[Server]) -> str:
     """Give the rule for an election, and say which of the `followers` times out first."""
     timers = [(timer.remaining, one.id) for one in followers if (timer := election_timer(evidence.sim, one))]
     if not timers:

@@ -138,7 +138,7 @@ def test_a_restarted_follower_gets_a_snapshot():
 
 def test_a_stale_read_names_the_server_that_answered_alone():
     script = ["at 0.4s byzantine s1 answers-alone", "at 0.4s partition s1,c-1 | *"]
-    moment = moment_of(2, script, 2, rate=30.0, keys=1, write_share=0.1)
+    moment = moment_of(2, script, 6, rate=30.0, keys=1, write_share=0.1)
     assert moment.sim.invariant_checker.broken
     assert "s1 answers reads from its own state" in moment.status().points[0]
 
