@@ -79,17 +79,17 @@ def false_results(evidence: RunEvidence) -> Points:
     """Say how a client could get enough false replies, if it could."""
     sim = evidence.sim
     modes = {span.target: span.value for span in sim.fault_log.spans.between(0, sim.now, FaultKind.BYZANTINE)}
-    liars = [agent for agent, mode in modes.items() if mode == "liar"]
+    corrupters = [agent for agent, mode in modes.items() if mode == "liar"]
     forgers = [agent for agent, mode in modes.items() if mode == "forger"]
     if forgers and sim.params.authentication == "none":
         yield (
             f"With authentication=none, a receiver believes the author that a message names. So "
             f"{evidence.names(forgers)} could forge the {sim.params.f + 1} matching replies that a client needs."
         )
-    elif len(liars) > sim.params.f:
+    elif len(corrupters) > sim.params.f:
         yield (
             f"A client trusts {sim.params.f + 1} matching replies, because at most {sim.params.f} may be false. "
-            f"{evidence.names(liars)} all returned the same false result."
+            f"{evidence.names(corrupters)} all returned the same false result."
         )
 
 

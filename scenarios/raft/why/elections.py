@@ -67,7 +67,7 @@ def last_contact(evidence: RunEvidence, server: Server) -> MessageFate | None:
         if note.agent == server.id and not getattr(note.data, "tentative", False)
     ]
     requests = delivered(evidence.fates((m.AppendEntries, m.InstallSnapshot), since=0, to=server.id))
-    for request in reversed(requests):
+    for request in requests[::-1]:
         if not any(time <= arrival(request) and term > request.message.term for time, term in terms):
             return request
     return None

@@ -220,7 +220,7 @@ def _round_trips(evidence: RunEvidence, slow: SlowRequest) -> str:
 
 
 def _slow_commit(evidence: RunEvidence, slow: SlowRequest) -> Points:
-    """Say why the slowest commit during the request `slow` took so long, if a fault of its messages delayed it."""
+    """Explain the slowest commit during the request `slow`, if a fault of its messages delayed it."""
     sim, end = evidence.sim, slow.answer.time
     commits = evidence.notes(notes.Committed, since=slow.sent, until=end)
     waits = [
