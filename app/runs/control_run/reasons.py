@@ -13,6 +13,7 @@ from app.runs.rewinding.cause_search import has_notes_since
 from app.runs.rewinding.history import History
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import HONEST
+from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.history_steps import line_of, notes_of_event
 from engine.tools.explanation.reasons.answers import NO_REASON, AnswerWriter, AnyReason, ReasonText
@@ -44,12 +45,9 @@ class Questions:
 
     def about_agent(self, agent: int) -> ReasonText:
         """Say what `agent` waits for. One that has stopped or is Byzantine starts with that."""
-        sim = self._sim
-        if not sim.lifecycle.is_up(agent):
+        if not self._sim.lifecycle.is_up(agent):
             return self._writer.answer([partial(describe_stop, agent=agent), *self._agent_fault(agent)])
-        return self._writer.answer(
-            [*self._agent_fault(agent), lambda evidence: self._reasons.agent(evidence, sim.agents[agent])]
-        )
+        return self._writer.answer([*self._agent_fault(agent), self._running_agent(agent)])
 
     def about_line(self, line: NarrationLine) -> ReasonText:
         """Give the rule behind a `line` of Events, or say how the faults did the harm that it sums up."""
@@ -124,8 +122,7 @@ class Questions:
     def _fault(self, fault: Fault) -> list[AnyReason]:
         """Return what `fault` has done. The harm of several faults together is left to the status line."""
         snapshot, start = self._latest_snapshot(), fault[0].start.event
-        agents = [span.agent for span in fault if span.agent is not None and span.end is None]
-        parts = self._agent_fault(agents[0]) if agents and agents[0] not in self._sim.lifecycle.left else []
+        parts = self._changed_agent([span for span in fault if span.end is None], ())
         if snapshot is not None and {span.start.event for span in snapshot.spans} == {start}:
             parts += self._harm(snapshot) or ([] if parts else self._no_harm(snapshot))
         return [*parts, partial(count_affected_messages, fault=fault)]
@@ -133,16 +130,35 @@ class Questions:
     def _after_command(
         self, index: int, own: Sequence[ExplainedHeadline], snapshot: RecoverySnapshot | None
     ) -> list[AnyReason]:
-        """Return the reason for what the answer to the command `index` hides for a moment."""
+        """Return what the command `index` has led to, and the reason for the line that its answer hides for a moment.
+
+        A fault that was injected at the same time counts as part of the command, as a suggested fault adds work.
+        """
         sim = self._sim
-        spans = [span for span in sim.fault_log.spans.active() if span.start.event == index]
-        agents = [span.agent for span in spans if span.agent is not None and span.agent not in sim.lifecycle.left]
-        parts = self._agent_fault(agents[0]) if agents else []
-        if warning := _highest_warning(own):
-            return [*parts, *warning]
-        if snapshot is not None and snapshot.has_had_effect and (harm := self._harm(snapshot)):
-            return [*parts, *harm]
-        return parts or self._note(index, "") or (self._no_harm(snapshot) if snapshot and spans else [])
+        time = next((given.time for given in sim.series.latest_commands if given.index == index), sim.now)
+        spans = [span for span in sim.fault_log.spans.between(time, time) if not span.is_setup]
+        started = [span for span in spans if span.start.time == time and span.end is None]
+        repaired = [span for span in spans if span.end is not None and span.end.event == index]
+        parts = self._changed_agent(started, repaired) or self._note(index, "")
+        has_effect = snapshot is not None and snapshot.has_had_effect
+        if not (started or repaired or (snapshot is not None and snapshot.is_harmed)):
+            return parts
+        hidden = _highest_warning(own) or (self._harm(snapshot) if snapshot and has_effect else [])
+        return [*parts, *hidden] or (self._no_harm(snapshot) if snapshot and started else [])
+
+    def _changed_agent(self, started: Sequence[FaultSpan], repaired: Sequence[FaultSpan]) -> list[AnyReason]:
+        """Return the reason for the first agent that has one of the `started` faults, or had a `repaired` one."""
+        present = self._sim.present()
+        for span in started:
+            if span.agent in present and (reason := self._agent_fault(span.target)):
+                return reason
+        for span in repaired:
+            if span.agent in present and self._sim.lifecycle.is_up(span.target):
+                return [self._running_agent(span.target)]
+        return []
+
+    def _running_agent(self, agent: int) -> AnyReason:
+        return lambda evidence: self._reasons.agent(evidence, self._sim.agents[agent])
 
     def _agent_fault(self, agent: int) -> list[AnyReason]:
         """Return the reason for `agent` if it has stopped or is Byzantine."""

@@ -34,7 +34,8 @@ def describe_stop(evidence: RunEvidence, agent: int) -> Iterator[Statement]:
 def count_affected_messages(evidence: RunEvidence, fault: Fault) -> Iterator[str]:
     """Yield a sentence such as `This fault has affected 9 messages: 6 Push lost, 3 Pull lost.`"""
     sim, first = evidence.sim, fault[0]
-    affected = [message for message in sent_messages(sim, lambda _: True) if message.fault == first.start.event]
+    messages = sent_messages(sim, lambda _: True)
+    affected = [message for message in messages if message.fault == first.start.event]
     start = trace_start(sim)
     since = f" since {format_moment(start)}, where the trace begins" if start > first.start.time else ""
     if affected:
@@ -44,4 +45,5 @@ def count_affected_messages(evidence: RunEvidence, fault: Fault) -> Iterator[str
         others = f" and {plural(rest, 'other')}" if rest else ""
         yield f"This fault has affected {plural(len(affected), 'message')}{since}: {', '.join(kinds)}{others}."
     elif first.kind in COUNTED_KINDS and not since:
-        yield f"This fault has affected no message{' so far' if first.end is None else ''}."
+        is_open = any(message.fate == "in flight" for message in messages)
+        yield f"This fault has affected no message{', apart from any that are still in flight' if is_open else ''}."
