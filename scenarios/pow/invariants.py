@@ -25,7 +25,7 @@ from scenarios.pow.cluster import (
     total_hash_power,
 )
 from scenarios.pow.forks import fork_length, latest_forks
-from scenarios.pow.metrics import REVERTED_BLOCKS
+from scenarios.pow.metrics import BLOCK_INTERVAL, REVERTED_BLOCKS
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
 from scenarios.pow.tree import BlockTree
@@ -50,6 +50,7 @@ def measure_work(sim: Simulation) -> Work:
         forks,
         fork_length=length,
         hash_power=total_hash_power(sim),
+        interval=BLOCK_INTERVAL,
     )
 
 

@@ -27,6 +27,7 @@ from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
 
 WINDOW_BLOCKS = 20  # the recent window, in block intervals
+BLOCK_INTERVAL = "block interval"  # a distribution, with a value for each block that extends the longest public chain
 REVERTED_BLOCKS = "reverted blocks"  # a counter, and a table of the latest ones with the start of their forks
 REMEMBERED_REVERTED_BLOCKS = 256
 SAMPLED_METRICS = (
@@ -89,6 +90,8 @@ class PowMetrics(Scenario):
         trees = [node.tree for node in cluster.running_miners(sim) if not node.hidden]
         other = next((tree for tree in trees if tree.id_at(height) not in (None, block_id)), None)
         if other is None:
+            if not mined.hidden:
+                sim.meters.observe(BLOCK_INTERVAL, seconds(sim.now - sim.meters.observed_at.get(BLOCK_INTERVAL, 0)))
             sim.note(noted.agent, notes.Found(mined.block, height, mined.parent, mined.hidden))
             return
         times = sim.meters.count("forks") if short_id(other.block_at(height).parent) == mined.parent else 0

@@ -148,6 +148,7 @@ class Meters:
         self.tables: dict[str, dict[int, tuple[int, ...]]] = {}  # rows of integers, in insertion order
         self.distributions: dict[str, Distribution] = {}
         self.observed_at: dict[str, int] = {}  # distribution → the time (µs) of its latest value, with a clock
+        self.first_observed_at: dict[str, int] = {}  # the same for the first value in the step of the latest one
         self._recent: dict[str, dict[int, int]] = {}  # name → bucket number → count
         self._recent_distributions: dict[str, dict[int, Distribution]] = {}  # name → step → its values
         self._step_totals: dict[int, Mapping[str, tuple[float, float]]] = {}  # step → metric → totals at its start
@@ -173,6 +174,7 @@ class Meters:
             step = self._clock.now // self._bucket_length
             if step not in steps:
                 steps[step] = Distribution()
+                self.first_observed_at[name] = self._clock.now
                 _drop_old_steps(steps)
             steps[step].add(value)
 

@@ -31,6 +31,8 @@ class WorkPoint(NamedTuple):
     """`NO_QUEUE` if there is work, but no queue to count."""
     completed_at: int
     """The time (µs) of the latest completion."""
+    first_completed_at: int
+    """The time (µs) of the first completion in the step of the latest one; 0 if it is unknown."""
     fork: int
     """The length of the current fork. It is 1 if the scenario does not measure it, and 0 if there is no fork."""
     delay_total: int
@@ -93,6 +95,7 @@ def point_of(sim: Simulation, work: Work) -> WorkPoint:
         done=work.done,
         waiting=NO_QUEUE if work.waiting is None else work.waiting,
         completed_at=completion_time(sim, work),
+        first_completed_at=sim.meters.first_observed_at.get(work.interval or work.delay, 0),
         fork=int(is_forked) if work.fork_length is None else work.fork_length,
         delay_total=round(min(delays.total * SECOND, NEVER)) if delays else 0,
         delay_count=delays.count if delays else 0,
@@ -104,10 +107,11 @@ def point_of(sim: Simulation, work: Work) -> WorkPoint:
 def completion_time(sim: Simulation, work: Work) -> int:
     """Return the time (µs) at which `sim` last completed some of its `work`.
 
-    It is exact if the scenario observes `Work.delay` at each completion, and otherwise right to one step.
+    It is exact if the scenario observes `Work.interval` or `Work.delay` at each completion, and otherwise right to one
+    step.
     """
     last = sim.series.work
     if work.done <= last.done:
         return last.completed_at
-    observed = sim.meters.observed_at.get(work.delay, -1)
+    observed = sim.meters.observed_at.get(work.interval or work.delay, -1)
     return observed if observed > last.time else sim.now

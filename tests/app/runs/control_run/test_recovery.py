@@ -1,6 +1,7 @@
 """The chart and its sentence under random sequences of faults, compared with two plain runs."""
 
 import re
+from itertools import pairwise
 from random import Random
 
 import pytest
@@ -148,3 +149,25 @@ def test_the_chart_of_any_demo_agrees_with_the_two_runs(name):
 @pytest.mark.parametrize("name", ALL_DEMOS)
 def test_the_chart_of_any_demo_stays_true_through_random_faults(name, seed):
     play(name, seed)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("seed", "commands", "seconds"),
+    [
+        (15155, ["at 12s partition miner-[1-4] | *", "at 116s heal", "at 133s latency 10s"], 191),
+        *[(seed, ["at 25s freeze *", "at 141s thaw *"], 200) for seed in (1, 2, 3)],
+    ],
+)
+def test_an_outage_of_a_chain_is_the_time_for_which_it_did_not_grow(seed, commands, seconds):
+    demo, grown_at = Demo("pow", seed), {}
+    for command in commands:
+        demo.give(command)
+    plain = launch("pow", with_preset(find("pow"), DEMO, {}), seed, "\n".join(commands))
+    while plain.seconds < seconds:
+        plain.run(events=1)
+        grown_at.setdefault(work_of(plain).done, plain.now)
+    start, end = max(pairwise(grown_at.values()), key=lambda times: times[1] - times[0])
+    demo.go_to(seconds)
+    outages = demo.snapshot().recovery.outages
+    assert (outages.count, outages.longest) == (1, end - start)
