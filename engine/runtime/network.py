@@ -180,12 +180,16 @@ class Network:
         self._sim.fault_log.spans.record_links(name)
         self.refresh_all_fast_paths()
 
+    def inherited_settings(self, source: int, target: int) -> Link:
+        """Return the settings that the link from `source` to `target` has if it has none of its own."""
+        if self._local_agents and self._is_local(source, target):
+            return replace(self.default_link, latency=_NO_LATENCY)
+        return self.default_link
+
     def link_settings(self, source: int, target: int) -> Link:
         """Return the effective settings of the link from `source` to `target`."""
         override = self.links.get((source, target))
-        default = self.default_link
-        if self._local_agents and self._is_local(source, target):
-            default = replace(default, latency=_NO_LATENCY)
+        default = self.inherited_settings(source, target)
         if override is None:
             return default
         settings = {

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
+from collections.abc import Sequence
 from itertools import combinations
 from string import ascii_uppercase
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.runtime.observers.fault_kinds import CLOCK_KINDS, TRAITS, FaultKind
 from engine.runtime.topology.connectivity import Cut, strong_components
+from engine.runtime.topology.latency import SLICES, FileLatency, LinkLatency, from_model, quantiles
 from engine.views.memoize import memoize
 
 if TYPE_CHECKING:
+    from engine.runtime.observers.fault_spans import FaultSpan
     from engine.simulation import Simulation
 
 LINK_GLYPH, CLOCK_GLYPH = TRAITS[FaultKind.LOSS].glyph, TRAITS[FaultKind.SKEW].glyph
@@ -79,7 +83,7 @@ def agent_marks(sim: Simulation) -> dict[int, str]:
     """Return glyphs for the faults that an agent's health does not show: degraded links and clock skew.
 
     A link marks both its ends, but an agent with degraded links to most others is marked alone. A fault of the whole
-    network marks no agent, and neither does a link to an agent that has left.
+    network marks no agent. Neither does a link that is no worse than the others, or one to an agent that has left.
     """
     marks = dict.fromkeys(_ends_of_bad_links(sim), LINK_GLYPH)
     for agent in {span.target for span in sim.fault_log.spans.active(*CLOCK_KINDS)}:
@@ -89,7 +93,7 @@ def agent_marks(sim: Simulation) -> dict[int, str]:
 
 def _ends_of_bad_links(sim: Simulation) -> list[int]:
     spans, lifecycle = sim.fault_log.spans.link_changes(), sim.lifecycle
-    links = {frozenset(pair) for span in spans for pair in span.target or ()}
+    links = {frozenset(pair) for span in spans for pair in span.target or () if _is_worse_than_default(sim, span, pair)}
     if not links:
         return []
     counts = Counter([agent for link in links for agent in link])
@@ -97,6 +101,24 @@ def _ends_of_bad_links(sim: Simulation) -> list[int]:
     agents = [agent for agent in sim.present() if agent in counts or lifecycle.joined.get(agent, -1) < latest]
     hubs = {agent for agent, count in counts.items() if count > max(1, len(agents) // 2)}
     return [agent for link in links for agent in link & hubs or link]
+
+
+def _is_worse_than_default(sim: Simulation, span: FaultSpan, pair: tuple[int, int]) -> bool:
+    """Return whether the setting in `span` is worse for the link `pair` than the setting of the whole network."""
+    default = getattr(sim.network.inherited_settings(*pair), span.kind.value)
+    if span.kind is FaultKind.LATENCY:
+        own, usual = _delays(sim, span.value, pair), _delays(sim, default, pair)
+        return own[SLICES // 2] > usual[SLICES // 2] or own[-1] > usual[-1]
+    if span.kind is FaultKind.BANDWIDTH:  # 0 is unlimited
+        return bool(0 < span.value < (default or math.inf))
+    return bool(span.value > default)
+
+
+def _delays(sim: Simulation, latency: LinkLatency, pair: tuple[int, int]) -> Sequence[int]:
+    """Return the quantiles (µs) of `latency` on the link `pair`."""
+    if isinstance(latency, FileLatency):
+        return quantiles(from_model(latency.model, sim.network.file_latency(latency, *pair)))
+    return quantiles(latency)
 
 
 def is_one_way(sim: Simulation) -> bool:

@@ -70,6 +70,28 @@ def test_the_mark_of_a_bad_link_does_not_move_when_agents_join_or_leave(commands
     assert sorted(agent_marks(run_with(*commands))) == marked
 
 
+@pytest.mark.parametrize(
+    ("commands", "is_bad"),
+    [
+        (["latency 20ms a-01 - a-02"], False),
+        (["latency 60ms a-01 - a-02"], True),
+        (["latency 1ms..90ms a-01 - a-02"], True),
+        (["latency 2s", "latency 1s a-01 - a-02"], False),
+        (["latency 2s", "latency default a-01 - a-02"], False),
+        (["loss 1% a-01 - a-02"], False),
+        (["loss 50%", "loss 20% a-01 - a-02"], False),
+        (["loss 0%", "loss 1% a-01 - a-02"], True),
+        (["duplicate 50%", "duplicate 0% a-01 - a-02"], False),
+        (["bandwidth 1kB/s a-01 - a-02"], True),
+        (["bandwidth 1kB/s", "bandwidth 9kB/s a-01 - a-02"], False),
+        (["latency 20ms a-01 - a-02", "loss 20% a-01 > a-02"], True),
+    ],
+)
+def test_a_link_is_bad_only_if_it_is_worse_than_the_others(commands, is_bad):
+    sim = run_with(*commands, latency="50ms", latency_model="uniform", loss=0.1)
+    assert sorted(agent_marks(sim)) == ([0, 1] if is_bad else [])
+
+
 def test_loss_from_the_parameters_is_not_a_fault():
     assert active_faults(run_with(loss=0.2)) == ()
     assert agent_marks(run_with(loss=0.2)) == {}
