@@ -30,7 +30,7 @@ class RunAndControl(TwoBranches):
         super().__init__(run, control.history, run.clock)
         self.labels = self.names = ("last fault", "without it") if self.heading.omits else ("fault", NO_FAULT)
 
-    def _continue_search(self) -> None:
+    def _continue_search(self, seconds: float) -> None:
         period = self.control.period
         self.shared_prefix = SharedPrefix(period.events, period.start.time, list_faults(self._faults))
 

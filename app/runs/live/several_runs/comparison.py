@@ -113,9 +113,9 @@ def fork_position(tree: BranchTree, one: Branch, other: Branch) -> Position:
 
 
 def find_shared_prefix(
-    left: History, right: History, common: Sequence[Position] = (), until: int = NEVER
+    left: History, right: History, common: Sequence[Position], until: int, seconds: float
 ) -> SharedPrefix:
-    """Search for the divergence of two histories, for at most SEARCH_BUDGET_S. This moves both histories.
+    """Search for the divergence of two histories, for about `seconds` at most. This moves both histories.
 
     The search starts at `common`, positions known to be equal, or else at the fork in the tree. It ends at the event
     `until`, or at the ends of the branches.
@@ -127,7 +127,7 @@ def find_shared_prefix(
         history.seek_start(index=position.events, now=position.now, given=position.given)
         history.seek_step(index=position.events, now=position.now, given=position.given)
     ends = [history.branch.events if until == NEVER else until for history in (left, right)]
-    difference = find_divergence(left, right, ends, SEARCH_BUDGET_S)
+    difference = find_divergence(left, right, ends, seconds)
     if difference is not None:
         return SharedPrefix(difference.shared, difference.moment, difference.left, difference.right)
     if left.sim.events < min(ends) or until < NEVER:
@@ -150,14 +150,24 @@ class TwoBranches(Runs):
         self.sides = left, right
         self.labels = self.names = f"branch {left.branch.number}", f"branch {right.branch.number}"
         """The label of each side; `names` holds shorter ones."""
+        self._searched: Sequence[History] = self.sides
         self._common_positions: tuple[Position, ...] = ()
-        self._continue_search()
+        self._continue_search(SEARCH_BUDGET_S)
         ahead, self._behind = (left, right) if left.branch.now >= right.branch.now else (right, left)
         super().__init__(ahead, clock)
 
-    def _continue_search(self) -> None:
-        self.shared_prefix = find_shared_prefix(*self.sides, self._common_positions, self.search_limit)
-        self._common_positions = tuple([side.position for side in self.sides])
+    def _continue_search(self, seconds: float) -> None:
+        """Search for the divergence for about `seconds`. This moves the histories in `_searched`."""
+        left, right = self._searched
+        self.shared_prefix = find_shared_prefix(left, right, self._common_positions, self.search_limit, seconds)
+        self._common_positions = left.position, right.position
+
+    def search_to_position(self, seconds: float) -> bool:
+        """Search for about `seconds` in the events that the sides have run since the last search.
+
+        Return True if some of them remain. Branches get no new events, so they need no such search.
+        """
+        return False
 
     def describe_divergence(self, width: int) -> str:
         """Return the status line's sentence about the divergence, in at most `width` characters."""
@@ -209,17 +219,10 @@ class TwoBranches(Runs):
         """Seek `driver` to the divergence point. Return False if none has been found."""
         now = self.history.sim.now
         if self.shared_prefix.is_open:
-            self._continue_search()
+            self._continue_search(SEARCH_BUDGET_S)
         moment = self.shared_prefix.moment
         driver.go_to_time(now if moment == NEVER else moment)
         return moment != NEVER
-
-    def search_further(self, driver: Driver) -> None:
-        """Continue the search for the divergence, then return `driver` to the current time."""
-        now = self.history.sim.now
-        if self.shared_prefix.is_open:
-            self._continue_search()
-            driver.go_to_time(now)
 
     def key_event_seek_target(self, by: int) -> tuple[int, int] | None:
         now = self.history.sim.now

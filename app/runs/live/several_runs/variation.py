@@ -115,6 +115,18 @@ class TwoVariations(TwoBranches):
         self.labels, self.names = (ORIGINAL, f"{VARIATION} ({label})"), (ORIGINAL, VARIATION)
         known_warnings = left.sim.parameter_warnings
         self.warnings = tuple([text for text in right.sim.parameter_warnings if text not in known_warnings])
+        if self.shared_prefix.is_open:  # the search continues in copies, so that it does not move what the user sees
+            self._searched = [side.copy_at_position() for side in self.sides]
+
+    def search_to_position(self, seconds: float) -> bool:
+        if self._is_ahead_of_search:
+            self._continue_search(seconds)
+        return self._is_ahead_of_search
+
+    @property
+    def _is_ahead_of_search(self) -> bool:
+        shared = self.shared_prefix
+        return shared.is_open and any(side.sim.events > shared.events for side in self.sides)
 
     def describe_divergence(self, width: int) -> str:
         """Name the change and the time of the divergence, and say that one seed shows no general rule."""

@@ -43,6 +43,7 @@ class CompareScreen(MultiRunScreen):
         session = replace(session, tutorial="", hint="")  # both stay with their own run
         framer = ControlFramer(branches) if isinstance(branches, RunAndControl) else BranchesFramer(branches, selected)
         super().__init__(driver, session, framer)
+        driver.idle_tasks.insert(0, self.playback.search_for_divergence)
 
     def _create_layout(self) -> CompareLayoutController:
         return CompareLayoutController(self, self.panes, self.run.scenario.name, self.update_titles)

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from textual.geometry import Size
 
+from app.runs.live.pacing.driver import SLICE
 from app.runs.live.several_runs.comparison import TwoBranches
 from app.runs.rewinding.history import History
 from app.ui.screens.live.controls.playback import NO_EARLIER_KEY_EVENT, PlaybackController
@@ -69,6 +70,8 @@ class ComparePlaybackController(PlaybackController):
 
         While the runs are equal, return the warning about the change, if there is one.
         """
+        if self._branches.search_to_position(SLICE):
+            self._driver.wake()  # `search_for_divergence` continues in the idle time
         if headline.rank >= STALLED:
             return headline
         shared, warnings = self._branches.shared_prefix, self._branches.warnings
@@ -80,12 +83,13 @@ class ComparePlaybackController(PlaybackController):
         texts = [self._branches.describe_divergence(width) for width in widths]
         return Headline(tuple(dict.fromkeys(texts)) or ("",), "accent", rank=0)
 
-    def toggle_pause(self) -> None:
-        """Pause or resume. On pausing, check whether two variations have diverged in the meantime."""
-        super().toggle_pause()
-        if self._driver.paused and self._branches.shared_prefix.is_open and self._branches.can_advance:
-            self._branches.search_further(self._driver)
+    def search_for_divergence(self, seconds: float) -> bool:
+        """Search for about `seconds` up to the position of the runs. Return True if work remains."""
+        before = self._branches.shared_prefix
+        has_work = self._branches.search_to_position(seconds)
+        if not has_work and self._driver.paused and self._branches.shared_prefix != before:  # no frames are drawn then
             self._host.draw(everything=True)
+        return has_work
 
     def step(self) -> None:
         """Run one event of the leading branch, and the earlier events of the other one."""

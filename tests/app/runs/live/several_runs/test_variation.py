@@ -82,8 +82,48 @@ def test_a_command_can_be_moved_or_added() -> None:
     both, runs = start_variation(driver, added)
     assert runs.shared_prefix.is_open, "they have not parted yet"
     both.go_to_time(9 * SECOND)
-    runs.search_further(both)
+    assert not runs.search_to_position(1)
     assert (runs.shared_prefix.moment, both.sim.now) == (8 * SECOND, 9 * SECOND)
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "is_playing", "moment"),
+    [
+        ("mode", "pull", False, "90.283ms"),
+        ("update_interval", "4s", False, "4.000212s"),
+        ("update_interval", "4s", True, "4.000212s"),
+    ],
+)
+async def test_the_status_line_gives_a_divergence_that_the_runs_have_passed(
+    name: str, value: str, is_playing: bool, moment: str
+) -> None:
+    params = {**find("gossip").presets["demo"], "mode": "push"}
+    async with open_live_screen(params, seed=15036, size=(80, 24)) as (screen, pilot):
+        pilot.app.show_parameter_variation(screen, name, value)
+        await settle(pilot)
+        both = live(pilot.app)
+        if is_playing:
+            both.driver.paused = False
+            both.driver.history.advance(5 * SECOND, NEVER)
+            both.driver.runs.follow()
+            both.draw(everything=True)
+            await settle(pilot)
+        else:
+            await press(pilot, "g", *"5.5s", "enter")
+        assert f"Diverged at {moment} " in screen_text(pilot.app).splitlines()[1]
+        assert both.driver.paused != is_playing
+
+
+def test_a_late_divergence_is_found_in_slices_that_do_not_move_the_runs() -> None:
+    driver = played()
+    added = vary_command(SESSION, timed_commands(driver.history), None, command("at 30s heal"))
+    both, runs = start_variation(driver, added)
+    both.go_to_time(31 * SECOND)
+    shown, slices = [side.position for side in runs.sides], 1
+    while runs.search_to_position(-1):
+        slices += 1
+    assert slices > 1 and runs.shared_prefix.moment == 30 * SECOND
+    assert [side.position for side in runs.sides] == shown
 
 
 def test_an_invalid_variation_is_refused() -> None:
