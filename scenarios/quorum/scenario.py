@@ -157,7 +157,7 @@ class QuorumStore(QuorumInvariants):
                 return self._with_outcomes(sim, "the operations have ended, and no replica is running")
             return self._with_outcomes(sim, "the operations have ended and the running replicas agree")
         if sim.now > sim.meters.gauges.get("active at", 0) + self._settling_time():
-            return self._with_outcomes(sim, "the operations have ended, but some replicas are still stale")
+            return self._with_outcomes(sim, "the operations have ended, but some replicas still disagree")
         return ""
 
     def _with_outcomes(self, sim: Simulation, sentence: str) -> str:

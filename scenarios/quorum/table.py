@@ -66,6 +66,8 @@ def _result(client: Client) -> TableCell:
 
 def _describe_copy(copy: KeyCopy) -> tuple[str, Tone]:
     value = copy.text or "nothing"
+    if copy.missing:
+        return f"{value}, lacks {' and '.join(copy.missing)}", "plain"
     if copy.status == "latest":
         return value, "plain" if copy.text else "dim"
     return f"{value}, {copy.status}", "warn" if copy.status == "stale" else "violet"

@@ -62,6 +62,19 @@ def reconcile_all(copies: Iterable[Versions]) -> Versions:
     return result
 
 
+def is_stale(held: Versions, latest: Versions) -> bool:
+    """Return whether a write in `latest` replaces a version in `held`, or is the first one for a replica with none.
+
+    A replica that only lacks a concurrent write is not stale.
+    """
+    return any(version not in latest for version in held) if held else bool(latest)
+
+
+def missing_versions(held: Versions, latest: Versions) -> Versions:
+    """Return the versions in `latest` that are not in `held`."""
+    return tuple([version for version in latest if version not in held])
+
+
 def _write_order(version: Version) -> tuple[int, int]:
     return version.written_at, version.writer
 

@@ -20,7 +20,7 @@ from scenarios.quorum.invariants import lagging_keys
 from scenarios.quorum.node import Node
 from scenarios.quorum.ring import RING_SIZE, Ring, position_of
 from scenarios.quorum.table import OTHER_ROWS, TOMBSTONE, answer_table, shown_clients
-from scenarios.quorum.versions import Version, Versions, format_versions
+from scenarios.quorum.versions import Version, Versions, format_versions, is_stale, missing_versions
 
 KEY_ROWS = 4, 8  # the fewest and the most rows that the main view asks for to list the keys
 MAX_KEYS = 16
@@ -107,15 +107,17 @@ def _tokens(ring: Ring) -> tuple[tuple[float, int], ...]:
 def _copy(sim: Simulation, ring: Ring, node: Node, key: str, latest: Versions) -> KeyCopy | None:
     """Describe what `node` holds of `key`. Return None if it neither is a replica nor holds a copy."""
     status: CopyStatus
+    missing: Versions = ()
     if node.id in ring.replicas(key):
         versions = node.data.get(key, ())
-        status = "latest" if versions == latest else "stale"
+        status = "stale" if is_stale(versions, latest) else "latest"
+        missing = missing_versions(versions, latest) if status == "latest" else ()
     elif versions := node.versions_of(key):
         status = "hint"
     else:
         return None
     note = f"{len(versions)} siblings" if len(versions) > 1 else _brief_clock(sim, versions[0]) if versions else ""
-    return KeyCopy(_values(versions), status, note)
+    return KeyCopy(_values(versions), status, note, tuple([_values((version,)) for version in reversed(missing)]))
 
 
 # Agent rows
@@ -164,8 +166,12 @@ def _key_detail(sim: Simulation, key: str) -> Words:
         written = f"written by {sim.names[version.writer]} at {brief_duration(version.written_at)}"
         lines.append((f"{format_versions((version,))} [{_clock(sim, version)}], {written}", "good"))
     for replica in replicas:
-        if (versions := node_of(sim, replica).data.get(key, ())) != latest:
-            lines.append((f"{sim.names[replica]} is stale: it has {format_versions(versions) or 'nothing'}", "warn"))
+        name, versions = sim.names[replica], node_of(sim, replica).data.get(key, ())
+        if is_stale(versions, latest):
+            lines.append((f"{name} is stale: it has {format_versions(versions) or 'nothing'}", "warn"))
+        elif missing := missing_versions(versions, latest):
+            writes = f"concurrent {noun_for(len(missing), 'write')}"
+            lines.append((f"{name} lacks the {writes} {format_versions(missing)}", "warn"))
     return Words(key, tuple(lines))
 
 
@@ -183,10 +189,10 @@ def _node_detail(sim: Simulation, node: Node) -> Words:
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield the status lines for stale replicas, and for the ordinary state."""
+    """Yield the status lines for replicas that disagree, and for the ordinary state."""
     params = sim.params
     if keys := lagging_keys(sim):
-        brief = f"stale replicas of {abbreviate_list(keys)}"
+        brief = f"replicas of {abbreviate_list(keys)} disagree"
         remedy = "anti-entropy repairs those that it can reach" if params.anti_entropy else "anti-entropy is off"
         yield Headline((f"{brief} · {remedy}", brief), "warn", LAGGING_RANK)
     if params.sloppy:

@@ -57,7 +57,7 @@ def test_late_repair_resurrects_a_value():
 def test_a_run_without_repair_ends_with_stale_replicas():
     sim = run("at 0s crash n3\nat 0s put c1 x a\nat 2s restart n3", anti_entropy=0)
     assert not_holding(sim) == {"replicas-converge"}
-    assert "still stale" in sim.over and sim.seconds < 30
+    assert "still disagree" in sim.over and sim.seconds < 30
 
 
 def test_a_client_without_a_timeout_never_finishes():

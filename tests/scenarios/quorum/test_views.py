@@ -36,6 +36,20 @@ def test_the_default_view_shows_which_replicas_answered_and_what_they_hold():
     assert "x n1 b ✕ n2 b ✕ n3 a, stale" in rows(sim)
 
 
+def test_a_replica_that_only_lacks_a_concurrent_write_is_not_stale():
+    script = "at 0s put c1 x a\nat 1s partition n1,c1 | n2,c2 | n3\nat 1s put c1 x b\nat 2s put c2 x c"
+    sim = run(script, r=1, w=1, until=5)
+    assert "x n1 b, lacks c n2 c, lacks b n3 a, stale" in rows(sim)
+    assert sorted([text for text, _ in sim.scenario.detail(sim, "key x").lines[-3:]]) == [
+        "n1 lacks the concurrent write c",
+        "n2 lacks the concurrent write b",
+        "n3 is stale: it has a",
+    ]
+    zoomed = "\n".join(text_lines(compose((hash_ring(sim),), 78, 12)))
+    assert all(text in zoomed for text in ("● b, lacks c", "● c, lacks b", "○ a"))
+    assert next(iter(sim.scenario.headlines(sim))).texts[-1] == "replicas of x disagree"
+
+
 def test_a_request_in_flight_is_pending():
     sim = run("at 1s get c1 x", nodes=3, until=1.001)
     assert rows(sim)[1] == "c1 get x in progress n1 pending n2 pending n3 pending"

@@ -20,11 +20,13 @@ class KeyCopy(Struct, frozen=True):
         text: The value; empty if the node has none.
         status: Its status, such as `latest` or `stale`.
         note: Shown below the value if there is room, such as its vector clock.
+        missing: The concurrent values that the node lacks, although no write has replaced its own.
     """
 
     text: str
     status: CopyStatus = "latest"
     note: str = ""
+    missing: tuple[str, ...] = ()
 
 
 class RingKey(Struct, frozen=True):
