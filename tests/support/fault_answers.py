@@ -100,7 +100,7 @@ class Demo:
                 given.append(form.command())
 
         host = Mock(open_command_form=submit)
-        commands = Mock(specs=self.specs, run_and_draw=lambda *texts: given.extend(texts))
+        commands = Mock(specs=self.specs, run_and_draw=lambda *texts, **_: given.extend(texts))
         run = Mock(driver=self.driver, sim=self.sim, sims=self.sims, scenario=self.runs.scenario)
         run.agent_name = self.sim.name_of
         listed = CommandEntries(host, run, commands, Mock(), 0)

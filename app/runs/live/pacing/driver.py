@@ -497,7 +497,7 @@ class Driver:
         self._report_change()
 
     def undo(self) -> list[str]:
-        """Return to the moment before the user's latest action, on a branch without it, and return its commands.
+        """Return to the moment before the user's latest action, on a branch without it, and return its `steps`.
 
         A run that was playing continues from there. After a breakpoint, the run stays where it is.
         Raise CommandError if there is no action to take back.

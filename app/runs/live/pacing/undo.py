@@ -17,7 +17,10 @@ CANNOT_BRANCH = "Cannot undo: real programs cannot return to an earlier moment. 
 
 
 class _Action(NamedTuple):
-    """The commands of one key, dialog or typed line, and the position of each run just before them."""
+    """The commands of one key, dialog or typed line, and the position of each run just before them.
+
+    `steps` describes them: it has each command, or only the title under which the user has chosen them.
+    """
 
     steps: list[str]
     group: object
@@ -46,19 +49,23 @@ class UndoLog:
         self._runs = runs
         self._actions: list[_Action] = []
         self._group: object = None
+        self._title = ""
 
     def __bool__(self) -> bool:
         return bool(self._actions)
 
     @contextmanager
-    def one_action(self, group: object = None) -> Iterator[None]:
-        """Count the changes in the block as one action, together with the latest action if it has the same `group`."""
-        outer = self._group
-        self._group = outer or group or object()
+    def one_action(self, group: object = None, *, title: str = "") -> Iterator[None]:
+        """Count the changes in the block as one action, together with the latest action if it has the same `group`.
+
+        `title` is what the user has chosen, if that is not the commands themselves. It then describes the action.
+        """
+        outer_group, outer_title = self._group, self._title
+        self._group, self._title = outer_group or group or object(), outer_title or title
         try:
             yield
         finally:
-            self._group = outer
+            self._group, self._title = outer_group, outer_title
 
     @contextmanager
     def recording(self, step: str, *, changes_run: bool = True) -> Iterator[None]:
@@ -68,7 +75,7 @@ class UndoLog:
         """
         histories = self._runs.histories
         action = _Action(
-            [step],
+            [self._title or step],
             self._group,
             histories[0].branch.number,
             tuple([ForkPoint(history.position, len(history.sim.commands)) for history in histories]),
@@ -81,7 +88,7 @@ class UndoLog:
             latest = self._actions[-1]
             if changes_run and not latest.changes_run:  # The run may have moved since the breakpoint was set.
                 latest = action._replace(steps=latest.steps, breakpoints=latest.breakpoints)
-            self._actions[-1] = latest._replace(steps=[*latest.steps, step])
+            self._actions[-1] = latest if self._title else latest._replace(steps=[*latest.steps, step])
         else:
             self._actions.append(action)
 

@@ -479,7 +479,8 @@ class CommandEntries:
         """Yield the entry that runs `commands`, which have no form. They use these `amounts` of `query`."""
         if not all(map(self._accepts, commands)):
             return
-        entry = wording.entry(group, partial(self._commands.run_and_draw, *commands))._replace(
+        run = partial(self._commands.run_and_draw, *commands, title=wording.title)
+        entry = wording.entry(group, run)._replace(
             keywords=_keywords(wording.keywords, query) if uses_agents else wording.keywords,
             ignores=query.unused(agents=uses_agents, amounts=amounts),
         )

@@ -105,9 +105,12 @@ class CommandController:
             notice = f"Branch {number} starts here, without the later “{first}”{others}."
             self._host.inform(f"{notice} Branch {old_branch} is unchanged.", timeout=8)
 
-    def run_and_draw(self, *texts: str) -> None:
-        """Run these commands as one action, and redraw. An error becomes a notification."""
-        with self._run.driver.undo_log.one_action():
+    def run_and_draw(self, *texts: str, title: str = "") -> None:
+        """Run these commands as one action, and redraw. An error becomes a notification.
+
+        An undo names the action by its `title`, or else by its commands.
+        """
+        with self._run.driver.undo_log.one_action(title=title):
             for text in texts:
                 try:
                     self.run(text)

@@ -7,6 +7,7 @@ from functools import partial
 
 from app.runs.live.commands.command_forms import CommandForm, LinkForm, is_keyword
 from app.runs.live.commands.fault_settings import names_in
+from app.ui.bindings.actions import BY_ID
 from app.ui.guides.repairs import count_partitions, down_agents, link_resets
 from app.ui.screens.live.controls.commands import CommandController
 from app.ui.screens.live.controls.filters import FilterController
@@ -93,7 +94,7 @@ class FaultController:
             if count > 1 and not count_partitions(self._run.sims):  # Events reports a single heal
                 self._host.inform(f"Healed {count:,} partitions.")
         elif resets := link_resets(self._run.sims):
-            self._commands.run_and_draw(*resets)
+            self._commands.run_and_draw(*resets, title=BY_ID["heal"].label)
         else:
             self._host.inform("Nothing to heal: the network is not partitioned.")
 

@@ -33,6 +33,25 @@ async def test_one_key_or_dialog_is_one_action():
         assert toasts(pilot.app)[0].startswith("Nothing to undo")
 
 
+@pytest.mark.parametrize(
+    ("faults", "keys", "title"),
+    [
+        ([], ["N"], "Crash busy contractors"),
+        ([], ["u"], "Manual mode"),
+        ([], ["u", "u"], "End manual mode"),
+        (["loss 5%", "latency 1s"], ["h"], "Heal"),
+        (["loss 5%", "crash c-01"], ["i", *"fix all", "enter"], "Repair all faults"),
+    ],
+)
+async def test_an_undo_names_what_the_user_has_chosen(faults, keys, title):
+    async with open_live_screen(find("auction").presets["demo"], scenario="auction", size=NARROW) as (screen, pilot):
+        forward(screen, 200)
+        for fault in faults:
+            screen.run_command(fault)
+        await press(pilot, *keys, "backspace")
+        assert toasts(pilot.app)[-1] == f"Undid “{title}”. Branch 1 still has it."
+
+
 async def test_undo_can_be_typed_unless_the_scenario_has_its_own(monkeypatch):
     async with open_live_screen() as (screen, pilot):
         await write(pilot, "c:und")
