@@ -29,6 +29,7 @@ _SAME_STEM_BONUS = 3
 _WHOLE_TITLE_BONUS = 2  # so that Save ranks above Save a picture
 _UNLISTED_KEY_PENALTY = 1  # so that Slower ranks above Max speed
 _NO_EFFECT_PENALTY = 3
+_NEW_RUN_PENALTY = 2  # for each word, so that the keyword of an action ranks above a part of a parameter's name
 
 
 class ActionEntry(NamedTuple):
@@ -46,6 +47,9 @@ class ActionEntry(NamedTuple):
     why_ignored: str = ""  # why it does not use them, if its title does not show that
     command: str = ""  # the command that it runs at once, if any
     parameter: str = ""  # the parameter that it sets to the value of the search, if any
+    starts_new_run: bool = False  # if so, a search ranks it below an action on this run
+    full_names: tuple[str, ...] = ()  # its parameter and its choice; a search that has one of them asks for the new run
+    short_title: str = ""  # also finds it, but after the actions that use the same words
 
 
 def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
@@ -54,13 +58,14 @@ def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
     A word matches a word with the same stem, or the start of a word. A whole word ranks above both. A match counts most
     in the title, then in the keywords, the heading and the help. The help alone is enough only if every word matches,
     so that "double spend" does not find "Double the speed". The first number matches the keyword "number".
+    An entry that starts a new run ranks below an action on this one, unless the query asks for that new run.
     """
     words = _words(query)
     numbers = [word for word in words if word.isdecimal()]
     wanted = [*[word for word in words if word not in _FILLERS and not word[0].isdecimal()], *numbers[:1]] or words
     scored = [([_score(entry, word) for word in wanted], entry) for entry in entries] if wanted else []
     found = [(scores, entry) for scores, entry in scored if all(scores) or max(scores) > _HELP]
-    found.sort(key=lambda one: _rank(*one, is_whole_title=_is_whole_title(one[1], words)))
+    found.sort(key=lambda one: _rank(*one, words))
     misses = found[0][0].count(0) if found else 0
     return [entry for scores, entry in found if scores.count(0) <= misses]
 
@@ -68,6 +73,11 @@ def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
 def has_search_words(query: str) -> bool:
     """Return whether `query` has a word other than those that any wish may have, such as "the"."""
     return not _FILLERS.issuperset(_words(query))
+
+
+def has_same_words(text: str, query: str) -> bool:
+    """Return whether `query` spells `text`, apart from case and punctuation."""
+    return _words(text) == _words(query)
 
 
 def unmatched_words(entry: ActionEntry, query: str) -> tuple[str, ...]:
@@ -82,14 +92,22 @@ def _is_whole_title(entry: ActionEntry, words: tuple[str, ...]) -> bool:
     return words == title or (len(words) > 1 and words[0] in _FILLERS and words == (*title[:1], *title[-1:]))
 
 
-def _rank(scores: list[int], entry: ActionEntry, *, is_whole_title: bool) -> tuple[int, ...]:
+def _asks_for_new_run(entry: ActionEntry, words: tuple[str, ...]) -> bool:
+    """Return whether `words` start as the title of `entry` does, or include one of its `full_names`."""
+    has_name = any(set(words).issuperset(_words(name)) for name in entry.full_names)
+    return has_name or words[:1] == _words(entry.title)[:1]
+
+
+def _rank(scores: list[int], entry: ActionEntry, words: tuple[str, ...]) -> tuple[int, ...]:
     """Return the sort key of an entry: by the words that match, then by their scores, and then listed entries first."""
     matches = sum(3 if score > _HEADING else 2 for score in scores if score)
     total = sum(scores)
     if not entry.has_effect:
         total -= _NO_EFFECT_PENALTY
-    elif is_whole_title:
+    elif _is_whole_title(entry, words):
         total += _WHOLE_TITLE_BONUS
+    if entry.starts_new_run and not _asks_for_new_run(entry, words):
+        total -= _NEW_RUN_PENALTY * (len(scores) - scores.count(0))
     if entry.action is not None and entry.shows_key and not entry.group:
         total -= _UNLISTED_KEY_PENALTY
     return -matches, -total, not entry.group

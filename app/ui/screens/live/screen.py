@@ -129,7 +129,15 @@ class LiveScreen(SizedScreen):
             self, run, panes, self.pane_layout, self.lifecycle.recording, partial(describe_screen, self)
         )
         self.actions = ActionListController(
-            self, run, self.selection, self.commands, self.faults, self.lifecycle, self.export, self.playback
+            self,
+            run,
+            self.selection,
+            self.commands,
+            self.faults,
+            self.lifecycle,
+            self.export,
+            self.playback,
+            self.causes,
         )
         self.alerts = RunAlerts(self, run, app.errors)
         self.tutorial = open_tutorial(
@@ -500,7 +508,8 @@ class LiveScreen(SizedScreen):
             self.search_actions()
 
     def action_next_fault(self) -> None:
-        with self.driver.undo_log.one_action(), self.commands.repairs.following():
+        title = self.suggestions.walkthrough.offer
+        with self.driver.undo_log.one_action(title=title), self.commands.repairs.following():
             self.suggestions.advance()
 
     def action_undo_or_go_back(self) -> None:
@@ -535,7 +544,7 @@ class LiveScreen(SizedScreen):
     # Pending messages and timers
 
     def action_toggle_manual_mode(self) -> None:
-        with self.driver.undo_log.one_action():
+        with self.driver.undo_log.one_action(title="End manual mode" if self.pending.is_manual else "Manual mode"):
             self.pending.toggle_manual_mode()
 
     @on(NetworkPane.MessageClicked)

@@ -5,11 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 
+from app.base.config.settings_file import settings_file
 from app.runs.export.request import STILL_FORMATS
 from app.runs.live.search.query import Query, named_agent
 from app.runs.live.search.query_reader import QueryReader
+from app.runs.live.session import experiment_session
 from app.ui.bindings.actions import BY_ID, LIST_ID, TUTORIAL, UNDO_ID, Action
 from app.ui.bindings.entries import ActionEntry
+from app.ui.screens.interfaces import app_services
 from app.ui.screens.live.action_list.action_search import ActionSearch
 from app.ui.screens.live.action_list.action_wording import (
     CONTROL_WORDING,
@@ -22,6 +25,7 @@ from app.ui.screens.live.action_list.action_wording import (
 )
 from app.ui.screens.live.action_list.command_entries import NETWORK, REPAIRS, CommandEntries, agent_group
 from app.ui.screens.live.action_list.dialog import ActionListDialog
+from app.ui.screens.live.action_list.history_entries import HistoryEntries
 from app.ui.screens.live.action_list.value_entries import go_to_target, parameter_entries, speed_entries
 from app.ui.screens.live.controls.commands import CommandController
 from app.ui.screens.live.controls.export import ExportController
@@ -33,8 +37,12 @@ from app.ui.screens.live.dialogs.export_form import FORMAT_LABELS
 from app.ui.screens.live.dialogs.go_to import GoToDialog
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
+from app.ui.screens.live.why.causes import CauseController
 from app.ui.screens.parameter_rules import FormParameters
+from engine.base.errors import SwarmscopeError
+from engine.declarations.decorators import Experiment
 from engine.declarations.params import specs
+from scenarios.inputs.access import is_visitor
 
 CONTROLS = "Controls"
 
@@ -52,6 +60,7 @@ class ActionListController:
         lifecycle: LifecycleController,
         export: ExportController,
         playback: PlaybackController,
+        causes: CauseController,
     ) -> None:
         self._host = host
         self._run = run
@@ -61,6 +70,7 @@ class ActionListController:
         self._lifecycle = lifecycle
         self._export = export
         self._playback = playback
+        self._causes = causes
 
     def open(self, actions: Sequence[Action], unavailable: Collection[str], others: Sequence[ActionEntry]) -> None:
         """Show the list. A search also finds each of the screen's `actions`, and the `others`.
@@ -74,6 +84,7 @@ class ActionListController:
         if not self._run.driver.runs.refusal:
             commands = CommandEntries(self._host, self._run, self._commands, self._faults, selected)
         controls = [*self._controls(), self._vary(), *(self._exports() if BY_ID["export"] in actions else ())]
+        others = [*others, *self._tutorials(), *self._settings()]
         parameter_entries_for = self._parameters()
 
         def entries_for(query: Query) -> list[ActionEntry]:
@@ -91,10 +102,11 @@ class ActionListController:
             QueryReader(self._run.sim, selected),
             entries_for,
             commands.typed if commands else lambda query: None,
+            HistoryEntries(self._run.sim, self._causes.show_item_history),
             refuse=self._host.refuse,
             select=self._selection.select_agent,
         )
-        self._host.open_dialog(ActionListDialog(entries_for(Query()), search))
+        self._host.open_dialog(ActionListDialog(search.entries, search))
 
     def _arrange(
         self, entries: list[ActionEntry], query: Query, actions: Sequence[Action], unavailable: Collection[str]
@@ -146,7 +158,7 @@ class ActionListController:
         action = BY_ID["same"]
         choices = [choice for spec in specs(self._run.scenario.Params) for choice in spec.choices]
         wording = Wording(action.label, action.help, " ".join([KEYWORDS[action.id], *choices]))
-        return keyed_entry(self._host.app, action, "", wording)
+        return keyed_entry(self._host.app, action, "", wording)._replace(starts_new_run=True)
 
     def _with_amount(self, entry: ActionEntry, query: Query) -> ActionEntry:
         """Return `entry`, or for Go to, the entry that opens its form with the time or the event of `query`."""
@@ -168,6 +180,31 @@ class ActionListController:
             keywords = f"save download {EXPORT_KEYWORDS.get(name, '')}"
             wording = Wording(f"Export: {title}", description[:1].upper() + description[1:], keywords)
             yield wording.entry("", partial(open_dialog, name))
+
+    def _settings(self) -> Iterator[ActionEntry]:
+        """Yield the entry that says where the settings file is. A visitor cannot edit that file."""
+        if not is_visitor():
+            path = settings_file()
+            run = partial(self._host.inform, f"Set your keys and your theme in {path}", timeout=15)
+            yield Wording("Settings file", str(path), "preferences configuration rebind").entry("", run)
+
+    # New runs
+
+    def _tutorials(self) -> Iterator[ActionEntry]:
+        """Yield an entry for each tutorial of the scenario."""
+        for tutorial in self._run.driver.runs.scenario.experiments if self._lifecycle.is_simulated else ():
+            if tutorial.steps:
+                wording = Wording(f"Tutorial: {tutorial.title}", "New run: step by step", "lesson")
+                entry = wording.entry("", partial(self._start_tutorial, tutorial))
+                yield entry._replace(starts_new_run=True, short_title=tutorial.title)
+
+    def _start_tutorial(self, tutorial: Experiment) -> None:
+        try:
+            session = experiment_session(self._run.session.scenario, type(self._run.driver.runs.scenario), tutorial)
+        except SwarmscopeError as error:  # a mistake in its script
+            self._host.refuse(str(error))
+        else:
+            app_services(self._host.app).play(session)
 
     def _parameters(self) -> Callable[[Query], Iterator[ActionEntry]]:
         """Return the function that yields the entries of the parameters for a search."""

@@ -9,7 +9,8 @@ from functools import cached_property, partial
 from app.runs.live.search.query import Query, named_agent
 from app.runs.live.search.query_reader import NUMBER_WORDS, QueryReader
 from app.ui.bindings.actions import BY_ID
-from app.ui.bindings.entries import ActionEntry, has_search_words, search, unmatched_words
+from app.ui.bindings.entries import ActionEntry, has_same_words, has_search_words, search, unmatched_words
+from app.ui.screens.live.action_list.history_entries import HistoryEntries
 from engine.base.commands.selection import example_names_hint
 from engine.base.commands.values import quote
 from engine.base.errors import abbreviate
@@ -27,8 +28,8 @@ _WHAT_IF = re.compile(r"\s*what(?:\s+happens)?[\s-]*if\b\s*", re.IGNORECASE)
 class ActionSearch:
     """Finds the entries for what the user types.
 
-    `entries_for` builds all entries for a search, and `typed` the one that runs the search as a command. `refuse` tells
-    the user why something was not done, and `select` selects an agent.
+    `entries_for` builds all entries for a search, and `typed` the one that runs the search as a command. `histories`
+    has those of the items. `refuse` tells the user why something was not done, and `select` selects an agent.
     """
 
     def __init__(
@@ -36,6 +37,7 @@ class ActionSearch:
         reader: QueryReader,
         entries_for: Callable[[Query], Sequence[ActionEntry]],
         typed: Callable[[Query], ActionEntry | None],
+        histories: HistoryEntries,
         *,
         refuse: Callable[[str], None],
         select: Callable[[int], None],
@@ -43,8 +45,11 @@ class ActionSearch:
         self._reader = reader
         self._entries_for = entries_for
         self._typed = typed
+        self._histories = histories
         self._refuse = refuse
         self._select = select
+        self.entries = entries_for(Query())
+        """All entries, as they are without a search."""
 
     @cached_property
     def example(self) -> str:
@@ -68,25 +73,55 @@ class ActionSearch:
             return self._find(text)
         change = text[question.end() :].rstrip("? ")
         found = self._find(change) if has_search_words(change) else []
-        vary = [entry for entry in self._entries_for(Query()) if entry.action == BY_ID["same"]]
+        vary = [entry for entry in self.entries if entry.action == BY_ID["same"]]
         return [*[entry for entry in found if entry.action != BY_ID["same"]], *vary]
 
     def _find(self, text: str) -> list[ActionEntry]:
-        text = self._as_assignment(text)
-        query = self._reader.read(text)
-        matches = self._matches(query, text)
+        """Return the entries for `text`: the command, title or item that it spells, and then the other matches."""
+        wish = self._as_assignment(text)
+        query = self._reader.read(wish)
+        matches = self._matches(query, wish)
         found = [entry._replace(ignores=unmatched_words(entry, query.text)) for entry in _usable(matches, query)]
-        if assignment := _ASSIGNMENT.match(text):  # so that "agents=5" does not crash five agents
+        if assignment := _ASSIGNMENT.match(wish):  # so that "agents=5" does not crash five agents
             found.sort(key=lambda entry: entry.parameter != assignment[1].lower())
         if typed := self._typed(query):
             same = [entry for entry in found if entry.command == typed.command]
             first = same[0]._replace(ignores=()) if same else typed
             found = [first, *[entry for entry in found if entry not in same]]
-        if not found:
-            return [self._refusal(query, matches[0])] if matches else []
         if (agent := named_agent(query, self._reader.sim)) is not None:
             found = [entry._replace(run=partial(self._select_and_run, agent, entry.run)) for entry in found]
-        return found
+        found = self._with_short_title(found, text)
+        if not typed:
+            found = self._with_title_first([*self._history_entries(text), *found], text)
+        return [self._refusal(query, matches[0])] if matches and not found else found
+
+    def _with_title_first(self, found: list[ActionEntry], text: str) -> list[ActionEntry]:
+        """Return `found` after the entry whose title is `text`, even if words of that title stand for agents or values.
+
+        If that entry has no effect, a best match that only adds words to its title stays first, as Restart 2 agents.
+        """
+        titled = next((entry for entry in (*found, *self.entries) if has_same_words(entry.title, text)), None)
+        if titled is None:
+            return found
+        if not titled.has_effect and any(best.title.startswith(f"{titled.title} ") for best in found[:1]):
+            return found
+        return [titled._replace(ignores=()), *[entry for entry in found if entry.title != titled.title]]
+
+    def _with_short_title(self, found: list[ActionEntry], text: str) -> list[ActionEntry]:
+        """Return `found` with the entry whose short title is `text`, before those that cannot use all of its words."""
+        titled = [entry for entry in self.entries if entry.short_title and has_same_words(entry.short_title, text)]
+        if not titled or any(entry.title == titled[0].title and not entry.ignores for entry in found):
+            return found
+        others = [entry for entry in found if entry.title != titled[0].title]
+        return sorted([*others, titled[0]], key=lambda entry: bool(entry.ignores))
+
+    def _history_entries(self, text: str) -> list[ActionEntry]:
+        """Return the histories of the items that `text` names, or the entry that says that there is no such item."""
+        if self._reader.agent_called(text.strip()) is not None:
+            return []
+        if self._histories.is_missing(text):
+            return [self._impossible(f"The trace has no “{abbreviate(text.strip())}”")]
+        return self._histories.find(text)
 
     def _as_assignment(self, text: str) -> str:
         """Return "miners=5" for "5 miners" or "set miners to 5", if `miners` is a parameter.
@@ -135,6 +170,9 @@ class ActionSearch:
             reason = best.why_ignored
         else:
             reason = f"“{best.title}” cannot use “{abbreviate(' '.join(best.ignores))}”"
+        return self._impossible(reason)
+
+    def _impossible(self, reason: str) -> ActionEntry:
         return ActionEntry("Not possible", reason, "", partial(self._refuse, f"{reason}."), has_effect=False)
 
     def _select_and_run(self, agent: int, run: Callable[[], object]) -> object:

@@ -70,6 +70,8 @@ def parameter_entries(
             has_effect=has_effect,
             ignores=query.unused(amounts=[value]),
             parameter=spec.name if value else "",
+            starts_new_run=True,
+            full_names=(spec.name,),
         )
         yield entry if is_counted else _with_derived_size(entry, parameters, spec, query, open_dialog)
         for choice in spec.choices:
@@ -84,6 +86,8 @@ def parameter_entries(
                     keywords="switch",
                     has_effect=has_effect,
                     ignores=query.unused(),
+                    starts_new_run=True,
+                    full_names=(spec.name, choice),
                 )
 
 

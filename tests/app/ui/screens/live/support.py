@@ -63,15 +63,15 @@ class Screenless:
     def play_to(self, seconds):
         self.driver.history.advance(round(seconds * SECOND), NEVER)
 
-    def open_list(self):
-        """Return the dialog of the list of actions."""
+    def open_list(self, unavailable=()):
+        """Return the dialog of the list of actions. `unavailable` has the ids of the actions without an effect."""
         selection = SimpleNamespace(
             agent=self.sim.ids[self.selected], agent_name=self.selected, select_agent=lambda agent: None
         )
         commands = Recorder(self.calls, specs=self.commands.specs)
-        others = Recorder(self.calls, can_change_parameters=True)
-        controller = ActionListController(self.host, self.run, selection, commands, others, others, others, others)
-        controller.open(LIVE, (), [])
+        others = Recorder(self.calls, can_change_parameters=True, is_simulated=True)
+        controller = ActionListController(self.host, self.run, selection, commands, *[others] * 5)
+        controller.open(LIVE, unavailable, [])
         return self.calls.pop()[1]
 
     def effect_of(self, entry):

@@ -2,6 +2,7 @@
 
 import pytest
 
+from app.base.config.settings_file import settings_file
 from app.runs.live.commands.command_forms import CommandForm
 from app.ui.bindings.actions import LIVE
 from app.ui.screens.live.action_list.dialog import ActionListDialog
@@ -15,6 +16,7 @@ from tests.support.app import (
     play_to,
     press,
     screen_text,
+    toasts,
     write,
 )
 
@@ -80,10 +82,13 @@ WISHES = {
         "lecture": "Layout: main view",
         "light": "Light theme: swarmscope-light",
         "a run that students can repeat": "Save",
+        "restart": "Restart",
+        "overload": "Spike",
+        "settings": "Settings file",
     },
     "gossip": {
         "compare push with push-pull": "Vary",
-        "compare": "Vary",
+        "compare": "Compare",
         "versus": "Vary",
         "rounds": "Set timing: rounds",
         "how many rounds": "Set timing: rounds",
@@ -98,7 +103,16 @@ WISHES = {
         "restart miner-3": "Restart miner-3",
         "partition miner-1 miner-2": "Partition the network",
         "ring": "Set topology: ring",
+        "small": "Set topology: small-world",
         "sequence diagram": "Show the sequence view",
+    },
+    "raft": {
+        "write": "Put",
+        "read": "Get",
+        "election": "Campaign",
+        "compare": "Compare",
+        "election timeout": "Set election_timeout",
+        "set write": "Set write_share",
     },
 }
 
@@ -111,6 +125,33 @@ async def test_ordinary_words_find_the_right_entry_first(name):
             screen.run_command(f"freeze {screen.selection.agent_name}")
         dialog = await action_list(pilot)
         assert {wish: dialog.find(wish)[0].title for wish in WISHES[name]} == WISHES[name]
+
+
+async def test_a_title_finds_a_theme_a_layout_or_an_action_without_an_effect_first():
+    async with open_live_screen(size=NARROW) as (screen, pilot):
+        dialog = await action_list(pilot)
+        keyed = [entry.title for entry in dialog.entries if entry.action and not entry.has_effect]
+        titles = [*keyed, *[entry.title for entry in screen._screen_entries()]]
+        assert keyed and [dialog.find(title)[0].title for title in titles] == titles
+
+
+async def test_a_search_starts_a_tutorial_and_says_where_the_settings_are():
+    async with open_live_screen(find("paxos").presets["demo"], scenario="paxos", size=NARROW) as (_, pilot):
+        await choose_action(pilot, "settings")
+        assert toasts(pilot.app)[-1].endswith(str(settings_file()))
+        await choose_action(pilot, "duel")
+        assert pilot.app.screen.tutorial.runner.tutorial.title == "Dueling proposers"
+
+
+async def test_the_name_of_a_task_opens_its_history():
+    async with open_live_screen(find("scaling").presets["demo"], scenario="scaling", size=NARROW, seed=5) as opened:
+        screen, pilot = opened
+        await play_to(screen, pilot, 5, everything=False)
+        await choose_action(pilot, "task 4")
+        assert "History of task 4 " in screen_text(pilot.app) and not commands(screen)
+        await press(pilot, "escape")
+        await choose_action(pilot, "submit 4")
+        assert commands(screen) == ["submit 4"]
 
 
 async def test_both_keys_open_one_list_which_has_every_action():

@@ -2,10 +2,12 @@
 
 import random
 import re
+from itertools import takewhile
 
 import pytest
 
 from app.runs.live.commands.command_forms import LinkForm
+from scenarios.registry import find, names
 from tests.app.ui.screens.live.support import Screenless, demo_list
 
 RUN, FORM, LINKS, PROMPT = "run_and_draw", "open_command_form", "open_link_dialog", "open_prompt"
@@ -205,3 +207,33 @@ def test_a_count_or_share_draws_only_live_agents(wish, count):
 def test_a_what_if_question_finds_its_change_and_the_comparison(text, first):
     found = demo_list("gossip")[1].find(text)
     assert (found[0].title, found[0].ignores, found[-1].title) == (first, (), "Vary")
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("scenario", names())
+def test_the_title_of_each_entry_finds_it_first(scenario):
+    _, dialog = demo_list(scenario)
+    shared = set() if scenario == "gossip" else {(one.title, one.help) for one in demo_list("gossip")[1].entries}
+    firsts = {one.title: dialog.find(one.title)[0] for one in dialog.entries if (one.title, one.help) not in shared}
+    # A title that is also a command, as “Freeze r0” is, finds that command.
+    assert [title for title, first in firsts.items() if first.ignores or first.title.lower() != title.lower()] == []
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("scenario", names())
+def test_the_title_of_a_tutorial_finds_it_before_any_entry_that_drops_a_word(scenario):
+    _, dialog = demo_list(scenario)
+    for tutorial in [one for one in find(scenario).experiments if one.steps]:
+        usable = takewhile(lambda entry: not entry.ignores, dialog.find(tutorial.title))
+        assert f"Tutorial: {tutorial.title}" in [entry.title for entry in usable]
+
+
+@pytest.mark.parametrize("wish", ["crash the primary", "what if the primary crashes?"])
+def test_a_fault_comes_before_the_tutorial_about_it(wish):
+    assert demo_list("pbft", "r3")[1].find(wish)[0].title == "Crash r0"
+
+
+def test_a_repair_comes_before_its_key_if_that_has_no_effect():
+    demo = Screenless("pbft", "r1")
+    demo.commands.run("crash r2,r3")
+    assert demo.open_list(unavailable={"restart"}).find("restart")[0].title == "Restart 2 agents"
