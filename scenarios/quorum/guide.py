@@ -18,8 +18,8 @@ GUIDE = Guide(
     main_view=(
         "Each client has a row with its latest call, the result, and the replicas that it asked. A put reads first, "
         "and then writes. Below, each key has a row with the value at each replica. A value is `stale` if a "
-        "newer write replaces it. A replica that has only missed a concurrent write `lacks` that value. A `hint` is a "
-        "copy that a node keeps for another node. Select a key or a node for details.\n\n"
+        "newer write replaces it. `a, no b` means that the replica has `a`, and only lacks the concurrent write `b`. "
+        "A `hint` is a copy that a node keeps for another node. Select a key or a node for details.\n\n"
         "Press {stage} and then {zoom} for the ring, each node's share of it, and the vector clocks, which have an "
         "entry for each client. A key's replicas are the next `n` nodes clockwise. Labels that would overlap are "
         "moved apart in the same order, and tokens have no labels if there are too many."

@@ -28,6 +28,11 @@ class KeyCopy(Struct, frozen=True):
     note: str = ""
     missing: tuple[str, ...] = ()
 
+    @property
+    def full_text(self) -> str:
+        """The value and the `missing` ones, as in `a, no b`."""
+        return f"{self.text}, no {' or '.join(self.missing)}" if self.missing else self.text
+
 
 class RingKey(Struct, frozen=True):
     """A key on a hash ring.
