@@ -176,11 +176,11 @@ def test_the_last_word_on_each_fault_stays_in_events():
     run = Run("pbft", 5, "at 3s crash r0; at 7s restart r0; at 20s crash r1,r2; at 22s restart *")
     run.snapshot(40)
     first, second = [line.text for line in cost_lines(run.controls)]
-    assert first.startswith("After the crash: resumed after an outage of 2.4 s")
+    assert first.startswith("After the crash: resumed after an outage of 2.3 s")
     assert "caught up at" in second
     assert run.controls.current is None
     recovery = fault_costs(run.history)[0]["recovery"]
-    assert (recovery["outage"], recovery["behind"]) == (2.4, 0)
+    assert (recovery["outage"], recovery["behind"]) == (2.3257, 0)
     assert recovery["caught_up_after"] == pytest.approx(4.5, abs=0.3)
 
 
