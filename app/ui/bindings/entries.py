@@ -65,7 +65,7 @@ def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
     wanted = [*[word for word in words if word not in _FILLERS and not word[0].isdecimal()], *numbers[:1]] or words
     scored = [([_score(entry, word) for word in wanted], entry) for entry in entries] if wanted else []
     found = [(scores, entry) for scores, entry in scored if all(scores) or max(scores) > _HELP]
-    found.sort(key=lambda one: _rank(*one, words))
+    found.sort(key=lambda one: _rank(one[0], one[1], words))
     misses = found[0][0].count(0) if found else 0
     return [entry for scores, entry in found if scores.count(0) <= misses]
 

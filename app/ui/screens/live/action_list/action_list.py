@@ -194,7 +194,7 @@ class ActionListController:
         """Yield an entry for each tutorial of the scenario."""
         for tutorial in self._run.driver.runs.scenario.experiments if self._lifecycle.is_simulated else ():
             if tutorial.steps:
-                wording = Wording(f"Tutorial: {tutorial.title}", "New run: step by step", "lesson")
+                wording = Wording(f"Tutorial: {tutorial.title}", "New run: step by step")
                 entry = wording.entry("", partial(self._start_tutorial, tutorial))
                 yield entry._replace(starts_new_run=True, short_title=tutorial.title)
 
