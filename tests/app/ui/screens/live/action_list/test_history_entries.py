@@ -14,11 +14,11 @@ pytestmark = pytest.mark.integration
 @cache
 def played(scenario):
     demo = Screenless(scenario)
-    demo.play_to(8 * demo.sim.declared.default_speed)
+    demo.play_to(max(2, 8 * demo.sim.declared.default_speed))
     return demo, demo.open_list()
 
 
-@pytest.mark.parametrize("scenario", ["gossip", "auction", "pow", "pbft", "scaling"])
+@pytest.mark.parametrize("scenario", ["gossip", "auction", "pow", "pbft", "scaling", "raft"])
 def test_the_name_of_each_item_opens_its_history(scenario):
     demo, dialog = played(scenario)
     sim = demo.sim
