@@ -101,9 +101,6 @@ class Work(Struct, frozen=True):
         hash_power: The total hash power of the running miners, as a multiple of the initial total. It affects the
             sentence about a fault only if a `MetricView` of the scenario has `luck`. Metrics then names its change, and
             compares the blocks only if it differs from that of the run without the fault, or if the chain stalls.
-        interval: The name of the distribution in `sim.meters` that has the seconds between two completions. Give it
-            if `delay` is not observed at each completion. Otherwise a pause is only measured to a tenth of
-            `rate_window`.
     """
 
     noun: str
@@ -120,7 +117,6 @@ class Work(Struct, frozen=True):
     spread_time: str = ""
     waiting_label: str = "unfinished"
     hash_power: float | None = None
-    interval: str = ""
 
     def __post_init__(self) -> None:
         if not isinstance(self.done, int) or not isinstance(self.waiting, int | None):

@@ -11,6 +11,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import durability, liveness, safety
 from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
+from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.pow import notes
@@ -39,7 +40,7 @@ def measure_work(sim: Simulation) -> Work:
     height, waiting = canonical_chain(sim).tip.height, 0 if sim.scenario.is_enough(sim) else None
     gap = LONGEST_EXPONENTIAL * sim.params.interval
     harms, forks, length = count_harms(sim), latest_forks(sim), fork_length(sim)
-    return Work(
+    return TimedWork(
         "block",
         "added to the chain",
         height,

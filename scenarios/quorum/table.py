@@ -65,7 +65,7 @@ def _result(client: Client) -> TableCell:
 
 
 def _describe_copy(copy: KeyCopy) -> tuple[str, Tone]:
-    value = copy.full_text or "nothing"
+    value = copy.text or "nothing"
     if copy.status == "latest":
         return value, "plain" if copy.text else "dim"
     return f"{value}, {copy.status}", "warn" if copy.status == "stale" else "violet"

@@ -20,6 +20,15 @@ HarmKind = tuple[str, str]
 """The noun and the verb of a `Harm`."""
 
 
+class TimedWork(Work, frozen=True):
+    """The work of a built-in scenario that does not observe `delay` at each completion.
+
+    `interval` names the distribution in `sim.meters` that has the seconds between two completions.
+    """
+
+    interval: str = ""
+
+
 class WorkPoint(NamedTuple):
     """The event count and the `Work` of a run at one reading."""
 
@@ -95,7 +104,7 @@ def point_of(sim: Simulation, work: Work) -> WorkPoint:
         done=work.done,
         waiting=NO_QUEUE if work.waiting is None else work.waiting,
         completed_at=completion_time(sim, work),
-        first_completed_at=sim.meters.first_observed_at.get(work.interval or work.delay, 0),
+        first_completed_at=sim.meters.first_observed_at.get(_completions_of(work), 0),
         fork=int(is_forked) if work.fork_length is None else work.fork_length,
         delay_total=round(min(delays.total * SECOND, NEVER)) if delays else 0,
         delay_count=delays.count if delays else 0,
@@ -104,14 +113,19 @@ def point_of(sim: Simulation, work: Work) -> WorkPoint:
     )
 
 
+def _completions_of(work: Work) -> str:
+    """Return the name of the distribution that gets a value at each completion of `work`, or an empty string."""
+    return work.interval if isinstance(work, TimedWork) else work.delay
+
+
 def completion_time(sim: Simulation, work: Work) -> int:
     """Return the time (µs) at which `sim` last completed some of its `work`.
 
-    It is exact if the scenario observes `Work.interval` or `Work.delay` at each completion, and otherwise right to one
+    It is exact if the scenario observes `TimedWork.interval` or `Work.delay` at each completion, and otherwise right to one
     step.
     """
     last = sim.series.work
     if work.done <= last.done:
         return last.completed_at
-    observed = sim.meters.observed_at.get(work.interval or work.delay, -1)
+    observed = sim.meters.observed_at.get(_completions_of(work), -1)
     return observed if observed > last.time else sim.now

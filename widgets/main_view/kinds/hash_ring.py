@@ -182,7 +182,7 @@ def _draw_copy(sheet: Sheet, copy: KeyCopy | None, x: int, y: int, width: int, h
     mark = _MARKS[copy.status]
     sheet.put(x, y, mark.sample, mark.ink)
     ink = mark.ink if copy.status != "latest" else "plain" if copy.text else "dim"
-    sheet.put_text(x + 2, y, clip(clean(copy.full_text) or "none", width - 2), ink)
+    sheet.put_text(x + 2, y, clip(clean(copy.text) or "none", width - 2), ink)
     if height > 1 and width - 2 >= _MIN_NOTE_WIDTH:
         sheet.put_text(x + 2, y + 1, clip(clean(copy.note), width - 2), "dim")
 

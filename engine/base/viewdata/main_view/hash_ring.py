@@ -20,18 +20,11 @@ class KeyCopy(Struct, frozen=True):
         text: The value; empty if the node has none.
         status: Its status, such as `latest` or `stale`.
         note: Shown below the value if there is room, such as its vector clock.
-        missing: The concurrent values that the node lacks, although no write has replaced its own.
     """
 
     text: str
     status: CopyStatus = "latest"
     note: str = ""
-    missing: tuple[str, ...] = ()
-
-    @property
-    def full_text(self) -> str:
-        """The value and the `missing` ones, as in `a, no b`."""
-        return f"{self.text}, no {' or '.join(self.missing)}" if self.missing else self.text
 
 
 class RingKey(Struct, frozen=True):

@@ -106,9 +106,13 @@ def _sent_none(evidence: RunEvidence, fates: Fates, agents: Collection[int]) -> 
 
 def _describe_messages(evidence: RunEvidence, fates: Fates, messages: Sequence[MessageFate]) -> str:
     """Return a sentence such as `Of 5 COMMIT messages from r1 to r2 for seq 7, 2 arrived and 3 were lost.`"""
+    has_slow_ones = any(message.outcome is MessageOutcome.SLOW for message in messages)
     groups: dict[MessageOutcome, list[MessageFate]] = {}
     for message in messages:
-        groups.setdefault(message.outcome, []).append(message)
+        outcome = (
+            MessageOutcome.SLOW if has_slow_ones and message.outcome is MessageOutcome.IN_FLIGHT else message.outcome
+        )
+        groups.setdefault(outcome, []).append(message._replace(outcome=outcome))
     senders, receivers = {message.sender for message in messages}, {message.receiver for message in messages}
     route = f" from {evidence.names(senders)}" if fates.senders or len(senders) <= MAX_ROUTE_NAMES else ""
     route += f" to {evidence.names(receivers)}" if fates.receivers or len(receivers) <= MAX_ROUTE_NAMES else ""
@@ -117,7 +121,7 @@ def _describe_messages(evidence: RunEvidence, fates: Fates, messages: Sequence[M
         return f"The {fates.label}{which} {_predicate(evidence, messages)}."
     if len(groups) == 1:
         amount = "Both" if len(messages) == 2 else f"All {len(messages):,}"
-        return f"{amount} {fates.label} messages{which} {_predicate(evidence, messages)}."
+        return f"{amount} {fates.label} messages{which} {_predicate(evidence, *groups.values())}."
     parts = [f"{len(own):,} {_predicate(evidence, own)}" for own in sorted(groups.values(), key=len, reverse=True)]
     return f"Of {len(messages):,} {fates.label} messages{which}, {join_with_and(parts)}."
 
