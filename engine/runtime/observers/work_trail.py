@@ -121,8 +121,8 @@ def _completions_of(work: Work) -> str:
 def completion_time(sim: Simulation, work: Work) -> int:
     """Return the time (µs) at which `sim` last completed some of its `work`.
 
-    It is exact if the scenario observes `TimedWork.interval` or `Work.delay` at each completion, and otherwise right to one
-    step.
+    It is exact if the scenario observes `TimedWork.interval` or `Work.delay` at each completion, and otherwise right
+    to one step.
     """
     last = sim.series.work
     if work.done <= last.done:
