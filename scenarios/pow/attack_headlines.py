@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 from itertools import takewhile
 from operator import attrgetter
 
@@ -10,11 +11,15 @@ from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
+from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK, COST
 from scenarios.pow import faults, notes
 from scenarios.pow.cluster import blocks_behind, canonical_chain, hash_power_shares, miner, running_miners
 from scenarios.pow.miner import Miner
+from scenarios.pow.why.attacks import explain_attack, explain_eclipse
+from scenarios.pow.why.hash_power import explain_revenue
+from scenarios.pow.why.status import explain_note
 
 RACE_RANK = 50  # above a fork, which is routine
 OUTCOME_RANK = COST + 1
@@ -22,7 +27,7 @@ OUTCOME_TIME_S = 10  # real seconds at the default speed, as long as a cost stay
 COUNTED_BLOCKS = 100  # the most recent blocks in which a miner's share is counted
 
 
-def attack_headlines(sim: Simulation) -> Iterator[Headline]:
+def attack_headlines(sim: Simulation) -> Iterator[ExplainedHeadline]:
     """Yield a headline for each eclipsed node and each attacker, and for a double spend that has just ended."""
     if sim.lifecycle.misbehaved:
         yield from _double_spend_outcome(sim)
@@ -31,14 +36,16 @@ def attack_headlines(sim: Simulation) -> Iterator[Headline]:
     for node in running_miners(sim):
         if node.eclipsed_by:
             behind = plural(blocks_behind(sim, node), "block")
-            yield Headline((f"{node.name} is eclipsed, and {behind} behind the chain",), "warn", RACE_RANK)
+            headline = Headline((f"{node.name} is eclipsed, and {behind} behind the chain",), "warn", RACE_RANK)
+            yield ExplainedHeadline(headline, partial(explain_eclipse, node=node))
         elif isinstance(node.strategy, faults.DoubleSpender):
-            yield Headline(_double_spend_texts(sim, node, node.strategy), "warn", RACE_RANK)
+            headline = Headline(_double_spend_texts(sim, node, node.strategy), "warn", RACE_RANK)
+            yield ExplainedHeadline(headline, partial(explain_attack, node=node))
         elif node.id in attackers and (texts := _score_texts(sim, node)):
-            yield Headline(texts, "warn", ATTACK)
+            yield ExplainedHeadline(Headline(texts, "warn", ATTACK), partial(explain_attack, node=node))
 
 
-def _double_spend_outcome(sim: Simulation) -> Iterator[Headline]:
+def _double_spend_outcome(sim: Simulation) -> Iterator[ExplainedHeadline]:
     since = sim.now - OUTCOME_TIME_S * sim.declared.default_speed * SECOND
     for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)):
         if isinstance(note.data, notes.DoubleSpend):  # another attempt has begun
@@ -46,7 +53,8 @@ def _double_spend_outcome(sim: Simulation) -> Iterator[Headline]:
         if isinstance(note.data, notes.DoubleSpendWins | notes.Defrauded | notes.DoubleSpendEnds):
             text = note.data.sentence(sim.names[note.agent], sim.name_of).removesuffix(".")
             texts = (text, text.partition(": ")[0])
-            yield Headline(texts, note.data.tone, OUTCOME_RANK, "cause", note.index)
+            headline = Headline(texts, note.data.tone, OUTCOME_RANK, "cause", note.index)
+            yield ExplainedHeadline(headline, partial(explain_note, noted=note))
             return
 
 
@@ -76,7 +84,7 @@ def _revenue_texts(sim: Simulation, node: Miner, start_height: int) -> tuple[str
     return f"{brief} ({own / len(blocks):.0%}), with {_describe_hash_power(sim, node)}", brief
 
 
-def _hash_power_headline(sim: Simulation) -> Iterator[Headline]:
+def _hash_power_headline(sim: Simulation) -> Iterator[ExplainedHeadline]:
     """Yield the revenue of the strongest miner while the `hashpower` command is the only active fault."""
     period = sim.fault_log.open_period
     if period is None or period.repair or period.before.work is None:
@@ -85,7 +93,7 @@ def _hash_power_headline(sim: Simulation) -> Iterator[Headline]:
     if running_miners(sim) and {span.noun for span in spans} == {"hashpower"}:
         strongest = max(running_miners(sim), key=attrgetter("power"))
         if texts := _revenue_texts(sim, strongest, period.before.work.done):
-            yield Headline(texts, "accent", ATTACK)
+            yield ExplainedHeadline(Headline(texts, "accent", ATTACK), partial(explain_revenue, node=strongest))
 
 
 def _score_texts(sim: Simulation, node: Miner) -> tuple[str, ...]:

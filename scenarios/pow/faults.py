@@ -256,13 +256,13 @@ class DoubleSpender(PrivateMining):
         # After a retarget, a longer branch can have less work.
         missing_work = (public.work - miner.tree.tip.work) / expected_hashes(public.next_target)
         deficit = missing_work if private > honest else honest - private
-        paid_at = self._payment_height(miner) if deficit < 0 else None
+        paid_at = self.payment_height(miner) if deficit < 0 else None
         if paid_at is not None and public.height - paid_at + 1 >= self.confirmations:
             miner.ctx.note(notes.DoubleSpendWins(payment_id, private, honest))
             self.publish_private_blocks(miner)
             miner.public_tip = miner.tree.tip
             self._finish_attempt(miner)
-        elif deficit >= give_up_deficit(_hash_power_share(miner), self.confirmations):
+        elif deficit >= give_up_deficit(hash_power_share(miner), self.confirmations):
             self.failures += 1
             miner.ctx.note(notes.DoubleSpendEnds(self.failures, payment_id, private, honest, self.payment.id))
             self.follow_public_chain(miner)
@@ -271,7 +271,7 @@ class DoubleSpender(PrivateMining):
         elif deficit < 0 and paid_at is None and honest > MAX_UNPAID_BLOCKS:  # the payment was lost
             miner.send_to_peers(self.payment)
 
-    def _payment_height(self, miner: Miner) -> int | None:
+    def payment_height(self, miner: Miner) -> int | None:
         """Return the height of the public block that has the payment, or None."""
         records = miner.tree.branch_to(miner.visible_tip())  # after a public reorg, it may start below `fork_height`
         return next((record.height for record in records if self.payment in record.body.transfers), None)
@@ -288,7 +288,7 @@ class DoubleSpender(PrivateMining):
         self.begin_without_premine(miner)
 
 
-def _hash_power_share(miner: Miner) -> float:
+def hash_power_share(miner: Miner) -> float:
     """Return the miner's share of the hash power. A real miner can estimate the total from the block rate."""
     total = sum(other.power for other in cast("list[Miner]", world_of(miner).alive()))
     return miner.power / total if total else 0.0

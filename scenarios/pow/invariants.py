@@ -33,6 +33,8 @@ from scenarios.pow.tree import BlockTree
 
 MAX_WAIT_BLOCKS = 20  # a funded transaction must be mined within this many blocks, unless they are full
 MISSED_IN_ECLIPSE = "missed in eclipse"  # the counter of the blocks that nodes lacked when their eclipses ended
+DOUBLE_SPENDS = ("double spend", "succeeded")  # the noun and the verb of a harm
+MISSED_BLOCKS = ("block", "missed by an eclipsed node")
 
 
 def measure_work(sim: Simulation) -> Work:
@@ -64,8 +66,8 @@ def count_harms(sim: Simulation) -> tuple[Harm, ...]:
     forks = tuple([start for (start,) in sim.meters.tables.get(REVERTED_BLOCKS, {}).values()])
     missing = sum([blocks_behind(sim, node) for node in miners(sim) if node.eclipsed_by])
     return (
-        Harm("double spend", "succeeded", count("defrauded"), is_fraud=True),
-        Harm("block", "missed by an eclipsed node", count(MISSED_IN_ECLIPSE) + missing),
+        Harm(*DOUBLE_SPENDS, count("defrauded"), is_fraud=True),
+        Harm(*MISSED_BLOCKS, count(MISSED_IN_ECLIPSE) + missing),
         Harm("block", "reverted", count(REVERTED_BLOCKS), origins=forks),
     )
 

@@ -38,6 +38,11 @@ RECENT_REORGS = 8  # remembered per node
 SYNC_INTERVALS = 2  # block intervals between a node's periodic tip announcements
 
 
+def sync_interval(params: PowParams) -> int:
+    """Return the time (µs) between a node's periodic tip announcements."""
+    return max(SYNC_INTERVALS * round(params.interval * SECOND), round(16 * params.latency * SECOND))
+
+
 class PastReorg(Struct, frozen=True):
     """A reorg from the tip `left` to the tip `joined` that reverted `depth` blocks. `time` is in µs."""
 
@@ -82,7 +87,7 @@ class FullNode(Agent):
         self.mutated_blocks: Recent[bytes, tuple[Block, str]] = Recent(RECENT_BLOCKS)  # with the reason
         self.reorgs: list[PastReorg] = []
         self.next_tip_notice: dict[int, int] = {}  # earliest time (µs) to send a lagging peer the tip again
-        self._sync_interval = max(SYNC_INTERVALS * self.rules.interval, round(16 * params.latency * SECOND))
+        self._sync_interval = sync_interval(params)
         self.downloader = Downloader(timeout=round(max(1.0, 8.0 * params.latency) * SECOND))
 
     def visible_tip(self) -> BlockRecord:

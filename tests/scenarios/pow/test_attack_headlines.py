@@ -12,7 +12,7 @@ from tests.support.handlers import agent_named, expire, set_time
 
 
 def texts(sim: Simulation) -> list[str]:
-    return [headline.texts[0] for headline in attack_headlines(sim)]
+    return [headline.texts[0] for headline, _ in attack_headlines(sim)]
 
 
 def test_an_eclipsed_node_is_reported_with_the_blocks_that_it_lacks() -> None:
