@@ -33,7 +33,8 @@ def compare_counts(moment):
     sim, compared = moment.sim, 0
     for agent in filter(sim.lifecycle.is_up, sim.present()):
         name = sim.names[agent]
-        cells, text = dict(views.agent_row(sim, sim.agents[agent]).cells), moment.agent(name).text
+        row, text = views.agent_row(sim, sim.agents[agent]), moment.agent(name).text
+        cells = {column.key: cell for column, cell in zip(views.COLUMNS, row.cells, strict=True)}
         for block, height in re.findall(rf"{name} has (\w{{4}}) at height (\d+)", text):
             assert cells["tip"] == f"#{height} {block}"
             compared += 1

@@ -1,0 +1,114 @@
+"""The rules by which updates spread, in words, and the messages that have carried an update."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TYPE_CHECKING
+
+from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.plural import plural
+from engine.declarations.labels import label_of
+from engine.runtime.events import TIME
+from engine.simulation import Simulation
+from engine.tools.explanation.reasons.fates import Fates, MessageOutcome
+from scenarios.gossip import cluster, propagation
+from scenarios.gossip.gossiper import Gossiper
+from scenarios.gossip.messages import Answer, Checksum, Pull, Push
+from scenarios.gossip.tally import Tracked, Version
+
+if TYPE_CHECKING:
+    from engine.tools.explanation.reasons.evidence import RunEvidence
+
+CARRIERS = (Push, Answer)
+"""The messages that carry updates."""
+ACTIONS = {"push": "pushes its {} to", "pull": "pulls {} from", "push-pull": "exchanges {} with"}
+
+
+def current_mode(sim: Simulation) -> str:
+    """Return the direction of the exchanges, which `switch` may have changed."""
+    mode: str = sim.switches.params.mode
+    return mode
+
+
+def format_cycle(sim: Simulation) -> str:
+    """Return a phrase such as `every 1s`."""
+    interval = brief_duration(round(sim.params.interval * SECOND))
+    return f"every {interval}{' on average' if sim.params.timing == 'poisson' else ''}"
+
+
+def exchange_rule(sim: Simulation) -> str:
+    """Return the rule by which agents spread updates."""
+    params = sim.params
+    action = ACTIONS[current_mode(sim)].format("hot rumours" if params.protocol == "rumour" else "updates")
+    peers = "one random peer" if params.fanout == 1 else plural(params.fanout, "random peer")
+    return f"Each agent {action} {peers} {format_cycle(sim)}."
+
+
+def loss_rule(sim: Simulation) -> str:
+    """Return the rule by which agents make up for a lost message."""
+    return f"A lost message is not sent again. The next try is a new exchange with a random peer, {format_cycle(sim)}."
+
+
+def interest_rule(sim: Simulation) -> str:
+    """Return the rule by which an agent stops spreading a rumour."""
+    params = sim.params
+    if params.removal == "coin":
+        contact = "contact with a peer that already had it" if params.feedback else "contact"
+        return f"An agent stops spreading a rumour with a probability of 1/{params.k} after each {contact}."
+    unit = "round" if params.timing == "rounds" else "contact"
+    if not params.feedback:
+        return f"An agent stops spreading a rumour after {plural(params.k, unit)}."
+    return f"An agent stops spreading a rumour after {plural(params.k, unit)} in a row that told no peer anything new."
+
+
+def describe_next_exchange(sim: Simulation, agent: Gossiper) -> str:
+    """Return a sentence with the time of the next exchange of `agent`, after a space; empty if none is due."""
+    timer = agent.ctx.timers.get("call")
+    if timer is None or timer[TIME] < sim.now or not (agent.pulls or agent.outgoing):
+        return ""
+    return f" The next exchange of {agent.name} is in {brief_duration(timer[TIME] - sim.now)}."
+
+
+def describe_publication(sim: Simulation, update: Tracked) -> str:
+    """Return a clause such as `a-03 published version 2 of update f1 at t=6s`."""
+    version, receipt = update.version, update.receipts.get(update.version.origin)
+    is_known = receipt is not None and receipt.received_at == propagation.publication_time(update.receipts)
+    when = f" at {format_moment(receipt.received_at)}" if receipt and is_known and receipt.sender < 0 else ""
+    return f"{sim.names[version.origin]} published {version.label}{when}"
+
+
+def holders_of(sim: Simulation, update: Tracked) -> list[int]:
+    """Return the live agents that have `update`."""
+    return [agent.id for agent in cluster.live_agents(sim) if agent.id in update.receipts]
+
+
+def lacking(sim: Simulation, update: Tracked) -> list[int]:
+    """Return the live agents that lack `update`."""
+    return [agent.id for agent in cluster.live_agents(sim) if agent.id not in update.receipts]
+
+
+def deliveries(evidence: RunEvidence, update: Tracked, to: Collection[int], since: int) -> Fates:
+    """Return the fates of the messages that have carried `update`, published at `since` (µs), `to` these agents."""
+
+    def has_update(message: Push | Answer) -> bool:
+        return any(update.includes(Version(one.key, one.version, one.origin)) for one in message.entries)
+
+    fates = evidence.fates(CARRIERS, since=since, to=to, where=has_update, about=f"with {update.label}")
+    return with_used_label(fates)
+
+
+def requests(evidence: RunEvidence, agent: int, since: int, to: int | None = None) -> Fates:
+    """Return the fates of the messages with which `agent` has started exchanges from the time `since` (µs) on."""
+    return with_used_label(evidence.fates((Push, Pull, Checksum), since=since, senders=[agent], to=to))
+
+
+def if_disturbed(fates: Fates) -> list[Fates]:
+    """Return `fates` in a list if any message was lost, held or delayed, and otherwise an empty list."""
+    usual = fates.with_outcome(MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT)
+    return [fates] if len(usual) < len(fates.messages) else []
+
+
+def with_used_label(fates: Fates) -> Fates:
+    """Return `fates` with a label that names only the kinds of message that were sent."""
+    labels = dict.fromkeys([label_of(one.message) for one in fates.messages])
+    return fates._replace(label=" or ".join(sorted(labels, reverse=True))) if labels else fates

@@ -1,0 +1,60 @@
+"""Says why agents avoid a peer."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from engine.base.plural import plural
+from engine.declarations.decorators import one_of
+from engine.tools.explanation.reasons.fates import DELIVERED
+from scenarios.gossip import notes
+from scenarios.gossip.gossiper import CONFLICT_PENALTY, Gossiper
+from scenarios.gossip.membership import BAD_REPUTATION, DISTRUST_TICKS, REPLY_TIMEOUT_TICKS
+from scenarios.gossip.messages import Answer
+from scenarios.gossip.why.exchanges import requests
+from scenarios.gossip.why.obstacles import SILENCE_RULE
+
+if TYPE_CHECKING:
+    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.hooks import Points
+
+WARNING_RULE = f"An agent avoids a peer if two others warn within {DISTRUST_TICKS} cycles that it does not reply."
+CONFLICT_RULE = (
+    f"A text that conflicts with an agent's copy costs the sender {-CONFLICT_PENALTY} points of reputation, even if it "
+    f"only forwarded it. A peer is avoided at {-BAD_REPUTATION} points below zero."
+)
+
+
+def explain_distrust(evidence: RunEvidence, agent: int, peer: int) -> Points:
+    """Yield why `agent` avoids `peer`."""
+    sim = evidence.sim
+    gossiper, name = one_of(Gossiper, sim, agent), sim.names[peer]
+    missed = gossiper.missed_replies.get(peer, 0)
+    starts = [one.data for one in evidence.notes(notes.Distrusts) if one.agent == agent and one.data.other == peer]
+    if peer in gossiper.warned_by:
+        yield f"{WARNING_RULE} {evidence.names(gossiper.warned_by[peer])} warned {gossiper.name} about {name}."
+    elif starts and not starts[-1].silent:
+        yield CONFLICT_RULE
+    elif starts and missed:
+        yield (
+            "An agent avoids a peer that misses more replies in a row than its overall reply rate explains. "
+            f"{name} left {plural(missed, 'request')} of {gossiper.name} unanswered for {REPLY_TIMEOUT_TICKS} cycles."
+        )
+        yield from _explain_missed_replies(evidence, agent, peer, missed)
+
+
+def describe_avoidance(peer: Gossiper, count: int) -> str:
+    """Say that `count` agents avoid `peer`, which does not reply."""
+    return f"An agent avoids a peer after several missed replies. {peer.name} is avoided by {plural(count, 'agent')}."
+
+
+def _explain_missed_replies(evidence: RunEvidence, agent: int, peer: int, missed: int) -> Points:
+    latest = requests(evidence, agent, 0, to=peer).messages[-missed:]
+    if not latest:
+        return
+    since = latest[0].sent
+    yield requests(evidence, agent, since, to=peer)
+    if evidence.sim.agents[peer].mode == "silent":
+        yield SILENCE_RULE
+    elif any(one.outcome in DELIVERED for one in latest):
+        yield evidence.fates(Answer, since=since, senders=[peer], to=agent)
