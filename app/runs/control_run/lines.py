@@ -20,6 +20,7 @@ from engine.simulation import Simulation
 from engine.views.commands import command_headline
 from engine.views.headline import ACTED, COMMANDED, COST, COST_SO_FAR, NO_COST, RECOVERY, highest_ranking
 
+REPAIRED = COMMANDED + 1  # the rank of a verdict that answers the repair of its fault
 VERDICT_DISPLAY_TIME_S = 10.0  # real seconds in the status line
 INTERIM_DISPLAY_TIME_S = 5.0  # for the cost of an active fault, which is soon out of date
 MAX_LISTED_PERIODS = 200  # Events keeps only the latest lines
@@ -86,7 +87,7 @@ def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float) -> I
         texts = describe_at_several_lengths(verdict, _name_of(controls.compared[-1], verdict), period.start.time)
         command = command_headline(sim, speed)
         if command and period.repair and command.index == period.repair.events:
-            yield Headline(_as_answer_to_repair(texts), tone_of(verdict), COMMANDED + 1)
+            yield Headline(_as_answer_to_repair(texts), tone_of(verdict), REPAIRED)
         else:
             rank = NO_COST if not verdict.effects else COST if verdict.is_repaired else COST_SO_FAR
             yield Headline(texts, tone_of(verdict), rank)

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 
 from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.lines import REPAIRED
 from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.control_run.status_harms import gauges_of_recovery, is_about_command, reports_recovery, stall_gauge
 from app.runs.rewinding.cause_search import has_notes_since
@@ -93,7 +94,7 @@ class Questions:
             parts = self._attack_in(headline)
         if headline.index and not any(_is_same_line(one.headline, headline) for one in own):
             parts = [*parts, *self._note(headline.index, headline.texts[0])]
-        if not parts and snapshot is not None and (is_recovery or headline.rank == SPLIT):
+        if not parts and snapshot is not None and (is_recovery or headline.rank in (SPLIT, REPAIRED)):
             parts = self._harm(snapshot) or self._no_harm(snapshot)
         return self._writer.answer(parts)
 
