@@ -49,10 +49,12 @@ def explain_attack(evidence: RunEvidence, agent: Gossiper) -> Points:
 def describe_false_updates(evidence: RunEvidence, start: int, end: int, invariant: str = "") -> Iterator[str]:
     """Yield how a false update has reached an agent between `start` and `end` (µs).
 
-    For the violation of an `invariant`, it is the one at `end`, and otherwise the first.
+    It is the one that violated `invariant`, if that is given, and otherwise the first.
     """
     sim = evidence.sim
-    heard = [one for one in evidence.notes(notes.Heard, end if invariant else start, end) if is_false(one.data)]
+    if violation := sim.invariant_checker.broken.get(invariant):
+        start = end = violation.time
+    heard = [one for one in evidence.notes(notes.Heard, start, end) if is_false(one.data)]
     if not heard:
         yield UNSIGNED_RULE
         return

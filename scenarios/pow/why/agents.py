@@ -13,7 +13,7 @@ from scenarios.pow.miner import Miner
 from scenarios.pow.why.attacks import explain_eclipse
 from scenarios.pow.why.delays import explain_download
 from scenarios.pow.why.hash_power import describe_block_rate, describe_search, describe_sides, partition_sides
-from scenarios.pow.why.status import describe_lag, explain_other_branch, explain_slow_links
+from scenarios.pow.why.status import describe_lag, explain_first_missing_block, explain_other_branch, explain_slow_links
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -36,8 +36,8 @@ def explain_miner(evidence: RunEvidence, node: Miner) -> Points:
     elif node.downloader.pending_headers:
         headers = plural(len(node.downloader.pending_headers), "such header")
         yield f"A node is syncing while it has headers without their blocks. {node.name} has {headers}."
+        yield from explain_first_missing_block(evidence, node, best.miner.tree, best.tip)
         yield from explain_download(evidence, node)
-        yield from explain_other_branch(evidence, node, best.miner.tree, best.tip)
     else:
         yield from explain_other_branch(evidence, node, best.miner.tree, best.tip)
 

@@ -16,12 +16,13 @@ from engine.tools.explanation.reasons.fates import DELIVERED, MISSED, MessageOut
 from engine.views.stopped import STOP_KINDS
 from scenarios.pow import notes
 from scenarios.pow.chain import Block, BlockRecord, block_id_of, short_id
-from scenarios.pow.cluster import found_blocks, miners
+from scenarios.pow.cluster import found_blocks, miners, total_hash_power
 from scenarios.pow.forks import found_at
 from scenarios.pow.messages import GetData, GetHeaders, Headers, Inv
 from scenarios.pow.miner import Miner
 from scenarios.pow.relay import MAX_FUTURE_INTERVALS, sync_interval
 from scenarios.pow.requests import MAX_ATTEMPTS
+from scenarios.pow.why.hash_power import describe_block_rate
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -178,6 +179,8 @@ def _explain_relay(evidence: RunEvidence, node: Miner, block: BlockRecord) -> Po
     else:
         yield describe_relay_time(sim, block.body.miner, node, found)
         yield from _stuck(first_step)
+        if round(total_hash_power(sim), 2) > 1:  # more blocks are found during each relay
+            yield describe_block_rate(evidence)
 
 
 def _stuck(*steps: Fates) -> list[Fates]:
@@ -187,7 +190,8 @@ def _stuck(*steps: Fates) -> list[Fates]:
 def describe_relay_time(sim: Simulation, sender: int, node: Miner, since: int) -> str:
     """Say how long a block needs from `sender` to `node`, at the highest latency since the time `since` (µs)."""
     is_direct = sim.params.relay == "direct"
-    if not is_direct and sender not in node.ctx.neighbours and node.ctx.neighbours:
+    is_remote = not is_direct and sender not in node.ctx.neighbours
+    if is_remote and node.ctx.neighbours:
         sender = min(node.ctx.neighbours, key=lambda peer: _latency(sim, peer, node.id, since))
     there, back = _latency(sim, sender, node.id, since), _latency(sim, node.id, sender, since)
     if is_direct:
@@ -195,7 +199,7 @@ def describe_relay_time(sim: Simulation, sender: int, node: Miner, since: int) -
     latency = brief_duration(there) + ("" if back == there else f" ({brief_duration(back)} back)")
     return (
         f"A block reaches a peer after an inv, a getdata and the block itself. At a latency of {latency}, "
-        f"they take about {brief_duration(2 * there + back)}."
+        f"they take about {brief_duration(2 * there + back)}{' for each hop' if is_remote else ''}."
     )
 
 

@@ -51,9 +51,10 @@ def describe_block_rate(evidence: RunEvidence) -> str:
     if not power:
         return "Only hashing finds blocks, and no running miner has any hash power."
     mean, usual = (brief_duration(time) for time in (mean_search_time(node, power), node.rules.interval))
+    have, takes = ("had", "took") if evidence.is_past else ("have", "takes")
     return (
-        f"The block rate follows the hash power. The running miners have {100 * power:,.4g}% of the initial "
-        f"total, so a block takes {mean} on average{'' if mean == usual else f' instead of {usual}'}."
+        f"The block rate follows the hash power. The running miners {have} {100 * power:,.4g}% of the initial "
+        f"total, so a block {takes} {mean} on average{'' if mean == usual else f' instead of {usual}'}."
     )
 
 

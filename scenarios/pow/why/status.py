@@ -58,12 +58,17 @@ def explain_slow_links(evidence: RunEvidence, sender: Miner, node: Miner) -> Poi
 def explain_other_branch(evidence: RunEvidence, node: Miner, tree: BlockTree, tip: BlockRecord) -> Points:
     """Yield why `node` has not switched to `tip`, the end of a branch in `tree` that has at least as much work."""
     yield describe_lag(evidence, node, tree, tip)
-    missing = _missing_blocks(node, tree, tip)
     if tip.work > node.tree.tip.work:
-        yield from explain_delay(evidence, node, missing[0]) if missing else ()
+        yield from explain_first_missing_block(evidence, node, tree, tip)
         return
     tips = {short_id(tip.id), short_id(node.tree.tip.id)}
     yield from [one for one in evidence.notes(notes.Fork) if one.data.block in tips][-1:]
+
+
+def explain_first_missing_block(evidence: RunEvidence, node: Miner, tree: BlockTree, tip: BlockRecord) -> Points:
+    """Yield why `node` lacks the oldest of the blocks up to `tip` in `tree` that it has not stored."""
+    for block in _missing_blocks(node, tree, tip)[:1]:
+        yield from explain_delay(evidence, node, block)
 
 
 def describe_lag(evidence: RunEvidence, node: Miner, tree: BlockTree, tip: BlockRecord) -> str:
@@ -76,13 +81,14 @@ def describe_lag(evidence: RunEvidence, node: Miner, tree: BlockTree, tip: Block
             "breaks the tie."
         )
     missing = sum([block.id not in node.orphans for block in _missing_blocks(node, tree, tip)])
-    if own.height == height:
-        return (
-            f"A node mines on the best block that it has received. {node.name} is at height {own.height:,}, and lacks "
-            f"{plural(missing, 'block')} up to {short_id(tip.id)} at height {tip.height:,}."
-        )
     length = tip.height - height
     lacking = f"{missing:,} of the {length:,}" if missing < length else f"the {length:,}"
+    if own.height == height:
+        blocks = plural(length, "block") if missing == length else f"{lacking} blocks"
+        return (
+            f"A node mines on the best block that it has received. {node.name} is at height {own.height:,}, and lacks "
+            f"{blocks} up to {short_id(tip.id)} at height {tip.height:,}."
+        )
     return (
         f"A node switches to a branch with more work only when it has the blocks. Since height {height:,}, "
         f"{node.name} has {plural(own.height - height, 'block')} on its own branch, and lacks {lacking} "

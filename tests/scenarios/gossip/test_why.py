@@ -59,7 +59,8 @@ def test_after_a_heal_the_update_waits_for_the_next_exchanges():
     moment = moment_of(1, [*PARTITION, "at 13s heal"], 13.2)
     partition, progress, _ = moment.status().points
     assert partition.startswith("The partition blocked messages from t=3s to t=13s. A heal sends nothing")
-    assert progress.endswith(f"it has yet to reach {16 - count_holders(moment, 'f2', 1)} agents.")
+    assert "published version 3 of update f1" in progress
+    assert progress.endswith(f"it has yet to reach {16 - count_holders(moment, 'f1', 3)} agents.")
 
 
 def test_a_past_gap_has_the_version_that_agents_skipped():

@@ -16,7 +16,7 @@ PARAMS = [
 FAULTS = [
     *[(f"byzantine a-03 {mode}", "byzantine a-03 honest") for mode in ("silent", "liar", "fabricator")],
     ("loss 80%", "loss 0%"),
-    ("rumour 1 hello", None),
+    ("rumour a-04 hello", None),
 ]
 NEEDS_NO_RULE = {}
 

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.plural import plural
 from scenarios.pow import notes
 from scenarios.pow.cluster import canonical_chain
 from scenarios.reasons import reasons_of
@@ -15,12 +16,12 @@ from tests.support.questions import Moment
 pytestmark = pytest.mark.integration
 
 PARTITION = "at 30s partition miner-[1-4] | *"
-MAJORITY = ["at 10s hashpower miner-8 0.8", "at 40s double-spend miner-8 miner-1 2"]
-SAMPLED = {"mining": "sampled"}
+MAJORITY = ["at 10s hashpower miner-8 0.8", "at 20s double-spend miner-8 miner-1 2"]
 
 
 def moment_of(seed, script, until, **params):
-    return Moment(history_of("pow", seed, script, until, params))
+    """Return a moment of the demo. Mining is sampled by default, which is much faster."""
+    return Moment(history_of("pow", seed, script, until, {"mining": "sampled", **params}))
 
 
 def notes_of(moment, kind, since=0, until=None):
@@ -44,18 +45,19 @@ def test_a_partitioned_fork_has_the_blocks_of_each_side():
 
 
 def test_tied_branches_do_not_merge_after_the_heal():
-    moment = moment_of(15760, [PARTITION, "at 75s heal"], 75.5)
+    moment = moment_of(15760, [PARTITION, "at 75s heal"], 75.5, mining="real")
     assert len({agent.tree.tip.work for agent in moment.sim.agents}) == 1
     assert moment.status().points[0].startswith("In a tie, a node keeps the branch that it had first.")
 
 
 def test_a_lighter_branch_remains_after_the_heal_until_a_tip_is_announced():
-    moment = moment_of(15105, ["at 31s partition miner-[1-4] | *", "at 133s heal"], 136)
-    own, best = moment.sim.agents[6].tree.tip.height, canonical_chain(moment.sim).tip.height
-    lag, link, rule = moment.agent("miner-7").points
+    moment = moment_of(1, [PARTITION, "at 75s heal"], 75)
+    loser = min(moment.sim.agents, key=lambda agent: agent.tree.tip.height)
+    own, best = loser.tree.tip.height, canonical_chain(moment.sim).tip.height
+    lag, link, rule = moment.agent(loser.name).points
     height = int(re.search(r"Since height (\d+)", lag)[1])
-    assert f"miner-7 has {own - height} blocks on its own branch, and lacks the {best - height} on" in lag
-    assert link.endswith("to miner-7 was cut by the partition from t=31s to t=133s.")
+    assert f"{loser.name} has {own - height} blocks on its own branch, and lacks the {best - height} on" in lag
+    assert link.endswith(f"to {loser.name} was cut by the partition from t=30s to t=75s.")
     assert rule.endswith("announces its tip to one random peer every 10s.")
 
 
@@ -67,14 +69,15 @@ def test_a_past_fork_has_the_partition_and_the_reorg_that_ended_it():
     assert status.question.startswith("Forked for")
     assert f"to t=75s, the side of miner-1 found {left} blocks, and that of miner-5 found {right}." in status.points[0]
     assert status.points[-1].endswith(f"had {reorg.data.depth}, and switched at {format_moment(reorg.time)}.")
-    assert f"had {reorg.data.depth + 1} blocks since height 2" in status.points[-1]
+    fork_height = int(re.search(r"since height (\d+)", status.points[-1])[1])
+    assert f"had {reorg.data.height - fork_height} blocks since height" in status.points[-1]
     assert "cut by the partition from t=30s to t=75s" in moment.line(f"depth {reorg.data.depth}").text
 
 
 def test_a_one_way_partition_blocks_the_requests():
-    moment = moment_of(2, ["at 5s partition miner-1 > *"], 60, **SAMPLED)
+    moment = moment_of(2, ["at 5s partition miner-1 > *"], 60)
     assert "A download needs both directions" in moment.agent("miner-1").points[0]
-    direct = moment_of(2, ["at 5s partition miner-1 > *"], 60, relay="direct", **SAMPLED)
+    direct = moment_of(2, ["at 5s partition miner-1 > *"], 60, relay="direct")
     assert "crosses" not in direct.agent("miner-1").text
 
 
@@ -86,9 +89,10 @@ def test_a_slow_network_has_the_relay_time_against_the_block_rate():
     assert f"Since t=20s, miners found {count} blocks, one every {brief_duration(100 * SECOND // count)}." in pace
 
 
+@pytest.mark.slow
 def test_a_block_on_a_fork_is_explained_by_the_latency_and_not_by_an_earlier_partition():
     script = ["at 31s partition miner-[1-4] | *", "at 133s heal", "at 150s latency 10s"]
-    moment = moment_of(15105, script, 202)
+    moment = moment_of(15105, script, 202, mining="real")
     status = moment.status()
     missing, age = re.search(r"still lacked (\w+) .* had found (\S+) earlier", status.points[0]).groups()
     (found,) = [one for one in notes_of(moment, notes.Mined) if one.data.block == missing]
@@ -99,7 +103,7 @@ def test_a_block_on_a_fork_is_explained_by_the_latency_and_not_by_an_earlier_par
 
 def test_fewer_blocks_are_explained_by_the_frozen_hash_power_alone():
     script = ["at 22s freeze miner-[1-5]", "at 30s skew miner-7 +500ms", "at 40s pay miner-6 miner-1 9"]
-    status = moment_of(15131, script, 83).status()
+    status = moment_of(15131, script, 83, mining="real").status()
     assert "have 37.5% of the initial total, so a block takes 13.33s on average instead of 5s" in status.points[0]
     assert "clock" not in status.text
 
@@ -114,7 +118,7 @@ def test_a_restarted_miner_catches_up_with_headers():
 
 
 def test_loss_names_the_lost_step_of_the_relay():
-    status = moment_of(5, ["at 10s loss 60%"], 90).status()
+    status = moment_of(5, ["at 10s loss 60%"], 30).status()
     assert "after at least 4.8s. After 6 tries" in status.text
     assert "(60% loss)" in status.points[-1]
 
@@ -126,12 +130,12 @@ def test_a_slow_clock_makes_a_node_ignore_new_blocks():
 
 
 def test_a_majority_mines_faster_than_the_others():
-    moment = moment_of(3, MAJORITY[:1], 30)
+    moment = moment_of(3, MAJORITY[:1], 12)
     assert "With 80% of the hash power, miner-8 needs 1.43s" in moment.line("now has 80%").points[0]
 
 
 def test_a_double_spend_has_its_race_while_it_lasts():
-    moment = moment_of(3, MAJORITY, 60)
+    moment = moment_of(3, MAJORITY, 25)
     attacker = moment.sim.agents[7]
     lead = attacker.tree.tip.height - attacker.public_tip.height
     _, race, endurance = moment.status().points
@@ -139,9 +143,8 @@ def test_a_double_spend_has_its_race_while_it_lasts():
     assert "faster than all others together" in endurance
 
 
-@pytest.mark.parametrize("until", [100, 150])
-def test_a_successful_double_spend_has_the_shipment_and_the_winning_branch(until):
-    moment = moment_of(3, [*MAJORITY, "at 120s hashpower miner-8 0.125"], until)
+def test_a_successful_double_spend_has_the_shipment_and_the_winning_branch():
+    moment = moment_of(3, [*MAJORITY, "at 48s hashpower miner-8 0.125"], 70)
     (shipped,), (win,), (fraud,) = (
         notes_of(moment, kind) for kind in (notes.Shipped, notes.DoubleSpendWins, notes.Defrauded)
     )
@@ -151,7 +154,7 @@ def test_a_successful_double_spend_has_the_shipment_and_the_winning_branch(until
 
 
 def test_a_weak_double_spender_gives_up_at_its_deficit():
-    moment = moment_of(7, [], 50, attacker="double-spend", premined=0, attacker_share=0.1, **SAMPLED)
+    moment = moment_of(7, [], 50, attacker="double-spend", premined=0, attacker_share=0.1)
     end = notes_of(moment, notes.DoubleSpendEnds)[-1].data
     assert f"gives up when it is {end.against - end.blocks} blocks behind" in moment.line("Double spend failed").text
 
@@ -159,9 +162,10 @@ def test_a_weak_double_spender_gives_up_at_its_deficit():
 def test_an_eclipsed_node_mines_alone():
     moment = moment_of(6, ["at 10s eclipse miner-2 miner-3"], 50)
     finders = [one.agent for one in notes_of(moment, notes.Mined, 10)]
+    own = finders.count(1)
     rule, count = moment.status().points
     assert rule.endswith("miner-2 has been eclipsed since t=10s.")
-    assert f"has found {finders.count(1)} blocks, and the others have found {len(finders) - finders.count(1)}." in count
+    assert f"has found {plural(own, 'block')}, and the others have found {len(finders) - own}." in count
 
 
 @pytest.mark.parametrize(
@@ -174,11 +178,11 @@ def test_an_eclipsed_node_mines_alone():
     ],
 )
 def test_each_attack_has_its_rule(mode, words):
-    assert words in moment_of(1, [f"at 1s byzantine miner-3 {mode}"], 100, **SAMPLED).agent("miner-3").points[0]
+    assert words in moment_of(1, [f"at 1s byzantine miner-3 {mode}"], 40).agent("miner-3").points[0]
 
 
 def test_a_retarget_has_the_time_of_its_period():
-    moment = moment_of(1, [], 60, retarget=4, **SAMPLED)
+    moment = moment_of(1, [], 60, retarget=4)
     first = notes_of(moment, notes.Retarget)[0]
     text = moment.line("Retarget", 0).text
     assert "so that they take 20s" in text and f"took {brief_duration(first.time)}." in text

@@ -5,8 +5,8 @@ import re
 from scenarios.pow import notes, views
 
 PARAMS = [
-    {"relay": "direct"},
-    {"topology": "ring"},
+    {"relay": "direct", "mining": "sampled"},
+    {"topology": "ring", "mining": "sampled"},
     {"retarget": 4, "mining": "sampled"},
     {"attacker": "selfish", "gamma": 0.5, "mining": "sampled"},
     {"attacker": "double-spend", "attacker_share": 0.45, "confirmations": 2, "mining": "sampled"},
