@@ -30,7 +30,7 @@ DELAYING_KINDS = (FaultKind.LATENCY, FaultKind.BANDWIDTH)
 
 
 class _Spread(NamedTuple):
-    """One `version`, when it was `published` (µs), and the notes of the other agents that have `received` it."""
+    """A `version`, when it was `published` (µs), and the notes of the other agents that have `received` it."""
 
     version: Version
     published: int

@@ -64,7 +64,7 @@ def _describe_missing_source(evidence: RunEvidence, update: Tracked, agents: Seq
 
 
 def _is_in_flight(evidence: RunEvidence, update: Tracked) -> bool:
-    """Return whether a message with `update` is on its way to an agent that lacks it."""
+    """Return whether a message with `update` is in flight to an agent that lacks it."""
     fates = deliveries(evidence, update, lacking(evidence.sim, update), propagation.publication_time(update.receipts))
     return bool(fates.with_outcome(MessageOutcome.IN_FLIGHT, MessageOutcome.SLOW))
 

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 ECLIPSE_RULE = "An eclipsed node's only peers are attackers, which ignore it."
 STUCK = (*MISSED, MessageOutcome.HELD, MessageOutcome.QUEUED)
-"""The outcomes of messages that are not on their way."""
+"""The outcomes of messages that are lost or held."""
 
 
 def explain_delay(evidence: RunEvidence, node: Miner, block: BlockRecord) -> Points:

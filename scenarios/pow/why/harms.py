@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
+from engine.declarations.work import ChainFork
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
@@ -52,12 +53,13 @@ def explain_harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
 
 
 def _explain_eclipses(evidence: RunEvidence, period: HarmPeriod) -> Points:
-    sim = evidence.sim
-    for node in miners(sim):
-        if node.eclipsed_by and sim.lifecycle.is_up(node.id) and not period.is_over:
-            yield from explain_eclipse(evidence, node)
-            continue
-        for span in delays.eclipses(sim, node.id, period.start, period.end)[-1:]:
+    victims = [] if period.is_over else [node for node in running_miners(evidence.sim) if node.eclipsed_by]
+    yield from explain_eclipse(evidence, victims[0]) if victims else _describe_eclipses(evidence, period)
+
+
+def _describe_eclipses(evidence: RunEvidence, period: HarmPeriod) -> Iterator[str]:
+    for node in miners(evidence.sim):
+        for span in delays.eclipses(evidence.sim, node.id, period.start, period.end)[-1:]:
             yield f"{delays.ECLIPSE_RULE} {delays.describe_span(evidence, node.name, 'eclipsed', span)}"
 
 
@@ -77,21 +79,25 @@ def _explain_open_fork(evidence: RunEvidence, period: HarmPeriod) -> Points:
 
 def _explain_past_fork(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield what kept the blocks apart, and then the deepest reorg."""
-    causes = [*_describe_partitions(evidence, period), *_explain_eclipses(evidence, period._replace(is_over=True))]
+    fork = _first_fork(evidence.sim, period)
+    causes = list(_describe_partitions(evidence, period))
+    if causes and fork and fork.start < min([span.start.time for span in period.faults]):
+        causes[0] += f" The chain had already forked at {format_moment(fork.start)}."
+    causes += _describe_eclipses(evidence, period)
     causes += _explain_bad_links(evidence, period)
     if len(causes) == 1 and any(span.end for span in _faults_of(period, FaultKind.PARTITION)):
         causes.append(f"A heal itself sends no blocks. {delays.announcement_rule(evidence.sim)}")
     yield from causes[:2]
-    reorgs = evidence.notes(notes.Reorg, period.start, _end_of_fork(evidence.sim, period))
+    reorgs = evidence.notes(notes.Reorg, period.start, min(period.end, fork.end) if fork and fork.end else period.end)
     if reorgs:
         yield max(reversed(reorgs), key=lambda reorg: reorg.data.depth)
 
 
-def _end_of_fork(sim: Simulation, period: HarmPeriod) -> int:
-    """Return the end (µs) of the fork with which `period` starts, or else that of `period`."""
+def _first_fork(sim: Simulation, period: HarmPeriod) -> ChainFork | None:
+    """Return the fork with which `period` starts, if it has ended. The start of `period` may be rounded down."""
     forks = latest_forks(sim) if period.harm.measure is Measure.FORK else ()
-    ends = [fork.end for fork in forks if fork.end and fork.start < period.start + SECOND and period.start < fork.end]
-    return min(max(ends, default=period.end), period.end)
+    ended = [fork for fork in forks if fork.end and fork.start < period.start + SECOND and period.start < fork.end]
+    return max(ended, key=lambda fork: fork.end or 0, default=None)
 
 
 def _describe_partitions(evidence: RunEvidence, period: HarmPeriod) -> Iterator[str]:
@@ -163,7 +169,7 @@ def _explain_slow_growth(evidence: RunEvidence, period: HarmPeriod) -> Points:
     yield from sides or _describe_partitions(evidence, period)
     if any(span.value == "withholder" for span in _faults_of(period, FaultKind.BYZANTINE)):
         yield f"{WITHHOLDER_RULE} So its hash power adds nothing to the chain."
-    yield from _explain_eclipses(evidence, period._replace(is_over=True))
+    yield from _describe_eclipses(evidence, period)
     yield from list(_explain_bad_links(evidence, period))[:1]
     yield from _describe_stale_blocks(evidence, period)
     if has_less_power:

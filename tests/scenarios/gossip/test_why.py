@@ -1,4 +1,4 @@
-"""The reasons that `w` and `W` give in gossip runs. The figures come from the notes and the agents' state."""
+"""The reasons that `w` and `W` give in gossip runs. The numbers come from the notes and the agents' state."""
 
 import pytest
 

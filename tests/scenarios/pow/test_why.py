@@ -1,4 +1,4 @@
-"""The reasons that `w` and `W` give in proof-of-work runs. The figures come from the notes and the parameters."""
+"""The reasons that `w` and `W` give in proof-of-work runs. The numbers come from the notes and the parameters."""
 
 import re
 
@@ -44,6 +44,7 @@ def test_a_partitioned_fork_has_the_blocks_of_each_side():
     )
 
 
+@pytest.mark.slow
 def test_tied_branches_do_not_merge_after_the_heal():
     moment = moment_of(15760, [PARTITION, "at 75s heal"], 75.5, mining="real")
     assert len({agent.tree.tip.work for agent in moment.sim.agents}) == 1
@@ -74,6 +75,7 @@ def test_a_past_fork_has_the_partition_and_the_reorg_that_ended_it():
     assert "cut by the partition from t=30s to t=75s" in moment.line(f"depth {reorg.data.depth}").text
 
 
+@pytest.mark.slow
 def test_a_one_way_partition_blocks_the_requests():
     moment = moment_of(2, ["at 5s partition miner-1 > *"], 60)
     assert "A download needs both directions" in moment.agent("miner-1").points[0]
@@ -101,6 +103,7 @@ def test_a_block_on_a_fork_is_explained_by_the_latency_and_not_by_an_earlier_par
     assert "partition" not in status.text
 
 
+@pytest.mark.slow
 def test_fewer_blocks_are_explained_by_the_frozen_hash_power_alone():
     script = ["at 22s freeze miner-[1-5]", "at 30s skew miner-7 +500ms", "at 40s pay miner-6 miner-1 9"]
     status = moment_of(15131, script, 83, mining="real").status()
@@ -123,6 +126,7 @@ def test_loss_names_the_lost_step_of_the_relay():
     assert "(60% loss)" in status.points[-1]
 
 
+@pytest.mark.slow
 def test_a_slow_clock_makes_a_node_ignore_new_blocks():
     moment = moment_of(7, ["at 10s skew miner-2 -100s"], 80)
     assert "ignores a block that is dated more than 60s ahead" in moment.agent("miner-2").text
