@@ -54,15 +54,8 @@ class Questions:
         """Give the rule behind a `line` of Events, or say how the faults did the harm that it sums up."""
         if not line.is_summary:
             return self.about_event(line.index, line.text)
-        controls = self._controls
-        snapshots = [
-            snapshot
-            for faults in (controls.compared if controls else ())
-            if controls and faults.first.events + 1 == line.index
-            for snapshot in controls.milestones(faults)
-            if snapshot.time == line.time
-        ]
-        return self._writer.answer(self._harm(snapshots[-1], is_over=True) if snapshots else [])
+        snapshot = self._snapshot_of(line)
+        return self._writer.answer(self._harm(snapshot, is_over=True) if snapshot else [])
 
     def about_event(self, index: int, text: str = "") -> ReasonText:
         """Give the rule behind the sentence `text` of the event `index`, or the effects of the fault that it is."""
@@ -188,6 +181,15 @@ class Questions:
         controls = self._controls
         snapshot = controls.snapshot(controls.compared[-1]) if controls and self._sim.fault_log.periods else None
         return None if snapshot is None or snapshot.is_outdated else snapshot
+
+    def _snapshot_of(self, summary: NarrationLine) -> RecoverySnapshot | None:
+        """Return the recovery that the line `summary` reports. A verdict gets the latest one of its faults."""
+        controls = self._controls
+        for faults in controls.compared if controls else ():
+            if controls and faults.first.events + 1 == summary.index:
+                reported = [snapshot for snapshot in controls.milestones(faults) if snapshot.time == summary.time]
+                return reported[-1] if reported else controls.snapshot(faults)
+        return None
 
     def _harm(self, snapshot: RecoverySnapshot, *, is_over: bool = False) -> list[AnyReason]:
         """Return the reason for the worst harm that `snapshot` reports, if it reports any."""
