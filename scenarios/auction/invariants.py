@@ -26,6 +26,12 @@ from scenarios.auction.witness import Witness
 
 MONEY_TOLERANCE = 1e-6  # for the rounding errors of sums
 
+# The noun and verb of each harm
+SHILLED_MONEY = ("unit", "of money lost to a shill")
+EXPIRED_TASKS = ("task", "expired")
+REFUSED_TASKS = ("task", "refused")
+LOST_LEASES = ("lease", "lost")
+
 
 def measure_work(sim: Simulation) -> Work:
     """Count the tasks that are done or open. Those of an endless stream arrive even while no market runs."""
@@ -33,10 +39,10 @@ def measure_work(sim: Simulation) -> Work:
     has_market = any(sim.lifecycle.is_up(market.id) for market in cluster.markets(sim))
     waiting = cluster.open_count(sim) or (None if sim.params.continuous and not has_market else 0)
     harms = (
-        Harm("unit", "of money lost to a shill", round(count(SHILLED_CENTS) / 100), is_fraud=True),
-        Harm("task", "expired", count("tasks_expired")),
-        Harm("task", "refused", count("tasks_refused")),
-        Harm("lease", "lost", count("lease-lost")),
+        Harm(*SHILLED_MONEY, round(count(SHILLED_CENTS) / 100), is_fraud=True),
+        Harm(*EXPIRED_TASKS, count("tasks_expired")),
+        Harm(*REFUSED_TASKS, count("tasks_refused")),
+        Harm(*LOST_LEASES, count("lease-lost")),
     )
     return Work("task", "completed", count("tasks_done"), waiting, harms=harms, delay="wait")
 

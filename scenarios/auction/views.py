@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from engine.base.duration import NEVER, SECOND
+from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_decimal
@@ -17,7 +17,7 @@ from scenarios.auction import cluster, theory
 from scenarios.auction.board import TONES, task_board
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.lifelines import task_timeline, timeline_heights
-from scenarios.auction.manager import FAILURE_TRUST_FACTOR, Manager
+from scenarios.auction.manager import Manager
 from scenarios.auction.participant import Worker
 from scenarios.auction.trader import Trader
 
@@ -46,7 +46,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         if isinstance(agent, Contractor):
             bids = is_up * len(agent.valid_bids())
             managers = cluster.acting_managers(sim)
-            trust = min([_next_trust(manager, agent.id) for manager in managers], default=1.0)
+            trust = min([cluster.next_trust(manager, agent.id) for manager in managers], default=1.0)
             barred = any(agent.id in manager.barred for manager in managers)
             state = "barred" if barred else "idle"
             if bids:
@@ -69,12 +69,6 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 def _is_barred(sim: Simulation, contractor: int) -> bool:
     """Return whether a manager has a bar on `contractor` that has not expired."""
     return any(manager.ctx.steady < manager.barred.get(contractor, 0) for manager in cluster.acting_managers(sim))
-
-
-def _next_trust(manager: Manager, contractor: int) -> float:
-    """Return the trust for the contractor's next bid. The manager lifts an expired bar only when that bid arrives."""
-    has_bar_expired = manager.barred.get(contractor, NEVER) <= manager.ctx.steady
-    return FAILURE_TRUST_FACTOR if has_bar_expired else manager.trust.get(contractor, 1.0)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

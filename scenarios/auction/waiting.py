@@ -6,10 +6,12 @@ from collections.abc import Iterator
 
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
+from engine.protocols.leases import Lease
 from engine.simulation import Simulation
 from engine.views.parts.countdowns import deadline_countdown, soonest, timeout_countdown
 from scenarios.auction import cluster
 from scenarios.auction.manager import WATCH_TIMER, Manager
+from scenarios.auction.records import TaskRecord
 from scenarios.common.silence import can_exchange, is_silent
 
 LATE_LEASE_SHARE = 0.5  # progress reports renew a lease well before only this much of it is left
@@ -64,27 +66,38 @@ def failover_wait(sim: Simulation, managers: list[Manager]) -> Wait | None:
     return soonest(found)
 
 
-def old_leases_wait(leader: Manager) -> Wait | None:
-    """Return the time for which a new leader still holds back the tasks that its predecessor may have awarded."""
+def held_back_tasks(leader: Manager) -> list[TaskRecord]:
+    """Return the tasks that a new leader does not announce yet, because its predecessor may have awarded them."""
     expiry = leader.old_leases_expiry
     if leader.ctx.steady >= expiry:
-        return None
-    held = sum([record.state == "waiting" and record.next_round_at == expiry for record in leader.open])
+        return []
+    return [record for record in leader.open if record.state == "waiting" and record.next_round_at == expiry]
+
+
+def old_leases_wait(leader: Manager) -> Wait | None:
+    """Return the time for which a new leader still holds back the tasks that its predecessor may have awarded."""
+    held = held_back_tasks(leader)
     if not held:
         return None
-    tasks = plural(held, "task")
+    tasks, expiry = plural(len(held), "task"), leader.old_leases_expiry
     texts = (f"{leader.name} holds back {tasks} until the old leases expire in", "the old leases expire in")
     return Wait(texts, deadline_countdown(leader, expiry - leader.takeover_delay, expiry))
 
 
-def _late_lease_waits(sim: Simulation, leader: Manager) -> Iterator[Wait]:
-    """Yield the leases whose holder is unreachable or has stopped reporting."""
-    length = leader.leases.length
+def late_leases(sim: Simulation, leader: Manager) -> Iterator[tuple[str, Lease]]:
+    """Yield the tasks whose holder is unreachable or has stopped reporting, with their leases."""
     for task, lease in leader.leases.held.items():
-        is_late = lease.expires - leader.ctx.steady < LATE_LEASE_SHARE * length
+        is_late = lease.expires - leader.ctx.steady < LATE_LEASE_SHARE * leader.leases.length
         if is_late or is_silent(sim, lease.holder, leader.id):
-            brief = f"lease on {task} expires in"
-            holder = sim.name_of(lease.holder)
-            cause = f"{holder} is overdue" if leader.tasks[task].overdue else f"no report from {holder}"
-            texts = (f"{cause}: its {brief}", f"the {brief}")
-            yield Wait(texts, deadline_countdown(leader, min(leader.ctx.steady, lease.expires - length), lease.expires))
+            yield task, lease
+
+
+def _late_lease_waits(sim: Simulation, leader: Manager) -> Iterator[Wait]:
+    """Yield a countdown for each of the late leases."""
+    length = leader.leases.length
+    for task, lease in late_leases(sim, leader):
+        brief = f"lease on {task} expires in"
+        holder = sim.name_of(lease.holder)
+        cause = f"{holder} is overdue" if leader.tasks[task].overdue else f"no report from {holder}"
+        texts = (f"{cause}: its {brief}", f"the {brief}")
+        yield Wait(texts, deadline_countdown(leader, min(leader.ctx.steady, lease.expires - length), lease.expires))

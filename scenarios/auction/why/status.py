@@ -1,0 +1,73 @@
+"""Explains the status lines about a market that has a leader, and what holds up that leader's tasks now."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from engine.base.duration import format_moment
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.views.stopped import STOP_KINDS
+from scenarios.auction import messages, waiting
+from scenarios.auction.why import leadership, leases, rounds
+from scenarios.common.reason_facts import is_disturbed, latest_note, true_time
+
+if TYPE_CHECKING:
+    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.auction.manager import Manager
+    from scenarios.auction.records import TaskRecord
+
+
+def no_contractor(evidence: RunEvidence, leader: Manager) -> Points:
+    """Yield why a `leader` that reaches no contractor keeps its role, and what becomes of its rounds."""
+    spans = evidence.sim.fault_log.spans.active(FaultKind.PARTITION, *STOP_KINDS)
+    since = max([span.start.time for span in spans], default=0)
+    yield (
+        f"A task needs a bid, but leadership needs only the acks of a voter. So {leader.name} keeps leading, and "
+        "repeats its rounds until their deadlines."
+    )
+    calls = evidence.fates(messages.Call, since=since, senders=[leader.id])
+    yield calls if is_disturbed(calls) else evidence.fates(rounds.REPLIES, since=since, to=leader.id)
+    for task, _ in list(waiting.late_leases(evidence.sim, leader))[:1]:
+        yield from leases.late_lease(evidence, leader, leader.tasks[task])
+
+
+def failed_award(evidence: RunEvidence, leader: Manager, record: TaskRecord) -> Points:
+    """Yield why the earlier award of `record` failed, and why the task has no new winner yet."""
+    if failure := latest_note(evidence, rounds.FAILED_AWARDS, lambda one: one.data.task == record.task.id):
+        yield failure
+    else:
+        yield "A manager announces a task again when its lease expires, or when its winner returns it."
+    if record in waiting.held_back_tasks(leader):
+        yield from leadership.held_back(evidence, leader)
+    elif record.state != "awarded" and record.failed_award and record.round > record.failed_award[1] + 1:
+        yield from list(rounds.unawarded_task(evidence, leader, record))[:1]
+
+
+def obstacles(evidence: RunEvidence, leader: Manager) -> Points:
+    """Yield what holds up the tasks of `leader` now, the most serious first."""
+    yield from leadership.held_back(evidence, leader)
+    for task, _ in list(waiting.late_leases(evidence.sim, leader))[:1]:
+        yield from leases.late_lease(evidence, leader, leader.tasks[task])
+    if record := _slowest_award(evidence, leader):
+        start = true_time(evidence, leader, record.awarded)
+        yield (
+            f"{leases.overdue_rule()} {evidence.names([record.winner])} has held {record.task.id} since "
+            f"{format_moment(start)}, and its reports still renew the lease."
+        )
+        yield from leases.delayed_work(evidence, record.winner, start)
+    held = waiting.held_back_tasks(leader)
+    repeated = [one for one in leader.open if one.state == "waiting" and one not in held]
+    for record in repeated[-1:]:
+        yield from rounds.unawarded_task(evidence, leader, record)
+
+
+def _slowest_award(evidence: RunEvidence, leader: Manager) -> TaskRecord | None:
+    """Return the oldest task whose winner keeps its lease, although the promised time has passed."""
+    late = dict(waiting.late_leases(evidence.sim, leader))
+    for record in leader.open:
+        bid = record.bids.get(record.winner)
+        if record.state == "awarded" and bid and record.task.id not in late and not record.overdue:
+            if leader.ctx.steady > record.awarded + bid.lasts + leader.bid_window:
+                return record
+    return None

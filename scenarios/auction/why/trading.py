@@ -1,0 +1,200 @@
+"""Explains the trades among neighbours, which have no manager."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from engine.base.duration import brief_duration, format_moment
+from engine.base.plural import abbreviate_list, plural
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.views.stopped import STOP_KINDS
+from scenarios.auction import messages, notes
+from scenarios.auction.trader import MAX_FAILURES, OVERDUE_FACTOR, TASKS_PER_SLOT, Trader
+from scenarios.common.reason_facts import (
+    from_disturbed_senders,
+    is_disturbed,
+    latest_note,
+    own_fault,
+    to_disturbed_receivers,
+)
+
+if TYPE_CHECKING:
+    from engine.runtime.trace.trace import Noted
+    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.auction.trader import HeldTask
+
+TRADE_RULE = "A trader passes a task to the neighbour with the lowest quote, if that is below its own cost."
+HOLDER_FAULTS = (*STOP_KINDS, FaultKind.BYZANTINE, FaultKind.SLOWDOWN)
+
+
+def quote_rule(evidence: RunEvidence) -> str:
+    """State how long a trader waits for quotes."""
+    window = brief_duration(evidence.sim.params.reply_timeout)
+    return f"A trader waits up to {window} for the quotes of its neighbours, and then decides without the rest."
+
+
+def running_trader(evidence: RunEvidence, trader: Trader) -> Points:
+    """Yield what `trader` does with each kind of task that it holds."""
+    by_state = {held.state: held for held in reversed(trader.held.values())}
+    if "giving" in by_state:
+        yield from unanswered_transfer(evidence, trader, by_state["giving"])
+    if "asking" in by_state:
+        held = by_state["asking"]
+        silent = evidence.names(set(held.asked) - set(held.quotes))
+        yield f"{quote_rule(evidence)} For {held.task.id}, {trader.name} waits for {silent}."
+    if running := list(trader.running_tasks()):
+        queued = sum([held.state == "settled" for held in trader.held.values()])
+        rest = f", with {queued:,} more queued" if queued else ""
+        yield (
+            f"A trader runs the tasks for which it got no lower quote, {trader.params.capacity} at a time. "
+            f"{trader.name} runs {abbreviate_list(running)}{rest}."
+        )
+        if fault := own_fault(evidence, trader.id, evidence.sim.now, FaultKind.SLOWDOWN):
+            yield f"{fault}, but its quotes state only its cost."
+    elif "settled" in by_state:
+        name = by_state["settled"].task.id
+        yield f"{trader.name} lacks the skill for {name}, so it asks its neighbours again until the deadline."
+    for name, (delivery, tries) in list(trader.closed.items())[:1]:
+        yield f"A trader resends an outcome until the owner confirms it. {trader.name} has sent that of {name} {plural(tries, 'time')}."
+        yield evidence.fates(
+            messages.Delivery,
+            since=delivery.task.released,
+            senders=[trader.id],
+            where=lambda one: one == delivery,
+            about=f"for {name}",
+        )
+    if not trader.held:
+        yield f"{TRADE_RULE} {trader.name} holds no task now."
+        since = max(0, evidence.sim.now - evidence.sim.meters.window)
+        yield to_disturbed_receivers(evidence.fates(messages.Offer, since=since, to=trader.id))
+
+
+def unanswered_transfer(evidence: RunEvidence, trader: Trader, held: HeldTask) -> Points:
+    """Yield why the transfer of the task `held` has not ended."""
+    name, since = held.task.id, held.task.released
+    yield (
+        f"A trader cannot use a task until the receiver answers its transfer. {trader.name} has sent {name} to "
+        f"{evidence.names([held.to])} {plural(held.tries, 'time')}."
+    )
+    about = f"for {name}"
+    transfers = evidence.fates(
+        messages.Transfer,
+        since=since,
+        senders=[trader.id],
+        to=held.to,
+        where=lambda one: one.task.id == name,
+        about=about,
+    )
+    answers = evidence.fates(
+        messages.Taken, since=since, senders=[held.to], to=trader.id, where=lambda one: one.task == name, about=about
+    )
+    yield from filter(is_disturbed, (transfers, answers))
+
+
+def stopped_trader(evidence: RunEvidence, trader: Trader) -> Points:
+    """Yield what happens to the tasks of a `trader` that is down or frozen."""
+    held = f" It holds {abbreviate_list(list(trader.held))}." if trader.held else ""
+    yield f"No other trader takes over the tasks that {trader.name} holds, or those that arrive at it.{held}"
+    yield quote_rule(evidence)
+
+
+def obstacles(evidence: RunEvidence) -> Points:
+    """Yield what holds up the traders' tasks now."""
+    traders = [agent for agent in evidence.sim.agents if isinstance(agent, Trader)]
+    for trader in traders:
+        if not evidence.sim.lifecycle.is_up(trader.id):
+            continue
+        for held in trader.held.values():
+            if held.state == "giving" and held.tries > 1:
+                yield from unanswered_transfer(evidence, trader, held)
+                return
+
+
+def faulty_traders(evidence: RunEvidence, since: int) -> Points:
+    """Yield how each kind of fault of a trader, and then the network, has delayed tasks since `since` (µs)."""
+    effects = {
+        STOP_KINDS: "No other trader takes over the tasks that a trader holds, or those that arrive at it.",
+        (FaultKind.SLOWDOWN,): "Quotes state costs and not speed, so a slow trader still wins tasks.",
+    }
+    for kinds, rule in effects.items():
+        if spans := evidence.sim.fault_log.spans.between(since, evidence.sim.now, *kinds):
+            yield f"{rule} {own_fault(evidence, spans[0].target, since, *kinds)}."
+    offers = evidence.fates((messages.Offer, messages.Quote, messages.Transfer), since=since)
+    if is_disturbed(offers):
+        yield f"{quote_rule(evidence)} Without a lower quote, it keeps the task in its own queue."
+        yield offers
+
+
+# Rules
+
+
+def trade(evidence: RunEvidence, note: Noted[notes.Traded]) -> Points:
+    """Give the rule of a trade, and the quotes that the previous holder had."""
+    giver = evidence.sim.agents[note.data.by]
+    held = giver.held.get(note.data.task)
+    if held is None:
+        yield TRADE_RULE
+        return
+    quotes = sum([quote.cost is not None for quote in held.quotes.values()])
+    yield f"{TRADE_RULE} {giver.name} asked {plural(len(held.asked), 'neighbour')}, and got {plural(quotes, 'quote')}."
+    if fault := own_fault(evidence, note.data.to, note.time, FaultKind.BYZANTINE):
+        yield f"{fault}."
+
+
+def distrust(evidence: RunEvidence, note: Noted[notes.Distrusts]) -> Points:
+    """Give the rule by which an owner stops trading with a neighbour."""
+    yield (
+        f"An owner offers no task to a neighbour that has failed {MAX_FAILURES} of its tasks. Each completed task "
+        "cancels one failure."
+    )
+    if end := latest_note(evidence, (notes.Expired, notes.Untaken), lambda one: one.data.task == note.data.task):
+        yield end
+
+
+def late_quote(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
+    """Give the rule by which a quote came too late."""
+    name = note.data.task
+    yield quote_rule(evidence)
+    yield from_disturbed_senders(
+        evidence.fates(
+            messages.Quote,
+            since=0,
+            senders=[note.data.bidder],
+            to=note.agent,
+            where=lambda one: one.task == name,
+            about=f"for {name}",
+        )
+    )
+
+
+def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
+    """Give the rule by which the last holder of a task refused it."""
+    order = evidence.sim.agents[note.agent].tasks[note.data.task]
+    yield (
+        "A trader that lacks a task's skill refuses the task if no neighbour takes it. "
+        f"{evidence.names([order.by])} found none to {order.task.needs} for {order.task.id}."
+    )
+
+
+def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
+    """Give the rule by which a task expired at its holder, or its owner stopped waiting."""
+    owner = evidence.sim.agents[note.agent]
+    order = owner.tasks[note.data.task]
+    task, holder = order.task, order.by if order.by >= 0 else order.holder
+    deadline = format_moment(task.deadline)
+    if order.by >= 0:
+        yield (
+            f"A trader runs {owner.params.capacity} of its up to {TASKS_PER_SLOT * owner.params.capacity} traded tasks "
+            f"at a time. {evidence.names([holder])} had not started {task.id} by its deadline at {deadline}."
+        )
+    else:
+        yield (
+            f"After the deadline, an owner waits {OVERDUE_FACTOR} times the longest work for a result. {task.id} was "
+            f"due at {deadline}, and {owner.name} gave up at {format_moment(note.time)}."
+        )
+    if holder >= 0 and (fault := own_fault(evidence, holder, task.released, *HOLDER_FAULTS)):
+        yield f"Its last holder {fault}."
+    yield evidence.fates(
+        messages.Delivery, since=task.released, where=lambda one: one.task == task, about=f"for {task.id}"
+    )
