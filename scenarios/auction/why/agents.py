@@ -11,7 +11,7 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.tools.explanation.reasons.fates import Fates
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, messages, notes, waiting
-from scenarios.auction.contractor import REPORTS_PER_LEASE, Contractor, Job
+from scenarios.auction.contractor import Contractor, Job
 from scenarios.auction.manager import PARTNER_TIMEOUT_LEASES, Manager
 from scenarios.auction.trader import Trader
 from scenarios.auction.why import leadership, leases, rounds, status, trading
@@ -23,8 +23,8 @@ from scenarios.common.reason_facts import (
     latest_note,
     own_fault,
     sent_from,
-    true_time,
 )
+from scenarios.common.silence import can_exchange
 
 if TYPE_CHECKING:
     from engine.declarations.agent import Agent
@@ -67,12 +67,16 @@ def _acting_manager(evidence: RunEvidence, manager: Manager) -> Points:
     yield from status.obstacles(evidence, manager)
     for record in [one for one in manager.open if one.state == "bidding"][:1]:
         yield from rounds.open_round(evidence, manager, record)
-    if unpaid := [name for name in manager.replicator.unreplicated if _awaits_replication(manager, name)]:
+    unpaid = [name for name in manager.replicator.unreplicated if _awaits_replication(manager, name)]
+    if unpaid and not can_exchange(evidence.sim, manager.id, manager.partner):
         yield f"{_payment_rule(manager)} {manager.name} holds back {plural(len(unpaid), 'payment')}."
     counts = Counter([record.state for record in manager.open])
     states = join_with_and([f"{count:,} {state}" for state, count in counts.items()])
     if counts:
-        yield f"A task stays open until its result arrives. {manager.name} has {plural(counts.total(), 'open task')}: {states}."
+        yield (
+            "A task stays open until its result arrives. "
+            f"{manager.name} has {plural(counts.total(), 'open task')}: {states}."
+        )
     else:
         yield f"{manager.name} announces each task when it arrives, and has no open task now."
     yield from leadership.healthy_leader(evidence, manager)
@@ -93,7 +97,8 @@ def _witness(evidence: RunEvidence, witness: Witness) -> Points:
     since = leadership.silence_start(evidence, witness, market)
     yield (
         f"The witness votes for a standby only after {brief_duration(witness.leadership_lease)} without a heartbeat. "
-        f"{witness.name} follows term {witness.promised_term(market)}, and {leadership.describe_silence(evidence, witness, market)}."
+        f"{witness.name} follows term {witness.promised_term(market)}, and "
+        f"{leadership.describe_silence(evidence, witness, market)}."
     )
     beats = evidence.fates(messages.Heartbeat, since=since, to=witness.id, where=lambda beat: beat.market == market)
     if is_disturbed(beats):
@@ -112,11 +117,12 @@ def _stopped_voter(evidence: RunEvidence, voter: Agent, since: int) -> Points:
         if leader is None:
             yield from [point for point in leadership.no_leader(evidence, managers) if not _only_names(point, voter)]
             continue
-        takeover = latest_note(evidence, notes.TookOver, lambda one: one.agent == leader.id and one.time >= since)
-        if takeover and isinstance(voter, Manager):
+        takeovers = [one for one in evidence.notes(notes.TookOver, since) if one.agent == leader.id]
+        if takeovers and isinstance(voter, Manager):
             yield (
                 f"A standby takes over when it and the witness have had no heartbeat for "
-                f"{brief_duration(leader.leadership_lease)}. {leader.name} did so at {format_moment(takeover.time)}, "
+                f"{brief_duration(leader.leadership_lease)}. "
+                f"{leader.name} did so at {format_moment(takeovers[-1].time)}, "
                 f"and leads in term {leader.term}."
             )
             yield from leadership.held_back(evidence, leader)
@@ -145,7 +151,10 @@ def _stopped_contractor(evidence: RunEvidence, contractor: Contractor, since: in
     if not held:
         yield from [note for note in leases.failures_of(evidence, contractor.id) if note.time >= since][-1:]
     for leader in leaders[:1]:
-        yield f"{rounds.window_rule(leader.bid_window)} {leader.name} still asks {contractor.name}, so each round waits that long."
+        yield (
+            f"{rounds.window_rule(leader.bid_window)} {leader.name} still asks {contractor.name}, so each round waits "
+            "that long."
+        )
 
 
 def _contractor(evidence: RunEvidence, contractor: Contractor) -> Points:
@@ -161,7 +170,7 @@ def _contractor(evidence: RunEvidence, contractor: Contractor) -> Points:
 
 
 def _running_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Points:
-    name, length = job.task.id, leases.lease_length(contractor.params)
+    name = job.task.id
     end = "lasts until" if contractor.holds(name) else "ended at"
     yield (
         f"A contractor works while its reports renew its lease. {contractor.name} started {name}, "
@@ -170,9 +179,10 @@ def _running_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Poi
     )
     if slow := leases.slow_reports(evidence, contractor.id, evidence.sim.now):
         yield slow
-    elif job.unanswered > 1 or job.until - contractor.ctx.steady < length - length // REPORTS_PER_LEASE:
-        since = max(job.started, true_time(evidence, contractor, job.until - length) + 1)
-        yield from leases.missing_renewals(evidence, leases.TaskAward(name, contractor.id, job.round), since)
+    elif job.unanswered:
+        award = leases.TaskAward(name, contractor.id, job.round)
+        confirmed = leases.last_confirmed_report(evidence, award)
+        yield from leases.missing_renewals(evidence, award, job.started if confirmed is None else confirmed + 1)
 
 
 def _unpaid_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Points:
@@ -204,7 +214,10 @@ def _trust(evidence: RunEvidence, contractor: Contractor) -> Points:
         trust = cluster.next_trust(manager, contractor.id)
         if trust < 1 and evidence.sim.current_params.rule != "english":
             verb = "multiplies" if manager.params.is_sale else "divides"
-            yield f"{manager.name} {verb} the bids of {contractor.name} by a trust of {round(100 * trust, 1):g}%, so it wins less often.{failed}"
+            yield (
+                f"{manager.name} {verb} the bids of {contractor.name} by a trust of {round(100 * trust, 1):g}%, so it "
+                f"wins less often.{failed}"
+            )
             return
 
 
@@ -236,7 +249,10 @@ def _idle(evidence: RunEvidence, contractor: Contractor) -> Points:
     calls = evidence.fates(messages.Call, since=0, to=contractor.id)
     replies = evidence.fates(rounds.REPLIES, since=0, senders=[contractor.id])
     if not replies.messages:
-        yield f"A contractor bids only in reply to an announcement, and {name} has answered none since {format_moment(replies.since)}."
+        yield (
+            f"A contractor bids only in reply to an announcement, and {name} has answered none since "
+            f"{format_moment(replies.since)}."
+        )
         yield calls
         return
     last = replies.messages[-1]
@@ -248,13 +264,18 @@ def _idle(evidence: RunEvidence, contractor: Contractor) -> Points:
         yield latest
     restarts = faults_of(evidence, contractor.id, sim.now - leases.lease_length(sim.params), *DOWN_KINDS)
     if restarts:
-        yield f"{own_fault(evidence, contractor.id, 0, *DOWN_KINDS)}, and a crash loses the running tasks and open bids."
+        yield (
+            f"{own_fault(evidence, contractor.id, 0, *DOWN_KINDS)}, and a crash loses the running tasks and open bids."
+        )
     gave_up = latest_note(evidence, (notes.GaveUp, notes.Began), lambda one: one.agent == contractor.id)
     if gave_up and isinstance(gave_up.data, notes.GaveUp) and gave_up.time > sim.now - sim.meters.window:
         yield gave_up
     for managers in waiting.managers_by_market(sim):
         if not waiting.working_leader(sim, managers):
-            yield f"Only a leader announces tasks, and the market of {managers[0].name} has none that can renew its lease."
+            yield (
+                f"Only a leader announces tasks, and the market of {managers[0].name} has none that can renew its "
+                "lease."
+            )
             return
 
 

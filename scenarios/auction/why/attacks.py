@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
+from scenarios.auction import cluster
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.faults import UNDERCUT_RATIO
 from scenarios.auction.manager import Manager
@@ -28,8 +29,12 @@ def attack(evidence: RunEvidence, agent: Agent) -> Points:
         failures = [
             note for note in leases.failures_of(evidence, agent.id) if spans and note.time >= spans[-1].start.time
         ]
-        if failures and evidence.has_notes_since(spans[-1].start.time):
-            yield f"{leases.bar_rule(agent.params)} In this mode, {agent.name} has failed {plural(len(failures), 'award')}."
+        is_barred = any(agent.id in manager.barred for manager in cluster.acting_managers(evidence.sim))
+        if failures and not is_barred and evidence.has_notes_since(spans[-1].start.time):
+            yield (
+                f"{leases.bar_rule(agent.params)} In this mode, {agent.name} has failed "
+                f"{plural(len(failures), 'award')}."
+            )
     elif isinstance(agent, Manager) and agent.mode == "shill":
         yield from shill(evidence, agent)
 
@@ -83,7 +88,10 @@ def _contractor_attack(agent: Contractor, mode: str) -> str:
                 f"{name} bids and accepts awards even when it is full."
             )
         case "late":
-            return f"{rounds.window_rule(params.reply_timeout)} {name} bids later than that, so its rounds take that long and ignore its bid."
+            return (
+                f"{rounds.window_rule(params.reply_timeout)} {name} bids later than that, so its rounds take that long "
+                "and ignore its bid."
+            )
         case "doubler":
             return (
                 f"{name} sends each bid again at {UNDERCUT_RATIO:.0%} of its amount. A manager counts only the reply "
@@ -99,9 +107,15 @@ def _trader_attack(agent: Trader, mode: str) -> str:
     match mode:
         case "silent":
             window = brief_duration(agent.params.reply_timeout)
-            return f"{name} ignores all offers and transfers. A neighbour waits {window} for its quote, and then decides without it."
+            return (
+                f"{name} ignores all offers and transfers. "
+                f"A neighbour waits {window} for its quote, and then decides without it."
+            )
         case "defaulter":
-            return f"{name} {underbids}, and never finishes a task. An owner stops trading with it only after {MAX_FAILURES} failed tasks."
+            return (
+                f"{name} {underbids}, and never finishes a task. "
+                f"An owner stops trading with it only after {MAX_FAILURES} failed tasks."
+            )
         case "overbidder":
             return f"{name} {underbids}, even without room or the skill. Its neighbours cannot check a quote."
         case "greedy":

@@ -52,6 +52,7 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
             yield from attacks.shill(evidence, manager)
     elif kind in FAILURE_NOTES and (ends := evidence.notes(FAILURE_NOTES[kind], period.start, period.end)):
         yield ends[-1]
+        yield from _failed_awards(evidence, period, rounds.FAILED_AWARDS)[-1:]
     elif kind == LOST_LEASES and (failures := _failed_awards(evidence, period, notes.LeaseLost)):
         yield from failures
     elif evidence.sim.params.is_peer_trading:
@@ -232,12 +233,14 @@ def _tolerance(evidence: RunEvidence, kind: FaultKind, agent: Any) -> str:
     window = brief_duration(params.reply_timeout)
     if kind is FaultKind.SKEW:
         return "Agents time leases and timeouts on monotonic clocks, and never compare the readings of two clocks."
-    if kind is FaultKind.DUPLICATE:
+    if kind is FaultKind.DUPLICATE and sim.current_params.rule != "english":
         return "Each message names its task and round, so a second copy changes no award and no payment."
     if params.is_peer_trading:
         return trading.quote_rule(evidence) if kind in (*STOP_KINDS, FaultKind.PARTITION, FaultKind.LOSS) else ""
     if not all(waiting.working_leader(sim, managers) for managers in waiting.managers_by_market(sim)):
         return ""
+    if kind is FaultKind.LATENCY and not params.window:
+        return f"A round waits {window} for bids, and a manager doubles that time if all replies of a round are late."
     if kind is FaultKind.LOSS:
         return (
             f"A round closes after {window} without the missing bids. Awards and results are resent, and a lease of "

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from engine.base.duration import NEVER, brief_duration, format_moment
+from engine.base.duration import NEVER, SECOND, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
@@ -119,7 +119,8 @@ def standby(evidence: RunEvidence, manager: Manager) -> Points:
         f"A standby claims leadership after {brief_duration(manager.election_timeout)} without a heartbeat, and needs "
         f"a second vote. {manager.name} {facts}."
     )
-    is_missed = evidence.sim.now - since > manager.params.leadership_lease // HEARTBEATS_PER_LEASE
+    interval = manager.params.leadership_lease // HEARTBEATS_PER_LEASE
+    is_missed = evidence.sim.now - since > interval + 2 * round(manager.params.latency * SECOND)
     if manager.claimed_term and true_time(evidence, manager, manager.claimed_at) > since:
         yield from _failed_claims(evidence, manager, since)
     if is_missed or not evidence.sim.lifecycle.is_up(manager.partner):
@@ -170,7 +171,10 @@ def healthy_leader(evidence: RunEvidence, leader: Manager) -> Points:
         yield f"{leader.name} has no standby, so it leads without a lease."
     else:
         lease = leader.params.leadership_lease + leader.granted_extension
-        yield f"{lease_rule(lease)} The lease of {leader.name} lasts until {clock_moment(evidence, leader, leader.lease_expiry)}."
+        yield (
+            f"{lease_rule(lease)} The lease of {leader.name} lasts until "
+            f"{clock_moment(evidence, leader, leader.lease_expiry)}."
+        )
 
 
 # Rules
@@ -205,7 +209,10 @@ def step_down(evidence: RunEvidence, note: Noted[notes.SteppedDown]) -> Points:
         )
     else:
         source = f" from {evidence.names([event[SOURCE]])}" if event else ""
-        yield f"A leader steps down when it learns of a higher term. {manager.name} heard of term {term}{source} at {time}."
+        yield (
+            "A leader steps down when it learns of a higher term. "
+            f"{manager.name} heard of term {term}{source} at {time}."
+        )
     if won := latest_note(evidence, notes.TookOver, lambda one: (one.agent, one.data.term) == (manager.partner, term)):
         yield won
     else:

@@ -99,7 +99,8 @@ def unrenewed_lease(evidence: RunEvidence, manager: Manager, record: TaskRecord,
             else f"awarded {award.task} to {holder.name}"
         )
         yield (
-            f"A first lease ends after {brief_duration(length + manager.first_lease_margin)} unless the winner {reply}. "
+            f"A first lease ends after {brief_duration(length + manager.first_lease_margin)} unless the winner "
+            f"{reply}. "
             f"{manager.name} {action} at {format_moment(start)}, and {end}."
         )
     if not record.accepted:
@@ -159,7 +160,8 @@ def slow_reports(evidence: RunEvidence, holder: int, since: int) -> str:
         return ""
     interval = lease_length(evidence.sim.params) // contractor.REPORTS_PER_LEASE
     return (
-        f"A contractor reports every {brief_duration(interval)}. {own_fault(evidence, holder, since, FaultKind.SLOWDOWN)}, "
+        f"A contractor reports every {brief_duration(interval)}. "
+        f"{own_fault(evidence, holder, since, FaultKind.SLOWDOWN)}, "
         f"which stretches that to {brief_duration(interval * spans[-1].value // NORMAL_SLOWNESS)}."
     )
 
@@ -195,7 +197,10 @@ def _outcome_elsewhere(evidence: RunEvidence, manager: Manager, task: str) -> Po
         return
     paid = latest_note(evidence, notes.Paid, lambda one: (one.agent, one.data.task) == (partner.id, task))
     outcome = f", and paid {evidence.names([paid.data.to])} for {task} at {format_moment(paid.time)}" if paid else ""
-    yield f"Only the stale record of {manager.name} changed. {partner.name} had taken over in term {partner.term}{outcome}."
+    yield (
+        f"Only the stale record of {manager.name} changed. "
+        f"{partner.name} had taken over in term {partner.term}{outcome}."
+    )
 
 
 def returned_task(evidence: RunEvidence, note: Noted[notes.GivenBack]) -> Points:
@@ -214,28 +219,31 @@ def returned_task(evidence: RunEvidence, note: Noted[notes.GivenBack]) -> Points
     else:
         yield from _expired_bid(evidence, manager, award)
         return
-    if fault := own_fault(evidence, winner.id, awarded, FaultKind.BYZANTINE):
-        yield f"{fault}."
+    if any(span.value == "overbidder" for span in faults_of(evidence, winner.id, awarded, FaultKind.BYZANTINE)):
+        yield f"As an overbidder, {winner.name} underbids for every task, even without a free slot or the skill."
 
 
 def _expired_bid(evidence: RunEvidence, manager: Manager, award: TaskAward) -> Points:
-    """Yield why the winner had no valid bid when it got `award`."""
+    """Yield why the winner had no open bid when it got `award`."""
     winner = evidence.names([award.holder])
     bids = award.fates(evidence, messages.Bid, senders=[award.holder]).messages
     awards = award.fates(evidence, messages.Award, to=award.holder)
-    delivered = last_delivered(awards)
-    validity = brief_duration(manager.leases.length + manager.params.reply_timeout)
-    rule = f"A bid is binding for {validity}, and a contractor returns an award without one."
+    delivered, validity = last_delivered(awards), manager.leases.length + manager.params.reply_timeout
+    rule = "A contractor returns an award for which it has no open bid."
     if not bids or delivered is None:
         yield rule
-        return
-    yield (
-        f"{rule} {winner} bid for {award.task} at {format_moment(bids[-1].sent)}, and got an award at "
-        f"{format_moment(arrival(delivered))}."
-    )
-    if fault := own_fault(evidence, award.holder, bids[-1].sent, *DOWN_KINDS):
-        yield f"{fault}, and a crash loses the open bids."
-    yield awards
+    elif fault := own_fault(evidence, award.holder, bids[-1].sent, *DOWN_KINDS):
+        yield f"{rule} {fault}, and a crash loses the open bids."
+    elif rejection := last_delivered(award.fates(evidence, messages.Rejection, to=award.holder)):
+        yield f"{rule} A rejection had closed {winner}'s bid for {award.task} at {format_moment(arrival(rejection))}."
+    elif arrival(delivered) - bids[-1].sent >= validity:
+        yield (
+            f"A bid is binding for {brief_duration(validity)}, and a later award is returned. {winner} bid for "
+            f"{award.task} at {format_moment(bids[-1].sent)}, and got the award at {format_moment(arrival(delivered))}."
+        )
+        yield awards
+    else:
+        yield rule
 
 
 def _missing_skill(winner: str, task: str) -> str:
@@ -312,15 +320,22 @@ def _expired_at_contractor(evidence: RunEvidence, note: Noted[notes.GaveUp], beg
     """Yield why the lease on the work that `began` has expired by the contractor's own clock."""
     worker, name = evidence.sim.agents[note.agent], note.data.task
     award, length = TaskAward(name, worker.id, began.data.round), lease_length(worker.params)
-    renewals = award.fates(evidence, messages.Renewed, to=worker.id)
-    confirmed = [true_time(evidence, worker, one.message.sent) for one in renewals.with_outcome(*DELIVERED)]
-    since = max(confirmed, default=began.time)
-    start = f"sent its last confirmed report on {name}" if confirmed else f"started {name}"
+    confirmed = last_confirmed_report(evidence, award)
+    since = began.time if confirmed is None else confirmed
+    start = f"started {name}" if confirmed is None else f"sent its last confirmed report on {name}"
     yield (
-        f"A contractor stops when its lease of {brief_duration(length)} ends without a renewal. {worker.name} {start} at "
+        f"A contractor stops when its lease ends, which each renewal extends to {brief_duration(length)}. "
+        f"{worker.name} {start} at "
         f"{format_moment(since)}, and stopped at {format_moment(note.time)}."
     )
-    yield from missing_renewals(evidence, award, since + bool(confirmed))
+    yield from missing_renewals(evidence, award, since if confirmed is None else since + 1)
+
+
+def last_confirmed_report(evidence: RunEvidence, award: TaskAward) -> int | None:
+    """Return when the holder of `award` sent the last report whose renewal has reached it (µs), or None."""
+    holder = evidence.sim.agents[award.holder]
+    renewals = award.fates(evidence, messages.Renewed, to=holder.id).with_outcome(*DELIVERED)
+    return max([true_time(evidence, holder, one.message.sent) for one in renewals], default=None)
 
 
 def missing_renewals(evidence: RunEvidence, award: TaskAward, since: int) -> Points:
@@ -336,7 +351,10 @@ def missing_renewals(evidence: RunEvidence, award: TaskAward, since: int) -> Poi
     yield from filter(is_disturbed, (reports, sent_from(renewals._replace(messages=answered), since)))
     receivers = {report.receiver for report in reports.with_outcome(*DELIVERED)}
     if receivers and not answered and not any(evidence.sim.agents[one].is_leader for one in receivers):
-        yield f"Only a leader renews leases. The reports reached only {evidence.names(receivers)}, which had no leadership lease."
+        yield (
+            "Only a leader renews leases. "
+            f"The reports reached only {evidence.names(receivers)}, which had no leadership lease."
+        )
 
 
 def completed_task(evidence: RunEvidence, note: Noted[notes.Delivered]) -> Points:

@@ -97,12 +97,19 @@ def missing_replies(evidence: RunEvidence, manager: Manager, task: str, round: i
 def _missing_in_latest_round(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:
     name = record.task.id
     announced = latest_note(evidence, notes.Announced, lambda one: (one.agent, one.data.task) == (manager.id, name))
-    if announced and record.awaiting:
+    if announced and record.awaiting and not record.step:
         yield from missing_replies(evidence, manager, name, record.round, announced.time)
 
 
 def open_round(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:
     """Yield whose replies the open round of `record` waits for."""
+    if record.step:
+        yield (
+            f"The price moves when all remaining bidders have replied, or after {brief_duration(manager.bid_window)}. "
+            f"{record.task.id} is at step {record.step}, and {manager.name} waits for "
+            f"{evidence.names(record.awaiting)}."
+        )
+        return
     yield (
         f"{window_rule(manager.bid_window)} {manager.name} announced {record.task.id} at "
         f"{clock_moment(evidence, manager, record.announced_at)}, and waits for {evidence.names(record.awaiting)}."
@@ -120,9 +127,10 @@ def round_without_award(evidence: RunEvidence, manager: Manager, record: TaskRec
             f"round for {record.task.id} from {start} closed."
         )
         return
-    if record.bids:
-        limit = "below the reserve" if manager.params.is_sale else "above the ceiling"
-        rule = f"A manager ignores barred contractors, and bids {limit}."
+    if barred := record.bids.keys() & manager.barred.keys():
+        rule = f"A manager ignores the bids of barred contractors, here {evidence.names(barred)}."
+    elif record.bids:
+        rule = f"A manager ignores bids {'below the reserve' if manager.params.is_sale else 'above the ceiling'}."
     else:
         rule = slot_rule(manager.params) if is_full else window_rule(manager.bid_window)
     replies = describe_replies(evidence, record)
@@ -159,7 +167,9 @@ def award(evidence: RunEvidence, note: Noted[notes.Awarded]) -> Points:
     reasons = RoundReasons(record, manager.params, evidence.sim.name_of)
     if distrusted := record.trust.keys() & {*reasons.ranking[:2], *reasons.passed_over()}:
         verb = "multiplies" if note.data.sold else "divides"
-        yield f"A manager {verb} each bid by its trust, which failed awards had lowered for {evidence.names(distrusted)}."
+        yield (
+            f"A manager {verb} each bid by its trust, which failed awards had lowered for {evidence.names(distrusted)}."
+        )
     if record.awaiting and not record.step:
         start = true_time(evidence, manager, record.announced_at)
         yield (

@@ -67,7 +67,7 @@ def _slowest_award(evidence: RunEvidence, leader: Manager) -> TaskRecord | None:
     late = dict(waiting.late_leases(evidence.sim, leader))
     for record in leader.open:
         bid = record.bids.get(record.winner)
-        if record.state == "awarded" and bid and record.task.id not in late and not record.overdue:
-            if leader.ctx.steady > record.awarded + bid.lasts + leader.bid_window:
-                return record
+        is_renewed = record.state == "awarded" and record.task.id not in late and not record.overdue
+        if is_renewed and bid and leader.ctx.steady > record.awarded + bid.lasts + leader.bid_window:
+            return record
     return None

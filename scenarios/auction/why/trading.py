@@ -7,20 +7,22 @@ from typing import TYPE_CHECKING
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import abbreviate_list, plural
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import messages, notes
-from scenarios.auction.trader import MAX_FAILURES, OVERDUE_FACTOR, TASKS_PER_SLOT, Trader
+from scenarios.auction.trader import MAX_FAILURES, OVERDUE_FACTOR, Trader
 from scenarios.common.reason_facts import (
     from_disturbed_senders,
     is_disturbed,
     latest_note,
     own_fault,
-    to_disturbed_receivers,
+    sent_from,
 )
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.fates import MessageFate
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.trader import HeldTask
 
@@ -55,19 +57,34 @@ def running_trader(evidence: RunEvidence, trader: Trader) -> Points:
     elif "settled" in by_state:
         name = by_state["settled"].task.id
         yield f"{trader.name} lacks the skill for {name}, so it asks its neighbours again until the deadline."
-    for name, (delivery, tries) in list(trader.closed.items())[:1]:
-        yield f"A trader resends an outcome until the owner confirms it. {trader.name} has sent that of {name} {plural(tries, 'time')}."
-        yield evidence.fates(
-            messages.Delivery,
-            since=delivery.task.released,
-            senders=[trader.id],
-            where=lambda one: one == delivery,
-            about=f"for {name}",
-        )
+    for delivery, tries in trader.closed.values():
+        if tries > 1:
+            yield from _unconfirmed_outcome(evidence, trader, delivery, tries)
+            break
     if not trader.held:
         yield f"{TRADE_RULE} {trader.name} holds no task now."
-        since = max(0, evidence.sim.now - evidence.sim.meters.window)
-        yield to_disturbed_receivers(evidence.fates(messages.Offer, since=since, to=trader.id))
+        offers = evidence.fates(messages.Offer, since=0, to=trader.id)
+        if offers.messages and _is_missed(evidence, offers.messages[-1]):
+            delivered = [offer.sent + 1 for offer in offers.messages if not _is_missed(evidence, offer)]
+            yield sent_from(offers, max(delivered, default=0))
+
+
+def _is_missed(evidence: RunEvidence, message: MessageFate) -> bool:
+    """Return whether a fault has lost or held `message`, or has made its round trip longer than a trader waits."""
+    if message.outcome in (MessageOutcome.LATE, MessageOutcome.SLOW):
+        return bool(2 * message.delay > evidence.sim.params.reply_timeout)
+    return message.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT, MessageOutcome.INTERCEPTED)
+
+
+def _unconfirmed_outcome(evidence: RunEvidence, trader: Trader, delivery: messages.Delivery, tries: int) -> Points:
+    task = delivery.task
+    yield (
+        f"A trader resends an outcome until the owner confirms it. {trader.name} has reported {task.id} to "
+        f"{evidence.names([task.market])} {tries:,} times."
+    )
+    yield evidence.fates(
+        messages.Delivery, since=task.released, senders=[trader.id], where=delivery.__eq__, about=f"for {task.id}"
+    )
 
 
 def unanswered_transfer(evidence: RunEvidence, trader: Trader, held: HeldTask) -> Points:
@@ -75,7 +92,7 @@ def unanswered_transfer(evidence: RunEvidence, trader: Trader, held: HeldTask) -
     name, since = held.task.id, held.task.released
     yield (
         f"A trader cannot use a task until the receiver answers its transfer. {trader.name} has sent {name} to "
-        f"{evidence.names([held.to])} {plural(held.tries, 'time')}."
+        f"{evidence.names([held.to])}{f' {held.tries:,} times' if held.tries > 1 else ''}."
     )
     about = f"for {name}"
     transfers = evidence.fates(
@@ -120,10 +137,12 @@ def faulty_traders(evidence: RunEvidence, since: int) -> Points:
     for kinds, rule in effects.items():
         if spans := evidence.sim.fault_log.spans.between(since, evidence.sim.now, *kinds):
             yield f"{rule} {own_fault(evidence, spans[0].target, since, *kinds)}."
-    offers = evidence.fates((messages.Offer, messages.Quote, messages.Transfer), since=since)
-    if is_disturbed(offers):
-        yield f"{quote_rule(evidence)} Without a lower quote, it keeps the task in its own queue."
-        yield offers
+    for kind in (messages.Offer, messages.Quote):
+        fates = evidence.fates(kind, since=since)
+        if any(_is_missed(evidence, message) for message in fates.messages):
+            yield f"{quote_rule(evidence)} Without a lower quote, it keeps the task in its own queue."
+            yield fates
+            return
 
 
 # Rules
@@ -185,8 +204,8 @@ def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
     deadline = format_moment(task.deadline)
     if order.by >= 0:
         yield (
-            f"A trader runs {owner.params.capacity} of its up to {TASKS_PER_SLOT * owner.params.capacity} traded tasks "
-            f"at a time. {evidence.names([holder])} had not started {task.id} by its deadline at {deadline}."
+            f"A trader runs {plural(owner.params.capacity, 'task')} at a time, and queues the rest until their "
+            f"deadlines. {evidence.names([holder])} had not started {task.id} by its deadline at {deadline}."
         )
     else:
         yield (
