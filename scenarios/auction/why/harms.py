@@ -67,20 +67,20 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
 def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield the attack, or the clock, that has let an invariant fail."""
     sim = evidence.sim
-    modes = {"within_capacity": "greedy", "paid_for_results": "pretender"}
+    modes = {"within-capacity": "greedy", "paid-for-results": "pretender"}
     for span in period.faults:
         if span.kind is FaultKind.BYZANTINE and span.value == modes.get(period.harm.invariant):
             yield attacks.describe_mode(sim.agents[span.target], span.value)
             yield f"{describe_own_fault(evidence, [span.target], span)}."
             return
     drifts = [span.target for span in period.faults if span.kind is FaultKind.DRIFT]
-    if drifts and period.harm.invariant in ("one_award", "one_manager"):
+    if drifts and period.harm.invariant in ("one-award", "one-manager"):
         yield (
             "Each side times a lease on its own clock, so the holder stops first only if both clocks run at the same "
             f"rate. The rate differed at {evidence.names(set(drifts))}."
         )
         yield from evidence.notes(
-            notes.LeaseLost if period.harm.invariant == "one_award" else notes.TookOver, period.start, period.end
+            notes.LeaseLost if period.harm.invariant == "one-award" else notes.TookOver, period.start, period.end
         )[-1:]
 
 

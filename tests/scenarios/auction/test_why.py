@@ -46,7 +46,8 @@ def test_the_lease_of_a_crashed_contractor_ends_for_lack_of_reports(seed):
         else:
             assert rule.startswith(f"A first lease ends after {brief_duration(lost.time - award.time)}")
             assert f"to {holder} at {format_moment(award.time)}" in rule
-        assert cause == f"{holder} was down from t=5.5s to t=7.7s, and a crash loses the running tasks."
+        down = "was down from t=5.5s to t=7.7s" if lost.time > 7_700_000 else "had been down since t=5.5s"
+        assert cause == f"{holder} {down}, and a crash loses the running tasks."
     assert "lease" in moment.status().points[0] and "a crash loses the running tasks" in moment.status().text
 
 
