@@ -142,7 +142,7 @@ def _lapsed_leadership(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield the longest time in `period` for which a leader that kept its role could not act."""
     sim = evidence.sim
     lease = sim.params.leadership_lease
-    acks = evidence.fates(messages.HeartbeatAck, since=max(0, period.start - lease))
+    acks = evidence.fates(messages.HeartbeatAck, since=max(0, period.start - lease), where=lambda ack: not ack.is_probe)
     lapses = []
     for manager in cluster.managers(sim):
         own = sorted([one for one in acks.with_outcome(*DELIVERED) if one.receiver == manager.id], key=arrival)

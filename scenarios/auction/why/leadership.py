@@ -11,6 +11,7 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, Fa
 from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import messages, notes, waiting
+from scenarios.auction.manager import RENEW_DEADLINE_LEASES
 from scenarios.auction.witness import HEARTBEATS_PER_LEASE
 from scenarios.common.reason_facts import (
     arrival,
@@ -59,12 +60,30 @@ def no_leader(evidence: RunEvidence, managers: list[Manager]) -> Points:
         yield "Only a manager announces tasks and accepts results, and the witness cannot take over."
         stops = [own_fault(evidence, one.id, sim.now, *STOP_KINDS) for one in managers]
         yield " ".join([f"{stop}." for stop in stops if stop])
-    elif renewing := waiting.renewing_manager(sim, managers):
+    elif renewing := waiting.renewing_manager(sim, managers) or _deaf_leader(evidence, running):
         yield from unrenewed_leadership(evidence, renewing)
     else:
         running.sort(key=lambda one: (not waiting.has_majority(sim, one), not one.acting))
         first = running[0]
         yield from unrenewed_leadership(evidence, first) if first.acting else standby(evidence, first)
+
+
+def _deaf_leader(evidence: RunEvidence, running: list[Manager]) -> Manager | None:
+    """Return the acting manager whose heartbeats still keep a voter from electing its standby, or None."""
+    for manager in running:
+        is_heard = any(
+            not evidence.sim.network.blocks(manager.id, voter) and evidence.sim.lifecycle.is_up(voter)
+            for voter in manager.voters
+        )
+        is_latest = all(one.term <= manager.term for one in running)
+        if manager.acting and is_latest and is_heard and not manager.is_past_renew_deadline:
+            return manager
+    return None
+
+
+def _renew_deadline_rule(manager: Manager) -> str:
+    deadline = brief_duration(RENEW_DEADLINE_LEASES * manager.leadership_lease)
+    return f"Heartbeats prevent an election, so a leader sends only probes after {deadline} without an ack."
 
 
 def unrenewed_leadership(evidence: RunEvidence, manager: Manager) -> Points:
@@ -77,6 +96,11 @@ def unrenewed_leadership(evidence: RunEvidence, manager: Manager) -> Points:
         f"{clock_moment(evidence, manager, manager.lease_expiry)}."
     )
     yield from missing_acks(evidence, manager, since + 1)
+    if manager.is_past_renew_deadline or _deaf_leader(evidence, [manager]):
+        yield (
+            f"{_renew_deadline_rule(manager)} {manager.name} has sent {manager.unacked_heartbeats:,} in a row without "
+            "one."
+        )
 
 
 def missing_acks(evidence: RunEvidence, manager: Manager, since: int) -> Points:
@@ -105,6 +129,15 @@ def _slow_heartbeats(evidence: RunEvidence, manager: Manager, since: int) -> str
 def _missing_heartbeats(evidence: RunEvidence, standby: Manager, since: int) -> Points:
     """Yield why no heartbeat has reached `standby` after the time `since` (µs)."""
     partner = evidence.sim.agents[standby.partner]
+    stops = [note for note in evidence.notes(notes.StoppedRenewing) if note.agent == partner.id]
+    if (
+        stops
+        and partner.acting
+        and partner.is_past_renew_deadline
+        and not evidence.sim.network.blocks(partner.id, standby.id)
+    ):
+        yield stops[-1]
+        return
     yield _slow_heartbeats(evidence, partner, since) or evidence.fates(
         messages.Heartbeat, since=since, senders=[partner.id], to=standby.id
     )
@@ -196,6 +229,19 @@ def takeover(evidence: RunEvidence, note: Noted[notes.TookOver]) -> Points:
             f"{_hold_rule(manager)} That held back {plural(len(held), 'task')} until "
             f"{clock_moment(evidence, manager, manager.old_leases_expiry)}."
         )
+
+
+def stopped_renewing(evidence: RunEvidence, note: Noted[notes.StoppedRenewing]) -> Points:
+    """Give the rule of the renew deadline, and why the acks were missing."""
+    manager = evidence.sim.agents[note.agent]
+    since = true_time(
+        evidence, manager, manager.lease_expiry - manager.params.leadership_lease - manager.granted_extension
+    )
+    yield (
+        f"{_renew_deadline_rule(manager)} The lease of {manager.name} was last renewed from {format_moment(since)}, "
+        f"and it gave way at {format_moment(note.time)}."
+    )
+    yield from missing_acks(evidence, manager, since + 1)
 
 
 def step_down(evidence: RunEvidence, note: Noted[notes.SteppedDown]) -> Points:

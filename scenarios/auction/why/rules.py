@@ -39,6 +39,7 @@ RULES: Mapping[type[Note], Rule] = {
     notes.TrustLowered: leases.lowered_trust,
     notes.Barred: leases.bar,
     notes.TookOver: leadership.takeover,
+    notes.StoppedRenewing: leadership.stopped_renewing,
     notes.SteppedDown: leadership.step_down,
     notes.Traded: trading.trade,
     notes.Distrusts: trading.distrust,

@@ -146,6 +146,15 @@ def test_a_leader_without_voters_cannot_renew_its_lease():
     assert "to s-1 and w-1" in heartbeats and "was down" in heartbeats
 
 
+def test_a_leader_that_receives_nothing_prevents_an_election_until_its_renew_deadline():
+    during, after = (moment_at(time, "at 5s partition * > m-1") for time in (9, 15))
+    _, acks, deadline = during.agent("m-1").points
+    assert "heartbeat-ack" in acks and "lost in the partition" in acks
+    assert deadline.startswith("Heartbeats prevent an election, so a leader sends only probes after 6s")
+    [stop] = notes_of(after, notes.StoppedRenewing)
+    assert after.line("takes over").points[1].endswith(f"it gave way at {format_moment(stop.time)}.")
+
+
 # Attacks
 
 
