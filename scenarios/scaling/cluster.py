@@ -28,6 +28,11 @@ def managers(sim: Simulation) -> Sequence[Manager]:
     return cast("Sequence[Manager]", sim.agents[1 : leads + 1] if leads else sim.agents[:1])
 
 
+def busiest_manager(sim: Simulation) -> Manager:
+    """Return the agent with workers that has the most open tasks."""
+    return max(managers(sim), key=lambda one: len(one.open))
+
+
 def clients(sim: Simulation) -> Client:
     return cast("Client", sim.agents[1 + sim.params.lead_count + sim.params.first_workers])
 

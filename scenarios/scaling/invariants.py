@@ -23,6 +23,11 @@ from scenarios.scaling.worker import Worker
 
 MAX_SUBMISSION_DELAY = 10 * SECOND  # far more than a slow clock can explain
 
+# The noun and verb of each harm
+SHED_TASKS = ("task", "shed")
+DEAD_LETTERS = ("task", "dead-lettered")
+TIMEOUTS = ("task", "timed out")
+
 
 def measure_work(sim: Simulation) -> Work:
     """Count the tasks that are done, and those that wait at the coordinator or on the way to it.
@@ -32,9 +37,9 @@ def measure_work(sim: Simulation) -> Work:
     waiting = len(cluster.coordinator(sim).open) + cluster.count_unaccepted(sim)
     gap = sim.params.startup + LONGEST_EXPONENTIAL / sim.params.service_rate
     harms = (
-        Harm("task", "dead-lettered", sim.meters.value("dead-letter")),
-        Harm("task", "shed", cluster.coordinator(sim).shed),
-        Harm("task", "timed out", sim.meters.value("timed-out")),
+        Harm(*DEAD_LETTERS, sim.meters.value("dead-letter")),
+        Harm(*SHED_TASKS, cluster.coordinator(sim).shed),
+        Harm(*TIMEOUTS, sim.meters.value("timed-out")),
     )
     if sim.params.has_client_timeout:
         return Work("task", "completed in time", sim.meters.value("succeeded"), waiting, gap, harms, delay="latency")

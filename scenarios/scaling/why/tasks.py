@@ -1,0 +1,195 @@
+"""Explains what a manager does about a task whose result is missing: it waits, resends, retries or gives up."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.plural import plural
+from engine.runtime.events import MESSAGE, SOURCE
+from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.tools.explanation.reasons.fates import DELIVERED
+from scenarios.common.reason_facts import faults_of, is_disturbed, latest_note, own_fault
+from scenarios.scaling import cluster, messages, notes
+from scenarios.scaling.client import resend_timeout
+from scenarios.scaling.faults import SLOWDOWN
+
+if TYPE_CHECKING:
+    from engine.runtime.trace.trace import Noted
+    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.fates import Fates
+    from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.scaling.manager import Manager
+    from scenarios.scaling.records import WorkerRecord
+
+
+def overdue_limit(manager: Manager) -> int:
+    """Return by how many µs a task must miss its planned end for `manager` to take it back."""
+    return manager.leases.length + manager.slack
+
+
+def _task_fates(evidence: RunEvidence, kind: type, task: int, sender: int, receiver: int) -> Fates:
+    """Return what became of the messages of this `kind` about `task` on one route."""
+    record = cluster.coordinator(evidence.sim).open.get(task)
+    return evidence.fates(
+        kind,
+        since=record.since if record else 0,
+        senders=[sender],
+        to=receiver,
+        where=lambda one: one.task == task,
+        about=f"for task {task}",
+    )
+
+
+def missing_result(evidence: RunEvidence, manager: Manager, worker: int, task: int) -> Points:
+    """Yield why `manager` has not had the result of `task` from `worker` in time."""
+    assignments = _task_fates(evidence, messages.Assign, task, manager.id, worker)
+    results = _task_fates(evidence, messages.Result, task, worker, manager.id)
+    since = assignments.messages[0].sent if assignments.messages else evidence.sim.now
+    if not assignments.with_outcome(*DELIVERED):
+        yield assignments
+    elif delay := delayed_work(evidence, worker, since):
+        yield delay
+    elif down := own_fault(evidence, worker, since, *DOWN_KINDS):
+        yield f"{down}, and a crash loses the assigned tasks."
+    else:
+        yield from filter(is_disturbed, (assignments, results))
+
+
+def delayed_work(evidence: RunEvidence, worker: int, since: int) -> str:
+    """Say which fault has slowed or stopped the work of `worker` from the time `since` (µs) on, or return ""."""
+    name = evidence.names([worker])
+    modes = [span.value for span in faults_of(evidence, worker, since, FaultKind.BYZANTINE)]
+    if "hoarder" in modes:
+        return f"As a hoarder, {name} sends heartbeats but finishes no task."
+    if "slow" in modes:
+        return f"In the mode slow, {name} takes {SLOWDOWN}× as long for a task, while its heartbeats stay on time."
+    fault = own_fault(evidence, worker, since, FaultKind.SLOWDOWN, FaultKind.FREEZE)
+    return f"{fault}." if fault else ""
+
+
+def overdue_result(evidence: RunEvidence, manager: Manager, record: WorkerRecord) -> Points:
+    """Yield what `manager` does while a result of the worker is overdue, and why it is."""
+    task = next((one for one in record.tasks.values() if not one.is_missing), next(iter(record.tasks.values()), None))
+    if task is None:
+        return
+    limit = brief_duration(overdue_limit(manager))
+    if manager.has_central_queue:
+        rule = f"A worker gets no new task while a result is overdue, and loses that task after {limit}."
+    else:
+        rule = f"A task waits at its worker until its result is {limit} overdue."
+    yield (
+        f"{rule} Task {task.id} {'was' if task.end < evidence.sim.now else 'is'} due from {record.name} at "
+        f"{format_moment(task.end)}."
+    )
+    yield from missing_result(evidence, manager, record.id, task.id)
+
+
+def resend_rule(manager: Manager) -> str:
+    """State how `manager` recovers a lost assignment or result."""
+    effect = "blocks its worker" if manager.has_central_queue else "delays its task"
+    return f"A lost assignment or result {effect} until repeated heartbeats omit the task, and it is resent."
+
+
+def client_resend_rule(evidence: RunEvidence) -> str:
+    """State how the clients recover a lost submission."""
+    until = "it has ended" if evidence.sim.params.loop == "closed" else "the coordinator acks it"
+    return f"The clients resend a task after {brief_duration(resend_timeout(evidence.sim.params))}, until {until}."
+
+
+# Rules
+
+
+def resend(evidence: RunEvidence, note: Noted[notes.Resent]) -> Points:
+    """Give the rule by which an assignment was sent again, and which message had been lost."""
+    manager, worker = evidence.sim.agents[note.agent], evidence.sim.ids[note.data.worker]
+    task = manager.records[worker].tasks.get(note.data.task) if worker in manager.records else None
+    facts = (
+        f" Task {task.id} was assigned at {format_moment(task.sent)}, and resent at {format_moment(note.time)}."
+        if task
+        else ""
+    )
+    yield resend_rule(manager) + facts
+    assignments = _task_fates(evidence, messages.Assign, note.data.task, manager.id, worker)
+    results = _task_fates(evidence, messages.Result, note.data.task, worker, manager.id)
+    yield from filter(is_disturbed, (assignments, results))
+
+
+def retry(evidence: RunEvidence, note: Noted[notes.Retry]) -> Points:
+    """Give the rule by which an attempt failed, and the limit of retries."""
+    params = evidence.sim.params
+    yield from _failed_attempt(evidence, note, evidence.sim.ids[note.data.worker])
+    yield (
+        f"A task gets {plural(params.retries, 'retry')}, after a backoff that starts at {params.backoff:g}s and "
+        "doubles."
+    )
+
+
+def dead_letter(evidence: RunEvidence, note: Noted[notes.DeadLetter]) -> Points:
+    """Give the limit of retries, and the rule by which the last attempt failed."""
+    task = note.data.task
+    yield (
+        f"A task becomes a dead letter after {plural(evidence.sim.params.retries, 'retry')}. Task {task} arrived at "
+        f"{format_moment(note.data.since)}, and its last attempt failed at {format_moment(note.time)}."
+    )
+    assignments = evidence.fates(
+        messages.Assign, since=note.data.since, senders=[note.agent], where=lambda one: one.task == task
+    )
+    if assignments.messages:
+        yield from _failed_attempt(evidence, note, assignments.messages[-1].receiver)
+
+
+def _failed_attempt(evidence: RunEvidence, note: Noted[notes.Retry | notes.DeadLetter], worker: int) -> Points:
+    """Yield why a manager took the task of `note` from `worker`."""
+    manager, task, name = evidence.sim.agents[note.agent], note.data.task, evidence.names([worker])
+    event, time = evidence.event(note.index), format_moment(note.time)
+    trigger = event[MESSAGE] if event and event[SOURCE] == worker else None
+    if note.data.why in (notes.WORKER_SILENT, notes.WORKER_EJECTED):
+        if verdict := latest_note(evidence, (notes.Dead, notes.Ejected), lambda one: one.data.worker == name):
+            yield verdict
+    elif isinstance(trigger, messages.Hello):
+        yield f"A crash loses the tasks of a worker. {name} registered after a restart at {time}, without task {task}."
+    elif isinstance(trigger, messages.Gone):
+        yield f"A manager takes back the tasks of a worker that leaves. That of {name} was noticed at {time}."
+    elif isinstance(trigger, messages.Refused):
+        yield (
+            "A team lead returns a task that has used up its retries in the team. "
+            f"{name} returned task {task} at {time}."
+        )
+    elif isinstance(trigger, messages.Heartbeat):
+        yield (
+            f"The coordinator takes a task back after {brief_duration(manager.leases.length)} if the heartbeats of "
+            f"its team omit it. Those of {name} omitted task {task} until {time}."
+        )
+        yield from missing_result(evidence, manager, worker, task)
+    else:
+        assignments = _task_fates(evidence, messages.Assign, task, manager.id, worker).messages
+        first = [one.sent for one in assignments if one.message.turn]  # a resend has no turn
+        start = f"sent to {name} at {format_moment(first[-1])}, and " if first else ""
+        yield (
+            f"A manager takes a task back {brief_duration(overdue_limit(manager))} after its planned end. "
+            f"Task {task} was {start}taken back at {time}."
+        )
+        yield from missing_result(evidence, manager, worker, task)
+
+
+def client_timeout(evidence: RunEvidence, note: Noted[notes.TimedOut]) -> Points:
+    """Give the rule by which a client gave up, and where its task was."""
+    sim, params = evidence.sim, evidence.sim.params
+    coordinator, number = cluster.coordinator(sim), note.data.task
+    task = coordinator.open.get(number)
+    if number not in coordinator.accepted:
+        place = "had not reached the coordinator"
+    elif task is None:
+        place = "had ended at the coordinator, but no result had reached the client"
+    else:
+        place = f"was at {sim.names[task.worker]}" if task.worker >= 0 else "was still queued"
+    yield (
+        f"A client waits {brief_duration(round(params.client_timeout * SECOND))} for a result. At "
+        f"{format_moment(note.time)}, task {number} {place}."
+    )
+    if params.client_retries:
+        yield (
+            f"A client submits the work again up to {plural(params.client_retries, 'time')}. "
+            "The pool cannot tell, so each retry adds load."
+        )

@@ -1,0 +1,36 @@
+"""The data of a scaling run for `tests/scenarios/test_reasons.py`."""
+
+import re
+
+from scenarios.scaling import cluster, notes
+from scenarios.scaling.views import agent_row
+
+PARAMS = [
+    {"policy": "fixed", "detector": "timeout", "retries": 0},
+    {"policy": "queue-length", "target": 2.0, "routing": "round-robin"},
+    {"policy": "predictive", "routing": "two-choices", "lease": 3.0},
+    {"policy": "budget", "budget": 400.0, "client_timeout": 4.0},
+    {"teams": 2, "workers": 4},
+    {"loop": "closed", "eject": 0.0, "startup": 1.0},
+    {"max_workers": 4, "kinds": 2, "spread": 2.0},
+]
+FAULTS = [
+    *[(f"byzantine w-1 {mode}", None) for mode in ("slow", "hoarder", "liar", "duplicator")],
+    ("spike x5 for 8s", None),
+    ("kill 2", None),
+]
+NEEDS_NO_RULE = {
+    **dict.fromkeys((notes.Submitted, notes.Spike, notes.Policy, notes.Routing, notes.Detector), "the user's command"),
+    notes.Predicted: "its line has both predictions",
+    notes.Closed: "the parameters end the arrivals",
+}
+
+
+def compare_counts(moment):
+    """Compare the open tasks of each manager with its row in Agents."""
+    sim, compared = moment.sim, 0
+    for manager in {cluster.coordinator(sim), *cluster.managers(sim)}:
+        if found := re.search(r"(?:has|its) (\d+) open task", moment.agent(manager.name).text):
+            assert found[1] in agent_row(sim, manager).cells
+            compared += 1
+    return compared
