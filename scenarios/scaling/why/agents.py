@@ -15,6 +15,7 @@ from scenarios.scaling.client import Client
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.why import autoscaler, health, load, obstacles, status, tasks
+from scenarios.scaling.why.names import manager_name
 from scenarios.scaling.worker import Worker
 
 if TYPE_CHECKING:
@@ -22,6 +23,9 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.scaling.records import WorkerRecord
+
+
+LONG_QUEUE_FACTOR = 2  # open tasks per worker, above which a manager explains its queue
 
 
 def running_agent(evidence: RunEvidence, agent: Agent) -> Points:
@@ -53,7 +57,8 @@ def _stopped_worker(evidence: RunEvidence, worker: Worker) -> Points:
     if record is None:
         if dead := latest_note(evidence, notes.Dead, lambda one: one.data.worker == worker.name):
             yield (
-                f"{health.lease_rule(manager)} {manager.name} declared {worker.name} dead at "
+                f"{health.lease_rule(manager)} {manager_name(manager, starts_sentence=True)} declared {worker.name} "
+                "dead at "
                 f"{format_moment(dead.time)}, "
                 f"and took back {plural(dead.data.tasks, 'task')}."
             )
@@ -62,7 +67,7 @@ def _stopped_worker(evidence: RunEvidence, worker: Worker) -> Points:
             "desired workers."
         )
     elif not evidence.sim.lifecycle.is_up(manager.id):
-        yield f"Only {manager.name} watches {worker.name}, and it is not running either."
+        yield f"Only {manager_name(manager)} watches {worker.name}, and it is not running either."
     elif record.state == "starting":
         yield (
             "A starting worker counts towards the pool until its manager gives up on it. "
@@ -71,7 +76,10 @@ def _stopped_worker(evidence: RunEvidence, worker: Worker) -> Points:
     else:
         yield from islice(health.silent_worker(evidence, manager, record), 1)
         if record.state == "ready" and not record.stalled:
-            yield f"{manager.name} does not suspect {worker.name} yet, so it can still assign tasks to it."
+            yield (
+                f"{manager_name(manager, starts_sentence=True)} does not suspect {worker.name} yet, so it can still "
+                "assign tasks to it."
+            )
 
 
 def _worker(evidence: RunEvidence, worker: Worker) -> Points:
@@ -80,7 +88,10 @@ def _worker(evidence: RunEvidence, worker: Worker) -> Points:
     if worker.status == "starting":
         yield from _starting_worker(evidence, worker)
     elif not evidence.sim.lifecycle.is_up(manager.id):
-        yield f"A worker gets its tasks only from {manager.name}, which is not running. {_activity(evidence, worker)}"
+        yield (
+            f"A worker gets its tasks only from {manager_name(manager)}, which is not running. "
+            f"{_activity(evidence, worker)}"
+        )
     elif record is None or record.state == "starting":
         yield from _unregistered_worker(evidence, manager, worker)
     elif record.state in ("draining", "leaving"):
@@ -115,7 +126,7 @@ def _unregistered_worker(evidence: RunEvidence, manager: Manager, worker: Worker
     else:
         yield (
             "A worker gets tasks only once it has registered. "
-            f"It does so again when {manager.name} rejects one of its heartbeats."
+            f"It does so again when {manager_name(manager)} rejects one of its heartbeats."
         )
     dead = latest_note(evidence, notes.Dead, lambda one: one.data.worker == worker.name)
     since = dead.time if dead else worker.ready_at
@@ -133,7 +144,10 @@ def _draining_worker(evidence: RunEvidence, manager: Manager, record: WorkerReco
             f"{record.name} has {plural(len(record.tasks), 'task')} left."
         )
     else:
-        yield f"{manager.name} repeats the order to leave until {record.name} confirms it, or its lease expires."
+        yield (
+            f"{manager_name(manager, starts_sentence=True)} repeats the order to leave until {record.name} confirms "
+            "it, or its lease expires."
+        )
     causes = (notes.Ejected, notes.Surplus, notes.SuspectRemoved)
     if cause := latest_note(evidence, causes, lambda one: one.data.worker == record.name):
         yield cause
@@ -147,7 +161,10 @@ def _working_worker(evidence: RunEvidence, manager: Manager, worker: Worker) -> 
         yield tasks.delayed_work(evidence, worker.id, evidence.sim.now)
     elif assigned := [task for task in manager.records[worker.id].tasks if task not in worker.held]:
         task = assigned[0]
-        yield f"{manager.name} has assigned task {task} to {worker.name}, and has no result for it yet."
+        yield (
+            f"{manager_name(manager, starts_sentence=True)} has assigned task {task} to {worker.name}, and has no "
+            "result for it yet."
+        )
         yield from tasks.missing_result(evidence, manager, worker.id, task)
     elif manager.has_central_queue:
         yield f"A free worker gets the next task of the central queue, which has {plural(manager.waiting, 'task')} now."
@@ -186,7 +203,7 @@ def _manager(evidence: RunEvidence, manager: Manager) -> Points:
         yield from health.silent_worker(evidence, coordinator, coordinator.records[manager.id])
     if manager.degraded:
         yield from load.shedding(evidence)
-    is_long = manager.degraded or (len(manager.open) > max(1, manager.pool_size()) and manager.waiting > 0)
+    is_long = manager.degraded or len(manager.open) > LONG_QUEUE_FACTOR * max(1, manager.pool_size())
     if is_long:
         yield load.recent_flow(evidence)
     troubles = [
@@ -214,7 +231,8 @@ def _manager(evidence: RunEvidence, manager: Manager) -> Points:
         )
         yield (
             f"A task waits {place}. "
-            f"{manager.name} has {plural(len(manager.open), 'open task')} for {plural(manager.pool_size(), 'worker')}."
+            f"{manager_name(manager)} has {plural(len(manager.open), 'open task')} for "
+            f"{plural(manager.pool_size(), 'worker')}."
         )
     yield autoscaler.next_decision(evidence, manager)
 

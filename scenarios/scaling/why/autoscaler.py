@@ -72,6 +72,9 @@ def scale_up(evidence: RunEvidence, note: Noted[notes.Grows]) -> Points:
     """Give the policy, and the load or the lie that has raised its recommendation."""
     manager = evidence.sim.agents[note.agent]
     reports = _reports(manager)
+    if not note.data.before and manager.sizer.policy in UTILIZATION_POLICIES:
+        yield "An empty pool has no utilization, so any open task starts a worker at the next scaling decision."
+        return
     yield policy_rule(manager) + reports
     liars = [one.id for one in active_attackers(evidence.sim) if one.mode == "liar" and one.id in manager.records]
     if liars and reports:

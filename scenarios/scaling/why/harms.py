@@ -18,6 +18,7 @@ from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.invariants import DEAD_LETTERS, SHED_TASKS, TIMEOUTS
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.why import attacks, autoscaler, health, load, obstacles, status, tasks
+from scenarios.scaling.why.names import manager_name
 from scenarios.scaling.worker import Worker
 
 if TYPE_CHECKING:
@@ -81,7 +82,7 @@ def _stopped_managers(evidence: RunEvidence, period: HarmPeriod) -> Points:
     ][:1]:
         scope = "" if manager.id == COORDINATOR else " of its team"
         yield (
-            f"Only {manager.name} assigns the tasks{scope} and accepts their results. "
+            f"Only {manager_name(manager)} assigns the tasks{scope} and accepts their results. "
             f"{own_fault(evidence, manager.id, period.start, *STOP_KINDS)}."
         )
     if (clients := cluster.clients(sim).id) in stopped:
@@ -96,7 +97,8 @@ def _spike(evidence: RunEvidence, period: HarmPeriod) -> Points:
     for spike in evidence.notes(notes.Spike, until=period.end)[-1:]:
         end = min(period.end, spike.time + spike.data.length)
         params = evidence.sim.params
-        yield f"The spike raised the load {spike.data.factor / 1000:g}×. {load.count_flow(evidence, spike.time, end)}".rstrip()
+        counts = load.count_flow(evidence, spike.time, end)
+        yield f"The spike multiplied the load by {spike.data.factor / 1000:g}. {counts}".rstrip()
         if growth := evidence.notes(notes.Grows, spike.time, period.end):
             yield (
                 f"The autoscaler decides every {params.interval:g}s, and a new worker needs {params.startup:g}s to "

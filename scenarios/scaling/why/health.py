@@ -10,6 +10,8 @@ from engine.base.viewdata.formatting import format_decimal
 from engine.protocols.detectors import TimeoutDetector
 from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
+from engine.tools.explanation.reasons.fates import MISSED, MessageOutcome
+from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import (
     clock_moment,
     faults_of,
@@ -30,6 +32,11 @@ if TYPE_CHECKING:
     from scenarios.scaling.manager import Manager
     from scenarios.scaling.records import WorkerRecord
 
+SILENCE_CAUSES = {
+    MessageOutcome.CUT: "of a partition",
+    MessageOutcome.LOST: "its heartbeats were lost",
+    MessageOutcome.SLOW: "its heartbeats were delayed",
+}
 NOTABLE_PACE = 1500  # thousandths; a worker whose tasks take longer than this counts as slow
 
 
@@ -46,6 +53,8 @@ def missing_heartbeats(evidence: RunEvidence, manager: Manager, worker: int, sin
     slowdowns = faults_of(evidence, worker, since, FaultKind.SLOWDOWN)
     if frozen := own_fault(evidence, manager.id, since + 1, FaultKind.FREEZE):
         yield f"{frozen}, and read no heartbeat in that time."
+    elif beats.with_outcome(*MISSED):
+        yield beats
     elif slowdowns and sim.lifecycle.is_up(worker):
         interval = round(manager.params.heartbeat * SECOND)
         yield (
@@ -63,6 +72,19 @@ def missing_heartbeats(evidence: RunEvidence, manager: Manager, worker: int, sin
         yield beats
 
 
+def _past_silence(evidence: RunEvidence, manager: Manager, worker: int, since: int) -> str:
+    """Say that `manager` had not heard from `worker` since the time `since` (µs), and what began that silence."""
+    beats = evidence.fates(messages.Heartbeat, since=since, senders=[worker], to=manager.id).messages
+    faults = faults_of(evidence, worker, since, *STOP_KINDS) or faults_of(evidence, worker, since, FaultKind.SLOWDOWN)
+    cause = ""
+    if beats and beats[0].outcome in SILENCE_CAUSES and not (beats[0].outcome is MessageOutcome.SLOW and faults):
+        cause = f", because {SILENCE_CAUSES[beats[0].outcome]}"
+    elif faults and not faults_of(evidence, manager.id, since + 1, *STOP_KINDS):
+        cause = f", because of its {faults[0].noun}"
+    end = format_moment(evidence.sim.now)
+    return f"{evidence.names([worker])} was silent from {format_moment(since)} to {end}{cause}."
+
+
 def silent_worker(evidence: RunEvidence, manager: Manager, record: WorkerRecord) -> Points:
     """Yield what `manager` does about a worker that it does not hear, and why it does not."""
     since = true_time(evidence, manager, record.detector.last)
@@ -76,7 +98,7 @@ def silent_worker(evidence: RunEvidence, manager: Manager, record: WorkerRecord)
             f"{record.name} has been silent since {format_moment(since)}."
         )
     else:
-        if record.state == "suspected":
+        if record.state == "suspected" and not manager.has_leads:
             rule = (
                 "A suspected worker gets no tasks, but stays in the pool until its lease of "
                 f"{brief_duration(manager.leases.length)} ends."
@@ -146,7 +168,7 @@ def suspicion(evidence: RunEvidence, note: Noted[notes.Suspected]) -> Points:
             f"A manager suspects a worker whose silence far exceeds its usual heartbeat interval{usual} (φ ≥ "
             f"{manager.params.phi:g})."
         )
-    yield f"{rule} {note.data.worker} was silent from {format_moment(since)} to {format_moment(note.time)}."
+    yield f"{rule} {_past_silence(evidence, manager, worker, since)}"
     yield from missing_heartbeats(evidence, manager, worker, since)
 
 
@@ -174,7 +196,7 @@ def death(evidence: RunEvidence, note: Noted[notes.Dead]) -> Points:
         )
         yield evidence.fates(messages.Hello, since=joined, senders=[worker], to=manager.id)
         return
-    yield f"{lease_rule(manager)} {name} was silent from {format_moment(since)} to {format_moment(note.time)}."
+    yield f"{lease_rule(manager)} {_past_silence(evidence, manager, worker, since)}"
     yield from missing_heartbeats(evidence, manager, worker, since)
 
 

@@ -57,10 +57,7 @@ def recent_flow(evidence: RunEvidence) -> str:
         rate = round(factor * params.arrival_rate, 1)
         demand = f"The load {is_} {round(factor, 1):g}× the usual one, at {rate:g} tasks/s for {ready}{pace}."
     elif not evidence.notes(notes.Spike, oldest + 1) and (factor := spike_factor(sim, oldest)):
-        demand = (
-            f"The queue remain{'ed' if evidence.is_past else 's'} from a load of {round(factor, 1):g}× the usual one, "
-            f"and the pool {has} {ready}."
-        )
+        demand = f"The oldest waiting task arrived at {round(factor, 1):g}× the usual load, and the pool {has} {ready}."
         start = min(start, oldest)
     else:
         demand = f"The pool {has} {ready}{pace}."

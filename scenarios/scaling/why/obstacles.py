@@ -12,6 +12,7 @@ from scenarios.scaling import cluster
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.policies import TOLERANCE
 from scenarios.scaling.reasons import rate_limit_reason
+from scenarios.scaling.why.names import manager_name
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -68,7 +69,10 @@ def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
         tasks, needed = f"{plural(len(manager.open), 'task')} in the system", plural(recommendation, "worker")
         return ScaleUpObstacle(
             (f"{tasks} need only {needed}", f"{needed} recommended"),
-            lambda: f"The autoscaler allows {params.target:g} open tasks per worker, and {manager.name} has {workers}.",
+            lambda: (
+                f"The autoscaler allows {params.target:g} open tasks per worker, and {manager_name(manager)} has "
+                f"{workers}."
+            ),
         )
     return _utilization_obstacle(manager)
 

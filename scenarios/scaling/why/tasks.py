@@ -70,18 +70,18 @@ def delayed_work(evidence: RunEvidence, worker: int, since: int) -> str:
 
 def overdue_result(evidence: RunEvidence, manager: Manager, record: WorkerRecord) -> Points:
     """Yield what `manager` does while a result of the worker is overdue, and why it is."""
-    task = next((one for one in record.tasks.values() if not one.is_missing), next(iter(record.tasks.values()), None))
-    if task is None:
+    overdue = [task for task in record.tasks.values() if task.end < evidence.sim.now]
+    if not overdue:
         return
+    task = min(overdue, key=lambda one: one.is_missing)  # a missing task does not stall its worker
     limit = brief_duration(overdue_limit(manager))
-    if manager.has_central_queue:
+    if task.is_missing:
+        rule = resend_rule(manager)
+    elif manager.has_central_queue:
         rule = f"A worker gets no new task while a result is overdue, and loses that task after {limit}."
     else:
         rule = f"A task waits at its worker until its result is {limit} overdue."
-    yield (
-        f"{rule} Task {task.id} {'was' if task.end < evidence.sim.now else 'is'} due from {record.name} at "
-        f"{format_moment(task.end)}."
-    )
+    yield f"{rule} Task {task.id} was due from {record.name} at {format_moment(task.end)}."
     yield from missing_result(evidence, manager, record.id, task.id)
 
 
