@@ -65,6 +65,7 @@ def _acting_manager(evidence: RunEvidence, manager: Manager) -> Points:
         yield from leadership.unrenewed_leadership(evidence, manager)
         return
     yield from status.obstacles(evidence, manager)
+    yield from status.unassigned_task(evidence, manager)
     for record in [one for one in manager.open if one.state == "bidding"][:1]:
         yield from rounds.open_round(evidence, manager, record)
     unpaid = [name for name in manager.replicator.unreplicated if _awaits_replication(manager, name)]

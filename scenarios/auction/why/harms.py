@@ -54,7 +54,8 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield ends[-1]
         yield from _failed_awards(evidence, period, rounds.FAILED_AWARDS)[-1:]
     elif kind == LOST_LEASES and (failures := _failed_awards(evidence, period, notes.LeaseLost)):
-        yield from failures
+        takeovers = _takeovers(evidence, period) if len(failures) == 1 else []
+        yield from sorted([*takeovers, *failures], key=attrgetter("serial"))
     elif evidence.sim.params.is_peer_trading:
         yield from _cheats(evidence, period)
         yield from () if period.is_over else trading.obstacles(evidence)
@@ -120,7 +121,7 @@ def _takeovers(evidence: RunEvidence, period: HarmPeriod) -> list[Noted[Any]]:
 
 def _failed_awards(evidence: RunEvidence, period: HarmPeriod, kinds: Kinds) -> list[Noted[Any]]:
     """Return the latest failed awards of `period`, one for each combination of faults of their winners."""
-    by_faults = {}
+    by_faults: dict[frozenset[FaultKind], Noted[Any]] = {}
     for note in evidence.notes(kinds, period.start, period.end):
         spans = faults_of(evidence, leases.failed_winner(note), period.start, *AGENT_FAULTS)
         faults = frozenset([span.kind for span in spans if span.start.time <= note.time])

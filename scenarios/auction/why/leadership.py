@@ -6,13 +6,14 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import NEVER, SECOND, brief_duration, format_moment
 from engine.base.plural import plural
+from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import messages, notes, waiting
-from scenarios.auction.manager import RENEW_DEADLINE_LEASES
-from scenarios.auction.witness import HEARTBEATS_PER_LEASE
+from scenarios.auction.manager import RENEW_DEADLINE_LEASES, Manager
+from scenarios.auction.witness import HEARTBEATS_PER_LEASE, Witness
 from scenarios.common.reason_facts import (
     arrival,
     clock_moment,
@@ -28,8 +29,6 @@ if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.manager import Manager
-    from scenarios.auction.witness import Witness
 
 
 def lease_rule(lease: int) -> str:
@@ -89,26 +88,35 @@ def _renew_deadline_rule(manager: Manager) -> str:
 def unrenewed_leadership(evidence: RunEvidence, manager: Manager) -> Points:
     """Yield when the lease of the acting `manager` ends, and why no ack has renewed it."""
     lease = manager.params.leadership_lease + manager.granted_extension
-    since = true_time(evidence, manager, manager.lease_expiry - lease)
     end = "lasts until" if manager.is_leader else "expired at"
     yield (
-        f"{lease_rule(lease)} The lease of {manager.name} from {format_moment(since)} {end} "
+        f"{lease_rule(lease)} The lease of {manager.name} from {format_moment(_lease_start(evidence, manager))} {end} "
         f"{clock_moment(evidence, manager, manager.lease_expiry)}."
     )
-    yield from missing_acks(evidence, manager, since + 1)
-    if manager.is_past_renew_deadline or _deaf_leader(evidence, [manager]):
+    yield from missing_acks(evidence, manager)
+    is_deaf = manager.unacked_heartbeats > HEARTBEATS_PER_LEASE and _deaf_leader(evidence, [manager])
+    if manager.is_past_renew_deadline or is_deaf:
         yield (
-            f"{_renew_deadline_rule(manager)} {manager.name} has sent {manager.unacked_heartbeats:,} in a row without "
-            "one."
+            f"{_renew_deadline_rule(manager)} The last {manager.unacked_heartbeats:,} of {manager.name} have had none."
         )
 
 
-def missing_acks(evidence: RunEvidence, manager: Manager, since: int) -> Points:
-    """Yield what became of the heartbeats of `manager` and their acks from the time `since` (µs) on."""
+def _lease_start(evidence: RunEvidence, manager: Manager) -> int:
+    """Return when `manager` sent the heartbeat or claim from which its latest leadership lease counts (µs)."""
+    lease = manager.params.leadership_lease + manager.granted_extension
+    return true_time(evidence, manager, manager.lease_expiry - lease)
+
+
+def missing_acks(evidence: RunEvidence, manager: Manager) -> Points:
+    """Yield what became of the heartbeats that `manager` has sent since the start of its lease, and of their acks."""
+    since = _lease_start(evidence, manager) + 1
     if slow := _slow_heartbeats(evidence, manager, since):
         yield slow
-    yield to_disturbed_receivers(evidence.fates(messages.Heartbeat, since=since, senders=[manager.id]))
-    acks = evidence.fates(messages.HeartbeatAck, since=since, to=manager.id)
+    beats = evidence.fates(messages.Heartbeat, since=since, senders=[manager.id])
+    yield to_disturbed_receivers(beats)
+    acks = evidence.fates(
+        messages.HeartbeatAck, since=beats.messages[0].sent if beats.messages else since, to=manager.id
+    )
     if is_disturbed(acks):
         yield acks
 
@@ -128,7 +136,7 @@ def _slow_heartbeats(evidence: RunEvidence, manager: Manager, since: int) -> str
 
 def _missing_heartbeats(evidence: RunEvidence, standby: Manager, since: int) -> Points:
     """Yield why no heartbeat has reached `standby` after the time `since` (µs)."""
-    partner = evidence.sim.agents[standby.partner]
+    partner = one_of(Manager, evidence.sim, standby.partner)
     stops = [note for note in evidence.notes(notes.StoppedRenewing) if note.agent == partner.id]
     if (
         stops
@@ -173,7 +181,7 @@ def _failed_claims(evidence: RunEvidence, manager: Manager, since: int) -> Point
         yield votes
         return
     for witness in {one.receiver for one in claims.with_outcome(*DELIVERED)} - {manager.partner}:
-        voter = sim.agents[witness]
+        voter = one_of(Witness, sim, witness)
         if not votes.messages and voter.time_since_heartbeat(manager.market) < voter.leadership_lease:
             yield (
                 f"The witness votes only after {brief_duration(voter.leadership_lease)} without a heartbeat. "
@@ -215,7 +223,7 @@ def healthy_leader(evidence: RunEvidence, leader: Manager) -> Points:
 
 def takeover(evidence: RunEvidence, note: Noted[notes.TookOver]) -> Points:
     """Give the rule of the election, why the heartbeats were missing, and the wait that followed."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     since = silence_start(evidence, manager, manager.market)
     start = "" if manager.market in manager.last_heartbeat else "its start at "
     yield (
@@ -233,20 +241,17 @@ def takeover(evidence: RunEvidence, note: Noted[notes.TookOver]) -> Points:
 
 def stopped_renewing(evidence: RunEvidence, note: Noted[notes.StoppedRenewing]) -> Points:
     """Give the rule of the renew deadline, and why the acks were missing."""
-    manager = evidence.sim.agents[note.agent]
-    since = true_time(
-        evidence, manager, manager.lease_expiry - manager.params.leadership_lease - manager.granted_extension
-    )
+    manager = one_of(Manager, evidence.sim, note.agent)
     yield (
-        f"{_renew_deadline_rule(manager)} The lease of {manager.name} was last renewed from {format_moment(since)}, "
-        f"and it gave way at {format_moment(note.time)}."
+        f"{_renew_deadline_rule(manager)} The last lease of {manager.name} began at "
+        f"{format_moment(_lease_start(evidence, manager))}, and it gave way at {format_moment(note.time)}."
     )
-    yield from missing_acks(evidence, manager, since + 1)
+    yield from missing_acks(evidence, manager)
 
 
 def step_down(evidence: RunEvidence, note: Noted[notes.SteppedDown]) -> Points:
     """Give the rule by which a leader became the standby, and why its partner could replace it."""
-    manager, event = evidence.sim.agents[note.agent], evidence.event(note.index)
+    manager, event = one_of(Manager, evidence.sim, note.agent), evidence.event(note.index)
     term, time = note.data.term, format_moment(note.time)
     if event is not None and isinstance(event[MESSAGE], messages.Claim):
         yield (
@@ -262,5 +267,4 @@ def step_down(evidence: RunEvidence, note: Noted[notes.SteppedDown]) -> Points:
     if won := latest_note(evidence, notes.TookOver, lambda one: (one.agent, one.data.term) == (manager.partner, term)):
         yield won
     else:
-        since = true_time(evidence, manager, manager.lease_expiry - manager.leadership_lease)
-        yield from missing_acks(evidence, manager, since)
+        yield from missing_acks(evidence, manager)

@@ -6,11 +6,15 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import join_with_and
+from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, contractor, messages, notes
-from scenarios.auction.manager import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR
+from scenarios.auction.contractor import Contractor
+from scenarios.auction.manager import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR, Manager
+from scenarios.auction.why import leadership
 from scenarios.auction.why.rounds import FAILED_AWARDS
 from scenarios.common.reason_facts import (
     arrival,
@@ -29,7 +33,6 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.manager import Manager
     from scenarios.auction.params import AuctionParams
     from scenarios.auction.records import TaskRecord
 
@@ -81,7 +84,7 @@ def unrenewed_lease(evidence: RunEvidence, manager: Manager, record: TaskRecord,
     if record.overdue:
         yield from _overdue_work(evidence, manager, record, award, end)
         return
-    holder, length = evidence.sim.agents[award.holder], manager.leases.length
+    holder, length = one_of(Contractor, evidence.sim, award.holder), manager.leases.length
     takeover = latest_note(evidence, notes.TookOver, lambda one: one.agent == manager.id)
     is_inherited = award.round // messages.ROUNDS_PER_TERM < manager.term
     start = max(true_time(evidence, manager, record.awarded), takeover.time if takeover else 0)
@@ -114,13 +117,13 @@ def unrenewed_lease(evidence: RunEvidence, manager: Manager, record: TaskRecord,
 
 def _overdue_work(evidence: RunEvidence, manager: Manager, record: TaskRecord, award: TaskAward, end: str) -> Points:
     """Yield the rule for work that takes too long, and the holder's fault."""
-    holder = evidence.sim.agents[award.holder]
+    holder = one_of(Contractor, evidence.sim, award.holder)
     start = true_time(evidence, manager, record.awarded)
     if award.round // messages.ROUNDS_PER_TERM == manager.term:
         promised = brief_duration(min(holder.profile.work_time(record.task), record.task.longest_work()))
         facts = f"{holder.name} won {award.task} at {format_moment(start)} with a promise of {promised}"
     else:
-        facts = f"{manager.name} inherited {award.task}, and counted that time from {format_moment(start)}"
+        facts = f"{manager.name} inherited {award.task} and counted that time from {format_moment(start)}"
     yield f"{overdue_rule()} {facts}, and {end}."
     yield from delayed_work(evidence, award.holder, start)
 
@@ -138,9 +141,7 @@ def _missing_reports(evidence: RunEvidence, manager: Manager, award: TaskAward, 
     """Yield why no report from the time `since` (µs) on has renewed the lease of `award`."""
     holder = award.holder
     reports = sent_from(award.fates(evidence, REPORTS, senders=[holder]), since)
-    step = latest_note(
-        evidence, (notes.Began, notes.GaveUp), lambda one: (one.agent, one.data.task) == (holder, award.task)
-    )
+    step = _latest_step(evidence, award)
     if not reports.messages and (slow := slow_reports(evidence, holder, since)):
         yield slow
     elif fault := own_fault(evidence, holder, step.time if step else since, *DOWN_KINDS):
@@ -174,25 +175,66 @@ def late_lease(evidence: RunEvidence, leader: Manager, record: TaskRecord) -> Po
     yield from unrenewed_lease(evidence, leader, record, award, f"the lease ends at {expiry}")
 
 
+def _failed_award(record: TaskRecord) -> TaskAward:
+    """Return the award of `record` that has just failed."""
+    assert record.failed_award is not None
+    holder, round, _ = record.failed_award
+    return TaskAward(record.task.id, holder, round)
+
+
+def _lease_without_leader(evidence: RunEvidence, manager: Manager, award: TaskAward) -> Points:
+    """Yield why `manager`, whose leadership lease has expired, could not renew the lease of `award`."""
+    yield (
+        f"Only a leader renews a task's lease of {brief_duration(manager.leases.length)}. The leadership of "
+        f"{manager.name} expired at {clock_moment(evidence, manager, manager.lease_expiry)}, and the lease of "
+        f"{evidence.names([award.holder])} on {award.task} at {format_moment(evidence.sim.now)}."
+    )
+    yield from leadership.missing_acks(evidence, manager)
+
+
 def lost_lease(evidence: RunEvidence, note: Noted[notes.LeaseLost]) -> Points:
     """Give the rule by which a manager ended a lease, and why no report had renewed it."""
-    manager, name = evidence.sim.agents[note.agent], note.data.task
+    manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
     record = manager.tasks[name]
-    award = TaskAward(name, note.data.holder, record.failed_award[1])
+    award = _failed_award(record)
     freezes = faults_of(evidence, manager.id, note.time, FaultKind.FREEZE)
     if freezes and freezes[-1].start.time < note.time:
         frozen = own_fault(evidence, manager.id, note.time, FaultKind.FREEZE)
         rule = f"A manager ends a lease that it has not renewed for {brief_duration(manager.leases.length)}."
         points: Points = [f"{rule} {frozen}, and its timer for {name} fired at the thaw."]
+    elif not manager.is_leader and not record.overdue and not faults_of(evidence, award.holder, note.time, *STOP_KINDS):
+        points = _lease_without_leader(evidence, manager, award)
     else:
-        points = unrenewed_lease(evidence, manager, record, award, f"the lease ended at {format_moment(note.time)}")
+        end = f"the lease ended at {format_moment(note.time)}{_circumstance(evidence, manager, award)}"
+        points = unrenewed_lease(evidence, manager, record, award, end)
     first, *details = points
     yield from (first, *_outcome_elsewhere(evidence, manager, name), *details)
 
 
+def _circumstance(evidence: RunEvidence, manager: Manager, award: TaskAward) -> str:
+    """Return a suffix with what happened to the holder of `award` during its last lease, if anything did."""
+    sim, holder = evidence.sim, award.holder
+    since = sim.now - manager.leases.length
+    if faults := faults_of(evidence, holder, since, *STOP_KINDS) or faults_of(
+        evidence, holder, since, FaultKind.SLOWDOWN
+    ):
+        return f", after {sim.names[holder]}'s {faults[0].noun}"
+    if sim.network.blocks(holder, manager.id) or sim.network.blocks(manager.id, holder):
+        return ", in a partition"
+    step = _latest_step(evidence, award)
+    has_given_up = step is not None and isinstance(step.data, notes.GaveUp) and step.time < since
+    return f", after {sim.names[holder]} had given up" if has_given_up else ""
+
+
+def _latest_step(evidence: RunEvidence, award: TaskAward) -> Noted[Any] | None:
+    """Return the note in which the holder of `award` last started or abandoned its task, or None."""
+    steps = (notes.Began, notes.GaveUp)
+    return latest_note(evidence, steps, lambda one: (one.agent, one.data.task) == (award.holder, award.task))
+
+
 def _outcome_elsewhere(evidence: RunEvidence, manager: Manager, task: str) -> Points:
     """Say that the record of `manager` is stale, if its partner has taken over."""
-    partner = evidence.sim.agents[manager.partner]
+    partner = one_of(Manager, evidence.sim, manager.partner)
     if partner.term <= manager.term or not partner.acting:
         return
     paid = latest_note(evidence, notes.Paid, lambda one: (one.agent, one.data.task) == (partner.id, task))
@@ -205,9 +247,9 @@ def _outcome_elsewhere(evidence: RunEvidence, manager: Manager, task: str) -> Po
 
 def returned_task(evidence: RunEvidence, note: Noted[notes.GivenBack]) -> Points:
     """Give the rule by which a winner returned its award."""
-    manager, winner = evidence.sim.agents[note.agent], evidence.sim.agents[note.data.by]
+    manager, winner = one_of(Manager, evidence.sim, note.agent), one_of(Contractor, evidence.sim, note.data.by)
     record, params = manager.tasks[note.data.task], manager.params
-    award = TaskAward(note.data.task, winner.id, record.failed_award[1])
+    award = _failed_award(record)
     awarded = true_time(evidence, manager, record.awarded)
     if note.data.why == contractor.NO_SLOT_REASON:
         yield (
@@ -303,7 +345,7 @@ def _cancelled_award(evidence: RunEvidence, note: Noted[notes.GaveUp], began: No
     event, name = evidence.event(note.index), note.data.task
     if event is None:
         return
-    manager = evidence.sim.agents[event[SOURCE]]
+    manager = one_of(Manager, evidence.sim, event[SOURCE])
     record, award = manager.tasks.get(name), TaskAward(name, note.agent, event[MESSAGE].round)
     if record and record.overdue and record.is_awarded_to(award.holder, award.round):
         yield from _overdue_work(
@@ -318,7 +360,7 @@ def _cancelled_award(evidence: RunEvidence, note: Noted[notes.GaveUp], began: No
 
 def _expired_at_contractor(evidence: RunEvidence, note: Noted[notes.GaveUp], began: Noted[notes.Began]) -> Points:
     """Yield why the lease on the work that `began` has expired by the contractor's own clock."""
-    worker, name = evidence.sim.agents[note.agent], note.data.task
+    worker, name = one_of(Contractor, evidence.sim, note.agent), note.data.task
     award, length = TaskAward(name, worker.id, began.data.round), lease_length(worker.params)
     confirmed = last_confirmed_report(evidence, award)
     since = began.time if confirmed is None else confirmed
@@ -333,7 +375,7 @@ def _expired_at_contractor(evidence: RunEvidence, note: Noted[notes.GaveUp], beg
 
 def last_confirmed_report(evidence: RunEvidence, award: TaskAward) -> int | None:
     """Return when the holder of `award` sent the last report whose renewal has reached it (µs), or None."""
-    holder = evidence.sim.agents[award.holder]
+    holder = one_of(Contractor, evidence.sim, award.holder)
     renewals = award.fates(evidence, messages.Renewed, to=holder.id).with_outcome(*DELIVERED)
     return max([true_time(evidence, holder, one.message.sent) for one in renewals], default=None)
 
@@ -350,7 +392,11 @@ def missing_renewals(evidence: RunEvidence, award: TaskAward, since: int) -> Poi
     ]
     yield from filter(is_disturbed, (reports, sent_from(renewals._replace(messages=answered), since)))
     receivers = {report.receiver for report in reports.with_outcome(*DELIVERED)}
-    if receivers and not answered and not any(evidence.sim.agents[one].is_leader for one in receivers):
+    if (
+        receivers
+        and not answered
+        and not any(cluster.is_leader(evidence.sim, evidence.sim.agents[one]) for one in receivers)
+    ):
         yield (
             "Only a leader renews leases. "
             f"The reports reached only {evidence.names(receivers)}, which had no leadership lease."

@@ -6,10 +6,12 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import join_with_and, plural
+from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
 from scenarios.auction import messages, notes
+from scenarios.auction.manager import Manager
 from scenarios.auction.reasons import RoundReasons
 from scenarios.common.reason_facts import (
     arrival,
@@ -26,7 +28,6 @@ if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.manager import Manager
     from scenarios.auction.params import AuctionParams
     from scenarios.auction.records import TaskRecord
 
@@ -151,13 +152,13 @@ def unawarded_task(evidence: RunEvidence, manager: Manager, record: TaskRecord) 
 
 def no_winner(evidence: RunEvidence, note: Noted[notes.Nobody]) -> Points:
     """Give the rule by which the first round of a task had no winner."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     yield from round_without_award(evidence, manager, manager.tasks[note.data.task])
 
 
 def award(evidence: RunEvidence, note: Noted[notes.Awarded]) -> Points:
     """Give the pricing rule, the wait for missing replies, and the failure of an earlier award."""
-    manager, name = evidence.sim.agents[note.agent], note.data.task
+    manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
     record = manager.tasks[name]
     replies = "" if record.step else f" Of {plural(record.called, 'contractor')}, {describe_replies(evidence, record)}."
     steps = f" For {name}, that took {plural(record.step, 'step')}." if record.step else ""
@@ -181,7 +182,7 @@ def award(evidence: RunEvidence, note: Noted[notes.Awarded]) -> Points:
 
 def repeated_announcement(evidence: RunEvidence, note: Noted[notes.Announced]) -> Points:
     """Give the rule by which a task was announced again: a failed award, a takeover, or a round without a winner."""
-    manager, name = evidence.sim.agents[note.agent], note.data.task
+    manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
 
     def is_earlier_step(other: Noted[notes.Announced | notes.LeaseLost | notes.GivenBack | notes.TookOver]) -> bool:
         is_about_task = isinstance(other.data, notes.TookOver) or other.data.task == name
@@ -209,7 +210,7 @@ def repeated_announcement(evidence: RunEvidence, note: Noted[notes.Announced]) -
 
 def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
     """Give the rule by which a bid came too late, and where its time went."""
-    manager, event = evidence.sim.agents[note.agent], evidence.event(note.index)
+    manager, event = one_of(Manager, evidence.sim, note.agent), evidence.event(note.index)
     name, bidder = note.data.task, note.data.bidder
     if event is None:
         return
@@ -234,10 +235,10 @@ def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
         where=lambda bid: (bid.task, bid.round) == (name, round),
         about=f"for {name}",
     )
-    if is_disturbed(calls) or is_disturbed(bids):
-        yield from (calls, bids)
-    elif fault := own_fault(evidence, bidder, note.time, FaultKind.BYZANTINE):
-        yield f"{fault}."
+    if evidence.sim.agents[bidder].mode == "late":
+        yield f"In the mode late, {evidence.names([bidder])} holds each bid back for longer than that."
+    else:
+        yield from filter(is_disturbed, (calls, bids))
 
 
 def duplicate_bid(evidence: RunEvidence, note: Noted[notes.Duplicate]) -> Points:
@@ -250,7 +251,7 @@ def duplicate_bid(evidence: RunEvidence, note: Noted[notes.Duplicate]) -> Points
 
 def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
     """Give the rule by which a manager gave up on a task at once."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     task, params = manager.tasks[note.data.task].task, manager.params
     if params.is_sale:
         yield (
@@ -265,7 +266,7 @@ def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
 
 def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
     """Give the rule of the deadline, and what had kept the task from being done."""
-    manager, name = evidence.sim.agents[note.agent], note.data.task
+    manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
     record = manager.tasks[name]
     task = record.task
     yield (

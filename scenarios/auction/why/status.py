@@ -56,6 +56,10 @@ def obstacles(evidence: RunEvidence, leader: Manager) -> Points:
             f"{format_moment(start)}, and its reports still renew the lease."
         )
         yield from leases.delayed_work(evidence, record.winner, start)
+
+
+def unassigned_task(evidence: RunEvidence, leader: Manager) -> Points:
+    """Yield why the newest task that waits for another round has found no contractor."""
     held = waiting.held_back_tasks(leader)
     repeated = [one for one in leader.open if one.state == "waiting" and one not in held]
     for record in repeated[-1:]:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import abbreviate_list, plural
+from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.views.stopped import STOP_KINDS
@@ -150,7 +151,7 @@ def faulty_traders(evidence: RunEvidence, since: int) -> Points:
 
 def trade(evidence: RunEvidence, note: Noted[notes.Traded]) -> Points:
     """Give the rule of a trade, and the quotes that the previous holder had."""
-    giver = evidence.sim.agents[note.data.by]
+    giver = one_of(Trader, evidence.sim, note.data.by)
     held = giver.held.get(note.data.task)
     if held is None:
         yield TRADE_RULE
@@ -189,7 +190,7 @@ def late_quote(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
 
 def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
     """Give the rule by which the last holder of a task refused it."""
-    order = evidence.sim.agents[note.agent].tasks[note.data.task]
+    order = one_of(Trader, evidence.sim, note.agent).tasks[note.data.task]
     yield (
         "A trader that lacks a task's skill refuses the task if no neighbour takes it. "
         f"{evidence.names([order.by])} found none to {order.task.needs} for {order.task.id}."
@@ -198,7 +199,7 @@ def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
 
 def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
     """Give the rule by which a task expired at its holder, or its owner stopped waiting."""
-    owner = evidence.sim.agents[note.agent]
+    owner = one_of(Trader, evidence.sim, note.agent)
     order = owner.tasks[note.data.task]
     task, holder = order.task, order.by if order.by >= 0 else order.holder
     deadline = format_moment(task.deadline)

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
+from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.views.parts.countdowns import timer_countdown
 from scenarios.common.reason_facts import is_disturbed, latest_note, own_fault
@@ -52,7 +53,7 @@ def stopped_agent(evidence: RunEvidence, agent: Agent) -> Points:
 
 
 def _stopped_worker(evidence: RunEvidence, worker: Worker) -> Points:
-    manager = evidence.sim.agents[worker.manager]
+    manager = one_of(Manager, evidence.sim, worker.manager)
     record = manager.records.get(worker.id)
     if record is None:
         if dead := latest_note(evidence, notes.Dead, lambda one: one.data.worker == worker.name):
@@ -83,7 +84,7 @@ def _stopped_worker(evidence: RunEvidence, worker: Worker) -> Points:
 
 
 def _worker(evidence: RunEvidence, worker: Worker) -> Points:
-    manager = evidence.sim.agents[worker.manager]
+    manager = one_of(Manager, evidence.sim, worker.manager)
     record = manager.records.get(worker.id)
     if worker.status == "starting":
         yield from _starting_worker(evidence, worker)

@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.decorators import one_of
 from scenarios.scaling.faults import RESULT_COPIES, SLOWDOWN
+from scenarios.scaling.manager import Manager
 from scenarios.scaling.why import autoscaler, health
 from scenarios.scaling.worker import Worker
 
@@ -13,14 +15,13 @@ if TYPE_CHECKING:
     from engine.declarations.agent import Agent
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.manager import Manager
 
 
 def attack(evidence: RunEvidence, agent: Agent) -> Points:
     """Yield how the mode of `agent` works. Only workers have modes that this scenario declares."""
     if not isinstance(agent, Worker):
         return
-    manager, name = evidence.sim.agents[agent.manager], agent.name
+    manager, name = one_of(Manager, evidence.sim, agent.manager), agent.name
     if agent.mode == "slow":
         yield (
             f"{name} takes {SLOWDOWN}× as long for a task. "

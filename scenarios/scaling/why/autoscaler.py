@@ -5,10 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
+from engine.declarations.decorators import one_of
 from engine.views.behaviours import active_attackers
 from engine.views.parts.countdowns import timer_countdown
 from scenarios.common.reason_facts import clock_moment, latest_note
 from scenarios.scaling import notes, waiting
+from scenarios.scaling.manager import Manager
 from scenarios.scaling.policies import TOLERANCE
 from scenarios.scaling.why import load
 
@@ -16,7 +18,6 @@ if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.manager import Manager
     from scenarios.scaling.records import WorkerRecord
 
 
@@ -70,7 +71,7 @@ def _reports(manager: Manager) -> str:
 
 def scale_up(evidence: RunEvidence, note: Noted[notes.Grows]) -> Points:
     """Give the policy, and the load or the lie that has raised its recommendation."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     reports = _reports(manager)
     if not note.data.before and manager.sizer.policy in UTILIZATION_POLICIES:
         yield "An empty pool has no utilization, so any open task starts a worker at the next scaling decision."
@@ -88,7 +89,7 @@ def _window_rule(manager: Manager) -> str:
 
 def scale_down(evidence: RunEvidence, note: Noted[notes.Shrinks]) -> Points:
     """Give the policy, and the window that delays a scale-down."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     yield policy_rule(manager)
     if manager.params.stabilisation and note.data.wanted >= manager.sizer.scaler.stabilised.size:
         yield _window_rule(manager)
@@ -97,7 +98,7 @@ def scale_down(evidence: RunEvidence, note: Noted[notes.Shrinks]) -> Points:
 
 def held_size(evidence: RunEvidence, note: Noted[notes.Held]) -> Points:
     """Give the rule of the stabilization window."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     yield (
         f"{_window_rule(manager)} The autoscaler recommended {manager.sizer.scaler.stabilised.size:,} or more at "
         f"{clock_moment(evidence, manager, note.data.made)}, and {note.data.recommended:,} at "
@@ -107,7 +108,7 @@ def held_size(evidence: RunEvidence, note: Noted[notes.Held]) -> Points:
 
 def reconciliation(evidence: RunEvidence, note: Noted[notes.Reconciled]) -> Points:
     """Give the rule by which the autoscaler restores the desired size, and why a worker was lost."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     startup = (
         f" A new worker then needs {manager.params.startup:g}s to start."
         if note.data.desired > note.data.workers

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import format_moment
 from engine.base.plural import plural
+from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import MISSED
 from engine.tools.explanation.reasons.harms import Measure
@@ -16,6 +17,7 @@ from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import faults_of, own_fault
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.invariants import DEAD_LETTERS, SHED_TASKS, TIMEOUTS
+from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.why import attacks, autoscaler, health, load, obstacles, status, tasks
 from scenarios.scaling.why.names import manager_name
@@ -30,6 +32,7 @@ if TYPE_CHECKING:
 
 MAX_VERDICTS = 2  # about workers, in one answer
 WORKER_FAULTS = (*STOP_KINDS, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
+NETWORK_FAULTS = (FaultKind.LOSS, FaultKind.LATENCY)
 FAILURE_NOTES = {SHED_TASKS: notes.Degraded, DEAD_LETTERS: notes.DeadLetter, TIMEOUTS: notes.TimedOut}
 
 
@@ -45,21 +48,16 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     yield from _stopped_managers(evidence, period)
     if any(span.kind is FaultKind.SCENARIO for span in period.faults) and kind is not notes.Degraded:
         yield from _spike(evidence, period)
-    troubled = (
-        []
-        if period.is_over
-        else [
-            record.name
-            for manager, record in status.watched_records(evidence)
-            if status.trouble_of(evidence, manager, record)
-        ]
-    )
+    records = [] if period.is_over else status.watched_records(evidence)
+    troubles = {record.name: status.trouble_of(evidence, manager, record) for manager, record in records}
+    troubled = [name for name, explain in troubles.items() if explain]
     verdicts = _verdicts(evidence, period, troubled)
     network = [*status.network_delays(evidence, period.start, period.end), *_lost_submissions(evidence, period)]
-    leading = 1 if any(span.kind is FaultKind.LOSS for span in period.faults) else 0  # it explains the overdue results
+    # A bad network explains the overdue results, so its rule comes first.
+    leading = 1 if network and any(span.kind in NETWORK_FAULTS for span in period.faults) else 0
     yield from network[:leading]
-    if troubled and not (leading and network and verdicts):
-        yield from status.troubled_workers(evidence, with_details=not (verdicts or network))
+    if troubled and not (leading and (verdicts or set(troubles.values()) <= {None, tasks.overdue_result})):
+        yield from status.troubled_workers(evidence, with_details=not (verdicts or leading))
     yield from verdicts
     yield from network[leading:]
     if len(verdicts) == 1 and not network:
@@ -71,25 +69,33 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
 
 
 def _stopped_managers(evidence: RunEvidence, period: HarmPeriod) -> Points:
-    """Yield the stop of the coordinator in `period`, and that of the clients."""
+    """Yield the stop of a manager in `period`, and that of the clients."""
     sim = evidence.sim
+    stops = {span.target: span for span in period.faults if span.kind in STOP_KINDS}
     if not period.is_over and not sim.lifecycle.is_up(COORDINATOR):
         yield from status.stopped_manager(evidence, cluster.coordinator(sim))
         return
-    stopped = {span.target for span in period.faults if span.kind in STOP_KINDS}
-    for manager in [
-        one for one in dict.fromkeys([cluster.coordinator(sim), *cluster.managers(sim)]) if one.id in stopped
-    ][:1]:
+    managers = [one for one in (cluster.coordinator(sim), *cluster.managers(sim)) if one.id in stops]
+    for manager in managers[:1]:
         scope = "" if manager.id == COORDINATOR else " of its team"
         yield (
             f"Only {manager_name(manager)} assigns the tasks{scope} and accepts their results. "
-            f"{own_fault(evidence, manager.id, period.start, *STOP_KINDS)}."
+            f"Its {_describe_stop(stops[manager.id])}."
         )
-    if (clients := cluster.clients(sim).id) in stopped:
+    if span := stops.get(cluster.clients(sim).id):
         yield (
-            "The clients submit late tasks all at once when they resume. "
-            f"{own_fault(evidence, clients, period.start, *STOP_KINDS)}."
+            "The clients submit the tasks that they have missed all at once when they resume. "
+            f"Their {_describe_stop(span)}."
         )
+
+
+def _describe_stop(span: FaultSpan) -> str:
+    start = format_moment(span.start.time)
+    return (
+        f"{span.noun} began at {start}"
+        if span.end is None
+        else f"{span.noun} lasted from {start} to {format_moment(span.end.time)}"
+    )
 
 
 def _spike(evidence: RunEvidence, period: HarmPeriod) -> Points:
@@ -158,7 +164,7 @@ def _slow_tasks(evidence: RunEvidence, period: HarmPeriod) -> Points:
     for span in period.faults:
         if span.kind not in WORKER_FAULTS or not isinstance(worker := sim.agents[span.target], Worker):
             continue
-        manager = sim.agents[worker.manager]
+        manager = one_of(Manager, sim, worker.manager)
         if span.kind in STOP_KINDS:
             yield f"{health.lease_rule(manager)} {own_fault(evidence, worker.id, period.start, span.kind)}."
         elif delay := tasks.delayed_work(evidence, worker.id, period.start):

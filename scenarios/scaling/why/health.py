@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.decorators import one_of
 from engine.protocols.detectors import TimeoutDetector
 from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
@@ -21,15 +22,15 @@ from scenarios.common.reason_facts import (
     true_time,
 )
 from scenarios.scaling import messages, notes
-from scenarios.scaling.manager import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK
+from scenarios.scaling.manager import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK, Manager
 from scenarios.scaling.records import LASTING_SAMPLES
 from scenarios.scaling.why import tasks
+from scenarios.scaling.why.names import manager_name
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.manager import Manager
     from scenarios.scaling.records import WorkerRecord
 
 SILENCE_CAUSES = {
@@ -51,8 +52,8 @@ def missing_heartbeats(evidence: RunEvidence, manager: Manager, worker: int, sin
     sim = evidence.sim
     beats = evidence.fates(messages.Heartbeat, since=since, senders=[worker], to=manager.id)
     slowdowns = faults_of(evidence, worker, since, FaultKind.SLOWDOWN)
-    if frozen := own_fault(evidence, manager.id, since + 1, FaultKind.FREEZE):
-        yield f"{frozen}, and read no heartbeat in that time."
+    if faults_of(evidence, manager.id, since + 1, FaultKind.FREEZE) and not beats.with_outcome(*MISSED):
+        yield "At a thaw, the overdue health check can run before the heartbeats that have queued up are read."
     elif beats.with_outcome(*MISSED):
         yield beats
     elif slowdowns and sim.lifecycle.is_up(worker):
@@ -74,15 +75,17 @@ def missing_heartbeats(evidence: RunEvidence, manager: Manager, worker: int, sin
 
 def _past_silence(evidence: RunEvidence, manager: Manager, worker: int, since: int) -> str:
     """Say that `manager` had not heard from `worker` since the time `since` (µs), and what began that silence."""
+    name, start, end = evidence.names([worker]), format_moment(since), format_moment(evidence.sim.now)
+    if faults_of(evidence, manager.id, since + 1, FaultKind.FREEZE):
+        return f"After its own freeze, {manager_name(manager)} had read no heartbeat of {name} from {start} to {end}."
     beats = evidence.fates(messages.Heartbeat, since=since, senders=[worker], to=manager.id).messages
     faults = faults_of(evidence, worker, since, *STOP_KINDS) or faults_of(evidence, worker, since, FaultKind.SLOWDOWN)
     cause = ""
     if beats and beats[0].outcome in SILENCE_CAUSES and not (beats[0].outcome is MessageOutcome.SLOW and faults):
         cause = f", because {SILENCE_CAUSES[beats[0].outcome]}"
-    elif faults and not faults_of(evidence, manager.id, since + 1, *STOP_KINDS):
+    elif faults:
         cause = f", because of its {faults[0].noun}"
-    end = format_moment(evidence.sim.now)
-    return f"{evidence.names([worker])} was silent from {format_moment(since)} to {end}{cause}."
+    return f"{name} was silent from {start} to {end}{cause}."
 
 
 def silent_worker(evidence: RunEvidence, manager: Manager, record: WorkerRecord) -> Points:
@@ -153,7 +156,7 @@ def ejection_rule(manager: Manager, why: str) -> str:
 
 def suspicion(evidence: RunEvidence, note: Noted[notes.Suspected]) -> Points:
     """Give the rule of the failure detector, and why the heartbeats were missing."""
-    manager, worker = evidence.sim.agents[note.agent], evidence.sim.ids[note.data.worker]
+    manager, worker = one_of(Manager, evidence.sim, note.agent), evidence.sim.ids[note.data.worker]
     since = true_time(evidence, manager, manager.ctx.steady - note.data.silence)
     if manager.detector == "timeout":
         rule = f"A manager suspects a worker after {manager.params.timeout:g}s without a heartbeat."
@@ -174,7 +177,7 @@ def suspicion(evidence: RunEvidence, note: Noted[notes.Suspected]) -> Points:
 
 def restored_trust(evidence: RunEvidence, note: Noted[notes.Trusted]) -> Points:
     """Give the rule by which a suspicion ended, and the suspicion."""
-    manager, name = evidence.sim.agents[note.agent], note.data.worker
+    manager, name = one_of(Manager, evidence.sim, note.agent), note.data.worker
     record = manager.records.get(evidence.sim.ids[name])
     heard = f" One from {name} arrived at {clock_moment(evidence, manager, record.detector.last)}." if record else ""
     yield f"A suspected worker gets tasks again once a heartbeat renews its lease.{heard}"
@@ -185,7 +188,7 @@ def restored_trust(evidence: RunEvidence, note: Noted[notes.Trusted]) -> Points:
 def death(evidence: RunEvidence, note: Noted[notes.Dead]) -> Points:
     """Give the rule by which a worker was declared dead, and why the manager had not heard from it."""
     sim, name = evidence.sim, note.data.worker
-    manager, worker = sim.agents[note.agent], sim.ids[name]
+    manager, worker = one_of(Manager, sim, note.agent), sim.ids[name]
     since = true_time(evidence, manager, manager.ctx.steady - note.data.silence)
     joined = sim.lifecycle.joined.get(worker, 0)
     has_registered = latest_note(evidence, notes.Ready, lambda one: one.data.worker == name)
@@ -203,7 +206,7 @@ def death(evidence: RunEvidence, note: Noted[notes.Dead]) -> Points:
 def ejection(evidence: RunEvidence, note: Noted[notes.Ejected]) -> Points:
     """Give the rule by which a live worker was replaced, with the measurements that met it."""
     sim, name, why = evidence.sim, note.data.worker, note.data.why
-    manager, worker = sim.agents[note.agent], sim.ids[name]
+    manager, worker = one_of(Manager, sim, note.agent), sim.ids[name]
     rule, record = ejection_rule(manager, why), manager.records.get(worker)
     if why == "link" and record:
         others = [
@@ -262,7 +265,7 @@ def registration(evidence: RunEvidence, note: Noted[notes.Ready]) -> Points:
 
 def rejection(evidence: RunEvidence, note: Noted[notes.Unwanted]) -> Points:
     """Give the rule by which a worker could not join."""
-    manager, name = evidence.sim.agents[note.agent], note.data.worker
+    manager, name = one_of(Manager, evidence.sim, note.agent), note.data.worker
     yield (
         "A worker without a record may join only if the pool has room, or if it returns while another is starting. "
         f"At {format_moment(note.time)}, the pool was full at {manager.pool_size():,}."

@@ -6,9 +6,10 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, format_moment
 from engine.base.plural import plural
+from engine.declarations.decorators import one_of
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.coordinator import SHED_NORMAL_FACTOR
-from scenarios.scaling.manager import RECOVERY_SHARE
+from scenarios.scaling.manager import RECOVERY_SHARE, Manager
 from scenarios.scaling.views import SPIKE_FACTOR
 
 if TYPE_CHECKING:
@@ -82,7 +83,7 @@ def shedding(evidence: RunEvidence) -> Points:
 
 def saturation(evidence: RunEvidence, note: Noted[notes.Degraded]) -> Points:
     """Give the rule by which a manager started to shed tasks, and the load that led to it."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     if manager.has_leads:
         yield f"{shedding_rule(evidence)} Every team had reported that state by {format_moment(note.time)}."
     else:
@@ -96,7 +97,7 @@ def saturation(evidence: RunEvidence, note: Noted[notes.Degraded]) -> Points:
 
 def relief(evidence: RunEvidence, note: Noted[notes.Relieved]) -> Points:
     """Give the rule by which a manager stopped shedding tasks."""
-    manager = evidence.sim.agents[note.agent]
+    manager = one_of(Manager, evidence.sim, note.agent)
     rule = f"A pool stops shedding at {RECOVERY_SHARE * manager.params.shed:g} queued per worker."
     if manager.has_leads:
         yield f"{rule} A team had reported that by {format_moment(note.time)}."

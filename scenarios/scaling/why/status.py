@@ -31,11 +31,11 @@ def stopped_manager(evidence: RunEvidence, manager: Manager) -> Points:
     sim = evidence.sim
     if manager.id == COORDINATOR:
         yield (
-            f"The coordinator has no standby. It keeps its {plural(len(manager.open), 'open task')}, but only it can "
-            "assign them and accept their results."
+            "Only the coordinator assigns tasks and accepts results, and it has no standby. It holds "
+            f"{plural(len(manager.open), 'open task')}."
         )
-        unacked = cluster.count_unaccepted(sim)
-        yield f"{tasks.client_resend_rule(evidence)} It has yet to accept {plural(unacked, 'task')}." if unacked else ""
+        if unaccepted := cluster.count_unaccepted(sim):
+            yield f"{tasks.client_resend_rule(evidence)} It has yet to accept {plural(unaccepted, 'task')}."
         return
     yield (
         f"A team lead has no standby, so the {plural(manager.pool_size(), 'worker')} of {manager.name} can get no task."
@@ -54,7 +54,7 @@ def cut_off_coordinator(evidence: RunEvidence) -> Points:
         return
     yield from troubled_workers(evidence, with_details=True)
     if not any(record.state != "starting" for record in records):
-        yield autoscaler.starting_workers(evidence, records)
+        yield "The autoscaler replaces the lost workers, but a new one gets tasks only once its registration arrives."
     since = min([span.start.time for span in evidence.sim.fault_log.spans.active(FaultKind.PARTITION)], default=0)
     for kind in (messages.Hello, messages.Assign, messages.Heartbeat):
         if is_disturbed(fates := evidence.fates(kind, since=since)):
@@ -138,11 +138,9 @@ def network_delays(evidence: RunEvidence, start: int, end: int) -> Points:
     """Yield how lost and slow messages have left workers idle from `start` to `end` (µs)."""
     sim, manager = evidence.sim, cluster.managers(evidence.sim)[0]
     if resends := evidence.notes(notes.Resent, start, end):
-        yield (
-            f"{tasks.resend_rule(manager)} That happened {plural(len(resends), 'time')} from "
-            f"{format_moment(resends[0].time)} "
-            "on."
-        )
+        first = format_moment(resends[0].time)
+        when = f"at {first}" if len(resends) == 1 else f"{len(resends):,} times from {first} on"
+        yield f"{tasks.resend_rule(manager)} That happened {when}."
     messages_of_tasks = evidence.fates((messages.Assign, messages.Result), since=start)
     delays = [
         one.delay for one in messages_of_tasks.with_outcome(MessageOutcome.LATE, MessageOutcome.SLOW) if one.sent <= end

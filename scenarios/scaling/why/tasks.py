@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
+from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
@@ -13,13 +14,13 @@ from scenarios.common.reason_facts import faults_of, is_disturbed, latest_note, 
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.client import resend_timeout
 from scenarios.scaling.faults import SLOWDOWN
+from scenarios.scaling.manager import Manager
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.manager import Manager
     from scenarios.scaling.records import WorkerRecord
 
 
@@ -102,7 +103,7 @@ def client_resend_rule(evidence: RunEvidence) -> str:
 
 def resend(evidence: RunEvidence, note: Noted[notes.Resent]) -> Points:
     """Give the rule by which an assignment was sent again, and which message had been lost."""
-    manager, worker = evidence.sim.agents[note.agent], evidence.sim.ids[note.data.worker]
+    manager, worker = one_of(Manager, evidence.sim, note.agent), evidence.sim.ids[note.data.worker]
     task = manager.records[worker].tasks.get(note.data.task) if worker in manager.records else None
     facts = (
         f" Task {task.id} was assigned at {format_moment(task.sent)}, and resent at {format_moment(note.time)}."
@@ -141,7 +142,7 @@ def dead_letter(evidence: RunEvidence, note: Noted[notes.DeadLetter]) -> Points:
 
 def _failed_attempt(evidence: RunEvidence, note: Noted[notes.Retry | notes.DeadLetter], worker: int) -> Points:
     """Yield why a manager took the task of `note` from `worker`."""
-    manager, task, name = evidence.sim.agents[note.agent], note.data.task, evidence.names([worker])
+    manager, task, name = one_of(Manager, evidence.sim, note.agent), note.data.task, evidence.names([worker])
     event, time = evidence.event(note.index), format_moment(note.time)
     trigger = event[MESSAGE] if event and event[SOURCE] == worker else None
     if note.data.why in (notes.WORKER_SILENT, notes.WORKER_EJECTED):

@@ -39,7 +39,7 @@ def test_the_lease_of_a_crashed_contractor_ends_for_lack_of_reports(seed):
         rule, cause = moment.line(f"Lease on {task}").points
         reports = [one for one in deliveries(moment, messages.Progress, holder, "m-1") if one[MESSAGE].task == task]
         award = next(note for note in notes_of(moment, notes.Awarded) if note.data.task == task)
-        assert rule.endswith(f"the lease ended at {format_moment(lost.time)}.")
+        assert rule.endswith(f"the lease ended at {format_moment(lost.time)}, after {holder}'s crash.")
         if lost.time == reports[-1][TIME] + 3_000_000:
             assert rule.startswith("A lease ends 3s after the last progress report.")
             assert f"for {holder} at {format_moment(reports[-1][TIME])}" in rule
@@ -48,7 +48,7 @@ def test_the_lease_of_a_crashed_contractor_ends_for_lack_of_reports(seed):
             assert f"to {holder} at {format_moment(award.time)}" in rule
         down = "was down from t=5.5s to t=7.7s" if lost.time > 7_700_000 else "had been down since t=5.5s"
         assert cause == f"{holder} {down}, and a crash loses the running tasks."
-    assert "lease" in moment.status().points[0] and "a crash loses the running tasks" in moment.status().text
+    assert "the lease ended" in moment.status().points[0] and moment.status().points[0].endswith("'s crash.")
 
 
 def test_a_thawed_manager_ends_only_its_stale_lease():

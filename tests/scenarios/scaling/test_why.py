@@ -136,9 +136,9 @@ def test_an_overload_is_explained_by_the_threshold_of_shedding_and_the_limit_of_
 
 def test_a_stopped_coordinator_is_explained_while_it_is_down_and_afterwards():
     during, after = (moment_at(time, "at 2s crash coordinator", "at 6s restart coordinator") for time in (5.9, 11))
-    assert f"keeps its {len(cluster.coordinator(during.sim).open)} open tasks" in during.status().text
+    assert f"holds {len(cluster.coordinator(during.sim).open)} open tasks" in during.status().text
     assert f"yet to accept {len(cluster.clients(during.sim).pending)} tasks" in during.status().text
-    assert after.line("crashed").points[0].endswith("was down from t=2s to t=6s.")
+    assert after.line("crashed").points[0].endswith("Its crash lasted from t=2s to t=6s.")
 
 
 def test_a_dead_letter_has_the_failure_of_its_last_attempt():

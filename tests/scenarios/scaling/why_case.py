@@ -30,7 +30,7 @@ def compare_counts(moment):
     """Compare the open tasks of each manager with its row in Agents."""
     sim, compared = moment.sim, 0
     for manager in {cluster.coordinator(sim), *cluster.managers(sim)}:
-        if found := re.search(r"(?:has|its) (\d+) open task", moment.agent(manager.name).text):
+        if found := re.search(r"(?:has|holds) (\d+) open task", moment.agent(manager.name).text):
             assert found[1] in agent_row(sim, manager).cells
             compared += 1
     return compared
