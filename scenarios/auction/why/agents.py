@@ -110,7 +110,7 @@ def _witness(evidence: RunEvidence, witness: Witness) -> Points:
 
 
 def _stopped_voter(evidence: RunEvidence, voter: Agent, since: int) -> Points:
-    """Yield how the markets of a manager or the witness go on without it, since it stopped at `since` (µs)."""
+    """Yield how the markets of a manager or the witness continue without it, since it stopped at `since` (µs)."""
     sim = evidence.sim
     markets = [one for one in waiting.managers_by_market(sim) if voter in one or not isinstance(voter, Manager)]
     for managers in markets[:1]:

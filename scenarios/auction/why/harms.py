@@ -96,6 +96,8 @@ def _present_obstacles(evidence: RunEvidence) -> Points:
     for managers in waiting.managers_by_market(evidence.sim):
         if leader := waiting.working_leader(evidence.sim, managers):
             yield from status.obstacles(evidence, leader)
+            if waiting.held_back_tasks(leader):
+                yield from [note for note in evidence.notes(notes.TookOver) if note.agent == leader.id][-1:]
         else:
             yield from leadership.no_leader(evidence, managers)
 
@@ -198,7 +200,7 @@ def _slow_rounds(evidence: RunEvidence, period: HarmPeriod, *, with_details: boo
         who = f" from {evidence.names(silent)}" if len(silent) == 1 else ""
         yield (
             f"{rounds.window_rule(max([one.bid_window for one in cluster.acting_managers(sim)]))} "
-            f"{len(short):,} of {plural(len(all_rounds), 'round')} since {since} waited in vain for a reply{who}."
+            f"{len(short):,} of {plural(len(all_rounds), 'round')} since {since} waited for a missing reply{who}."
         )
     elif late := [*calls.with_outcome(*DELAYED), *replies.with_outcome(*DELAYED)]:
         yield (

@@ -97,7 +97,8 @@ def unrenewed_leadership(evidence: RunEvidence, manager: Manager) -> Points:
     is_deaf = manager.unacked_heartbeats > HEARTBEATS_PER_LEASE and _deaf_leader(evidence, [manager])
     if manager.is_past_renew_deadline or is_deaf:
         yield (
-            f"{_renew_deadline_rule(manager)} The last {manager.unacked_heartbeats:,} of {manager.name} have had none."
+            f"{_renew_deadline_rule(manager)} {manager.name} has had none for {manager.unacked_heartbeats:,} "
+            "heartbeats."
         )
 
 

@@ -169,7 +169,7 @@ def _failed_attempt(evidence: RunEvidence, note: Noted[notes.Retry | notes.DeadL
         start = f"sent to {name} at {format_moment(first[-1])}, and " if first else ""
         yield (
             f"A manager takes a task back {brief_duration(overdue_limit(manager))} after its planned end. "
-            f"Task {task} was {start}taken back at {time}."
+            f"Task {task} was {start}reclaimed at {time}."
         )
         yield from missing_result(evidence, manager, worker, task)
 

@@ -1,4 +1,4 @@
-"""The reasons that `W` and `w` give in an auction. The figures in each expected sentence come from the run."""
+"""The reasons that `W` and `w` give in an auction. The numbers in each expected sentence come from the run."""
 
 import pytest
 
@@ -94,7 +94,7 @@ def test_a_past_delay_is_explained_by_the_rounds_that_waited_for_a_frozen_contra
     waited = sum([time < 15_000_000 - moment.sim.params.reply_timeout for time in rounds])
     assert moment.status().points[0] == (
         "A round stays open until all contractors have replied, or for 850ms. "
-        f"{waited} of {len(rounds)} rounds since t=5s waited in vain for a reply from c-04."
+        f"{waited} of {len(rounds)} rounds since t=5s waited for a missing reply from c-04."
     )
 
 
@@ -190,6 +190,12 @@ def test_each_attack_has_its_mechanism(agent, mode, words):
 def test_a_violation_is_explained_by_the_attack(mode, words):
     moment = moment_at(8, f"at 1s byzantine c-0* {mode}")
     assert "violated" in moment.status().question and words in moment.status().points[0]
+
+
+def test_two_holders_of_a_task_are_explained_by_their_clocks():
+    answer = moment_at(9, "at 2s skew contractor -60%", "at 4s partition c-0[1-5] | *", capacity=4).status()
+    assert "one-award violated" in answer.question and "only if both clocks run at the same rate" in answer.points[0]
+    assert answer.points[1].endswith("in a partition.")
 
 
 # Neighbours

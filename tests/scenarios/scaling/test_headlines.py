@@ -116,13 +116,19 @@ def test_the_coordinator_is_cut_off_only_if_it_reaches_no_worker() -> None:
 @pytest.mark.parametrize(
     ("mode", "text"),
     [
-        ("liar", "w-1 reports 100% utilization, and is believed: the pool has 1 worker"),
+        ("liar", "w-1 reports 100% utilization, which the policy ignores"),
         ("duplicator", "The coordinator accepts one result per task, and has ignored 2 duplicates"),
     ],
 )
 def test_the_effect_of_a_byzantine_worker_is_shown(mode: str, text: str) -> None:
     params = {"arrival_rate": 0, "policy": "fixed", "workers": 1, "service": "deterministic", "continuous": True}
     assert status(simulate("scaling", params, 1, 3, script=f"at 0s byzantine w-1 {mode}\nat 0s submit 1")) == text
+
+
+def test_a_false_report_is_believed_by_a_policy_that_uses_utilization() -> None:
+    params = {"arrival_rate": 0, "workers": 1, "min_workers": 1, "max_workers": 1, "continuous": True}
+    sim = simulate("scaling", params, 1, 5.5, script="at 0s byzantine w-1 liar")
+    assert status(sim) == "w-1 reports 100% utilization, and is believed: the pool has 1 worker"
 
 
 def test_a_fixed_pool_that_has_lost_a_worker_counts_down_to_its_replacement() -> None:

@@ -1,4 +1,4 @@
-"""The reasons that `W` and `w` give in a scaling run. The figures in each expected sentence come from the run."""
+"""The reasons that `W` and `w` give in a scaling run. The numbers in each expected sentence come from the run."""
 
 import re
 
