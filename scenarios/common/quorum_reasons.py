@@ -1,11 +1,8 @@
-"""The parts that the reasons of quorum protocols share: faults of voters, lost quorums and slow requests.
-
-Status lines import this module, so it loads the code that reads the trace only when a reason needs it.
-"""
+"""The parts that the reasons of quorum protocols share: faults of voters, lost quorums and slow requests."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -13,19 +10,19 @@ from engine.base.duration import format_moment
 from engine.base.plural import join_with_and
 from engine.declarations.labels import label_of
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.fates import DELIVERED, MISSED, Fates, MessageFate, MessageOutcome
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.views.stopped import STOP_KINDS
+from scenarios.common.reason_facts import arrival, describe_spans
 
 if TYPE_CHECKING:
     from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import RunEvidence
-    from engine.tools.explanation.reasons.fates import Fates, MessageFate
 
 ABSENT_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE)
 TIMER_KINDS = (FaultKind.FREEZE, FaultKind.SLOWDOWN, FaultKind.SPEEDUP, FaultKind.DRIFT)
 """The faults that change how long a timer takes."""
-MAX_FAULT_SENTENCES = 2
 
 
 class SlowRequest(NamedTuple):
@@ -62,17 +59,6 @@ def describe_period(start: int, end: int) -> str:
 
 
 # Faults
-
-
-def describe_spans(evidence: RunEvidence, spans: Iterable[FaultSpan]) -> str:
-    """Return sentences such as `r0 and r1 have been down since t=2s.` for these faults of agents."""
-    from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
-
-    groups: dict[tuple[object, ...], list[FaultSpan]] = {}
-    for span in spans:
-        groups.setdefault((span.kind, span.value, span.start.time, span.end_time), []).append(span)
-    shown = list(groups.values())[:MAX_FAULT_SENTENCES]
-    return " ".join([f"{describe_own_fault(evidence, [one.target for one in own], own[0])}." for own in shown])
 
 
 def describe_absence(evidence: RunEvidence, agents: Collection[int]) -> str:
@@ -132,39 +118,22 @@ def _largest_group(members: Sequence[int], faults: Sequence[FaultSpan]) -> list[
 
 def delivered(fates: Fates) -> list[MessageFate]:
     """Return the messages that have arrived, in the order of their arrival."""
-    from engine.tools.explanation.reasons.fates import DELIVERED
-
     return sorted(fates.with_outcome(*DELIVERED), key=arrival)
 
 
 def troubled(fates: Fates) -> list[MessageFate]:
-    """Return the messages that have neither arrived on time nor are in flight with a usual delay."""
-    from engine.tools.explanation.reasons.fates import MessageOutcome
-
-    return [
-        message
-        for message in fates.messages
-        if message.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT)
-    ]
+    """Return the messages that a fault has lost, held or delayed."""
+    return [message for message in fates.messages if message.is_disturbed]
 
 
 def delayed(fates: Fates) -> list[MessageFate]:
     """Return the messages that took, or will take, longer than the parameters allow."""
-    from engine.tools.explanation.reasons.fates import MessageOutcome
-
     return fates.with_outcome(MessageOutcome.LATE, MessageOutcome.SLOW)
 
 
 def missed(fates: Fates) -> list[MessageFate]:
     """Return the messages that will never arrive."""
-    from engine.tools.explanation.reasons.fates import MISSED
-
     return fates.with_outcome(*MISSED)
-
-
-def arrival(message: MessageFate) -> int:
-    """Return the time (µs) at which a delivered `message` arrived."""
-    return message.sent + message.delay
 
 
 def sent_before(fates: Fates, time: int) -> Fates:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import format_moment
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
-from engine.tools.explanation.reasons.fates import DELIVERED, Fates, MessageFate, MessageOutcome
+from engine.tools.explanation.reasons.fates import DELIVERED, Fates, MessageFate
 from engine.views.parts.countdowns import deadline_countdown
 
 if TYPE_CHECKING:
@@ -16,6 +16,8 @@ if TYPE_CHECKING:
     from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
+
+MAX_FAULT_SENTENCES = 2
 
 
 def true_time(evidence: RunEvidence, agent: Agent, reading: int) -> int:
@@ -42,6 +44,15 @@ def own_fault(evidence: RunEvidence, agent: int, since: int, *kinds: FaultKind) 
     return describe_own_fault(evidence, [agent], spans[-1]) if spans else ""
 
 
+def describe_spans(evidence: RunEvidence, spans: Iterable[FaultSpan]) -> str:
+    """Return sentences such as `r0 and r1 have been down since t=2s.` for the largest groups of these faults."""
+    groups: dict[tuple[object, ...], list[FaultSpan]] = {}
+    for span in spans:
+        groups.setdefault((span.kind, span.value, span.start.time, span.end_time), []).append(span)
+    shown = sorted(groups.values(), key=len, reverse=True)[:MAX_FAULT_SENTENCES]
+    return " ".join([f"{describe_own_fault(evidence, [one.target for one in own], own[0])}." for own in shown])
+
+
 def latest_note(evidence: RunEvidence, kinds: Kinds, where: Callable[[Noted[Any]], object]) -> Noted[Any] | None:
     """Return the latest note of these `kinds` for which `where` is true, or None if the trace has none."""
     return next(filter(where, reversed(evidence.notes(kinds))), None)
@@ -59,7 +70,7 @@ def arrival(message: MessageFate) -> int:
 
 def is_disturbed(fates: Fates) -> bool:
     """Return whether a fault has lost, held or delayed any of the messages."""
-    return any(message.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT) for message in fates.messages)
+    return any(message.is_disturbed for message in fates.messages)
 
 
 def sent_from(fates: Fates, time: int) -> Fates:
@@ -70,16 +81,12 @@ def sent_from(fates: Fates, time: int) -> Fates:
 
 def to_disturbed_receivers(fates: Fates) -> Fates:
     """Return the part of `fates` for those receivers whose messages a fault has affected."""
-    receivers = {
-        one.receiver for one in fates.messages if one.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT)
-    }
+    receivers = {one.receiver for one in fates.messages if one.is_disturbed}
     messages = [message for message in fates.messages if message.receiver in receivers]
     return fates._replace(messages=messages, senders=(), receivers=sorted(receivers))
 
 
 def from_disturbed_senders(fates: Fates) -> Fates:
     """Return the part of `fates` from those senders whose messages a fault has affected."""
-    senders = {
-        one.sender for one in fates.messages if one.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT)
-    }
+    senders = {one.sender for one in fates.messages if one.is_disturbed}
     return fates._replace(messages=[one for one in fates.messages if one.sender in senders], senders=sorted(senders))

@@ -10,12 +10,13 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED
 from engine.views.stopped import running, running_until
+from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip import cluster, notes, propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Checksum, DeathCertificate, Pull, Push
 from scenarios.gossip.tally import NO_SENDER, Tracked, tally_of
 from scenarios.gossip.why import exchanges
-from scenarios.gossip.why.obstacles import describe_earlier_obstacles, describe_faults, describe_obstacles
+from scenarios.gossip.why.obstacles import describe_earlier_obstacles, describe_obstacles
 from scenarios.gossip.why.trust import describe_avoidance, explain_distrust
 
 if TYPE_CHECKING:
@@ -70,7 +71,7 @@ def _explain_lack(evidence: RunEvidence, agent: Gossiper, update: Tracked) -> Po
     yield from describe_earlier_obstacles(evidence, update, agent.id)
     slowdowns = [span for span in sim.fault_log.spans.active(FaultKind.SLOWDOWN) if span.agent == agent.id]
     if slowdowns and agent.pulls:
-        yield f"A slow agent starts fewer exchanges. {describe_faults(evidence, slowdowns)}"
+        yield f"A slow agent starts fewer exchanges. {describe_spans(evidence, slowdowns)}"
     if agent.pulls:
         yield from _explain_requests(evidence, agent, update, since)
     yield deliveries

@@ -10,7 +10,7 @@ from engine.base.plural import plural
 from engine.declarations.labels import label_of
 from engine.runtime.events import TIME
 from engine.simulation import Simulation
-from engine.tools.explanation.reasons.fates import Fates, MessageOutcome
+from engine.tools.explanation.reasons.fates import Fates
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Answer, Checksum, Pull, Push
@@ -104,8 +104,7 @@ def requests(evidence: RunEvidence, agent: int, since: int, to: int | None = Non
 
 def if_disturbed(fates: Fates) -> list[Fates]:
     """Return `fates` in a list if any message was lost, held or delayed, and otherwise an empty list."""
-    usual = fates.with_outcome(MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT)
-    return [fates] if len(usual) < len(fates.messages) else []
+    return [fates] if any(message.is_disturbed for message in fates.messages) else []
 
 
 def with_used_label(fates: Fates) -> Fates:

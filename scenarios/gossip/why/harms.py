@@ -13,12 +13,13 @@ from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.views.stopped import STOP_KINDS
+from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip import cluster, notes, propagation
 from scenarios.gossip.messages import Answer, Pull, Push
 from scenarios.gossip.tally import Tracked, Version, tally_of
 from scenarios.gossip.why import exchanges
 from scenarios.gossip.why.attacks import describe_false_updates
-from scenarios.gossip.why.obstacles import SILENCE_RULE, describe_faults, describe_obstacles
+from scenarios.gossip.why.obstacles import SILENCE_RULE, describe_obstacles
 from scenarios.gossip.why.status import describe_progress, explain_spread
 
 if TYPE_CHECKING:
@@ -97,13 +98,13 @@ def _explain_faults(evidence: RunEvidence, faults: list[FaultSpan], end: int) ->
         yield _delay_rule(sim)
         yield _traffic(evidence, span, end)
     if down := of_kind(*DOWN_KINDS, FaultKind.DEPARTURE):
-        yield f"A stopped agent neither receives nor passes on updates. {describe_faults(evidence, down)}"
+        yield f"A stopped agent neither receives nor passes on updates. {describe_spans(evidence, down)}"
     if frozen := of_kind(FaultKind.FREEZE):
-        yield f"A frozen agent reads its messages only when it thaws. {describe_faults(evidence, frozen)}"
+        yield f"A frozen agent reads its messages only when it thaws. {describe_spans(evidence, frozen)}"
     if slow := of_kind(FaultKind.SLOWDOWN):
-        yield f"A slow agent starts fewer exchanges. {describe_faults(evidence, slow)}"
+        yield f"A slow agent starts fewer exchanges. {describe_spans(evidence, slow)}"
     if silent := [span for span in of_kind(FaultKind.BYZANTINE) if span.value == "silent"]:
-        yield f"{SILENCE_RULE} {describe_faults(evidence, silent)}"
+        yield f"{SILENCE_RULE} {describe_spans(evidence, silent)}"
 
 
 def _delay_rule(sim: Simulation) -> str:

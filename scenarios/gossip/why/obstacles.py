@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import format_moment
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
 from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.views.stopped import STOP_KINDS, running
+from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip import propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.tally import Tracked
@@ -38,7 +38,7 @@ def describe_obstacles(evidence: RunEvidence, update: Tracked, agents: Collectio
         yield from _describe_missing_source(evidence, update, awake)
     frozen = [span for span in sim.fault_log.spans.active(FaultKind.FREEZE) if span.agent in agents]
     if frozen:
-        yield f"A frozen agent reads no messages, so it lacks {update.label}. {describe_faults(evidence, frozen)}"
+        yield f"A frozen agent reads no messages, so it lacks {update.label}. {describe_spans(evidence, frozen)}"
 
 
 def _describe_missing_source(evidence: RunEvidence, update: Tracked, agents: Sequence[int]) -> Iterator[str]:
@@ -60,7 +60,7 @@ def _describe_missing_source(evidence: RunEvidence, update: Tracked, agents: Seq
     else:
         stops = [span for span in sim.fault_log.spans.active(*STOP_KINDS) if span.agent in update.receipts]
         rule = f"Only a running agent can pass on {update.label}, and none has it."
-        yield f"{rule} {describe_faults(evidence, stops)}" if stops else rule
+        yield f"{rule} {describe_spans(evidence, stops)}" if stops else rule
 
 
 def _is_in_flight(evidence: RunEvidence, update: Tracked) -> bool:
@@ -122,15 +122,6 @@ def describe_heal(evidence: RunEvidence, update: Tracked) -> Iterator[str]:
     if spans and not sim.network.cuts:
         healed = max([span.end_time for span in spans])
         yield f"The heal at {format_moment(healed)} sent nothing, so updates cross only in the exchanges since then."
-
-
-def describe_faults(evidence: RunEvidence, spans: Sequence[FaultSpan]) -> str:
-    """Return a sentence for each of the two largest groups of agents that have had the same one of the `spans`."""
-    groups: dict[tuple[object, ...], list[FaultSpan]] = {}
-    for span in spans:
-        groups.setdefault((span.kind, span.value, span.start.time, span.end_time), []).append(span)
-    largest = sorted(groups.values(), key=len, reverse=True)[:2]
-    return " ".join([f"{describe_own_fault(evidence, [one.target for one in own], own[0])}." for own in largest])
 
 
 def _has(count: int) -> str:

@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING
 from engine.base.duration import brief_duration
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
-from scenarios.common.quorum_reasons import ABSENT_KINDS, describe_spans, slow_request
+from scenarios.common.quorum_reasons import ABSENT_KINDS, slow_request
+from scenarios.common.reason_facts import describe_spans
 from scenarios.common.silence import can_exchange
 from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft.client import Client

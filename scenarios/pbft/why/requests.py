@@ -15,13 +15,13 @@ from scenarios.common.quorum_reasons import (
     describe_absence,
     describe_lost_quorum,
     describe_period,
-    describe_spans,
     has,
     join_sentences,
     missed,
     sent_before,
     worse_direction,
 )
+from scenarios.common.reason_facts import describe_spans
 from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import Client

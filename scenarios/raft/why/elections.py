@@ -10,7 +10,6 @@ from engine.declarations.decorators import one_of
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from engine.runtime.observers.fault_kinds import HONEST
 from scenarios.common.quorum_reasons import (
-    arrival,
     be,
     delayed,
     delivered,
@@ -23,6 +22,7 @@ from scenarios.common.quorum_reasons import (
     troubled,
     with_exact_label,
 )
+from scenarios.common.reason_facts import arrival
 from scenarios.raft import cluster, notes
 from scenarios.raft import messages as m
 from scenarios.raft.metrics import leaders_by_term

@@ -15,13 +15,13 @@ from scenarios.common.quorum_reasons import (
     delivered,
     describe_lost_quorum,
     describe_period,
-    describe_spans,
     sent_before,
     slow_request,
     troubled,
     with_exact_label,
     worse_direction,
 )
+from scenarios.common.reason_facts import describe_spans
 from scenarios.raft import cluster, notes
 from scenarios.raft import messages as m
 from scenarios.raft.params import RaftParams

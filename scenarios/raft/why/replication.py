@@ -11,12 +11,12 @@ from scenarios.common.quorum_reasons import (
     be,
     delivered,
     describe_absence,
-    describe_spans,
     has,
     missed,
     troubled,
     with_exact_label,
 )
+from scenarios.common.reason_facts import describe_spans
 from scenarios.raft import cluster, notes
 from scenarios.raft import messages as m
 from scenarios.raft.membership import Membership, majority

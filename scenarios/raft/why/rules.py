@@ -12,12 +12,12 @@ from engine.declarations.notes import Note
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from scenarios.common.quorum_reasons import (
     ABSENT_KINDS,
-    describe_spans,
     describe_timer_fault,
     join_sentences,
     sent_before,
     with_exact_label,
 )
+from scenarios.common.reason_facts import describe_spans
 from scenarios.raft import messages as m
 from scenarios.raft import notes
 from scenarios.raft.metrics import leaders_by_term

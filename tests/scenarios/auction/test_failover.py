@@ -14,6 +14,7 @@ from scenarios.auction.manager import BEAT_TIMER, WATCH_TIMER, Manager
 from scenarios.auction.messages import ROUNDS_PER_TERM, Holding, Result, Takeover
 from scenarios.launch import launch
 from tests.scenarios.auction.support import MANAGER, announced_task, idle_agent, ids_of
+from tests.support.guilty_faults import demo_with
 from tests.support.handlers import expire, notes_of, receive, restarted, set_time, timer_delay, types_of
 from tests.support.invariants import violated
 
@@ -535,3 +536,11 @@ def test_a_probe_neither_delays_an_election_nor_renews_a_lease() -> None:
     assert witness.time_since_heartbeat(0) == 10 * SECOND
     receive(manager, witness.id, ack)
     assert manager.lease_expiry == expiry
+
+
+@pytest.mark.integration
+def test_a_new_leader_counts_the_time_of_an_inherited_award_from_its_takeover() -> None:
+    sim = demo_with("auction", 4, ["at 30s crash m-1"])
+    sim.run(until=36)
+    outcomes = [type(note.data) for note in sim.trace.notes if getattr(note.data, "task", "") == "t-30"]
+    assert notes.Delivered in outcomes and notes.GaveUp not in outcomes

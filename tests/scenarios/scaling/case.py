@@ -85,6 +85,25 @@ CRASH_RUNS = (
         {"Lead": "delivered=executions"},
         seed=5,
     ),
+    CrashRun(
+        "scaling",
+        {"policy": "fixed", "workers": 10, "arrival_rate": 8.0, "startup": 20.0, "horizon": 60.0},
+        script("at 2s slow w-1,w-2,w-3,w-4 5x", crashes("coordinator", 14, 7, 0.1, 6)),
+        120,
+        {"Manager": "being_replaced=notes"},
+    ),
+    CrashRun(
+        "scaling",
+        {"policy": "fixed", "workers": 3, "arrival_rate": 2.0, "startup": 20.0, "horizon": 60.0},
+        script(
+            "at 2s slow w-1 5x",
+            "when ejected partition w-1 | *",
+            "at 28s heal",
+            crashes("coordinator", 25, 9, 0.1, 1),
+        ),
+        120,
+        {"Manager": "ejected=notes"},
+    ),
 )
 
 CASE = Case(

@@ -58,6 +58,11 @@ class MessageFate(NamedTuple):
     outcome: MessageOutcome
     fault: FaultSpan | None
 
+    @property
+    def is_disturbed(self) -> bool:
+        """Whether it has neither arrived on time nor is in flight with a usual delay."""
+        return self.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT)
+
 
 class Fates(NamedTuple):
     """The `messages` of one `label` that were sent from the time `since` (µs) on, oldest first.

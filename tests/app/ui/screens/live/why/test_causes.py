@@ -20,9 +20,9 @@ from widgets.messages.pane import MessagesPane
 
 
 async def test_key_why() -> None:
-    async with open_live_screen() as (screen, pilot):
+    async with open_live_screen(scenario="paxos") as (screen, pilot):
         forward(screen, 30)
-        for pane in "12345":
+        for pane in "1234":
             await press(pilot, pane, "w")
             assert live(screen.app) is screen  # the first press numbers the causes in the panes
             assert "w Details" in selection_line(screen.app)
