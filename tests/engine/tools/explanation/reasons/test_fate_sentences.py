@@ -1,0 +1,102 @@
+"""The fates of messages as data, and their sentences."""
+
+import pytest
+
+from engine.base.duration import SECOND
+from engine.tools.explanation.reasons.evidence import RunEvidence
+from engine.tools.explanation.reasons.fate_sentences import describe_fates
+from engine.tools.explanation.reasons.fates import MessageOutcome
+from swarmscope import Agent, Message, Misbehaviour, Role, Scenario, simulate
+
+
+class Beat(Message):
+    number: int
+
+
+class Deaf(Misbehaviour):
+    """reads nothing"""
+
+    def incoming(self, agent, sender, message):
+        return None
+
+
+class Peer(Agent):
+    """Each peer but the first sends it a beat at every full second."""
+
+    def on_start(self):
+        if self.id:
+            self.ctx.set_timer("beat", SECOND)
+
+    def on_timer(self, name):
+        self.ctx.send(0, Beat(self.ctx.true_time // SECOND))
+        self.ctx.set_timer("beat", SECOND)
+
+    def on_beat(self, sender, message):
+        pass
+
+
+class Beats(Scenario):
+    """Peers send beats."""
+
+    name, title = "beats", "Beats"
+    roles = (Role("p{}", Peer, 3),)
+    misbehaviours = (Deaf(),)
+
+
+def evidence_after(script, *, is_past=False):
+    return RunEvidence(simulate(Beats, seed=1, script=script.replace("; ", "\n"), until=4.5), is_past)
+
+
+@pytest.mark.parametrize(
+    ("script", "sentence"),
+    [
+        ("", ""),
+        ("at 0.5s partition p1 | *", "All 3 Beat messages from p2 to p1 since t=2s were lost in the partition."),
+        (
+            "at 2.5s loss 100% p2 > p1",
+            "Of 3 Beat messages from p2 to p1 since t=2s, 2 were lost and 1 arrived.",
+        ),
+        ("at 0.5s crash p1", "All 3 Beat messages from p2 to p1 since t=2s were lost because p1 was down."),
+        ("at 0.5s freeze p1", "All 3 Beat messages from p2 to p1 since t=2s are still waiting for p1 to thaw."),
+        (
+            "at 0.5s latency 1.2s",
+            "Of 3 Beat messages from p2 to p1 since t=2s, 2 took 1.2s to arrive and 1 is still in flight with a delay "
+            "of 1.2s.",
+        ),
+        (
+            "at 0.5s byzantine p1 deaf",
+            "All 3 Beat messages from p2 to p1 since t=2s were intercepted by the Byzantine mode of p1.",
+        ),
+        ("at 0.5s hold beat", "All 3 Beat messages from p2 to p1 since t=2s are still held."),
+        ("at 2.5s crash p2", "p2 has been down since t=2.5s."),
+        ("at 0.5s slow p2 20x", "p2 has been 20× slower since t=0.5s, and has sent no Beat to p1 since t=2s."),
+    ],
+)
+def test_the_sentence_says_what_became_of_the_messages(script, sentence):
+    evidence = evidence_after(script)
+    assert describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0)).text == sentence
+
+
+def test_the_fates_are_data():
+    evidence = evidence_after("at 2.5s partition p2 | *; at 1.5s crash p3")
+    fates = evidence.fates(Beat, since=2 * SECOND, senders=[1, 2], to=0)
+    assert [(one.message.number, one.outcome) for one in fates.messages] == [
+        (2, MessageOutcome.ARRIVED),
+        (3, MessageOutcome.CUT),
+        (4, MessageOutcome.CUT),
+    ]
+    assert fates.silent == [2]
+
+
+def test_stopped_senders_share_a_sentence_that_names_their_fault():
+    evidence = evidence_after("at 0.5s crash p2,p3", is_past=True)
+    statement = describe_fates(evidence, evidence.fates(Beat, since=SECOND, senders=[1, 2], to=0))
+    assert statement.text == "p2 and p3 had been down since t=0.5s."
+    assert statement.faults == {span.start.event for span in evidence.sim.fault_log.spans.active()}
+
+
+def test_a_description_replaces_the_time_and_no_sender_selects_nothing():
+    evidence = evidence_after("at 0.5s partition p1 | *")
+    third = evidence.fates(Beat, since=SECOND, senders=[1], where=lambda beat: beat.number == 3, about="number 3")
+    assert describe_fates(evidence, third).text == "The Beat from p2 to p1 number 3 was lost in the partition."
+    assert describe_fates(evidence, evidence.fates(Beat, since=0, senders=[])).text == ""
