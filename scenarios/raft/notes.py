@@ -140,7 +140,7 @@ class Committed(Note):
         Field("toIndex", "the last newly committed entry", "last"),
         hidden=("commands",),
         about=REQUEST_NAMES,
-        history="{who} commits it.",
+        history="{who} marks it as committed, as leader of term {term}.",
     )
 
 

@@ -1,4 +1,4 @@
-"""Asks `W` and `w` for their reasons, without a screen. `history_of` in `guilty_faults.py` builds the run."""
+"""Asks `W` and `w` for their reasons, headless. `history_of` in `guilty_faults.py` builds the run."""
 
 from typing import NamedTuple
 

@@ -34,7 +34,7 @@ def test_a_write_is_appended_stored_committed_and_answered():
         "AppendEntries from s2: 4 sent.",
         "Stored by s3, s4, s1, s5 in term 1.",
         "AppendEntriesReply to s2: 4 sent.",
-        "s2 commits it.",
+        "s2 marks it as committed",
         "ClientReply from s2 to c-1: 1 sent.",
         "c-1 has the answer to request 7: tea is written.",
     ]
@@ -60,7 +60,7 @@ def test_events_lead_to_a_write_that_was_deleted_and_retried(words):
         "s2 deletes 1 conflicting entry",
         "s5 appends it to its log, as leader of term 2.",
         "Stored by s1, s2, s4, s3 in term 2.",
-        "s5 commits it.",
+        "s5 marks it as committed",
     )
 
 
@@ -103,7 +103,7 @@ def test_the_event_of_a_command_leads_to_its_request_even_if_that_must_wait(faul
 
 def test_a_follower_that_stores_it_after_its_restart_stands_below_the_restart():
     history = history_of_line(demo(3, 5, "at 1s crash s1,s2,s3", "at 1s get c-2 tea", "at 3s restart *"), "asks to")
-    assert_in_order(history, "Stored by s4 in", "s1 restarted", "Stored by s3, s2, s1 in", "s5 commits it.")
+    assert_in_order(history, "Stored by s4 in", "s1 restarted", "Stored by s3, s2, s1 in", "s5 marks it as committed")
 
 
 def test_a_follower_whose_log_does_not_match_rejects_it_first():
