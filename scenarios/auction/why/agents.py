@@ -166,7 +166,8 @@ def _contractor(evidence: RunEvidence, contractor: Contractor) -> Points:
     yield from _trust(evidence, contractor)
     for name in contractor.valid_bids()[:1]:
         yield from _open_bid(evidence, contractor, name)
-    if not contractor.jobs and not contractor.valid_bids():
+    is_barred = any(one.ctx.steady < one.barred.get(contractor.id, 0) for one in cluster.acting_managers(evidence.sim))
+    if not (contractor.jobs or contractor.valid_bids() or is_barred):
         yield from _idle(evidence, contractor)
 
 

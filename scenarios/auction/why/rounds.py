@@ -9,7 +9,7 @@ from engine.base.plural import join_with_and, plural
 from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.fates import DELIVERED, MISSED
 from scenarios.auction import messages, notes
 from scenarios.auction.manager import Manager
 from scenarios.auction.reasons import RoundReasons
@@ -90,9 +90,24 @@ def missing_replies(evidence: RunEvidence, manager: Manager, task: str, round: i
     end = since + manager.params.reply_timeout
     timely = {reply.sender for reply in replies.with_outcome(*DELIVERED) if arrival(reply) <= end}
     yield to_disturbed_receivers(calls._replace(messages=[one for one in calls.messages if one.receiver not in timely]))
-    yield from_disturbed_senders(
-        replies._replace(messages=[one for one in replies.messages if one.sender not in timely])
+    missing = [one for one in replies.messages if one.sender not in timely]
+    is_full = all(isinstance(one.message, messages.Refusal) and one.message.busy for one in missing)
+    blocked = (
+        list(_slots_held_by_lost_bids(evidence, manager, {one.sender for one in missing}, since)) if is_full else []
     )
+    yield from blocked or [from_disturbed_senders(replies._replace(messages=missing))]
+
+
+def _slots_held_by_lost_bids(evidence: RunEvidence, manager: Manager, bidders: set[int], time: int) -> Points:
+    """Yield why the `bidders` had no free slot at `time` (µs), if their earlier bids had been lost."""
+    validity = manager.leases.length + manager.params.reply_timeout
+    bids = evidence.fates(messages.Bid, since=max(0, time - validity), senders=bidders, to=manager.id)
+    if lost := {one.sender for one in bids.with_outcome(*MISSED) if one.sent < time}:
+        yield (
+            f"A bid holds a slot until it is answered, or for {brief_duration(validity)}. {evidence.names(lost)} had "
+            "no free slot either, after a bid that never arrived."
+        )
+        yield bids._replace(messages=[one for one in bids.messages if one.sender in lost], senders=sorted(lost))
 
 
 def _missing_in_latest_round(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:

@@ -11,6 +11,7 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import describe_spans
@@ -91,9 +92,14 @@ def _explain_faults(evidence: RunEvidence, faults: list[FaultSpan], end: int) ->
             )
         yield _traffic(evidence, span, end)
     for span in of_kind(FaultKind.LOSS)[-1:]:
-        pulls = "" if exchanges.current_mode(sim) == "push" else " A pull needs both its request and its reply."
-        yield exchanges.loss_rule(sim) + pulls
-        yield _traffic(evidence, span, end)
+        is_push = exchanges.current_mode(sim) == "push"
+        mode_rule = "Only an agent that has an update pushes it." if is_push else "A pull needs a request and a reply."
+        traffic = _traffic(evidence, span, end)
+        lost = len(traffic.with_outcome(MessageOutcome.LOST))
+        count = (
+            f" The network lost {lost:,} of {plural(len(traffic.messages), 'message')} {traffic.about}." if lost else ""
+        )
+        yield f"{mode_rule} {exchanges.loss_rule(sim)}{count}"
     for span in of_kind(*DELAYING_KINDS)[-1:]:
         yield _delay_rule(sim)
         yield _traffic(evidence, span, end)
@@ -143,7 +149,7 @@ def _explain_outcome(evidence: RunEvidence, period: HarmPeriod) -> Points:
     newest = {spread.version.key: spread.version.version for spread in spreads}
     superseded = [spread for spread in spreads if spread.version.version < newest[spread.version.key]]
     others = len(sim.present()) - 1
-    skipped = [spread for spread in superseded if len(spread.received) < others]
+    skipped = [spread for spread in superseded if 2 * _count_skips(spread, spreads) > others - len(spread.received)]
     if skipped and period.harm.measure is Measure.WORK and sim.params.protocol != "rumour":
         worst = min(skipped, key=lambda spread: len(spread.received))
         yield (
@@ -160,6 +166,14 @@ def _explain_outcome(evidence: RunEvidence, period: HarmPeriod) -> Points:
             f"{brief_duration(last.time - slowest.published)} to reach {len(slowest.received):,} of "
             f"{plural(others, 'other agent')}. The last of them was {sim.names[last.agent]}."
         )
+
+
+def _count_skips(spread: _Spread, spreads: Sequence[_Spread]) -> int:
+    """Count the agents that have received a later version among `spreads`, but never that of `spread`."""
+    version = spread.version
+    later = [one for one in spreads if one.version.key == version.key and one.version.version > version.version]
+    receivers = {note.agent for one in later for note in one.received}
+    return len(receivers - {version.origin, *[note.agent for note in spread.received]})
 
 
 def _spreads(evidence: RunEvidence, period: HarmPeriod) -> list[_Spread]:

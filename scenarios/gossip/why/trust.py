@@ -9,7 +9,12 @@ from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.fates import DELIVERED
 from scenarios.gossip import notes
 from scenarios.gossip.gossiper import CONFLICT_PENALTY, Gossiper
-from scenarios.gossip.membership import BAD_REPUTATION, DISTRUST_TICKS, REPLY_TIMEOUT_TICKS
+from scenarios.gossip.membership import (
+    BAD_REPUTATION,
+    DISTRUST_TICKS,
+    FALSE_POSITIVE_ODDS,
+    reply_rate_of,
+)
 from scenarios.gossip.messages import Answer
 from scenarios.gossip.why.exchanges import requests
 from scenarios.gossip.why.obstacles import SILENCE_RULE
@@ -36,9 +41,10 @@ def explain_distrust(evidence: RunEvidence, agent: int, peer: int) -> Points:
     elif starts and not starts[-1].silent:
         yield CONFLICT_RULE
     elif starts and missed:
+        rate = f", while {reply_rate_of(gossiper):.0%} of its recent requests had a reply" if evidence.is_past else ""
         yield (
-            "An agent avoids a peer that misses more replies in a row than its overall reply rate explains. "
-            f"{name} left {plural(missed, 'request')} of {gossiper.name} unanswered for {REPLY_TIMEOUT_TICKS} cycles."
+            f"An agent avoids a peer if at most 1 in {FALSE_POSITIVE_ODDS} healthy peers would miss as many replies in "
+            f"a row. {gossiper.name} missed {missed:,} from {name}{rate}."
         )
         yield from _explain_missed_replies(evidence, agent, peer, missed)
 

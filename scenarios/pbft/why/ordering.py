@@ -46,6 +46,9 @@ def execution_wait(evidence: RunEvidence, replica: Replica, view: int, request: 
         rule = f"Seq {seq} executes after {replica.params.quorum} matching COMMIT messages."
     else:
         rule = f"Seq {seq} needs {replica.params.quorum} matching prepare votes, counting the PRE-PREPARE."
+    primary = cluster.replicas(evidence.sim)[replica.primary_of(view)]
+    if primary.mode in attacks.EQUIVOCATING_MODES:
+        yield attacks.describe_mode(evidence, primary)
     voters = _counted_voters(replica, slot)
     yield f"{rule} {replica.name} {has(evidence)} {len(voters)}, from {evidence.names(voters)}."
     yield from _missing_votes(evidence, replica, seq, slot)
@@ -145,7 +148,8 @@ def _pre_prepare_wait(evidence: RunEvidence, replica: Replica, view: int, seq: i
     rule = f"Only the primary {primary.name} can order a request in view {view}."
     proposals = _step_fates(evidence, m.PrePrepare, view, seq, [primary.id], [replica.id])
     if troubled(proposals) or (proposals.messages and not delivered(proposals)):
-        yield f"{replica.name} cannot vote on seq {seq} without the PRE-PREPARE of the primary {primary.name}."
+        verb = "could not" if evidence.is_past else "cannot"
+        yield f"{replica.name} {verb} vote on seq {seq} without the PRE-PREPARE of the primary {primary.name}."
         yield proposals
     elif absence := describe_absence(evidence, [primary.id]):
         yield f"{rule} {absence}"
@@ -173,15 +177,12 @@ def _pre_prepare_wait(evidence: RunEvidence, replica: Replica, view: int, seq: i
 def _missing_votes(evidence: RunEvidence, replica: Replica, seq: int, slot: Slot) -> Points:
     """Say what became of the votes that `replica` lacks, and why the other replicas have sent none."""
     members, view = cluster.replicas(evidence.sim), slot.view
-    primary = members[replica.primary_of(view)]
     counted = _counted_voters(replica, slot)
     missing = [one for one in members if one.id not in counted]
     kind = m.Commit if slot.prepared else m.Prepare
     votes = _step_fates(evidence, kind, view, seq, [one.id for one in missing], [replica.id])
     is_up = evidence.sim.lifecycle.is_up
     quiet = [one for one in missing if one.id in votes.silent and is_up(one.id) and one.mode != "silent"]
-    if primary.mode in attacks.EQUIVOCATING_MODES:
-        yield attacks.describe_mode(evidence, primary)
     if others := [one.id for one in missing if one not in quiet]:
         yield votes._replace(senders=others)
     if dissenters := {one.sender for one in delivered(votes) if one.message.digest != slot.digest}:

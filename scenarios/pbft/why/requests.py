@@ -78,6 +78,7 @@ def obstacle(evidence: RunEvidence, client: Client, request: Request) -> Points:
     executed = [one.id for one in members if ordering.has_executed(one, request) and one.mode == HONEST]
     informed = [one for one in up if ordering.knows(one, request) and not ordering.has_executed(one, request)]
     changing = waiting.changing_replicas(sim)
+    yield describe_slow_quorum(evidence)
     steps = evidence.fates(STEPS, since=client.sent_at)
     if 2 * len(slow := delayed(steps)) > len(steps.messages):
         delay = brief_duration(median_low([message.delay for message in slow]))
@@ -103,6 +104,22 @@ def obstacle(evidence: RunEvidence, client: Client, request: Request) -> Points:
         names = evidence.names([replica.id for replica in informed])
         yield f"A replica neither orders nor relays a request during a view change. Only {names} received this one."
         yield ordering.request_fates(evidence, request)
+
+
+def describe_slow_quorum(evidence: RunEvidence) -> str:
+    """Say that every quorum must wait for a slow replica, if the others are too few."""
+    sim = evidence.sim
+    members = range(sim.params.replicas)
+    up = [member for member in members if sim.lifecycle.is_up(member)]
+    slowdowns = [span for span in sim.fault_log.spans.active(FaultKind.SLOWDOWN) if span.agent in up]
+    if not len(up) - len(slowdowns) < sim.params.quorum <= len(up):
+        return ""
+    return join_sentences(
+        f"Each round of votes and each view change needs {sim.params.quorum} of the {len(members)} replicas, so it "
+        "waits for a slow one.",
+        describe_absence(evidence, members),
+        describe_spans(evidence, slowdowns),
+    )
 
 
 def no_quorum(evidence: RunEvidence) -> Points:

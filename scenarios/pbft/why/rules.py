@@ -11,7 +11,7 @@ from engine.declarations.labels import label_of
 from engine.declarations.notes import Note
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import HONEST
-from scenarios.common.quorum_reasons import SlowRequest, describe_timer_fault, join_sentences
+from scenarios.common.quorum_reasons import SlowRequest, describe_timer_fault, join_sentences, troubled
 from scenarios.pbft import cluster, notes
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import Client
@@ -83,9 +83,11 @@ def _view_start(evidence: RunEvidence, view: int, primary: int) -> Points:
         asked += f", when {len(skipped)} other views had timed out"
     yield f"{rule} {asked}, and {quorum}"
     yield first[0]
-    yield evidence.fates(
+    requests_for_view = evidence.fates(
         m.ViewChange, since=0, to=primary, where=lambda message: message.view == view, about=f"for view {view}"
     )
+    if troubled(requests_for_view):
+        yield requests_for_view
 
 
 # Execution and checkpoints

@@ -62,7 +62,8 @@ def late_request(evidence: RunEvidence, late: list[Client]) -> Points:
     if informed and not is_executed and waiting.count_reachable(sim) < sim.params.quorum:
         yield from no_quorum(evidence)
         return
-    if not informed or is_executed or (not is_primary_up and not waiting.changing_replicas(sim)):
+    is_unordered = not informed or is_executed or (not is_primary_up and not waiting.changing_replicas(sim))
+    if is_unordered and not requests.describe_slow_quorum(evidence):
         yield requests.describe_pending(evidence, client, request)
     yield from requests.obstacle(evidence, client, request)
     if timers := {one.id: timer.remaining for one in backups if (timer := timer_countdown(one, "progress"))}:

@@ -113,7 +113,8 @@ def explain_eclipse(evidence: RunEvidence, node: Miner) -> Points:
     """Yield what the eclipse does to the running miner `node`."""
     sim = evidence.sim
     for span in eclipses(sim, node.id, sim.now, sim.now)[-1:]:
-        yield f"{ECLIPSE_RULE} {describe_span(evidence, node.name, 'eclipsed', span)}"
+        state = f"eclipsed by {evidence.names(node.eclipsed_by)}"
+        yield f"{ECLIPSE_RULE} {describe_span(evidence, node.name, state, span)}"
         finders = [block.miner for block in found_blocks(sim) if block.time >= span.start.time]
         own = finders.count(node.id)
         yield (

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
 
-ECLIPSE_RULE = "An eclipsed node's only peers are attackers, which ignore it."
+ECLIPSE_RULE = "An eclipsed node accepts messages only from its attackers, which send it none."
 STUCK = (*MISSED, MessageOutcome.HELD, MessageOutcome.QUEUED)
 """The outcomes of messages that are lost or held."""
 
@@ -49,11 +49,27 @@ def explain_delay(evidence: RunEvidence, node: Miner, block: BlockRecord) -> Poi
     if published is None:
         return
     obstacles = _obstacles(sim, node, block.body.miner, published, sim.now if arrived is None else arrived)
-    yield from [_describe_obstacle(evidence, node, block.body.miner, span) for span in obstacles[:2]]
+    for span in obstacles[:2]:
+        is_healed = span.kind is FaultKind.PARTITION and arrived is not None and span.end_time <= arrived
+        wait = f" {heal_rule(sim)}" if is_healed else ""
+        yield _describe_obstacle(evidence, node, block.body.miner, span) + wait
     if not obstacles:
         yield from _explain_relay(evidence, node, block)
     elif all(span.end is not None for span in obstacles) and arrived is None:
         yield from list(explain_download(evidence, node)) or [announcement_rule(sim)]
+
+
+def was_kept_from(evidence: RunEvidence, node: Miner, block: BlockRecord) -> bool:
+    """Return whether its miner, a partition, an eclipse or a stop kept `block` from `node`, which has received it."""
+    found = found_at(evidence.sim, block)
+    obstacles = _obstacles(evidence.sim, node, block.body.miner, found, node.arrivals[block.id])
+    return bool(obstacles) or _published_at(evidence, block) != found
+
+
+def heal_rule(sim: Simulation) -> str:
+    """Return what a node waits for after a heal."""
+    period = brief_duration(sync_interval(sim.params))
+    return f"After a heal, a node waits for a new block, or for the tip that each miner tells one peer every {period}."
 
 
 def announcement_rule(sim: Simulation) -> str:

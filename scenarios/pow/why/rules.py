@@ -17,7 +17,7 @@ from scenarios.pow.forks import found_at
 from scenarios.pow.miner import Miner
 from scenarios.pow.tree import BlockTree
 from scenarios.pow.why import attacks
-from scenarios.pow.why.delays import ECLIPSE_RULE, announcement_rule, explain_delay
+from scenarios.pow.why.delays import ECLIPSE_RULE, announcement_rule, explain_delay, was_kept_from
 from scenarios.pow.why.hash_power import describe_block_rate, describe_retargeting, describe_search, format_share
 
 if TYPE_CHECKING:
@@ -92,7 +92,10 @@ def _reorg(evidence: RunEvidence, noted: Noted[notes.Reorg]) -> Points:
         for block in tree.ancestors(joined, joined.height - height)
         if block.id in node.arrivals and block.body.miner != node.id
     ]
-    if received:
+    forks = [one for one in evidence.notes(notes.Fork) if one.data.height == height + 1]
+    if forks and not any(was_kept_from(evidence, node, block) for block in received):
+        yield forks[-1]
+    elif received:
         slowest = max(received, key=lambda block: node.arrivals[block.id] - found_at(sim, block))
         arrived = node.arrivals[slowest.id]
         yield (

@@ -66,8 +66,8 @@ def no_quorum(evidence: RunEvidence, leader: Server) -> Points:
     elif deserted:
         yield next_election(evidence, deserted)
     else:
-        stays = "Its heartbeats still reach the running followers, so none starts an election." if others else ""
-        yield join_sentences(stays, describe_check_quorum(leader))
+        stays = f"The heartbeats of {leader.name} still reach the running followers, so none starts an election."
+        yield join_sentences(stays if others else "", describe_check_quorum(leader))
 
 
 def describe_check_quorum(leader: Server) -> str:

@@ -68,7 +68,10 @@ def recent_flow(evidence: RunEvidence) -> str:
 def shedding_rule(evidence: RunEvidence) -> str:
     """State when the pool sheds tasks."""
     shed = evidence.sim.params.shed
-    return f"A pool that may not grow sheds low-priority tasks above {shed:g} queued per worker."
+    return (
+        f"A pool that may not grow sheds low priorities above {shed:g} queued tasks per worker, and normal ones above "
+        f"{SHED_NORMAL_FACTOR * shed:g}."
+    )
 
 
 def shedding(evidence: RunEvidence) -> Points:

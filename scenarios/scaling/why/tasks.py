@@ -77,7 +77,7 @@ def overdue_result(evidence: RunEvidence, manager: Manager, record: WorkerRecord
     task = min(overdue, key=lambda one: one.is_missing)  # a missing task does not stall its worker
     limit = brief_duration(overdue_limit(manager))
     if task.is_missing:
-        rule = resend_rule(manager)
+        rule = "A lost assignment or result is resent once repeated heartbeats omit the task."
     elif manager.has_central_queue:
         rule = f"A worker gets no new task while a result is overdue, and loses that task after {limit}."
     else:

@@ -212,3 +212,9 @@ def test_a_task_at_a_defaulting_trader_expires_at_its_owner():
 def test_every_agent_of_a_healthy_run_has_an_answer(mode):
     moment = moment_at(6, mode=mode)
     assert all(moment.agent(name).points for name in moment.sim.names)
+
+
+def test_a_refusal_is_traced_to_a_lost_bid_that_holds_the_slot():
+    moment = moment_at(12, "at 6s partition c-01,c-02,c-03 > m-1", seed=32404)
+    _, slots, bids = moment.line("re-announces t-11").points
+    assert slots.startswith("A bid holds a slot until it is answered") and "lost in the partition" in bids

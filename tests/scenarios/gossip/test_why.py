@@ -32,7 +32,7 @@ def test_a_frozen_agent_lacks_the_newest_version():
     assert [agent.name for agent in moment.sim.agents if agent.facts["f1"].version < 2] == ["a-05"]
     frozen, loss, _ = moment.status().points
     assert frozen.endswith("so it lacks version 2 of update f1. a-05 has been frozen since t=2s.")
-    assert loss.startswith("A lost message is not sent again.")
+    assert "A lost message is not sent again." in loss
 
 
 def test_a_susceptible_agent_names_the_update_and_its_next_exchange():
@@ -75,10 +75,10 @@ def test_a_past_gap_has_the_version_that_agents_skipped():
 def test_loss_has_the_lost_messages_during_it_and_after_its_repair():
     moment = moment_of(2, LOSS, 10)
     lost = sum(event[KIND] == Kind.LOST for event in moment.sim.trace.ring)
-    assert f"since t=3s, {lost} were lost (80% loss)" in moment.status().points[-1]
+    assert f"The network lost {lost} of " in moment.status().points[0]
     repaired = moment_of(2, [*LOSS, "at 12s loss 0%"], 20).status()
-    assert repaired.points[0].startswith("A lost message is not sent again.")
-    assert "from t=3s to t=12s" in repaired.points[-1]
+    assert "A lost message is not sent again." in repaired.points[0]
+    assert repaired.points[0].endswith("messages from t=3s to t=12s.")
 
 
 def test_latency_delays_each_hop():
@@ -141,7 +141,7 @@ def test_a_rumour_dies_out_by_the_rule_of_its_parameters():
 def test_distrust_has_the_unanswered_requests():
     moment = moment_of(1, ["at 1s crash a-03"], 15, agents=5, trust=True)
     rule, messages = moment.line("stops trusting").points
-    assert "a-03 left 2 requests of" in rule and "lost because a-03 was down" in messages
+    assert "missed 2 from a-03" in rule and "lost because a-03 was down" in messages
 
 
 def test_a_deleted_update_returns_without_a_certificate():

@@ -104,9 +104,15 @@ def test_a_restarted_replica_says_how_it_catches_up():
     assert f"only up to seq {own} " in rule and fate.endswith("lost because r3 was down.")
 
 
+def test_a_quorum_that_needs_a_slow_replica_waits_for_it():
+    rule = moment_of(34404, ["at 2s crash r2", "at 3s slow r3 20x"], 12).status().points[0]
+    assert "needs 3 of the 4 replicas, so it waits for a slow one." in rule and "r2" in rule and "r3" in rule
+    assert "waits for a slow one" not in moment_of(34404, ["at 3s slow r3 20x"], 12).status().text
+
+
 def test_an_equivocating_primary_splits_the_votes_and_is_replaced():
     script = ["at 2s byzantine r0 equivocator"]
-    votes, attack, _ = moment_of(3, script, 3).status().points
+    attack, votes, _ = moment_of(3, script, 3).status().points
     assert votes.endswith("3 matching COMMIT messages. r1 has 2, from r1 and r2.")
     assert attack.startswith("As the primary, r0 sends different batches")
     later = moment_of(3, script, 6)

@@ -168,7 +168,7 @@ def test_an_eclipsed_node_mines_alone():
     finders = [one.agent for one in notes_of(moment, notes.Mined, 10)]
     own = finders.count(1)
     rule, count = moment.status().points
-    assert rule.endswith("miner-2 has been eclipsed since t=10s.")
+    assert rule.endswith("miner-2 has been eclipsed by miner-3 since t=10s.")
     assert f"has found {plural(own, 'block')}, and the others have found {len(finders) - own}." in count
 
 
@@ -195,3 +195,9 @@ def test_a_retarget_has_the_time_of_its_period():
 @pytest.mark.parametrize("name", ["hybrid", "finality"])
 def test_the_scenarios_that_reuse_the_miners_have_no_reasons(name):
     assert reasons_of(find(name)()) is None
+
+
+def test_a_reorg_after_a_heal_says_what_the_node_waited_for():
+    script = ["at 15s partition miner-1,miner-2,miner-3 | *", "at 65s heal"]
+    moment = Moment(history_of("pow", 33202, script, 72, {}))
+    assert "After a heal, a node waits for a new block" in moment.line("Reorg on miner-1").text

@@ -34,7 +34,7 @@ def test_a_write_is_appended_stored_committed_and_answered():
         "AppendEntries from s2: 4 sent.",
         "Stored by s3, s4, s1, s5 in term 1.",
         "AppendEntriesReply to s2: 4 sent.",
-        "s2 marks it as committed",
+        "s2 marks it as committed, as leader of term 1.",
         "ClientReply from s2 to c-1: 1 sent.",
         "c-1 has the answer to request 7: tea is written.",
     ]

@@ -44,7 +44,7 @@ def test_the_status_line_names_the_direction_that_fails(fault, until, cause):
 def test_a_leader_that_hears_nothing_is_not_replaced():
     _, fate, election = moment_of(15773, ["at 2s partition * > s1"], 3.5).status().points
     assert "HeartbeatReply messages from s2, s3, s4 and s5 to s1 since t=2s" in fate and "lost in the partition" in fate
-    assert election.startswith("Its heartbeats still reach the running followers")
+    assert election.startswith("The heartbeats of s1 still reach the running followers")
     healed = moment_of(15773, ["at 2s partition * > s1", "at 4s heal"], 4.6)
     assert healed.status().text.endswith("Those of s1 kept arriving, so it stayed the leader.")
     assert len(notes_of(healed, notes.Elected)) == 1
