@@ -121,8 +121,12 @@ def _gauges_of_work(
     Without a snapshot, such a warning gets the gauges of the usual harms.
     """
     snapshot = None if snapshot is None or snapshot.is_outdated else snapshot
-    if snapshot and (reports_recovery(headline, snapshot) or (snapshot.is_harmed and hides_harm(sim, headline))):
+    if snapshot and reports_recovery(headline, snapshot):
         return gauges_of_recovery(snapshot)
+    if snapshot and snapshot.is_harmed and hides_harm(sim, headline):
+        gauges = gauges_of_recovery(snapshot)
+        is_fork = bool(headline.index) and not is_about_command(sim, headline)  # other harms are beside its point
+        return [gauge for gauge in gauges if gauge.harm.measure is Measure.FORK] if is_fork else gauges
     if headline.index or headline.tone not in ("warn", "bad"):
         return []
     if snapshot is None:

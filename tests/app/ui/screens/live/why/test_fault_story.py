@@ -29,14 +29,9 @@ async def test_the_story_has_the_fault_its_detection_and_the_recovery():
     async with demo_at("pbft", 1, "at 3s crash r0", 8, NARROW) as (screen, pilot):
         await press(pilot, "W")
         text = await answer(pilot)
-        assert text.startswith("╭") and "Why" not in text and "Active fault" not in text
-        parts = [
-            "Events since the fault",
-            "Cause: the crash of r0, since t=3s",
-            "First warning that it caused",
-            "3.000s",
-        ]
-        parts += ["timed out waiting for r0", "View 1 started"]
+        assert "Active fault" not in text
+        parts = ["A replica asks for a new view", "Cause: the crash of r0, since t=3s", "Events since the fault"]
+        parts += ["3.000s", "timed out waiting for r0", "View 1 started"]
         assert [text.index(part) for part in parts] == sorted(map(text.index, parts))
         await press(pilot, "enter")
         await until(pilot, lambda: screen.sim.now == 3 * SECOND)
@@ -71,7 +66,7 @@ async def test_a_fork_long_after_the_recovery_is_not_part_of_the_story():
         await press(pilot, "W")
         assert isinstance(pilot.app.screen, WhyScreen)
         assert pilot.app.screen.events[-1].time > 570 * SECOND
-        assert "No injected fault was active" in await answer(pilot) and "competing with" in dialog_text(pilot)
+        assert "Cause" not in await answer(pilot) and "competing with" in dialog_text(pilot)
 
 
 async def test_the_summary_of_a_fault_opens_its_story():
@@ -81,21 +76,29 @@ async def test_the_summary_of_a_fault_opens_its_story():
         assert "Network partitioned" in dialog_text(pilot) and "Partition healed" in dialog_text(pilot)
 
 
-async def test_the_cause_follows_the_title_and_replaces_the_other_faults():
+async def test_a_reason_that_names_the_cause_replaces_the_other_faults():
     script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 9s duplicate 5%"
     async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
         line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
         text = await answer(pilot)
-        assert f"Why: {line.text.removesuffix('.')} Cause: the crash of w-1, since t=8s. w-1 sent no Heartbeat" in text
+        assert f"Why: {line.text.removesuffix('.')} A worker is declared dead" in text
+        assert "w-1 had been down since t=8s. ─" in text
         assert "duplicate" not in text and "w-2" not in text
 
 
 async def test_an_unknown_cause_stands_above_the_faults_of_the_events_time():
-    script = "at 2s freeze w-2; at 2.5s thaw w-2; at 8s crash w-1; at 8s loss 100% w-1 > *; at 14.8s duplicate 5%"
-    async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
+    script = "at 1s freeze b-2; at 1.5s thaw b-2; at 3s crash b-1; at 3s loss 100% b-1 > *; at 7.8s duplicate 5%"
+    async with demo_at("streams", 3, script, 8, NARROW) as (screen, pilot):
+        await explain_sentence(screen, pilot, lambda line: "fences b-1" in line.text, "enter")
+        active = "Active fault: b-1 crashed, since t=3s. Active fault: loss 100% b-1 > *, since t=3s."
+        assert f"{UNKNOWN_CAUSE} {active} Earlier fault: b-2 frozen, from t=1s to t=1.5s. ─" in await answer(pilot)
+
+
+async def test_a_reason_has_no_sentence_about_an_unknown_cause():
+    async with demo_at("scaling", 3, "at 8s crash w-1; at 8s loss 100% w-1 > *", 15, NARROW) as (screen, pilot):
         await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
-        active = "Active fault: w-1 crashed, since t=8s. Active fault: loss 100% w-1 > *, since t=8s."
-        assert f"{UNKNOWN_CAUSE} {active} Earlier fault: w-2 frozen, from t=2s to t=2.5s. ─" in await answer(pilot)
+        text = await answer(pilot)
+        assert "A worker is declared dead" in text and "unknown" not in text and "Active fault" not in text
 
 
 async def test_a_routine_event_keeps_its_chain_and_gets_no_verdict():
@@ -103,7 +106,7 @@ async def test_a_routine_event_keeps_its_chain_and_gets_no_verdict():
         await explain_sentence(screen, pilot, lambda line: line.tone == "good" and not line.is_summary, "enter")
         text = dialog_text(pilot)
         assert len(pilot.app.screen.events) > 1
-        assert "Active fault: r3 crashed" in text and REPLAYING not in text and "unknown" not in text
+        assert "Cause" not in text and REPLAYING not in text and "unknown" not in text
 
 
 async def test_the_dialog_opens_before_the_answer_and_escape_ends_the_search(monkeypatch):
@@ -126,7 +129,8 @@ async def test_w_in_the_list_explains_that_line_and_escape_returns_to_the_list()
         story = pilot.app.screen
         step = story.query_one(CauseList).steps[1]
         await press(pilot, "w")
-        assert f"Why: {step.text.removesuffix('.')} Cause: latency 600ms on all links" in await answer(pilot)
+        text = await answer(pilot)
+        assert f"Why: {step.text.removesuffix('.')} A manager" in text and "Cause: latency 600ms on all links" in text
         assert "Events since the fault" not in screen_text(pilot.app)
         await press(pilot, "escape")
         assert pilot.app.screen is story and "Events since the fault" in screen_text(pilot.app)
@@ -187,7 +191,8 @@ async def test_the_status_line_has_an_answer_once_something_has_happened():
         assert toasts(pilot.app) == ["Nothing has happened yet."]
     async with demo_at("gossip", 1, "", 1) as (screen, pilot):
         await press(pilot, "W")
-        assert f"latest receiver: {pilot.app.screen.events[-1].agent}" in screen.renderer.headline.texts[0]
+        assert screen.renderer.headline.texts[0].startswith("2/16 have update f1")
+        assert "it has yet to reach 14 agents" in dialog_text(pilot)
 
 
 async def test_a_worker_that_leaves_after_its_last_task_is_explained_by_its_scale_down():
@@ -204,10 +209,10 @@ async def test_the_dialog_shows_the_control_runs_result_and_the_progress_until_t
         return (None for _ in count())
 
     monkeypatch.setattr(HarmSearch, "steps", endless_replay)
-    async with demo_at("pbft", 1, "at 3s crash r0", 8, NARROW) as (_, pilot):
+    async with demo_at("streams", 3, "at 3s crash b-1", 12, NARROW) as (_, pilot):
         await press(pilot, "W")
         await until(pilot, lambda: "(replay 3)" in dialog_text(pilot))
-        assert "During the crash: resumed after an outage of 2.1 s" in dialog_text(pilot)
+        assert "During the crash: 8 commands behind; earlier outage of 2.9 s" in dialog_text(pilot)
 
 
 async def test_just_after_a_repair_the_answer_is_about_the_harm_and_not_the_command():
