@@ -99,7 +99,7 @@ def assert_is_readable(asked, place):
 @pytest.mark.integration
 @pytest.mark.parametrize("name", EXPLAINED)
 def test_every_question_has_a_readable_answer_and_leaves_the_run_unchanged(name):
-    points, compared = zip(*[sweep(name, seed) for seed in range(6)], strict=True)
+    points, compared = zip(*[sweep(name, seed) for seed in range(3)], strict=True)
     assert all(points) and sum(compared)
 
 

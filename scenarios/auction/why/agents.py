@@ -163,12 +163,15 @@ def _contractor(evidence: RunEvidence, contractor: Contractor) -> Points:
         yield from _running_job(evidence, contractor, job)
     for job in [one for one in contractor.unpaid.values() if one.unanswered > 1][:1]:
         yield from _unpaid_job(evidence, contractor, job)
+    is_barred = any(one.ctx.steady < one.barred.get(contractor.id, 0) for one in cluster.acting_managers(evidence.sim))
+    idle = [] if contractor.jobs or contractor.valid_bids() or is_barred else list(_idle(evidence, contractor))
+    if missed := [point for point in idle if isinstance(point, Fates) and is_disturbed(point)]:
+        yield from missed if contractor.unpaid else idle  # its trust matters only for a bid that arrives
+        return
     yield from _trust(evidence, contractor)
     for name in contractor.valid_bids()[:1]:
         yield from _open_bid(evidence, contractor, name)
-    is_barred = any(one.ctx.steady < one.barred.get(contractor.id, 0) for one in cluster.acting_managers(evidence.sim))
-    if not (contractor.jobs or contractor.valid_bids() or is_barred):
-        yield from _idle(evidence, contractor)
+    yield from idle
 
 
 def _running_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Points:
@@ -207,7 +210,8 @@ def _trust(evidence: RunEvidence, contractor: Contractor) -> Points:
     """Yield why a manager ignores or weights the bids of `contractor`, if one does."""
     for manager in cluster.acting_managers(evidence.sim):
         failures = leases.failures_of(evidence, contractor.id)[-leases.MAX_LISTED_FAILURES :]
-        failed = f" It failed {join_with_and([one.data.task for one in failures])}." if failures else ""
+        tasks = join_with_and([one.data.task for one in failures])
+        failed = f" {manager.name} counts {tasks} as failed." if failures else ""
         if manager.ctx.steady < manager.barred.get(contractor.id, 0):
             end = clock_moment(evidence, manager, manager.barred[contractor.id])
             yield f"{leases.bar_rule(manager.params)} {contractor.name} is barred until {end}.{failed}"

@@ -157,12 +157,14 @@ def standby(evidence: RunEvidence, manager: Manager) -> Points:
     since = silence_start(evidence, manager, manager.market)
     has_heard = manager.market in manager.last_heartbeat
     facts = describe_silence(evidence, manager, manager.market)
-    yield (
-        f"A standby claims leadership after {brief_duration(manager.election_timeout)} without a heartbeat, and needs "
-        f"a second vote. {manager.name} {facts}."
-    )
     interval = manager.params.leadership_lease // HEARTBEATS_PER_LEASE
     is_missed = evidence.sim.now - since > interval + 2 * round(manager.params.latency * SECOND)
+    if has_heard and not is_missed:
+        yield from _succession(evidence, manager)
+    yield (
+        "A standby needs a second vote to lead, and asks for it after its own timeout of "
+        f"{brief_duration(manager.election_timeout)} without a heartbeat. {manager.name} {facts}."
+    )
     if manager.claimed_term and true_time(evidence, manager, manager.claimed_at) > since:
         yield from _failed_claims(evidence, manager, since)
     if is_missed or not evidence.sim.lifecycle.is_up(manager.partner):
@@ -171,6 +173,17 @@ def standby(evidence: RunEvidence, manager: Manager) -> Points:
         yield "A manager restarts as a standby, because its partner may have taken over."
     elif manager.stale:
         yield f"The records of {manager.name} may be outdated, so its acks ask the leader for a full copy."
+
+
+def _succession(evidence: RunEvidence, manager: Manager) -> Points:
+    """Yield when the partner of the standby `manager` took over, if it has and still leads."""
+    partner = one_of(Manager, evidence.sim, manager.partner)
+    takeover = latest_note(evidence, notes.TookOver, lambda one: one.agent == partner.id)
+    if takeover and partner.is_leader and evidence.sim.lifecycle.is_up(partner.id):
+        yield (
+            "A manager that restarts or sees a later term becomes the standby, and stays one while heartbeats arrive. "
+            f"{partner.name} took over at {format_moment(takeover.time)}, and leads in term {partner.term}."
+        )
 
 
 def _failed_claims(evidence: RunEvidence, manager: Manager, since: int) -> Points:

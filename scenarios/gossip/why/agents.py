@@ -111,7 +111,8 @@ def _explain_receipt(evidence: RunEvidence, agent: Gossiper, update: Tracked) ->
         if any(one.outcome in MISSED for one in earlier):
             yield deliveries._replace(messages=earlier, about="with it until then")
     if sim.params.protocol != "rumour" and agent.mode != "silent":
-        yield exchanges.exchange_rule(sim) + exchanges.describe_next_exchange(sim, agent)
+        is_spreading = len(exchanges.holders_of(sim, update)) < cluster.live_count(sim)
+        yield exchanges.exchange_rule(sim) + (exchanges.describe_next_exchange(sim, agent) if is_spreading else "")
 
 
 def _describe_receipt(evidence: RunEvidence, agent: Gossiper, update: Tracked) -> str:

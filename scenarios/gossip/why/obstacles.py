@@ -104,7 +104,7 @@ def describe_earlier_obstacles(evidence: RunEvidence, update: Tracked, agent: in
         if span.kind is FaultKind.FREEZE:
             rule = "A frozen agent reads its messages only when it thaws."
         else:
-            rule = "An agent misses the updates sent while it is down, and gets them only in later exchanges."
+            rule = "An agent misses what is sent while it is down. Later exchanges bring only the newest version."
         yield f"{rule} {describe_own_fault(evidence, [agent], span)}."
     cuts = [span for span in ended if span.kind is FaultKind.PARTITION and span.target.blocks(publisher, agent)]
     for span in cuts[-1:]:

@@ -97,6 +97,8 @@ def _changing_replica(evidence: RunEvidence, replica: Replica) -> Points:
         return
     first, *details = view_changes.new_view_wait(evidence, replica.view, replica)
     yield first
+    if waiting.count_reachable(evidence.sim) < replica.params.quorum:
+        yield from requests.no_quorum(evidence)
     yield from view_changes.latest_departure(evidence, replica)
     yield from details
     if timer := waiting.view_change_timer(replica):

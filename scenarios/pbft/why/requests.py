@@ -96,6 +96,7 @@ def obstacle(evidence: RunEvidence, client: Client, request: Request) -> Points:
         yield from no_quorum(evidence)
     elif len(changing) > sim.params.f or len(changing) == len(up):
         wanted = waiting.most_wanted_view(changing)
+        yield from view_changes.first_request(evidence, wanted)
         yield from view_changes.new_view_wait(evidence, wanted, next(one for one in changing if one.view == wanted))
     elif active := [replica for replica in informed if not replica.view_pending]:
         furthest = max(active, key=lambda one: (one.mode == HONEST, one.view, one.last_executed, not one.is_primary))
@@ -157,7 +158,6 @@ def past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
             f"The first new view did not complete the request either. {len(new_views)} views started "
             f"{describe_period(first.time, last.time)}."
         )
-        yield last
         return
     elif attack := _attack_of_primary(
         evidence, [(changes[0].data.view - 1) % sim.params.replicas], start, end, attacks.BLOCKING_MODES

@@ -65,6 +65,7 @@ def _explain_selfish_mining(evidence: RunEvidence, node: Miner, attack: faults.S
             f"A stale block earns nothing. From height {start + 1:,} to {chain.tip.height - 1:,}, the others have "
             f"{plural(len(stale) - own, 'stale block')}, and {node.name} has {own:,}."
         )
+    yield from [one for one in evidence.notes(notes.Revealed) if one.agent == node.id][-1:]
 
 
 def _explain_double_spend(evidence: RunEvidence, node: Miner, attack: faults.DoubleSpender) -> Points:

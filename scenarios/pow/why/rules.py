@@ -226,7 +226,7 @@ def _defrauded(evidence: RunEvidence, noted: Noted[notes.Defrauded]) -> Points:
         shipped = f"shipped at {format_moment(one.time)}, after {plural(one.data.confirmations, 'confirmation')}"
     yield (
         f"A node follows the most work, even if that reverts a confirmed payment. {name} {shipped}. At "
-        f"{format_moment(noted.time)}, it switched to a branch that spends the same coins again."
+        f"{format_moment(noted.time)}, it switched to a branch without the payment."
     )
     yield from [one for one in evidence.notes(notes.DoubleSpendWins) if one.data.payment == fraud.payment][-1:]
 

@@ -206,6 +206,7 @@ def _manager(evidence: RunEvidence, manager: Manager) -> Points:
         yield from load.shedding(evidence)
     is_long = manager.degraded or len(manager.open) > LONG_QUEUE_FACTOR * max(1, manager.pool_size())
     if is_long:
+        yield autoscaler.recent_scale_down(evidence)
         yield load.recent_flow(evidence)
     troubles = [
         (explain, record)

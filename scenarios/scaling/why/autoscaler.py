@@ -8,7 +8,8 @@ from engine.base.duration import brief_duration, format_moment
 from engine.declarations.decorators import one_of
 from engine.views.behaviours import active_attackers
 from engine.views.parts.countdowns import timer_countdown
-from scenarios.common.reason_facts import clock_moment, latest_note
+from engine.views.stopped import STOP_KINDS
+from scenarios.common.reason_facts import clock_moment, faults_of, latest_note
 from scenarios.scaling import notes, waiting
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.policies import TOLERANCE
@@ -54,6 +55,23 @@ def starting_workers(evidence: RunEvidence, records: list[WorkerRecord]) -> str:
         f"A new worker takes no task during its start-up of {sim.params.startup:g}s. "
         f"{evidence.names([record.id for record in records])} {verb} started "
         f"{'at' if len(starts) == 1 else 'from'} {format_moment(first)}{'' if len(starts) == 1 else ' on'}."
+    )
+
+
+def recent_scale_down(evidence: RunEvidence) -> str:
+    """Say that a pool has just been shrunk, if it has, and whether its workers had idled for want of a manager."""
+    sim = evidence.sim
+    resizes = evidence.notes((notes.Grows, notes.Shrinks), since=max(0, sim.now - sim.meters.window))
+    shrinks = [note for note in resizes if isinstance(note.data, notes.Shrinks)]
+    if not shrinks:
+        return ""
+    note, manager = shrinks[-1], one_of(Manager, sim, shrinks[-1].agent)
+    stops = faults_of(evidence, manager.id, note.time - manager.sizer.interval, *STOP_KINDS)
+    has_idled = note.data.policy in UTILIZATION_POLICIES and any(span.start.time < note.time for span in stops)
+    rule = "Workers run out of tasks while their manager is stopped, and report that. " if has_idled else ""
+    return (
+        f"{rule}At {format_moment(note.time)}, the autoscaler shrank the pool from {note.data.before:,} to "
+        f"{note.data.wanted:,} ({note.data.why})."
     )
 
 

@@ -45,7 +45,10 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     yield from failures
     if kind is notes.Degraded and not failures:
         yield load.shedding_rule(evidence)
-    yield from _stopped_managers(evidence, period)
+    stops = list(_stopped_managers(evidence, period))
+    yield from stops
+    if stops and not period.is_over:
+        yield autoscaler.recent_scale_down(evidence)
     if any(span.kind is FaultKind.SCENARIO for span in period.faults) and kind is not notes.Degraded:
         yield from _spike(evidence, period)
     records = [] if period.is_over else status.watched_records(evidence)

@@ -44,7 +44,7 @@ NOTABLE_PACE = 1500  # thousandths; a worker whose tasks take longer than this c
 def lease_rule(manager: Manager) -> str:
     """State when a silent worker is given up."""
     lease = brief_duration(manager.leases.length)
-    return f"A worker is declared dead, and its tasks are retried, after {lease} without a heartbeat."
+    return f"After {lease} without a heartbeat, the next health check declares a worker dead and retries its tasks."
 
 
 def missing_heartbeats(evidence: RunEvidence, manager: Manager, worker: int, since: int) -> Points:
@@ -85,7 +85,7 @@ def _past_silence(evidence: RunEvidence, manager: Manager, worker: int, since: i
         cause = f", because {SILENCE_CAUSES[beats[0].outcome]}"
     elif faults:
         cause = f", because of its {faults[0].noun}"
-    return f"{name} was silent from {start} to {end}{cause}."
+    return f"No heartbeat of {name} arrived from {start} to {end}{cause}."
 
 
 def silent_worker(evidence: RunEvidence, manager: Manager, record: WorkerRecord) -> Points:
@@ -98,19 +98,19 @@ def silent_worker(evidence: RunEvidence, manager: Manager, record: WorkerRecord)
     if lease is None:  # a team lead stays in the records after its lease has expired
         yield (
             "A silent team lead gets no tasks, and is never replaced. "
-            f"{record.name} has been silent since {format_moment(since)}."
+            f"No heartbeat of {record.name} has arrived since {format_moment(since)}."
         )
     else:
         if record.state == "suspected" and not manager.has_leads:
             rule = (
-                "A suspected worker gets no tasks, but stays in the pool until its lease of "
-                f"{brief_duration(manager.leases.length)} ends."
+                "A suspected worker gets no tasks, but stays until a health check finds its lease of "
+                f"{brief_duration(manager.leases.length)} expired."
             )
         else:
             rule = lease_rule(manager)
-        held = f", with {plural(len(record.tasks), 'task')}" if record.tasks else ""
+        held = f", which has {plural(len(record.tasks), 'task')}," if record.tasks else ""
         yield (
-            f"{rule} {record.name} has been silent since {format_moment(since)}{held}, and its lease ends at "
+            f"{rule} No heartbeat of {record.name}{held} has arrived since {format_moment(since)}. Its lease ends at "
             f"{clock_moment(evidence, manager, lease.expires)}."
         )
     yield from missing_heartbeats(evidence, manager, record.id, since)

@@ -101,6 +101,7 @@ def _demand_and_losses(evidence: RunEvidence) -> Points:
     yield from (
         losses
         or evidence.notes((notes.Dead, notes.Ejected), recent)[-1:]
+        or list(filter(None, [autoscaler.recent_scale_down(evidence)]))
         or network_delays(evidence, recent, evidence.sim.now)
     )
 

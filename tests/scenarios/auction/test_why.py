@@ -122,9 +122,7 @@ def test_a_failover_is_explained_while_it_lasts_and_afterwards():
     during, after = (moment_at(time, "at 5s crash m-1") for time in (6.5, 9))
     heard = format_moment(deliveries(during, messages.Heartbeat, "m-1", "s-1")[-1][TIME])
     timeout = brief_duration(during.sim.agents[during.sim.ids["s-1"]].election_timeout)
-    assert f"after {timeout} without a heartbeat, and needs a second vote. s-1 got its last at {heard}." in (
-        during.status().text
-    )
+    assert f"timeout of {timeout} without a heartbeat. s-1 got its last at {heard}." in (during.status().text)
     assert during.agent("m-1").text.count("has been down") == 1
     [takeover] = notes_of(after, notes.TookOver)
     answer = after.line("takes over")
@@ -218,3 +216,14 @@ def test_a_refusal_is_traced_to_a_lost_bid_that_holds_the_slot():
     moment = moment_at(12, "at 6s partition c-01,c-02,c-03 > m-1", seed=32404)
     _, slots, bids = moment.line("re-announces t-11").points
     assert slots.startswith("A bid holds a slot until it is answered") and "lost in the partition" in bids
+
+
+def test_a_restarted_manager_names_its_successor():
+    moment = moment_at(24, "at 6s crash m-1", "at 16s restart m-1", seed=40205)
+    takeover = notes_of(moment, notes.TookOver)[-1]
+    assert f"s-1 took over at {format_moment(takeover.time)}" in moment.agent("m-1").points[0]
+
+
+def test_a_contractor_that_gets_no_announcement_is_not_explained_by_its_trust():
+    answer = moment_at(14, "at 6s partition c-01,c-02,c-03 | *", seed=40204, lease=2).agent("c-01")
+    assert "cfp messages" in answer.points[-1] and "trust" not in answer.text

@@ -141,3 +141,17 @@ def test_every_mode_has_an_action_and_a_defence(mode):
     name = "r0" if mode.role == "replica" else "c-1"
     action, defence, *_ = moment_of(1, [f"at 0.1s byzantine {name} {mode.name}"], 0.2).agent(name).points
     assert name in action and not defence.startswith(("The replicas take turns", "A client makes", "Seq"))
+
+
+def test_a_view_change_without_a_quorum_names_the_crash_and_the_partition():
+    answer = moment_of(40403, ["at 3s crash r2", "at 4s partition r3 | *"], 8.2).agent("r0").text
+    assert "With the partition, no replica can get more than 2." in answer and "r2 has been down" in answer
+
+
+def test_a_stall_during_a_view_change_starts_with_the_timeout_of_a_backup():
+    assert moment_of(40401, ["at 3.75s crash r0"], 5.85).status().text.startswith("A replica asks for a new view")
+
+
+def test_an_outage_under_loss_has_the_votes_that_were_missing():
+    moment = moment_of(40404, ["at 3s loss 40%", "at 9s loss 0%"], 14, timeout=2)
+    assert "needs 3 matching prepare votes" in moment.status().points[1]

@@ -38,8 +38,25 @@ def test_a_crashed_worker_keeps_its_tasks_until_its_lease_expires(seed):
     moment = moment_at(5.5, "at 2s crash w-1", seed=seed)
     heard = deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME]
     answer = moment.agent("w-1").points[1]
-    assert answer.startswith("A suspected worker gets no tasks") and f"silent since {format_moment(heard)}" in answer
-    assert answer.endswith(f"its lease ends at {format_moment(heard + 6 * SECOND)}.")
+    assert answer.startswith("A suspected worker gets no tasks") and f"arrived since {format_moment(heard)}" in answer
+    assert answer.endswith(f"Its lease ends at {format_moment(heard + 6 * SECOND)}.")
+
+
+def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
+    moment = moment_at(26, "at 10s slow w-1 10x", "at 12s loss 30%", seed=40505)
+    heard = deliveries(moment, (messages.Heartbeat, messages.Hello), "w-1")[-1][TIME]  # both start the lease anew
+    dead = notes_of(moment, notes.Dead)[-1].time
+    assert any(heard < event[TIME] < dead for event in deliveries(moment, messages.Result, "w-1"))
+    answer = moment.line("declares w-1 dead").text
+    assert f"No heartbeat of w-1 arrived from {format_moment(heard)} to {format_moment(dead)}" in answer
+    assert "silent" not in answer
+
+
+def test_a_queue_after_the_coordinators_restart_is_traced_to_the_scale_down():
+    moment = moment_at(24, "at 12s crash coordinator", "at 18s restart coordinator", seed=40503)
+    shrinks = notes_of(moment, notes.Shrinks)[-1]
+    sentence = f"At {format_moment(shrinks.time)}, the autoscaler shrank the pool from {shrinks.data.before} to"
+    assert sentence in moment.status().text and sentence in moment.agent("coordinator").text
 
 
 def test_the_harm_of_a_crash_passes_through_the_lease_and_the_start_of_a_replacement():
@@ -145,7 +162,7 @@ def test_a_dead_letter_has_the_failure_of_its_last_attempt():
     moment = moment_at(11, "at 3s crash w-1,w-2", retries=0)
     rule, failure = moment.line("dead-letters").points[:2]
     assert f"arrived at {format_moment(notes_of(moment, notes.DeadLetter)[-1].data.since)}" in rule
-    assert failure.startswith("A worker is declared dead")
+    assert failure.startswith("After 6s without a heartbeat")
 
 
 # Attacks

@@ -81,7 +81,7 @@ async def test_a_reason_that_names_the_cause_replaces_the_other_faults():
     async with demo_at("scaling", 3, script, 15, NARROW) as (screen, pilot):
         line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
         text = await answer(pilot)
-        assert f"Why: {line.text.removesuffix('.')} A worker is declared dead" in text
+        assert f"Why: {line.text.removesuffix('.')} After 6s without a heartbeat" in text
         assert "w-1 had been down since t=8s. ─" in text
         assert "duplicate" not in text and "w-2" not in text
 
@@ -98,7 +98,7 @@ async def test_a_reason_has_no_sentence_about_an_unknown_cause():
     async with demo_at("scaling", 3, "at 8s crash w-1; at 8s loss 100% w-1 > *", 15, NARROW) as (screen, pilot):
         await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
         text = await answer(pilot)
-        assert "A worker is declared dead" in text and "unknown" not in text and "Active fault" not in text
+        assert "After 6s without a heartbeat" in text and "unknown" not in text and "Active fault" not in text
 
 
 async def test_a_routine_event_keeps_its_chain_and_gets_no_verdict():
