@@ -131,6 +131,9 @@ def _replacement(evidence: RunEvidence, verdict: Noted[Any], period: HarmPeriod)
     """Yield how long the pool took to replace the worker of `verdict`."""
     params, name = evidence.sim.params, verdict.data.worker
     losses = [one for one in evidence.notes(notes.Reconciled, verdict.time, period.end) if name in one.data.lost]
+    if not losses and isinstance(verdict.data, notes.Suspected):
+        rule = "A suspected worker still counts towards the size of the pool, so it gets no replacement."
+        yield f"{rule} {load.count_flow(evidence, period.start, period.end)}".rstrip()
     if not losses or losses[0].data.desired <= losses[0].data.workers:
         return
     start = losses[0].time

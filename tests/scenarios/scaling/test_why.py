@@ -59,6 +59,10 @@ def test_a_queue_after_the_coordinators_restart_is_traced_to_the_scale_down():
     assert sentence in moment.status().text and sentence in moment.agent("coordinator").text
 
 
+def test_a_harm_before_the_lease_expires_says_why_no_replacement_started():
+    assert "A suspected worker still counts towards the size" in moment_at(22, "at 12s crash w-3", seed=9).status().text
+
+
 def test_the_harm_of_a_crash_passes_through_the_lease_and_the_start_of_a_replacement():
     moment = moment_at(17, "at 2s crash w-1")
     heard = deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME]
