@@ -326,7 +326,7 @@ def test_the_sequence_diagram(take: Take, size: tuple[int, int]) -> None:
 @pytest.mark.integration
 @SIZES
 def test_why(take: Take, size: tuple[int, int]) -> None:
-    assert take(experiment("pbft", "crash"), at(0.9, "3", "v", "v", "w", "w"), size)
+    assert take(experiment("pbft", "crash"), at(0.9, "3", "v", "v", "w"), size)
 
 
 @pytest.mark.integration

@@ -43,7 +43,7 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
         assert demo.events() != before, f"{command} has no line in Events"
         demo.play(0.2)
         headline = demo.headline()
-        if command in with_badge:
+        if command in with_badge or command.startswith(f"partition {first} | *"):
             assert demo.framer.status(demo.inputs).faults, command
         else:
             assert headline.rank >= COMMANDED, f"{command}: {headline.texts}"

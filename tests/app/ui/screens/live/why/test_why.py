@@ -181,7 +181,7 @@ def why_screen(pilot: Pilot[Any]) -> WhyScreen:
 async def test_the_cursor_moves_in_both_the_diagram_and_the_list() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "2", "w", "w")
+        await press(pilot, "2", "w")
         why = why_screen(pilot)
         assert why.events[-1].index == last_change_of_agent(screen.sim.trace, screen.selection.agent)
         assert len(why.events) > 1
@@ -219,7 +219,7 @@ async def test_w_traces_the_item_selected_in_the_main_view(scenario: str, second
 async def test_w_goes_further_back_from_the_timer() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "2", "w", "w")
+        await press(pilot, "2", "w")
         why = why_screen(pilot)
         first = why.events[0]
         assert first.kind == "timer"
@@ -238,7 +238,7 @@ async def test_enter_goes_to_the_selected_event(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(PlaybackController, "go_to_event", lambda _, index: went.append(index))
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "2", "w")
+        await press(pilot, "2")
         for key in ("enter", "g"):
             await press(pilot, "w")
             why = why_screen(pilot)
@@ -279,21 +279,22 @@ async def test_a_message_in_flight_is_traced_from_the_event_that_sent_it() -> No
 
 @pytest.mark.integration
 async def test_a_line_of_events_is_traced() -> None:
-    async with open_live_screen() as (screen, pilot):
+    async with open_live_screen({}, scenario="paxos") as (screen, pilot):
         forward(screen, 20)
         await press(pilot, "c")
         crash = screen.sim.events
         await press(pilot, "5", "up", "enter")
         assert [event.index for event in why_screen(pilot).events] == [crash]
-        assert "command “crash a-01”" in screen_text(pilot.app)
+        assert f"command “crash {screen.sim.names[screen.selection.agent]}”" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_a_selection_without_a_cause_is_reported() -> None:
-    async with open_live_screen() as (screen, pilot):
+    async with open_live_screen({}, scenario="paxos") as (screen, pilot):
         await press(pilot, "2", "w", "w")
         assert live(pilot.app) is screen
-        assert toasts(pilot.app)[0].startswith("Cannot trace what last changed a-01: it has not happened yet")
+        name = screen.sim.names[screen.selection.agent]
+        assert toasts(pilot.app)[0].startswith(f"Cannot trace what last changed {name}: it has not happened yet")
 
 
 @pytest.mark.integration
@@ -307,7 +308,7 @@ async def test_an_event_dropped_from_the_trace_is_read_from_the_history() -> Non
             return sim.trace.event(index)
 
         screen.driver.history.event = event  # type: ignore[attr-defined, method-assign, unused-ignore]
-        await press(pilot, "2", "w", "w")
+        await press(pilot, "2", "w")
         assert asked[: len(why_screen(pilot).events)] == [one.index for one in reversed(why_screen(pilot).events)]
 
 
@@ -315,7 +316,7 @@ async def test_an_event_dropped_from_the_trace_is_read_from_the_history() -> Non
 async def test_the_causal_trace_fits_a_small_terminal() -> None:
     async with open_live_screen(size=NARROW) as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "w", "w")
+        await press(pilot, "w")
         box = why_screen(pilot).query_one("#why-box").region
         assert box.contains_region(why_screen(pilot).query_one(CauseList).region)
         assert why_screen(pilot).query_one(CauseList).size.height >= 4
