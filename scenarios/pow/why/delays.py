@@ -60,10 +60,10 @@ def explain_delay(evidence: RunEvidence, node: Miner, block: BlockRecord) -> Poi
 
 
 def was_kept_from(evidence: RunEvidence, node: Miner, block: BlockRecord) -> bool:
-    """Return whether its miner, a partition, an eclipse or a stop kept `block` from `node`, which has received it."""
+    """Return whether its miner, its timestamp or a fault kept `block` from `node`, which has received it."""
     found = found_at(evidence.sim, block)
     obstacles = _obstacles(evidence.sim, node, block.body.miner, found, node.arrivals[block.id])
-    return bool(obstacles) or _published_at(evidence, block) != found
+    return bool(obstacles or _describe_timestamp(evidence, node, block)) or _published_at(evidence, block) != found
 
 
 def heal_rule(sim: Simulation) -> str:

@@ -96,14 +96,15 @@ def growing_pool(evidence: RunEvidence, manager: Manager, obstacle: ScaleUpObsta
 def _demand_and_losses(evidence: RunEvidence) -> Points:
     """Yield the arrivals against the capacity, and then what has reduced the capacity."""
     yield load.recent_flow(evidence)
-    losses = list(troubled_workers(evidence, with_details=False))
     recent = max(0, evidence.sim.now - evidence.sim.meters.window)
-    yield from (
-        losses
-        or evidence.notes((notes.Dead, notes.Ejected), recent)[-1:]
-        or list(filter(None, [autoscaler.recent_scale_down(evidence)]))
-        or network_delays(evidence, recent, evidence.sim.now)
-    )
+    if troubles := list(troubled_workers(evidence, with_details=False)):
+        yield from troubles
+    elif removals := evidence.notes((notes.Dead, notes.Ejected), recent):
+        yield removals[-1]
+    elif scale_down := autoscaler.recent_scale_down(evidence):
+        yield scale_down
+    else:
+        yield from network_delays(evidence, recent, evidence.sim.now)
 
 
 def troubled_workers(evidence: RunEvidence, *, with_details: bool) -> Points:
