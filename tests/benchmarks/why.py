@@ -58,15 +58,11 @@ def measure_reasons(name: str, events: int = FULL_EVENTS) -> list[Figure]:
             history.simulation_at(0)
             times.append(cpu_seconds(action))
         extra_seconds.append(times[1] - times[0])
-    return [
-        Figure(f"reason for the status line or an agent in {name}, longest", longest, "ms", at_most=100),
-        Figure(
-            f"reason for a warning in {name}, beyond a seek to it, longest",
-            1000 * max(extra_seconds),
-            "ms",
-            at_most=100,
-        ),
-    ]
+    figures = [Figure(f"reason for the status line or an agent in {name}, longest", longest, "ms", at_most=100)]
+    if extra_seconds:  # these faults lead to no warning in gossip
+        label = f"reason for a warning in {name}, beyond a seek to it, longest"
+        figures.append(Figure(label, 1000 * max(extra_seconds), "ms", at_most=100))
+    return figures
 
 
 def _measure_answers(name: str, seeds: int) -> list[Figure]:
