@@ -103,7 +103,7 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
     here.wait_for("branch 1: Block tree", "branch 2: Block tree", "Diverged at 60s", "command heal")
     here.press("escape")
     here.wait_for("1 Block tree", gone="branch 1: Block tree")
-    here.press("w", "w")
+    here.press("w")
     here.wait_for("What the faults did to ")
     here.press("escape")
     here.wait_for("1 Block tree", gone="What the faults did to ")
