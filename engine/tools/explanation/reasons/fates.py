@@ -1,4 +1,4 @@
-"""What became of the messages that a rule waited for, as data."""
+"""Records the outcomes of the messages that a rule waited for."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from engine.tools.explanation.message_fates import SentMessage, faults_by_start
 
 
 class MessageOutcome(Enum):
-    """What has become of one message so far."""
+    """The outcome of one message so far."""
 
     ARRIVED = auto()
     LATE = auto()
-    """It has arrived, but a fault delayed it."""
+    """The message has arrived, but a fault delayed it."""
     IN_FLIGHT = auto()
     SLOW = auto()
-    """It is in flight, and needs longer than the parameters allow."""
+    """The message is in flight, and needs longer than the parameters allow."""
     CUT = auto()
     """A partition blocked it."""
     LOST = auto()
@@ -32,9 +32,9 @@ class MessageOutcome(Enum):
     INTERCEPTED = auto()
     """The Byzantine mode of its receiver took it, and may handle it later."""
     DROPPED = auto()
-    """It was dropped at its receiver for another reason, such as its expiry."""
+    """The receiver dropped the message for another reason, such as its expiry."""
     QUEUED = auto()
-    """It waits at its frozen receiver."""
+    """The message waits at its frozen receiver."""
     HELD = auto()
     """A `hold` command keeps it."""
 
@@ -82,7 +82,7 @@ class Fates(NamedTuple):
 
     @property
     def silent(self) -> list[int]:
-        """Those of the `senders` that have sent none."""
+        """The `senders` that have sent none of the messages."""
         heard = {message.sender for message in self.messages}
         return [sender for sender in self.senders if sender not in heard]
 

@@ -45,12 +45,12 @@ class Reasons(NamedTuple):
     headlines: Callable[[Simulation], Iterable[ExplainedHeadline]]
     """The headlines of `Scenario.headlines`, each with the reason that its own code has attached."""
     agent: AgentReason
-    """What a running agent waits for, or why its row reads as it does."""
+    """Says what a running agent waits for, or why its row reads as it does."""
     stopped_agent: AgentReason
-    """What the others do about an agent that is down or frozen. The answer has already said since when it is."""
+    """Says how the others handle an agent that is down or frozen. The answer already gives the time of the stop."""
     attack: AgentReason
-    """What the mode of a running Byzantine agent does, and which rule stops it or lets it succeed."""
+    """Says what the mode of a running Byzantine agent does, and which rule stops it or lets it succeed."""
     harm: Callable[[RunEvidence, HarmPeriod], Points]
-    """How the faults do a harm. For one that is over, the notes through which it passed, oldest first."""
+    """Says how the faults do a harm. For a past harm, it yields the notes that led to it, oldest first."""
     no_harm: Reason
     """The rule by which the run tolerates the active faults, if they have done no measured harm."""
