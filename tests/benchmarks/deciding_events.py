@@ -23,8 +23,8 @@ from app.runs.rewinding.explainer import Explainer
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
 from engine.simulation import Simulation
-from engine.tools.explanation.builder import ViolationReport
-from engine.tools.explanation.symptom import Symptom, is_present, symptom_of
+from engine.tools.explanation.violations.builder import ViolationReport
+from engine.tools.explanation.violations.symptom import Symptom, is_present, symptom_of
 from scenarios.launch import launch
 from tests.bugs.catalog import BUGS, PROTOCOLS
 from tests.bugs.textbook.bugs import Bug

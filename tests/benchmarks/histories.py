@@ -17,7 +17,7 @@ from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import StoryScreen
 from engine.base.duration import NEVER
 from engine.runtime.trace.ring import CAPACITY
-from engine.tools.explanation.item_entries import mention_in_message
+from engine.tools.explanation.histories.item_entries import mention_in_message
 from scenarios.catalog import FEATURED
 from scenarios.launch import read_script
 from scenarios.pow.miner import Miner

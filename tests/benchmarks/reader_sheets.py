@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any
 
 import swarmscope
-from engine.tools.explanation.plain_text import event_lines
-from engine.tools.explanation.symptom import symptom_at, symptom_of
+from engine.tools.explanation.violations.plain_text import event_lines
+from engine.tools.explanation.violations.symptom import symptom_at, symptom_of
 from tests.bugs.textbook.bugs import Bug
 
 RUNS = 2_000  # the budget of one search

@@ -13,7 +13,7 @@ from app.runs.live.tutorials import placeholders
 from engine.base import muted_output
 from engine.declarations.authoring.overrides import declared_by
 from engine.protocols import ledger
-from engine.tools.explanation import reads
+from engine.tools.explanation.violations import reads
 from tests.support.paths import ROOT
 
 OBJECTS = {
@@ -21,7 +21,7 @@ OBJECTS = {
     "engine/declarations/authoring/overrides.py": lambda: [
         declared_by(type("Own", (swarmscope.Scenario,), {"phases": 3}))
     ],
-    "engine/tools/explanation/reads.py": lambda: [reads._RecordedAgent()],
+    "engine/tools/explanation/violations/reads.py": lambda: [reads._RecordedAgent()],
     "engine/base/muted_output.py": lambda: [muted_output._FilteredStream(io.StringIO())],
     "engine/views/__init__.py": lambda: [import_module("engine.views")],
     "engine/protocols/ledger.py": lambda: [ledger.LazyLedger({"a": 1})],

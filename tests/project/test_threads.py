@@ -8,7 +8,7 @@ import pytest
 
 from engine.base.garbage_collection import gc_paused
 from swarmscope import hunt, simulate
-from tests.engine.tools.explanation.support import Locking
+from tests.engine.tools.explanation.violations.support import Locking
 
 SLOW_FILE = """
 import time

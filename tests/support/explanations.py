@@ -14,9 +14,9 @@ from app.runs.rewinding.explainer import Explainer
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
 from engine.declarations.labels import label_of
-from engine.tools.explanation.builder import ViolationReport
-from engine.tools.explanation.states import is_equal
-from engine.tools.explanation.symptom import symptom_of
+from engine.tools.explanation.violations.builder import ViolationReport
+from engine.tools.explanation.violations.states import is_equal
+from engine.tools.explanation.violations.symptom import symptom_of
 from scenarios.launch import launch
 
 _MISSED = re.compile(r"(?P<sender>\S+)'s (?P<label>\S+).* to (?P<receiver>\S+) is (?P<fate>(dropped|queued) .*)")

@@ -17,7 +17,7 @@ from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import KIND, NOBODY, SOURCE, TARGET, Kind
-from engine.tools.explanation.missing import named_agents
+from engine.tools.explanation.causes.missing_messages import named_agents
 from engine.views.events import event_line
 from scenarios.launch import launch_sides
 from scenarios.pow.chain import short_id

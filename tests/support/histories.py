@@ -6,8 +6,8 @@ from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.declarations.items import item_names
-from engine.tools.explanation.item_entries import mention_in_line, mention_in_message
-from engine.tools.explanation.item_history import history_of_item
+from engine.tools.explanation.histories.item_entries import mention_in_line, mention_in_message
+from engine.tools.explanation.histories.item_history import history_of_item
 from engine.views.events import lines_of_event
 from tests.support.fault_sequences import ALL_KINDS, fault_sequence
 from tests.support.guilty_faults import demo_with, history_of, lines_of

@@ -10,7 +10,7 @@ from engine.base.duration import SECOND, format_moment
 from engine.base.plural import plural_noun
 from engine.declarations.work import Work, work_of
 from engine.simulation import Simulation
-from engine.tools.explanation.cause import Quantity
+from engine.tools.explanation.causes.sentences import Quantity
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 
 

@@ -16,14 +16,14 @@ from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import HONEST
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
-from engine.tools.explanation.history_steps import line_of, notes_of_event
+from engine.tools.explanation.histories.history_steps import line_of, notes_of_event
 from engine.tools.explanation.reasons.answers import NO_REASON, AnswerWriter, AnyReason, ReasonText
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages, describe_stop
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Points, Reasons
-from engine.tools.explanation.suspects import Fault, faults_until
-from engine.tools.explanation.symptom import Symptom
+from engine.tools.explanation.shared.faults import Fault, faults_until
+from engine.tools.explanation.violations.symptom import Symptom
 from engine.views.headline import ACTED, SPLIT, STALLED, WAITING, is_warning
 from scenarios.reasons import reasons_of
 

@@ -19,7 +19,7 @@ from engine.declarations.work import Work, work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
-from engine.tools.explanation.suspects import end_of, faults_until
+from engine.tools.explanation.shared.faults import end_of, faults_until
 from engine.views.headline import COST, COST_SO_FAR, NEWS, STALLED, is_warning
 
 ROUTINE_FORK = 2  # blocks. The event that started such a fork explains it.

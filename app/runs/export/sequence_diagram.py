@@ -17,7 +17,7 @@ from engine.base.plural import plural
 from engine.runtime.events import KIND, MESSAGE, NOBODY, Kind
 from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.simulation import Simulation
-from engine.tools.explanation.symptom import violated
+from engine.tools.explanation.violations.symptom import violated
 from engine.views.causal_chains import causal_chain, last_change_of_agent
 from engine.views.messages.log import format_event
 

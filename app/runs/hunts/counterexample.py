@@ -16,8 +16,8 @@ from engine.declarations.params import parameter_text
 from engine.declarations.scenario import Scenario
 from engine.runtime.liveness.follow_up import horizon_of
 from engine.simulation import Simulation
-from engine.tools.explanation.builder import ViolationReport
-from engine.tools.explanation.symptom import symptom_at, symptom_of
+from engine.tools.explanation.violations.builder import ViolationReport
+from engine.tools.explanation.violations.symptom import symptom_at, symptom_of
 from engine.tools.hunt.trial import TrialResult, Violation
 from scenarios.launch import launch, read_script
 

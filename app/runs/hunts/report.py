@@ -16,8 +16,8 @@ from engine.base.plural import plural
 from engine.declarations.params import parameter_text
 from engine.runtime.liveness.endings import until_option
 from engine.runtime.observers.evidence import RepeatableRun
-from engine.tools.explanation.builder import ViolationReport
-from engine.tools.explanation.plain_text import event_lines
+from engine.tools.explanation.violations.builder import ViolationReport
+from engine.tools.explanation.violations.plain_text import event_lines
 from engine.tools.hunt.trial import TrialResult
 from widgets.kit.text import clean
 

@@ -8,11 +8,11 @@ from itertools import chain
 from app.runs.rewinding.fault_replays import FaultReplays
 from app.runs.rewinding.history import History
 from engine.runtime.events import TARGET
-from engine.tools.explanation.builder import ViolationReport, explain
-from engine.tools.explanation.reads import recorded_reads
-from engine.tools.explanation.requests import RequestEvidence
-from engine.tools.explanation.run_log import RunLog
-from engine.tools.explanation.symptom import Symptom, is_present
+from engine.tools.explanation.violations.builder import ViolationReport, explain
+from engine.tools.explanation.violations.reads import recorded_reads
+from engine.tools.explanation.violations.requests import RequestEvidence
+from engine.tools.explanation.violations.run_log import RunLog
+from engine.tools.explanation.violations.symptom import Symptom, is_present
 
 MAX_EVENTS = 100_000  # before the violation; all of them stay in memory
 MAX_CYCLE_EVENTS = 5_000

@@ -14,9 +14,9 @@ from engine.runtime.liveness.follow_up import Conclusion, horizon_of
 from engine.runtime.liveness.outlook import can_look_ahead
 from engine.runtime.liveness.verdict import judge_liveness
 from engine.simulation import Simulation
-from engine.tools.explanation.run_log import RunLog
-from engine.tools.explanation.sentences import time_of
-from engine.tools.explanation.symptom import is_present
+from engine.tools.explanation.violations.run_log import RunLog
+from engine.tools.explanation.violations.sentences import time_of
+from engine.tools.explanation.violations.symptom import is_present
 
 MAX_FAULTS = 12  # the latest ones
 STEP_EVENTS = 256

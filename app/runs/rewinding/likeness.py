@@ -8,7 +8,7 @@ from enum import IntEnum
 from engine.declarations.notes import Note, tone_of
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.tools.explanation.missing import named_agents, texts_of
+from engine.tools.explanation.causes.missing_messages import named_agents, texts_of
 from engine.views.events import is_silent
 
 

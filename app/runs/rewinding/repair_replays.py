@@ -17,8 +17,8 @@ from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.observers.meters import LATEST_COMMANDS
 from engine.simulation import Simulation
-from engine.tools.explanation.missing import RealEvents
-from engine.tools.explanation.suspects import Fault
+from engine.tools.explanation.causes.missing_messages import RealEvents
+from engine.tools.explanation.shared.faults import Fault
 
 MAX_EVENTS = 600_000  # in all replays of one search. A limit on the seconds would give each machine another answer.
 OVERRUN = 0.5  # the share of its length by which a replay outlasts a note, which may only come later

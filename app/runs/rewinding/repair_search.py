@@ -19,9 +19,9 @@ from engine.declarations.items import item_names
 from engine.runtime.events import MESSAGE, SOURCE, TARGET, TIME, Event
 from engine.runtime.execution.holds import HoldRule
 from engine.runtime.topology.latency import quantiles
-from engine.tools.explanation.cause import RepairEvidence
-from engine.tools.explanation.missing import MissingMessage, RealEvents, any_mentions, missing_messages
-from engine.tools.explanation.suspects import Fault
+from engine.tools.explanation.causes.missing_messages import MissingMessage, RealEvents, any_mentions, missing_messages
+from engine.tools.explanation.causes.sentences import RepairEvidence
+from engine.tools.explanation.shared.faults import Fault
 
 FIRST_LOOKBACK = 8  # median latencies
 MIN_CONFIRMATIONS = 2  # by other draws

@@ -9,9 +9,9 @@ from typing import Any
 
 from engine.base.duration import MILLISECOND, NEVER
 from engine.runtime.events import MESSAGE, SOURCE, TARGET, Event
-from engine.tools.explanation.requests import EvidenceRequest, RequestEvidence, messages_of, repeats_of
-from engine.tools.explanation.run_log import RunLog
-from engine.tools.explanation.sentences import abbreviate, describe_event
+from engine.tools.explanation.violations.requests import EvidenceRequest, RequestEvidence, messages_of, repeats_of
+from engine.tools.explanation.violations.run_log import RunLog
+from engine.tools.explanation.violations.sentences import abbreviate, describe_event
 from scenarios.real_programs.node.calls import Call
 from scenarios.real_programs.node.invariants import violations
 from scenarios.real_programs.node.notes import Completed, Invoked

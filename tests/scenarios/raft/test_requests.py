@@ -3,9 +3,9 @@
 import pytest
 
 from engine.runtime.events import MESSAGE, TARGET
-from engine.tools.explanation.created_items import item_created_by
-from engine.tools.explanation.item_entries import mention_in_message
-from engine.tools.explanation.item_history import history_of_item
+from engine.tools.explanation.histories.created_items import item_created_by
+from engine.tools.explanation.histories.item_entries import mention_in_message
+from engine.tools.explanation.histories.item_history import history_of_item
 from scenarios.raft.messages import Appended, Heard, Heartbeat
 from scenarios.raft.stores import Answer, Redirect
 from tests.support.guilty_faults import demo_with, lines_of

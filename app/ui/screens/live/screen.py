@@ -57,7 +57,7 @@ from app.ui.textual_internals import is_output_backlogged
 from engine.base.commands.vocabulary import Command
 from engine.base.errors import CommandError
 from engine.simulation import Simulation
-from engine.tools.explanation.created_items import CreatedItem
+from engine.tools.explanation.histories.created_items import CreatedItem
 from engine.views.framing import Framer
 from scenarios.registry import is_file_name
 from widgets.agents.pane import AgentsPane

@@ -11,7 +11,7 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.latency import quantiles
 from engine.simulation import Simulation
-from engine.tools.explanation.message_fates import SentMessage, faults_by_start
+from engine.tools.explanation.shared.message_fates import SentMessage, faults_by_start
 
 
 class MessageOutcome(Enum):

@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
-from engine.tools.explanation.history_steps import trace_start
-from engine.tools.explanation.message_fates import sent_messages
+from engine.tools.explanation.histories.history_steps import trace_start
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import Statement, describe_own_fault
-from engine.tools.explanation.suspects import Fault
+from engine.tools.explanation.shared.faults import Fault
+from engine.tools.explanation.shared.message_fates import sent_messages
 from engine.views.stopped import STOP_KINDS
 
 MAX_KINDS = 3  # of message, in one sentence

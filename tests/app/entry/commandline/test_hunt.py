@@ -19,7 +19,7 @@ from app.runs.recordings.replay import go_to, start_replay
 from app.runs.recordings.trust import Trust
 from app.runs.rewinding.explainer import Explainer
 from engine.base.errors import ParameterError
-from engine.tools.explanation.symptom import violated
+from engine.tools.explanation.violations.symptom import violated
 from tests.support.cli import command_error, command_output
 from tests.support.endless_loop import ENDLESS_LOOP
 from tests.support.recordings import assert_reproduces

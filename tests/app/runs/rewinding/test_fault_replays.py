@@ -8,9 +8,9 @@ from app.runs.rewinding import explainer, fault_replays
 from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER
 from engine.runtime.liveness import verdict
-from engine.tools.explanation.symptom import symptom_of
+from engine.tools.explanation.violations.symptom import symptom_of
 from scenarios.registry import find
-from tests.engine.tools.explanation.support import Majority
+from tests.engine.tools.explanation.violations.support import Majority
 from tests.support.explanations import played
 from tests.support.slow_and_stuck import Copy, Reconcile
 

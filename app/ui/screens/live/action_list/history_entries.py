@@ -8,8 +8,8 @@ from functools import cached_property, partial
 from app.runs.live.search.item_finder import ItemFinder
 from app.ui.bindings.entries import ActionEntry
 from engine.simulation import Simulation
-from engine.tools.explanation.item_entries import Mention
-from engine.tools.explanation.traced_items import mention_of_item, traced_items
+from engine.tools.explanation.histories.item_entries import Mention
+from engine.tools.explanation.histories.traced_items import mention_of_item, traced_items
 
 
 class HistoryEntries:

@@ -28,7 +28,7 @@ from engine.runtime.execution.conditions import condition_keywords
 from engine.runtime.execution.pending_words import pending_words
 from engine.runtime.execution.role_selectors import complete_selector
 from engine.runtime.observers.fault_kinds import HONEST
-from engine.tools.explanation.created_items import CreatedItem, item_created_by
+from engine.tools.explanation.histories.created_items import CreatedItem, item_created_by
 
 UNDO = "undo"
 """The word that takes back an action at the prompt. It is no command, so scripts and recordings never have it."""

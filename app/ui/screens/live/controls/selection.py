@@ -16,8 +16,8 @@ from engine.base.viewdata.formatting import WHOLE_RUN
 from engine.base.viewdata.main_view import OpenedCall
 from engine.runtime.trace.trace import TraceEvent, event_label
 from engine.simulation import Simulation
-from engine.tools.explanation.created_items import CreatedItem
-from engine.tools.explanation.item_entries import Mention, mention_in_line, mention_in_message
+from engine.tools.explanation.histories.created_items import CreatedItem
+from engine.tools.explanation.histories.item_entries import Mention, mention_in_line, mention_in_message
 from engine.views.details import find_message
 from engine.views.messages.log import format_event
 from scenarios.guides import declared_guide

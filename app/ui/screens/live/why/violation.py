@@ -15,9 +15,9 @@ from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.live.why.cause_list import event_step
 from app.ui.screens.live.why.why import PADDING_CELLS, REPLAYING, EventListScreen
 from engine.base.duration import seconds
-from engine.tools.explanation.builder import ExplainedEvent, ViolationReport
-from engine.tools.explanation.plain_text import event_lines
 from engine.tools.explanation.reasons.answers import NO_REASON, ReasonText
+from engine.tools.explanation.violations.builder import ExplainedEvent, ViolationReport
+from engine.tools.explanation.violations.plain_text import event_lines
 from widgets.kit.text import clean, clip, wrap
 
 MAX_DETAIL_ROWS = 4

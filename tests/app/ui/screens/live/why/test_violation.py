@@ -16,10 +16,10 @@ from app.ui.application import SwarmscopeApp
 from app.ui.screens.live.why.violation import ViolationScreen
 from app.ui.settings.settings import Settings
 from engine.runtime.observers.invariants import FirstViolation
-from engine.tools.explanation.symptom import symptom_of
+from engine.tools.explanation.violations.symptom import symptom_of
 from scenarios.registry import find
-from tests.engine.tools.explanation.meters import metered
-from tests.engine.tools.explanation.support import STALE_RELEASE
+from tests.engine.tools.explanation.violations.meters import metered
+from tests.engine.tools.explanation.violations.support import STALE_RELEASE
 from tests.support.app import (
     NARROW,
     WIDE,

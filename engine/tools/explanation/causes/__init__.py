@@ -1,0 +1,1 @@
+"""Describes the fault that caused a warning or a harm."""

@@ -1,0 +1,1 @@
+"""Tells the history of one item or one agent."""

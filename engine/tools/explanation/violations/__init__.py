@@ -1,0 +1,1 @@
+"""Explains a violated or stuck invariant from the facts of a replay."""
