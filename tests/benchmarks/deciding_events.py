@@ -19,7 +19,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from app.runs.rewinding.explainer import Explainer
+from app.runs.cause_search.explainer import Explainer
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
 from engine.simulation import Simulation

@@ -8,9 +8,9 @@ import time
 from pathlib import Path
 from typing import Any
 
+from app.runs.cause_search.explainer import Explainer
 from app.runs.recordings.loader import open_own
 from app.runs.recordings.replay import start_replay
-from app.runs.rewinding.explainer import Explainer
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
 from engine.declarations.labels import label_of

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from random import Random
 from time import perf_counter, process_time
 
-from app.runs.control_run.status_harms import search_for_line
+from app.runs.questions.searches import search_for_line
 from app.runs.rewinding.history import History, run_safely
 from engine.base.commands.grammar import parse
 from engine.base.commands.vocabulary import ScheduledCommand

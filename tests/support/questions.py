@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import cost_lines, with_costs
-from app.runs.control_run.reasons import questions_about
+from app.runs.questions.reasons import questions_about
 from engine.tools.explanation.violations.symptom import violated
 from engine.views.framing import Framer
 from engine.views.headline import BROKEN

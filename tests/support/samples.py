@@ -34,10 +34,11 @@ NEED_ALL_SAMPLES = (
     # Sentences about faults, and their causes
     "app/entry/commandline/test_analyze.py",
     "app/entry/commandline/test_narrator.py",
+    "app/runs/cause_search/test_harm_search.py",
+    "app/runs/cause_search/test_violation_search.py",
     "app/runs/control_run/*",
     "app/runs/live/commands/test_fault_*",
     "app/runs/live/pacing/test_step_summary.py",
-    "app/runs/rewinding/test_fault_*",
     "app/runs/rewinding/test_history.py",  # the samples make up most of a checkpoint
     "engine/analysis/*",
     "engine/declarations/test_work.py",

@@ -10,9 +10,9 @@ from time import process_time
 
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import with_costs
-from app.runs.control_run.status_harms import search_for_harm, search_for_line
 from app.runs.live.launch import start_session
 from app.runs.live.session import Session
+from app.runs.questions.searches import search_for_harm, search_for_line
 from app.ui.guides.effects import complete_command, virtual_duration
 from app.ui.guides.repairs import Repair
 from app.ui.guides.walkthrough import Walkthrough

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from app.runs.cause_search.explainer import Explainer
 from app.runs.export.diagram_syntax import SYNTAXES, DiagramSyntax
 from app.runs.export.event_stream import DELIVERED, UNDELIVERED, stream_events
 from app.runs.export.request import ExportError, ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan
-from app.runs.rewinding.explainer import Explainer
 from engine.base.commands.selection import suggest
 from engine.base.commands.vocabulary import Command, is_external
 from engine.base.duration import format_duration

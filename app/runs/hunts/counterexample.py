@@ -7,10 +7,10 @@ from collections.abc import Iterator, Sequence
 
 from app.base.recovery.watchdog import StuckError, raise_if_stuck
 from app.base.storage.files import OutputFile
+from app.runs.cause_search.explainer import Explainer
 from app.runs.hunts.runner import HuntSpec
 from app.runs.recordings.header import RecordingHeader
 from app.runs.recordings.recorder import Recorder
-from app.runs.rewinding.explainer import Explainer
 from app.runs.rewinding.history import History
 from engine.declarations.params import parameter_text
 from engine.declarations.scenario import Scenario

@@ -12,12 +12,12 @@ import pytest
 
 import swarmscope
 from app.entry.commandline.cli import main
+from app.runs.cause_search.explainer import Explainer
 from app.runs.hunts.budget import Budget
 from app.runs.hunts.runner import Hunt, HuntSpec
 from app.runs.recordings.reader import read
 from app.runs.recordings.replay import go_to, start_replay
 from app.runs.recordings.trust import Trust
-from app.runs.rewinding.explainer import Explainer
 from engine.base.errors import ParameterError
 from engine.tools.explanation.violations.symptom import violated
 from tests.support.cli import command_error, command_output

@@ -10,7 +10,7 @@ from textual.binding import Binding, BindingType
 from textual.containers import Vertical
 from textual.widgets import Static
 
-from app.runs.rewinding.explainer import Explainer
+from app.runs.cause_search.explainer import Explainer
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.live.why.cause_list import event_step
 from app.ui.screens.live.why.why import PADDING_CELLS, REPLAYING, EventListScreen

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.runs.rewinding import explainer
+from app.runs.cause_search import explainer
 from engine.tools.explanation.violations.symptom import symptom_of, violated
 from scenarios.catalog import FEATURED
 from scenarios.registry import find

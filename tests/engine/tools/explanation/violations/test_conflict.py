@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.runs.rewinding.explainer import Explainer
-from engine.tools.explanation import states
+from app.runs.cause_search.explainer import Explainer
+from engine.tools.explanation.violations import states
 from engine.tools.explanation.violations.symptom import violated
 from tests.engine.tools.explanation.violations.support import STALE_RELEASE, Locking
 from tests.support.explanations import assert_tells, checked_summary, played

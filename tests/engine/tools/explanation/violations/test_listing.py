@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from app.runs.rewinding.explainer import Explainer
-from engine.tools.explanation import listing, run_log, states
+from app.runs.cause_search.explainer import Explainer
+from engine.tools.explanation.violations import listing, run_log, states
 from engine.tools.explanation.violations.plain_text import event_lines
 from engine.tools.explanation.violations.symptom import symptom_at
 from swarmscope import SECOND, Agent, Message, Role, Scenario, liveness, safety

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.runs.rewinding.explainer import Explainer
+from app.runs.cause_search.explainer import Explainer
 from engine.tools.explanation.violations.symptom import symptom_of
 from tests.bugs.textbook import PROTOCOLS
 from tests.support.explanations import assert_tells, checked_summary, played

@@ -5,8 +5,8 @@ from itertools import count
 
 import pytest
 
-from app.runs.control_run.harm_search import HarmSearch
-from app.runs.rewinding.cause_search import UNKNOWN_CAUSE
+from app.runs.cause_search.event_search import UNKNOWN_CAUSE
+from app.runs.cause_search.harm_search import HarmSearch
 from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import REPLAYING, StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND

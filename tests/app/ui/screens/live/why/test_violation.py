@@ -10,8 +10,8 @@ import pytest
 from msgspec.structs import replace
 
 from app.entry.commandline.cli import main
+from app.runs.cause_search.explainer import Explainer
 from app.runs.live.replays import ensure_checked, open_replay_session
-from app.runs.rewinding.explainer import Explainer
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.live.why.violation import ViolationScreen
 from app.ui.settings.settings import Settings

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from app.runs.rewinding import explainer, fault_replays
+from app.runs.cause_search import explainer, violation_search
 from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER
 from engine.runtime.liveness import verdict
@@ -55,7 +55,7 @@ def test_a_fault_that_only_hastens_the_violation_is_not_needed():
 
 
 def test_faults_beyond_the_limit_get_no_verdict(monkeypatch):
-    monkeypatch.setattr(fault_replays, "MAX_FAULTS", 1)
+    monkeypatch.setattr(violation_search, "MAX_FAULTS", 1)
     faults, remark = explained(played(Majority, {}, 0, SCRIPT, 3))
     assert ["needed" in text for text in faults] == [False, False, True]
     assert remark == "Whether the unmarked faults were needed is unknown."

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from operator import attrgetter
 
+from app.runs.cause_search.event_search import CauseSearch, search_for
+from app.runs.cause_search.harm_gauges import Gauge
+from app.runs.cause_search.harm_search import HarmSearch
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.faults import FORKING_KINDS
-from app.runs.control_run.harm_gauges import Gauge
-from app.runs.control_run.harm_search import HarmSearch
 from app.runs.control_run.sentences import describe_beside_badges, reported_harms
 from app.runs.control_run.snapshot import RecoverySnapshot
-from app.runs.rewinding.cause_search import CauseSearch, search_for
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline

@@ -4,7 +4,7 @@ from statistics import median
 
 import pytest
 
-from app.runs.rewinding.cause_search import UNKNOWN_CAUSE, search_for
+from app.runs.cause_search.event_search import UNKNOWN_CAUSE, search_for
 from engine.base.duration import SECOND
 from tests.support.guilty_faults import (
     demo_with,
@@ -163,7 +163,7 @@ def test_the_same_reorg_on_another_miner_has_not_gone():
 
 
 def test_a_search_ends_at_its_limit_of_events(monkeypatch):
-    monkeypatch.setattr("app.runs.rewinding.repair_replays.MAX_EVENTS", 100)
+    monkeypatch.setattr("app.runs.cause_search.replays.MAX_EVENTS", 100)
     _, _, search = search_of("auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired")
     assert finish(search) == UNKNOWN_CAUSE and search.replays.events_left > -50
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import chain
 
-from app.runs.rewinding.fault_replays import FaultReplays
+from app.runs.cause_search.violation_search import FaultReplays
 from app.runs.rewinding.history import History
 from engine.runtime.events import TARGET
 from engine.tools.explanation.violations.builder import ViolationReport, explain

@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from app.runs.rewinding.likeness import Likeness, RealNote
-from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayPlan, Steps, can_repair
+from app.runs.cause_search.likeness import Likeness, RealNote
+from app.runs.cause_search.replays import OVERRUN, RepairReplays, ReplayPlan, Steps, can_repair
 from engine.base.duration import MILLISECOND
 from engine.declarations.items import item_names
 from engine.runtime.events import MESSAGE, SOURCE, TARGET, TIME, Event

@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from statistics import fmean, stdev
 from typing import NamedTuple, TypeAlias
 
-from app.runs.rewinding.repair_replays import ReplayPlan, Steps
+from app.runs.cause_search.replays import ReplayPlan, Steps
 
 Measurement: TypeAlias = Callable[[ReplayPlan], Steps[Sequence[float]]]
 """Runs a replay, and returns the size of each harm in it. More is worse."""

@@ -6,7 +6,7 @@ import pytest
 
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import with_costs
-from app.runs.control_run.status_harms import search_for_harm
+from app.runs.questions.searches import search_for_harm
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.views.headline import headline
@@ -152,7 +152,7 @@ def test_a_reorg_after_a_heal_gets_the_cause_of_its_fork():
 
 
 def test_a_fault_that_is_too_old_to_replay_is_reported_as_not_tested(monkeypatch):
-    monkeypatch.setattr("app.runs.rewinding.repair_replays.MAX_EVENTS", 90)
+    monkeypatch.setattr("app.runs.cause_search.replays.MAX_EVENTS", 90)
     _, named, answer = ask("pbft", 1, "at 3s crash r0", 8)
     assert named == [] and answer.startswith("The cause is unknown. Not tested: 1 fault")
 

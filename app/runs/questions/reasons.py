@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
+from app.runs.cause_search.event_search import has_notes_since
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import REPAIRED
 from app.runs.control_run.snapshot import RecoverySnapshot
-from app.runs.control_run.status_harms import gauges_of_recovery, is_about_command, reports_recovery, stall_gauge
-from app.runs.rewinding.cause_search import has_notes_since
+from app.runs.questions.searches import gauges_of_recovery, is_about_command, reports_recovery, stall_gauge
 from app.runs.rewinding.history import History
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import HONEST

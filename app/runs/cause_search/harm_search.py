@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
-from app.runs.control_run.harm_gauges import Gauge, ReplayReading, read
+from app.runs.cause_search.harm_gauges import Gauge, ReplayReading, read
+from app.runs.cause_search.replays import RepairReplays, ReplayLimitError, ReplayPlan, Steps
+from app.runs.cause_search.seed_comparison import MIN_REPLAYS, compare_seeds
 from app.runs.rewinding.history import History
-from app.runs.rewinding.repair_replays import RepairReplays, ReplayLimitError, ReplayPlan, Steps
-from app.runs.rewinding.seed_comparison import MIN_REPLAYS, compare_seeds
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.exceptions import SCENARIO_ERRORS

@@ -11,11 +11,11 @@ from contextlib import suppress
 from functools import partial
 from statistics import fmean
 
+from app.runs.cause_search.likeness import Likeness, RealNote
+from app.runs.cause_search.repair_search import RepairSearch
+from app.runs.cause_search.replays import OVERRUN, RepairReplays, ReplayLimitError, ReplayPlan, Steps
+from app.runs.cause_search.seed_comparison import compare_seeds
 from app.runs.rewinding.history import History
-from app.runs.rewinding.likeness import Likeness, RealNote
-from app.runs.rewinding.repair_replays import OVERRUN, RepairReplays, ReplayLimitError, ReplayPlan, Steps
-from app.runs.rewinding.repair_search import RepairSearch
-from app.runs.rewinding.seed_comparison import compare_seeds
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.trace.trace import Noted

@@ -1,0 +1,1 @@
+"""Chooses the reason and the search that answer a question about the screen."""
