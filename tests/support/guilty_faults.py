@@ -17,7 +17,7 @@ from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import KIND, NOBODY, SOURCE, TARGET, Kind
-from engine.tools.explanation.causes.missing_messages import named_agents
+from engine.tools.explanation.shared.trace_queries import named_agents
 from engine.views.events import event_line
 from scenarios.launch import launch_sides
 from scenarios.pow.chain import short_id
@@ -82,9 +82,9 @@ def causes_of(history, note, line):
 
 def script_with_repair(script, evidence, repair):
     """Return `script`, in which a user has repaired or left out the fault as the sentence about `evidence` says."""
-    start = evidence.fault[0].start
-    if evidence.repaired > start.time:
-        return [*script, f"at {evidence.repaired / SECOND}s {repair}"]
+    start = evidence.fault.first_span.start
+    if evidence.repaired_at > start.time:
+        return [*script, f"at {evidence.repaired_at / SECOND}s {repair}"]
     timed = [(parse(line, {}), line) for line in script]
     kept = [line for one, line in timed if (one.at, one.command) != (start.time, start.command)]
     assert len(kept) == len(script) - 1
@@ -189,7 +189,7 @@ class Trial:
             search = finished_search(both, note, line)
             causes = search.causes if search else []
             score.cpu_seconds.append(process_time() - began)
-            is_guilty = [fault[0].start.time for fault in causes] == [round(self.start * SECOND)]
+            is_guilty = [fault.start_time for fault in causes] == [round(self.start * SECOND)]
             score.add("guilty" if is_guilty else "innocent" if causes else "unknown", self._describe(both, line))
             if is_guilty and getattr(search, "repair", None) and not self.is_typed:
                 self._add_claim(score, search.repair, note, self._describe(both, line))
@@ -204,7 +204,7 @@ class Trial:
         """Test the sentence about the replay in a plain run. Commands after the present are unknown to the search."""
         script = [line for line in (*self.guilty, *self.innocent) if parse(line, {}).at <= self.until * SECOND]
         repaired = self.run(script_with_repair(script, evidence, self.repair), evidence.until)
-        score.add("false claim" if has_outcome(repaired, note, evidence.repaired) else "true claim", description)
+        score.add("false claim" if has_outcome(repaired, note, evidence.repaired_at) else "true claim", description)
 
     def _caused_warnings(self, both):
         alone = self.run(self.guilty)

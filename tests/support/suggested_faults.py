@@ -95,7 +95,7 @@ class Demo:
         for _ in search.steps():
             pass
         score.cpu_seconds.append(process_time() - began)
-        named = {fault[0].start.event for fault in search.causes}
+        named = {fault.start_event for fault in search.causes}
         spans = self.sim.fault_log.spans.between(0, NEVER)
         innocent = self.innocent - {span.start.event for span in spans if self._has_attacked(span)}
         outcomes = ["answers", *["innocent"] * bool(named & innocent)]

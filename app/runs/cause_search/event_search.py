@@ -1,31 +1,27 @@
-"""Finds the faults that caused a line of Events.
+"""Finds the faults that caused a line of Events, which is usually a warning.
 
-`RepairSearch` names a fault that withheld a message. Any other fault is named if such warnings are far more frequent
-with it than without it, around the time of the line.
+`RepairSearch` first looks for a fault that withheld a message. Other faults, such as an attack or a load spike,
+withhold none. Such a fault is named if warnings of that kind are far more frequent with it than without it.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from functools import partial
 from statistics import fmean
 
-from app.runs.cause_search.likeness import Likeness, RealNote
 from app.runs.cause_search.repair_search import RepairSearch
-from app.runs.cause_search.replays import OVERRUN, RepairReplays, ReplayLimitError, ReplayPlan, Steps
+from app.runs.cause_search.replays import OVERRUN, ReplayPlan, Replays, Steps
 from app.runs.cause_search.seed_comparison import compare_seeds
 from app.runs.rewinding.history import History
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
-from engine.tools.explanation.causes.sentences import (
-    RepairEvidence,
-    describe_causes,
-    describe_repair_evidence,
-)
-from engine.tools.explanation.shared.faults import Fault, end_of, faults_until
+from engine.tools.explanation.causes.likeness import Likeness, TargetNote
+from engine.tools.explanation.causes.sentences import RepairEvidence, describe_causes, describe_repair_evidence
+from engine.tools.explanation.causes.suspects import faults_before
+from engine.tools.explanation.shared.faults import RecordedFault
+from engine.tools.explanation.shared.trace_queries import has_notes_since
 from engine.views.events import lines_of_event
 
 MAX_FAULTS = 12  # the latest ones
@@ -35,14 +31,14 @@ MIN_RATE_RATIO = 4  # with the fault to without it. At a lower one, chance would
 UNKNOWN_CAUSE = "The cause is unknown: no replay showed that one fault was needed."
 
 
-def search_for(history: History, index: int, text: str) -> CauseSearch | None:
+def search_for_event(history: History, index: int, text: str) -> EventSearch | None:
     """Return the search for the event `index`. If the event has several lines, `text` begins with the one to explain.
 
-    Return None for a fault itself, for an event before the first fault, and for a routine event. An event is routine
-    unless it is a warning, or a highlight of a kind that did not occur before the first fault.
+    Two kinds of line get a search: a warning, and a highlighted line of a kind that did not occur before the first
+    fault, such as a state transfer. Return None for other lines, for a fault itself, and before the first fault.
     """
     sim = history.sim
-    faults = faults_until(sim, index)
+    faults = faults_before(sim, index)
     if not faults or any(given.index == index for given in sim.series.latest_commands):
         return None
     if not has_notes_since(sim, index):
@@ -55,114 +51,136 @@ def search_for(history: History, index: int, text: str) -> CauseSearch | None:
     lines = [(note, line) for note, line in lines if note.kind not in ENGINE_NOTE_KINDS]
     for note, line in lines:
         if line.tone in ("warn", "bad"):
-            return CauseSearch(history, RealNote(sim, note), faults, is_warning=True)
+            return EventSearch(history, TargetNote(sim, note), faults, is_warning=True)
     for note, line in lines:
         if line.tone == "accent" and has_notes_since(sim, 0):
-            usual = {one.kind for one in sim.trace.notes if one.index < faults[0][0].start.event}
-            return None if note.kind in usual else CauseSearch(history, RealNote(sim, note), faults, is_warning=False)
+            if any(other.kind == note.kind for other in sim.trace.notes if other.index < faults[0].start_event):
+                return None
+            return EventSearch(history, TargetNote(sim, note), faults, is_warning=False)
     return None
 
 
-def has_notes_since(sim: Simulation, index: int) -> bool:
-    """Return whether the trace still has all notes of the event `index`."""
-    notes = sim.trace.notes
-    return notes.total <= len(notes) or notes[0].index < index
+class EventSearch:
+    """Searches among the `faults`, oldest first, for the causes of `target`, on the current branch of `history`."""
 
-
-class CauseSearch:
-    """Searches among the `faults` for the causes of `real`, on the current branch of `history`."""
-
-    def __init__(self, history: History, real: RealNote, faults: Sequence[Fault], *, is_warning: bool) -> None:
-        self.replays = RepairReplays(history)
+    def __init__(
+        self, history: History, target: TargetNote, faults: Sequence[RecordedFault], *, is_warning: bool
+    ) -> None:
+        self.replays = Replays(history)
+        self.note = target.note
         self.repair: RepairEvidence | None = None
         """The fault that withheld a message, once `steps` is exhausted."""
-        self._counted: list[Fault] = []
-        earlier = [note for note in history.sim.trace.notes if note.index < faults[0][0].start.event]
-        self._is_routine = any(map(real.is_same_kind, earlier))  # whether such warnings also occur without a fault
+        self._frequency_causes: list[RecordedFault] = []  # the faults that make such warnings far more frequent
+        earlier = [note for note in history.sim.trace.notes if note.index < faults[0].start_event]
+        self._occurs_without_faults = any(map(target.is_same_kind, earlier))
         self._is_warning = is_warning
         self._sim = history.sim
-        self._real = real
-        self.note = real.note
+        self._target = target
         self._faults = [fault for fault in faults if not self._is_superseded(fault, faults[-1])][-MAX_FAULTS:]
 
     @property
-    def causes(self) -> list[Fault]:
+    def causes(self) -> list[RecordedFault]:
         """The faults that the answer names."""
-        return [*([self.repair.fault] if self.repair else []), *self._counted]
+        return [*([self.repair.fault] if self.repair else []), *self._frequency_causes]
 
     @property
     def answer(self) -> list[str]:
-        """A paragraph for each cause. Without one, only a warning that is not routine gets `UNKNOWN_CAUSE`."""
+        """A paragraph for each cause, and one if a replay failed.
+
+        Without either, a warning gets `UNKNOWN_CAUSE`. If such warnings also occur without faults, the answer is empty
+        instead, because that sentence would suggest that a fault is to blame.
+        """
         paragraphs = [describe_repair_evidence(self._sim, self.repair)] if self.repair else []
-        paragraphs += [describe_causes(self._sim, self._counted)] if self._counted else []
-        return paragraphs or ([UNKNOWN_CAUSE] if self._is_warning and not self._is_routine else [])
+        if self._frequency_causes:
+            paragraphs.append(describe_causes(self._sim, self._frequency_causes))
+        if self.replays.failure:
+            paragraphs.append(self.replays.failure)
+        return paragraphs or ([UNKNOWN_CAUSE] if self._is_warning and not self._occurs_without_faults else [])
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield after each few events."""
-        with suppress(ReplayLimitError, *SCENARIO_ERRORS):  # a replay can fail where the run did not
-            note, replays = self.note, self.replays
-            first = max(self._faults[0][0].start.event, note.index - MAX_LOOKBACK_EVENTS, replays.earliest_event)
-            if first > note.index:
-                return
-            recorded = yield from replays.record_run(first, note.index)
-            self._real.items = recorded.items_of(note)
-            faults = [fault for fault in self._faults if end_of(fault) >= recorded.start]
-            search = RepairSearch(replays, recorded, self._real, is_warning=self._is_warning)
-            self.repair = yield from search.search_among(faults)
-            for fault in reversed(faults) if self._is_warning else ():
-                is_open = fault[0].start.event >= first and self._may_be_another_cause(fault)
-                if is_open and (yield from self._makes_frequent(fault)):
-                    self._counted.insert(0, fault)
+        return self.replays.run_search(self._search())
 
-    def _is_superseded(self, fault: Fault, latest: Fault) -> bool:
-        """Return whether `fault` had ended before the `latest` one started, and a window before the note."""
-        return end_of(fault) < min(latest[0].start.time, self.note.time - self._sim.meters.window)
+    def _search(self) -> Steps[None]:
+        note, replays = self.note, self.replays
+        first_event = max(self._faults[0].start_event, note.index - MAX_LOOKBACK_EVENTS, replays.earliest_event)
+        if first_event > note.index:
+            return
+        recorded = yield from replays.record_run(first_event, note.index)
+        self._target.items = recorded.items_of(note)
+        faults = [fault for fault in self._faults if fault.end_time >= recorded.start]
+        repair_search = RepairSearch(replays, recorded, self._target, is_warning=self._is_warning)
+        self.repair = yield from repair_search.search_among(faults)
+        if not self._is_warning:
+            return
+        for fault in reversed(faults):
+            is_worth_testing = fault.start_event >= first_event and self._may_be_another_cause(fault)
+            if is_worth_testing and (yield from self._makes_warnings_frequent(fault)):
+                self._frequency_causes.insert(0, fault)
 
-    def _may_be_another_cause(self, fault: Fault) -> bool:
-        """Return whether `fault` is not named yet, and has ended neither long ago nor before a named one started."""
-        end = end_of(fault)
-        is_recent = self.note.time - end <= max(end - fault[0].start.time, self._sim.meters.window // 2)
-        return is_recent and all(cause is not fault and cause[0].start.time <= end for cause in self.causes)
+    def _is_superseded(self, fault: RecordedFault, latest: RecordedFault) -> bool:
+        """Return whether `fault` is too old to test.
 
-    def _makes_frequent(self, fault: Fault) -> Steps[bool]:
-        """Return whether a replay without `fault` lacks the note, and if its kind is rare without `fault`."""
-        plan, (start, end) = ReplayPlan(fault[0].start.time, fault), self._window(fault)
-        is_only_fault = len(self._faults) == 1
-        notes = yield from self._notes_between(start, end, plan)
-        if self._real.likeness_of(self.replays.sim, notes) is Likeness.SAME_ITEMS or self._count_alike(notes) > 1:
-            self._is_routine |= is_only_fault
-            return False
-        measure = partial(self._measure, start, end)
-        comparison = yield from compare_seeds(measure, plan._replace(is_repaired=False), plan, {0: 0})
-        self._is_routine |= is_only_fault and any(comparison.without)
-        return comparison.is_clear and fmean(comparison.with_fault) >= MIN_RATE_RATIO * fmean(comparison.without)
-
-    def _window(self, fault: Fault) -> tuple[int, int]:
-        """Return the times (µs) between which warnings count: from the fault, or from its repair if that came first.
-
-        Long after a repair, the warnings that followed it say nothing about this one.
+        It is if it ended before the `latest` fault started, and also more than the metrics' window before the note.
         """
-        time, start, end = self.note.time, fault[0].start.time, end_of(fault)
-        step = self._sim.meters.step
-        if start < end < time:
-            margin = max(step, int(OVERRUN * (time - end)))
-            return max(end, time - margin), time + margin
-        return start, time + max(step, int(OVERRUN * (time - start)))
+        return fault.end_time < min(latest.start_time, self.note.time - self._sim.meters.window)
 
-    def _measure(self, start: int, end: int, plan: ReplayPlan) -> Steps[Sequence[float]]:
-        return [self._count_alike((yield from self._notes_between(start, end, plan)))]
+    def _may_be_another_cause(self, fault: RecordedFault) -> bool:
+        """Return whether `fault` may be a cause besides those that were found.
 
-    def _count_alike(self, notes: Sequence[Noted]) -> int:
-        return sum(map(self._real.is_same_kind, notes))
+        It must be active or recent: the time from its end to the note is at most its own duration, or half the metrics'
+        window. And it must not have ended before one of those causes started, which explains the note better.
+        """
+        duration = fault.end_time - fault.start_time
+        is_recent = self.note.time - fault.end_time <= max(duration, self._sim.meters.window // 2)
+        return is_recent and all(cause is not fault and cause.start_time <= fault.end_time for cause in self.causes)
+
+    def _makes_warnings_frequent(self, fault: RecordedFault) -> Steps[bool]:
+        """Return whether warnings of the target's kind are `MIN_RATE_RATIO` times as frequent with `fault` as without.
+
+        One replay with the user's seed comes first. If it still has the target, or several warnings of its kind, the
+        fault is not the cause, and no further seeds are needed.
+        """
+        without = ReplayPlan(fault.start_time, fault)
+        start, end = self._counting_period(fault)
+        is_only_fault = len(self._faults) == 1
+        notes = yield from self._notes_between(start, end, without)
+        has_target = self._target.closest_likeness(self.replays.sim, notes) is Likeness.SAME_ITEMS
+        if has_target or self._count_same_kind(notes) > 1:
+            self._occurs_without_faults |= is_only_fault
+            return False
+        measure = partial(self._count_warnings, start, end)
+        counts = yield from compare_seeds(measure, without.with_fault(), without, min_effects={0: 0})
+        self._occurs_without_faults |= is_only_fault and any(counts.sizes_without)
+        return counts.is_clear and fmean(counts.sizes_with_fault) >= MIN_RATE_RATIO * fmean(counts.sizes_without)
+
+    def _counting_period(self, fault: RecordedFault) -> tuple[int, int]:
+        """Return the times (µs) between which warnings count: from the start of `fault` until shortly after the note.
+
+        If the fault was repaired before the note, only the time around the note counts. Otherwise the warnings during
+        the fault would get it named for any later warning of their kind.
+        """
+        time, step = self.note.time, self._sim.meters.step
+        if fault.start_time < fault.end_time < time:
+            margin = max(step, int(OVERRUN * (time - fault.end_time)))
+            return max(fault.end_time, time - margin), time + margin
+        return fault.start_time, time + max(step, int(OVERRUN * (time - fault.start_time)))
+
+    def _count_warnings(self, start: int, end: int, plan: ReplayPlan) -> Steps[Sequence[float]]:
+        """Return the only harm that `compare_seeds` compares here: the number of warnings of the target's kind."""
+        return [self._count_same_kind((yield from self._notes_between(start, end, plan)))]
+
+    def _count_same_kind(self, notes: Sequence[Noted]) -> int:
+        return sum(map(self._target.is_same_kind, notes))
 
     def _notes_between(self, start: int, end: int, plan: ReplayPlan) -> Steps[list[Noted]]:
-        """Return the notes of the replay `plan` from `start` to `end` (µs) that may resemble the real one."""
+        """Return the notes of the replay `plan` from `start` to `end` (µs) that may resemble the target."""
         yield from self.replays.start(plan)
         notes: list[Noted] = []
-        kept = self.replays.sim.trace.notes
-        serial = kept.total
-        for _ in self.replays.run_until(end):
-            notes += kept.after_serial(serial, lambda payload: not self._real.may_resemble(payload))
-            serial = kept.total
+        trace_notes = self.replays.sim.trace.notes
+        notes_read = trace_notes.total
+        for _ in self.replays.run_until(end):  # the trace keeps only its latest notes
+            notes += trace_notes.after_serial(notes_read, lambda payload: not self._target.may_resemble(payload))
+            notes_read = trace_notes.total
             yield
         return [note for note in notes if note.time >= start]

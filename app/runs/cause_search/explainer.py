@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import chain
 
-from app.runs.cause_search.violation_search import FaultReplays
+from app.runs.cause_search.violation_search import ViolationSearch
 from app.runs.rewinding.history import History
 from engine.runtime.events import TARGET
 from engine.tools.explanation.violations.builder import ViolationReport, explain
@@ -36,7 +36,7 @@ class Explainer:
         self._replay.seek_step(index=start)
         extra_kinds = scenario.request_note_kinds if isinstance(scenario, RequestEvidence) else frozenset()
         self._log = RunLog(self.sim, symptom, extra_kinds)
-        self._fault_replays = FaultReplays(self._replay, self._log)
+        self._search = ViolationSearch(self._replay, self._log)
 
     @property
     def progress(self) -> float:
@@ -46,7 +46,7 @@ class Explainer:
     @property
     def needed_faults(self) -> list[int]:
         """The events of the faults that the replays so far have shown to be needed."""
-        return [fault for fault, is_needed in self._fault_replays.needed.items() if is_needed]
+        return [fault for fault, is_needed in self._search.needed.items() if is_needed]
 
     def replay(self) -> Iterator[None]:
         """Replay the run up to the symptom."""
@@ -88,14 +88,14 @@ class Explainer:
     def replay_without_faults(self) -> Iterator[None]:
         """Replay the run without each fault. `replay` must have finished."""
         if self.symptom.index in self._log:
-            yield from self._fault_replays.steps()
+            yield from self._search.steps()
 
     def report(self, *, with_list: bool = True) -> ViolationReport:
         """Return the explanation, with what is known so far about the faults. `replay` must have finished."""
         if self.symptom.index not in self._log:
             return ViolationReport((), (), "A replay of the run does not include this event.")
-        report = explain(self._log, self._fault_replays.needed, with_list=with_list)
-        return report._replace(remark=f"{report.remark} {self._fault_replays.remark}".strip())
+        report = explain(self._log, self._search.needed, with_list=with_list)
+        return report._replace(remark=f"{report.remark} {self._search.remark}".strip())
 
     def finish(self, *, with_list: bool = True) -> ViolationReport:
         """Run all replays, and return the explanation. Without the list, it has only the selected events."""

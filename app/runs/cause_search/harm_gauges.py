@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
+from app.runs.cause_search.failures import ReplayFailedError, failure_from
 from engine.base.duration import SECOND, format_moment
 from engine.base.plural import plural_noun
 from engine.declarations.work import Work, work_of
@@ -15,44 +16,64 @@ from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 
 
 class ReplayReading(NamedTuple):
-    """The state of a replay at `time` (µs). `delays` has the sum (s) and the number of the delays so far."""
+    """The state of a replay at one moment. Its counts run from the start of the run, so a gauge subtracts two readings.
+
+    Attributes:
+        time: The moment, in µs.
+        work: The completed, waiting and failed work, and the forks.
+        delay_sum: The sum (s) of the delays of the completed work.
+        delay_count: The number of those delays.
+        violated: The names of the invariants that have been violated.
+    """
 
     time: int
     work: Work
-    delays: tuple[float, int]
+    delay_sum: float
+    delay_count: int
     violated: frozenset[str]
 
 
-def read(sim: Simulation, time: int) -> ReplayReading | None:
-    """Return the reading of `sim`, which has run to `time` (µs), or None if it measures no work."""
+def take_reading(sim: Simulation, time: int) -> ReplayReading:
+    """Return the reading of `sim`, which has run to `time` (µs). Raise ReplayFailedError if it measures no work."""
+    sim.sample_error = None  # where `work_of` keeps an exception of the scenario
     if (work := work_of(sim)) is None:
-        return None
+        if sim.sample_error is not None:
+            raise failure_from(sim.sample_error)
+        raise ReplayFailedError(f"the scenario measures no work at {format_moment(time)}")
     delays = sim.meters.distributions.get(work.spread_time or work.delay)
-    totals = (delays.total, delays.count) if delays else (0.0, 0)
-    return ReplayReading(time, work, totals, frozenset(sim.invariant_checker.broken))
+    delay_sum, delay_count = (delays.total, delays.count) if delays else (0.0, 0)
+    return ReplayReading(time, work, delay_sum, delay_count, frozenset(sim.invariant_checker.broken))
 
 
 class Gauge(NamedTuple):
-    """A `harm` that lies between the times `start` and `end` (µs)."""
+    """Measures one `harm` between the times `start` and `end` (µs), from the readings of any replay."""
 
     harm: ReportedHarm
     start: int
     end: int
 
     @property
-    def least_effect(self) -> float:
-        """The smallest mean difference that counts. Timing alone moves one unit of work past the end."""
+    def min_effect(self) -> float:
+        """The smallest mean difference in size that counts as an effect of a fault.
+
+        A difference of one unit of work does not count. A request that completes just before `end` in one replay may
+        complete just after it in another, although no fault has harmed it.
+        """
         return 1.5 if self.harm.measure in (Measure.WORK, Measure.BACKLOG) else 0
 
     @property
     def readings_per_step(self) -> int:
-        """The readings that it needs in each step of the recent window. Only a pause is timed by them."""
+        """How often to read a replay in each `meters.step`. An outage needs more, as the readings time it."""
         return 5 if self.harm.measure is Measure.OUTAGE else 1
 
     def size(self, readings: Sequence[ReplayReading]) -> float:
-        """Return the size of the harm in a replay with these `readings`. More is worse, and times are in µs."""
-        so_far = [one for one in readings if one.time <= self.end] or readings[:1]
-        first, last = next((one for one in reversed(so_far) if one.time <= self.start), so_far[0]), so_far[-1]
+        """Return the size of the harm in a replay with these `readings`. Times are in µs.
+
+        More is always worse, so completed work counts negatively.
+        """
+        so_far = [reading for reading in readings if reading.time <= self.end] or readings[:1]
+        first = next((reading for reading in reversed(so_far) if reading.time <= self.start), so_far[0])
+        last = so_far[-1]
         match self.harm.measure:
             case Measure.VIOLATION:
                 return self.harm.invariant in last.violated - first.violated
@@ -63,10 +84,10 @@ class Gauge(NamedTuple):
             case Measure.FORK:
                 return self._longest_fork(so_far)
             case Measure.BACKLOG:
-                counted = [one for one in so_far if one.time >= first.time] if self.harm.is_past else [last]
-                return max([one.work.waiting or 0 for one in counted])
+                in_period = [reading for reading in so_far if reading.time >= first.time]
+                return max([reading.work.waiting or 0 for reading in (in_period if self.harm.is_past else [last])])
             case Measure.DELAY:
-                return SECOND * (last.delays[0] - first.delays[0]) / max(1, last.delays[1] - first.delays[1])
+                return SECOND * (last.delay_sum - first.delay_sum) / max(1, last.delay_count - first.delay_count)
             case Measure.WORK:
                 return first.work.done - last.work.done
 
@@ -84,16 +105,22 @@ class Gauge(NamedTuple):
         return longest
 
     def _longest_fork(self, readings: Sequence[ReplayReading]) -> int:
-        """Return the blocks of the longest fork. One that lies between two readings counts with those it reverted."""
+        """Return the length, in blocks, of the longest fork since `start`.
+
+        A fork can open and close between two readings. It then counts with the number of blocks that its end reverted.
+        """
         forks = readings[-1].work.forks
         lengths = [fork.reverted for fork in forks if fork.end is not None and fork.end >= self.start]
-        for work in [one.work for one in readings if one.time >= self.start]:
+        for work in [reading.work for reading in readings if reading.time >= self.start]:
             is_forked = any(fork.end is None for fork in work.forks)
             lengths.append(int(is_forked) if work.fork_length is None else work.fork_length)
         return max(lengths, default=0)
 
     def quantity(self, work: Work, *, starts_at_fault: bool) -> Quantity:
-        """Return the words for a size. They give the start of the period unless it `starts_at_fault`."""
+        """Return the words around a size of this harm, with the scenario's nouns and verbs from `work`.
+
+        If the period `starts_at_fault`, most of them leave out its start, which the sentence about the fault has given.
+        """
         harm, end = self.harm, format_moment(self.end)
         period = f"up to {end}" if starts_at_fault else f"from {format_moment(self.start)} to {end}"
         match harm.measure:

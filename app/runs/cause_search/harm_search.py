@@ -1,171 +1,209 @@
-"""Finds the faults that caused the harm in the status line, by measuring it in replays with and without each."""
+"""Finds the faults that caused a harm, such as an outage, by measuring it in replays with and without each.
+
+1. Two replays with the user's seed measure each harm with all faults and with none. The difference is the *excess*.
+2. Each fault is left out in turn. It is a cause if that removes `MIN_SHARE` of an excess, with the user's seed and
+   with others.
+3. If that names no fault, several may each be enough: a crash and a partition can both stop the same quorum, so leaving
+   out one of them changes nothing. Each fault is therefore replayed alone.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Mapping, Sequence
 
-from app.runs.cause_search.harm_gauges import Gauge, ReplayReading, read
-from app.runs.cause_search.replays import RepairReplays, ReplayLimitError, ReplayPlan, Steps
+from app.runs.cause_search.harm_gauges import Gauge, ReplayReading, take_reading
+from app.runs.cause_search.replays import ReplayPlan, Replays, Steps
 from app.runs.cause_search.seed_comparison import MIN_REPLAYS, compare_seeds
 from app.runs.rewinding.history import History
 from engine.base.duration import format_moment
 from engine.base.plural import plural
-from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.tools.explanation.causes.sentences import (
+    HarmEvidence,
     Quantity,
-    SeedEvidence,
-    describe_own_seed,
-    describe_seed_evidence,
+    describe_harm_evidence,
+    describe_size_without,
 )
-from engine.tools.explanation.shared.faults import Fault
+from engine.tools.explanation.shared.faults import RecordedFault
 
-MIN_SHARE = 0.25  # of the harm, which a fault must explain
-
-_Key = tuple[int, frozenset[int], int]
-"""The event at which a replay starts, the commands that it omits, and its draw."""
+MIN_SHARE = 0.25  # of the excess of a harm
 
 
 class HarmSearch:
-    """Searches among the `faults` for those that cause what the `gauges` measure, the worst harm first.
+    """Searches among the `faults`, oldest first, for those that cause the harms which the `gauges` measure.
 
-    It replays the current branch of `history`, which stays where it is.
+    The gauges are in order of importance: the answer about a fault gives the first harm that it clearly causes. The
+    search replays the current branch of `history`, which stays where it is.
     """
 
-    def __init__(self, history: History, gauges: Sequence[Gauge], faults: Sequence[Fault]) -> None:
-        self.replays = RepairReplays(history)
+    def __init__(self, history: History, gauges: Sequence[Gauge], faults: Sequence[RecordedFault]) -> None:
+        self.replays = Replays(history)
         self._sim = history.sim
         self._gauges = gauges
         self._end = max([gauge.end for gauge in gauges])
-        first = max(self.replays.earliest_event, history.sim.events - self.replays.events_left // MIN_REPLAYS)
-        self._faults = [fault for fault in faults if fault[0].start.event >= first]
-        self._untested = len(faults)
-        self._results: dict[_Key, list[ReplayReading]] = {}
-        self._real: list[ReplayReading] = []
-        self._real_sizes: Sequence[float] = ()
-        self._evidence: list[SeedEvidence] = []
-        self._verdict = ""  # if no fault is named
+        # The replays of an older fault would exceed the limit of events before they could name it.
+        first_event = max(self.replays.earliest_event, history.sim.events - self.replays.events_left // MIN_REPLAYS)
+        self._faults = [fault for fault in faults if fault.start_event >= first_event]
+        self._untested_count = len(faults)
+        self._readings_cache: dict[tuple[int, frozenset[int], int], list[ReplayReading]] = {}
+        self._readings_in_run: list[ReplayReading] = []
+        self._sizes_in_run: Sequence[float] = ()
+        self._evidence: list[HarmEvidence] = []
+        self._answer_without_cause = "The cause is unknown."
 
     @property
-    def causes(self) -> list[Fault]:
+    def causes(self) -> list[RecordedFault]:
         """The faults that the answer names, once `steps` is exhausted."""
         return [fault for evidence in self._evidence for fault in evidence.faults]
 
     @property
     def answer(self) -> list[str]:
-        """A paragraph for each cause, or one that says why there is none."""
-        paragraphs = [describe_seed_evidence(self._sim, one) for one in self._evidence]
-        paragraphs = paragraphs or [self._verdict or "The cause is unknown."]
-        if self._untested:
-            paragraphs.append(f"Not tested: {plural(self._untested, 'fault')}, whose replays are too long or failed.")
-        return paragraphs
+        """A paragraph for each cause, or one that says why there is none. Further ones say what was not tested."""
+        paragraphs = [describe_harm_evidence(self._sim, evidence) for evidence in self._evidence]
+        paragraphs = paragraphs or [self._answer_without_cause]
+        if self._untested_count:
+            faults = plural(self._untested_count, "fault")
+            paragraphs.append(f"Not tested: {faults}, whose replays are too long or failed.")
+        return [*paragraphs, self.replays.failure] if self.replays.failure else paragraphs
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield after each few events."""
-        if not self._faults:
-            return
-        with suppress(ReplayLimitError, *SCENARIO_ERRORS):  # a replay can fail where the run did not
-            self._real = yield from self._replay(self._plan_without([]))
-            self._real_sizes = self._sizes(self._real)
-            without_all = yield from self._measure(self._plan_without(self._faults))
-            excesses = [own - normal for own, normal in zip(self._real_sizes, without_all, strict=True)]
-            least = {
-                position: max(MIN_SHARE * excess, self._gauges[position].least_effect)
-                for position, excess in enumerate(excesses)
-                if excess > 0
-            }
-            for fault in reversed(self._faults):
-                yield from self._test(fault, least)
-                self._untested -= 1
-            if not self._evidence:
-                yield from self._test_together(without_all, least)
+        if self._faults:
+            yield from self.replays.run_search(self._search())
 
     # Faults
 
-    def _test(self, fault: Fault, least: dict[int, float]) -> Steps[None]:
-        """Name `fault` if leaving it out removes the `least` of some harm, with the run's seed and with others."""
-        plan = ReplayPlan(fault[0].start.time, fault)
-        sizes = yield from self._measure(plan)
-        removed = {at: effect for at, effect in least.items() if self._real_sizes[at] - sizes[at] >= effect}
-        if removed:
-            comparison = yield from compare_seeds(self._measure, plan._replace(is_repaired=False), plan, removed)
-            if comparison.is_clear:
-                self._evidence.insert(0, self._evidence_of([fault], sizes, comparison.position))
+    def _search(self) -> Steps[None]:
+        self._readings_in_run = yield from self._replay(self._plan_without([]))
+        self._sizes_in_run = self._sizes(self._readings_in_run)
+        sizes_without_faults = yield from self._measure(self._plan_without(self._faults))
+        min_effects = self._min_effects(sizes_without_faults)
+        for fault in reversed(self._faults):  # the latest first, because its replays are the shortest
+            if evidence := (yield from self._test_if_needed(fault, min_effects)):
+                self._evidence.insert(0, evidence)
+            self._untested_count -= 1
+        if not self._evidence:
+            yield from self._test_together(sizes_without_faults, min_effects)
 
-    def _test_together(self, without_all: Sequence[float], least: dict[int, float]) -> Steps[None]:
-        """Name the faults of which each is enough. If there are none, say what replays without all faults show."""
-        faults, none = self._faults, self._plan_without(self._faults)
+    def _min_effects(self, sizes_without_faults: Sequence[float]) -> dict[int, float]:
+        """Return by how much a cause must change each harm, by the index of its gauge.
+
+        A harm that is just as large without any fault has no entry, because no fault can have caused it.
+        """
+        excesses = [in_run - without for in_run, without in zip(self._sizes_in_run, sizes_without_faults, strict=True)]
+        return {
+            index: max(MIN_SHARE * excess, self._gauges[index].min_effect)
+            for index, excess in enumerate(excesses)
+            if excess > 0
+        }
+
+    def _test_if_needed(self, fault: RecordedFault, min_effects: Mapping[int, float]) -> Steps[HarmEvidence | None]:
+        """Return the evidence if some harm needs `fault`, and otherwise None.
+
+        One replay with the user's seed shows which harms shrink by their `min_effects` without the fault. Only for
+        those do further seeds decide whether that was chance.
+        """
+        without = ReplayPlan(fault.start_time, fault)
+        sizes = yield from self._measure(without)
+        reduced_harms = {
+            index: min_effect
+            for index, min_effect in min_effects.items()
+            if self._sizes_in_run[index] - sizes[index] >= min_effect
+        }
+        if not reduced_harms:
+            return None
+        comparison = yield from compare_seeds(self._measure, without.with_fault(), without, reduced_harms)
+        return self._evidence_for([fault], sizes, comparison.harm_index) if comparison.is_clear else None
+
+    def _test_together(self, sizes_without_faults: Sequence[float], min_effects: Mapping[int, float]) -> Steps[None]:
+        """Find the answer if no single fault is needed: several are each enough, or the replays show no cause."""
+        faults = self._faults
         them = "the faults" if len(faults) > 1 else "the fault"
-        if not least:
-            self._verdict = f"The run is no better without {them}: {self._quantity(0, faults).clause(without_all[0])}."
+        if not min_effects:
+            harm = self._quantity(0, faults).clause(sizes_without_faults[0])
+            self._answer_without_cause = f"The run is no better without {them}: {harm}."
             return
-        comparison = yield from compare_seeds(self._measure, self._plan_without([]), none, least)
-        enough = []
-        for fault in faults if comparison.is_clear and len(faults) > 1 else ():
-            alone = self._plan_without([other for other in faults if other is not fault])
-            if (yield from compare_seeds(self._measure, alone, none, least)).is_clear:
-                enough.append(fault)
-        if enough:
-            plan = self._plan_without(enough)
-            sizes = yield from self._measure(plan)
-            theirs = yield from compare_seeds(self._measure, self._plan_without([]), plan, least)
-            if theirs.is_clear and sizes[theirs.position] < self._real_sizes[theirs.position]:
-                self._evidence.append(self._evidence_of(enough, sizes, theirs.position))
-                return
-        evidence = self._evidence_of(faults, without_all, comparison.position)
+        with_all, with_none = self._plan_without([]), self._plan_without(faults)
+        comparison = yield from compare_seeds(self._measure, with_all, with_none, min_effects)
         if comparison.is_clear and len(faults) > 1:
+            if evidence := (yield from self._test_if_each_is_enough(min_effects)):
+                self._evidence.append(evidence)
+                return
             verdict = "The faults cause this together, but no replay showed which of them are needed."
         else:
             verdict = f"With other seeds, replays show no clear effect of {them} by {format_moment(self._end)}."
-        self._verdict = f"{verdict} {describe_own_seed(evidence)}"
+        evidence = self._evidence_for(faults, sizes_without_faults, comparison.harm_index)
+        self._answer_without_cause = f"{verdict} {describe_size_without(evidence)}"
 
-    def _evidence_of(self, faults: Sequence[Fault], sizes: Sequence[float], position: int) -> SeedEvidence:
-        quantity, has_others = self._quantity(position, faults), len(faults) < len(self._faults)
-        return SeedEvidence(faults, quantity, self._real_sizes[position], sizes[position], has_others)
+    def _test_if_each_is_enough(self, min_effects: Mapping[int, float]) -> Steps[HarmEvidence | None]:
+        """Return the evidence for the faults that cause a harm even when they are alone, or None.
 
-    def _quantity(self, position: int, faults: Sequence[Fault]) -> Quantity:
-        """Return the words for the gauge at `position`, in a sentence about `faults`."""
-        readings, gauge = self._real, self._gauges[position]
+        They count as the cause only if the run is also clearly better without all of them, while the others stay.
+        """
+        with_all, with_none = self._plan_without([]), self._plan_without(self._faults)
+        sufficient = []
+        for fault in self._faults:
+            alone = self._plan_without([other for other in self._faults if other is not fault])
+            if (yield from compare_seeds(self._measure, alone, with_none, min_effects)).is_clear:
+                sufficient.append(fault)
+        if not sufficient:
+            return None
+        without_sufficient = self._plan_without(sufficient)
+        sizes = yield from self._measure(without_sufficient)
+        comparison = yield from compare_seeds(self._measure, with_all, without_sufficient, min_effects)
+        index = comparison.harm_index
+        is_better = comparison.is_clear and sizes[index] < self._sizes_in_run[index]
+        return self._evidence_for(sufficient, sizes, index) if is_better else None
+
+    def _evidence_for(
+        self, faults: Sequence[RecordedFault], sizes_without: Sequence[float], harm_index: int
+    ) -> HarmEvidence:
+        return HarmEvidence(
+            faults,
+            self._quantity(harm_index, faults),
+            size_in_run=self._sizes_in_run[harm_index],
+            size_without=sizes_without[harm_index],
+            has_other_faults=len(faults) < len(self._faults),
+        )
+
+    def _quantity(self, harm_index: int, faults: Sequence[RecordedFault]) -> Quantity:
+        """Return the words for a harm, in a sentence about `faults`. Its period starts no earlier than the replays."""
+        readings, gauge = self._readings_in_run, self._gauges[harm_index]
         gauge = gauge._replace(start=max(gauge.start, readings[0].time))
-        return gauge.quantity(readings[-1].work, starts_at_fault=abs(gauge.start - faults[0][0].start.time) <= 1)
+        starts_at_fault = abs(gauge.start - faults[0].start_time) <= 1  # a gauge may start 1 µs before its fault
+        return gauge.quantity(readings[-1].work, starts_at_fault=starts_at_fault)
 
     # Replays
 
-    def _plan_without(self, faults: Sequence[Fault]) -> ReplayPlan:
-        """Return the plan that starts at the first of all faults, and lacks these `faults`."""
-        first, omitted = self._faults[0], frozenset([fault[0].start.event for fault in faults])
-        return ReplayPlan(first[0].start.time, first, first[0].start.event in omitted, also_omitted=omitted)
+    def _plan_without(self, faults: Sequence[RecordedFault]) -> ReplayPlan:
+        """Return the plan that starts at the oldest fault of the search, and lacks these `faults`."""
+        oldest, omitted = self._faults[0], frozenset([fault.start_event for fault in faults])
+        return ReplayPlan(oldest.start_time, oldest, is_repaired=oldest.start_event in omitted, also_omitted=omitted)
 
     def _measure(self, plan: ReplayPlan) -> Steps[Sequence[float]]:
-        """Return the size of each harm in the replay `plan`, which follows the run up to its start."""
+        """Return the size of each harm in the replay `plan`. Before its start, the readings are those of the run."""
         readings = yield from self._replay(plan)
-        return self._sizes([*[one for one in self._real if one.time < plan.start], *readings])
+        earlier = [reading for reading in self._readings_in_run if reading.time < plan.start]
+        return self._sizes([*earlier, *readings])
 
     def _sizes(self, readings: Sequence[ReplayReading]) -> list[float]:
         return [gauge.size(readings) for gauge in self._gauges]
 
     def _replay(self, plan: ReplayPlan) -> Steps[list[ReplayReading]]:
-        key = _key_of(plan)
-        if key not in self._results:
+        """Return the readings of the replay `plan`. Several comparisons share replays, so each runs only once."""
+        key = plan.fault.start_event, plan.omitted, plan.seed_number
+        if key not in self._readings_cache:
             yield from self.replays.start(plan)
-            sim = self.replays.sim
             readings: list[ReplayReading] = []
             for time in self._reading_times(plan.start):
                 if time > plan.start:
                     yield from self.replays.run_until(time)
-                if (reading := read(sim, time)) is None:
-                    raise ValueError("the scenario measures no work")
-                readings.append(reading)
-            self._results[key] = readings
-        return self._results[key]
+                readings.append(take_reading(self.replays.sim, time))
+            self._readings_cache[key] = readings
+        return self._readings_cache[key]
 
     def _reading_times(self, start: int) -> list[int]:
-        """Return the times (µs) of the readings from `start` on, which include the limits of each gauge."""
+        """Return the times (µs) of the readings from `start` on: regular ones, and the limits of each gauge."""
         interval = max(1, self._sim.meters.step // max([gauge.readings_per_step for gauge in self._gauges]))
+        first_regular = -(-start // interval) * interval
         limits = [time for gauge in self._gauges for time in (gauge.start, gauge.end) if time > start]
-        return sorted({start, *range(-(-start // interval) * interval, self._end, interval), *limits})
-
-
-def _key_of(plan: ReplayPlan) -> _Key:
-    start = plan.fault[0].start.event
-    return start, plan.also_omitted | {start} if plan.is_repaired else plan.also_omitted, plan.draw
+        return sorted({start, *range(first_regular, self._end, interval), *limits})

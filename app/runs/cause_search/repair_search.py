@@ -1,10 +1,13 @@
 """Finds the fault that withheld a message and so caused a note, with short replays that repair one fault each.
 
-The replays start just before the note, and then twice as early each time. Any change shifts the later random draws, so
-a long replay can lose the note by luck. A fault is therefore named only if
+Suppose that a lease expired at 7 s, and a link has lost all messages since 3.6 s. A replay that repairs the link at
+6.5 s delivers a renewal, and has no such expiry. That names both the fault and the message.
+
+The first replay starts just before the note, and each further one twice as early. Any change shifts the later random
+draws, so a long replay can lose the note by luck. A fault is therefore named only if
 
 - the replay that repairs it lacks the note, and delivers a message that the fault really withheld, and
-- with other draws, the note is still gone after the repair, and still there without it.
+- with other seeds, the note is always gone after the repair, and usually there without the repair.
 """
 
 from __future__ import annotations
@@ -12,68 +15,74 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from app.runs.cause_search.likeness import Likeness, RealNote
-from app.runs.cause_search.replays import OVERRUN, RepairReplays, ReplayPlan, Steps, can_repair
+from app.runs.cause_search.replays import OVERRUN, ReplayPlan, Replays, Steps, can_repair
 from engine.base.duration import MILLISECOND
 from engine.declarations.items import item_names
 from engine.runtime.events import MESSAGE, SOURCE, TARGET, TIME, Event
 from engine.runtime.execution.holds import HoldRule
 from engine.runtime.topology.latency import quantiles
-from engine.tools.explanation.causes.missing_messages import MissingMessage, RealEvents, any_mentions, missing_messages
+from engine.tools.explanation.causes.likeness import Likeness, TargetNote
+from engine.tools.explanation.causes.missing_messages import missing_messages
+from engine.tools.explanation.causes.recorded_run import MissingMessage, RecordedRun, any_mentions
 from engine.tools.explanation.causes.sentences import RepairEvidence
-from engine.tools.explanation.shared.faults import Fault
+from engine.tools.explanation.shared.faults import RecordedFault
 
-FIRST_LOOKBACK = 8  # median latencies
-MIN_CONFIRMATIONS = 2  # by other draws
+FIRST_LOOKBACK = 8  # median latencies from the first repair to the note
+MIN_CONFIRMATIONS = 2  # by other seeds
 MAX_CONFIRMATIONS = 4
-MAX_DRAWS = 6
+MAX_SEEDS = 6  # for these confirmations
 MAX_MESSAGE_TYPES = 4  # each takes up to two replays
 
 
-class _Outcome(NamedTuple):
-    """The closest `likeness` that a replay has, and its `events` by index."""
+class _ReplayResult(NamedTuple):
+    """The closest `likeness` to the target among the notes of a replay, and the replay's `events` by index."""
 
     likeness: Likeness
     events: dict[int, Event]
 
 
 class RepairSearch:
-    """Searches among the faults of the `recorded` run for the cause of `real`.
+    """Searches among the faults of the `recorded` run for the cause of `target`.
 
-    A note that is no warning may be routine. It gets a cause only if a replay without the whole fault has no note of
-    its kind.
+    A note that is no warning may be part of normal operation, so it gets a stricter test: the replay must start where
+    the record does, and have no note of that kind at all.
     """
 
-    def __init__(self, replays: RepairReplays, recorded: RealEvents, real: RealNote, *, is_warning: bool) -> None:
+    def __init__(self, replays: Replays, recorded: RecordedRun, target: TargetNote, *, is_warning: bool) -> None:
         self._replays = replays
         self._recorded = recorded
-        self._real = real
-        self._note = real.note
+        self._target = target
+        self._note = target.note
         self._is_warning = is_warning
 
-    def search_among(self, faults: Sequence[Fault]) -> Steps[RepairEvidence | None]:
-        """Return the cause, or None. The faults that lie between the agents of the note are tried first."""
-        close = [fault for fault in faults if self._is_close(fault)]
-        others = [fault for fault in faults if fault not in close]
-        return (yield from self._shortest_repair(close)) or (yield from self._shortest_repair(others))
+    def search_among(self, faults: Sequence[RecordedFault]) -> Steps[RepairEvidence | None]:
+        """Return the cause, or None. The faults that involve the agents of the note are tried first."""
+        likely = [fault for fault in faults if self._involves_agents_of_note(fault)]
+        others = [fault for fault in faults if fault not in likely]
+        return (yield from self._find_latest_repair(likely)) or (yield from self._find_latest_repair(others))
 
-    def _is_close(self, fault: Fault) -> bool:
-        named = self._real.named
-        agents, withheld = named | {self._note.agent}, self._recorded.withheld.get(fault[0].start.event, ())
-        return any(span.agent in named for span in fault) or any(
-            one.event[SOURCE] in agents and one.event[TARGET] in agents for one in withheld
+    def _involves_agents_of_note(self, fault: RecordedFault) -> bool:
+        """Return whether `fault` is on an agent that the note names, or withheld a message between its agents.
+
+        Its agents are those that it names, and its author.
+        """
+        named = self._target.named_agents
+        agents, withheld = named | {self._note.agent}, self._recorded.withheld.get(fault.start_event, ())
+        return any(span.agent in named for span in fault.spans) or any(
+            message.event[SOURCE] in agents and message.event[TARGET] in agents for message in withheld
         )
 
-    def _shortest_repair(self, faults: Sequence[Fault]) -> Steps[RepairEvidence | None]:
-        """Return the cause that the shortest successful replay shows."""
+    def _find_latest_repair(self, faults: Sequence[RecordedFault]) -> Steps[RepairEvidence | None]:
+        """Return the latest repair of one of `faults` that prevents the note, or None. It depends least on luck."""
         tried: set[tuple[int, int]] = set()
-        for doublings, moment in enumerate(self._repair_times()):
-            for position, fault in enumerate(faults):
-                start = max(moment, fault[0].start.time)
-                if (position, start) not in tried and can_repair(fault, start):
-                    tried.add((position, start))
-                    if cause := (yield from self._test(ReplayPlan(start, fault), doublings)):
-                        return cause
+        for doublings, time in enumerate(self._repair_times()):
+            confirmations = min(max(MIN_CONFIRMATIONS, doublings), MAX_CONFIRMATIONS)  # a longer replay needs more
+            for fault in faults:
+                start = max(time, fault.start_time)
+                if (fault.start_event, start) not in tried and can_repair(fault, start):
+                    tried.add((fault.start_event, start))
+                    if evidence := (yield from self._test_repair(ReplayPlan(start, fault), confirmations)):
+                        return evidence
         return None
 
     def _repair_times(self) -> Iterator[int]:
@@ -82,120 +91,145 @@ class RepairSearch:
         lookback = max(MILLISECOND, FIRST_LOOKBACK * delays[len(delays) // 2])
         while self._is_warning:
             unit = 10 ** (len(str(lookback)) - 1)
-            moment = (self._note.time - lookback) // unit * unit
-            if moment <= self._recorded.start:
+            time = (self._note.time - lookback) // unit * unit
+            if time <= self._recorded.start:
                 break
-            yield moment
+            yield time
             lookback *= 2
         yield self._recorded.start
 
-    def _test(self, repair: ReplayPlan, doublings: int) -> Steps[RepairEvidence | None]:
-        """Return the cause if `repair` removes the note, and luck does not explain that."""
-        real = self._real
-        left, events = yield from self._replay(repair)
-        if left is Likeness.SAME_ITEMS:
+    def _test_repair(self, repair: ReplayPlan, confirmations: int) -> Steps[RepairEvidence | None]:
+        """Return the evidence if `repair` removes the note, and enough `confirmations` rule out luck. Else None."""
+        likeness_after_repair, events = yield from self._replay(repair)
+        if likeness_after_repair is Likeness.SAME_ITEMS:
             return None
-        missing = missing_messages(
-            self._note, real.named, real.items, repair.fault, repair.start, self._recorded, events
-        )
+        missing = missing_messages(self._target, repair.fault, repair.start, self._recorded, events)
         yield
         if not missing:
             return None
-        # A replay that lacks an item has taken another course. The same outcome may then come with another item.
-        has_diverged = not all(any_mentions(events.values(), [item]) for item in real.items)
-        is_about_item = not has_diverged and any(one.is_about_item for one in missing)
-        wanted = Likeness.SAME_ITEMS if is_about_item else Likeness.SAME_AGENTS
-        wanted = wanted if self._is_warning else Likeness.SAME_KIND
-        confirmations = min(max(MIN_CONFIRMATIONS, doublings), MAX_CONFIRMATIONS)  # a long replay depends more on luck
-        redrawn = repair._replace(redraws_agents=has_diverged)
-        if not (yield from self._is_confirmed(redrawn, left, wanted, confirmations)):
+        # A replay that never mentions an item of the note has taken another course, in which that block or task does
+        # not exist. The agents' luck is then part of the difference, so the other seeds must vary it too.
+        has_diverged = not all(any_mentions(events.values(), [item]) for item in self._target.items)
+        is_about_item = not has_diverged and any(message.is_about_item for message in missing)
+        is_confirmed = yield from self._confirm_with_other_seeds(
+            repair._replace(reseeds_agents=has_diverged),
+            likeness_after_repair,
+            self._likeness_of_recurrence(is_about_item=is_about_item),
+            confirmations,
+        )
+        if not is_confirmed:
             return None
-        message = yield from self._needed_message(repair, missing, left)
+        message = yield from self._find_needed_message(repair, missing, likeness_after_repair)
         if message is not None and message.fate == "delayed" and message.event[TIME] <= self._note.time:
             message = None  # it had arrived, so the agent was waiting for something else
         return RepairEvidence(repair.fault, repair.start, self._end_of(repair), message)
 
-    def _is_confirmed(self, repair: ReplayPlan, left: Likeness, wanted: Likeness, confirmations: int) -> Steps[bool]:
-        """Return whether, with other draws, the fault gives notes that are more like the real one than any repair does.
+    def _likeness_of_recurrence(self, *, is_about_item: bool) -> Likeness:
+        """Return the likeness from which a note in a repaired replay counts as the target, so that the repair failed.
 
-        `left` is the likeness after the first repair. A repair that leaves `wanted` has failed. Each draw in which the
-        fault gives no such note takes another confirmation.
+        If a missing message `is_about_item`, such as the renewal of one task, a warning about another task is another
+        event. Otherwise, the same warning about the same agents is the same event, whichever task it names.
         """
-        kept: list[Likeness] = []
-        while left < wanted:
-            hits = sum([likeness > left for likeness in kept])
-            needed = confirmations + len(kept) - hits
-            if hits >= needed or needed - hits > MAX_DRAWS - len(kept):
-                return hits >= needed
-            draw = repair._replace(draw=len(kept) + 1)
-            kept.append((yield from self._replay(draw._replace(is_repaired=False))).likeness)
-            left = max(left, (yield from self._replay(draw)).likeness)
+        if not self._is_warning:
+            return Likeness.SAME_KIND
+        return Likeness.SAME_ITEMS if is_about_item else Likeness.SAME_AGENTS
+
+    def _confirm_with_other_seeds(
+        self, repair: ReplayPlan, likeness_after_repair: Likeness, recurrence: Likeness, confirmations: int
+    ) -> Steps[bool]:
+        """Return whether other seeds confirm that the fault, and not luck, makes the difference.
+
+        Each seed gets one replay with the fault, and one with the `repair`. The test fails as soon as a repaired replay
+        reaches the likeness `recurrence`. A seed confirms if its replay with the fault resembles the target more
+        closely than any repaired replay has. The seeds that confirm must outnumber the others by `confirmations`.
+        """
+        likenesses_with_fault: list[Likeness] = []
+        while likeness_after_repair < recurrence:
+            seeds = len(likenesses_with_fault)
+            confirming = sum([likeness > likeness_after_repair for likeness in likenesses_with_fault])
+            lead = confirming - (seeds - confirming)
+            if lead >= confirmations:
+                return True
+            if lead + (MAX_SEEDS - seeds) < confirmations:  # even if all remaining seeds confirmed
+                return False
+            reseeded = repair._replace(seed_number=seeds + 1)
+            likenesses_with_fault.append((yield from self._replay(reseeded.with_fault())).likeness)
+            likeness_after_repair = max(likeness_after_repair, (yield from self._replay(reseeded)).likeness)
         return False
 
-    def _needed_message(
-        self, repair: ReplayPlan, missing: Sequence[MissingMessage], left: Likeness
+    def _find_needed_message(
+        self, repair: ReplayPlan, missing: Sequence[MissingMessage], likeness_after_repair: Likeness
     ) -> Steps[MissingMessage | None]:
-        """Return the first of the `missing` messages that mattered, or None. `left` is the likeness after `repair`.
+        """Return the first of the `missing` messages whose type mattered, or None.
 
-        A type of message mattered if the note comes back when the repaired replay withholds it. If any of several
-        types is enough, such as any sign of life, it mattered if the note stays away while the others are withheld.
+        The repair restores all types of message at once. To single one out, further replays repair the fault, but hold
+        back some types:
+
+        1. A type mattered if the note comes back when only that type is held.
+        2. Any of several types may be enough, as any message shows that its sender is alive. The note then comes back
+           only when all are held. A type mattered if the note stays away when that type alone gets through.
         """
-        by_label: dict[str, list[MissingMessage]] = {}
+        by_type: dict[str, list[MissingMessage]] = {}
         for message in missing:
             if self._may_matter(message.event):
-                by_label.setdefault(message.label, []).append(message)
-        holds = {label: _hold_of(messages) for label, messages in by_label.items()}
-        labels = list(holds)[:MAX_MESSAGE_TYPES]
-        best, closest = None, left
-        for label in labels:
-            likeness = (yield from self._replay(repair._replace(holds=[holds[label]]))).likeness
+                by_type.setdefault(message.label, []).append(message)
+        holds = {label: _hold_rule_for(messages) for label, messages in by_type.items()}
+        tested_types = list(holds)[:MAX_MESSAGE_TYPES]
+
+        needed, closest = None, likeness_after_repair
+        for label in tested_types:
+            likeness = yield from self._likeness_with_holds(repair, [holds[label]])
             if likeness > closest:
-                best, closest = by_label[label][0], likeness
+                needed, closest = by_type[label][0], likeness
             if closest is Likeness.SAME_ITEMS:
                 break
-        if best or len(holds) < 2:
-            return best
-        if (yield from self._replay(repair._replace(holds=list(holds.values())))).likeness > left:
-            for label in labels:
+        if needed or len(holds) < 2:
+            return needed
+
+        if (yield from self._likeness_with_holds(repair, list(holds.values()))) > likeness_after_repair:
+            for label in tested_types:
                 others = [rule for other, rule in holds.items() if other != label]
-                if (yield from self._replay(repair._replace(holds=others))).likeness <= left:
-                    return by_label[label][0]
+                if (yield from self._likeness_with_holds(repair, others)) <= likeness_after_repair:
+                    return by_type[label][0]
         return None
 
+    def _likeness_with_holds(self, repair: ReplayPlan, holds: Sequence[HoldRule]) -> Steps[Likeness]:
+        return (yield from self._replay(repair._replace(holds=holds))).likeness
+
     def _may_matter(self, message: Event) -> bool:
-        """Return whether `message` had a running receiver, and is about the note rather than about another item."""
+        """Return whether `message` had a running receiver, and is not about another item than the note is."""
         name_of = self._replays.sim.name_of
-        wanted = set(item_names(self._note.data, name_of(self._note.agent), name_of).items)
-        own = item_names(message[MESSAGE], name_of(message[SOURCE]), name_of).items
-        is_about_other_item = bool(wanted and own) and wanted.isdisjoint(own)
+        items_of_note = set(item_names(self._note.data, name_of(self._note.agent), name_of).items)
+        items_of_message = item_names(message[MESSAGE], name_of(message[SOURCE]), name_of).items
+        is_about_other_item = bool(items_of_note and items_of_message) and items_of_note.isdisjoint(items_of_message)
         return not (is_about_other_item or self._recorded.is_for_absent_agent(message))
 
     def _end_of(self, plan: ReplayPlan) -> int:
-        """Return the time (µs) up to which `plan` runs. It is round, as the answer names it."""
+        """Return the time (µs) up to which `plan` runs. It is rounded up to a few digits, as the answer names it."""
         end = self._note.time + int(OVERRUN * (self._note.time - plan.start))
         unit: int = max(MILLISECOND, 10 ** (len(str(end - plan.start)) - 2), 10 ** (len(str(end)) - 3))
         return -(-end // unit) * unit
 
-    def _replay(self, plan: ReplayPlan) -> Steps[_Outcome]:
-        """Run the `plan` until shortly after the time of the note, or until the note recurs."""
+    def _replay(self, plan: ReplayPlan) -> Steps[_ReplayResult]:
+        """Run the `plan` until shortly after the time of the note, or until it has the same note again."""
         yield from self._replays.start(plan)
-        sim, real = self._replays.sim, self._real
-        known, serial = sim.events, sim.trace.notes.total
+        sim, target = self._replays.sim, self._target
+        events_read, notes_read = sim.events, sim.trace.notes.total
         likeness = Likeness.NONE
         events: dict[int, Event] = {}
-        for _ in self._replays.run_until(self._end_of(plan)):
-            events.update(enumerate(sim.trace.ring.after(known), known + 1))
-            new = sim.trace.notes.after_serial(serial, lambda payload: not real.may_resemble(payload))
-            likeness = max(likeness, real.likeness_of(sim, new))
+        for _ in self._replays.run_until(self._end_of(plan)):  # the trace keeps only its latest events
+            events.update(enumerate(sim.trace.ring.after(events_read), events_read + 1))
+            notes = sim.trace.notes.after_serial(notes_read, lambda payload: not target.may_resemble(payload))
+            likeness = max(likeness, target.closest_likeness(sim, notes))
             if likeness is Likeness.SAME_ITEMS:
                 break
-            known, serial = sim.events, sim.trace.notes.total
+            events_read, notes_read = sim.events, sim.trace.notes.total
             yield
-        return _Outcome(likeness, events)
+        return _ReplayResult(likeness, events)
 
 
-def _hold_of(messages: Sequence[MissingMessage]) -> HoldRule:
+def _hold_rule_for(messages: Sequence[MissingMessage]) -> HoldRule:
     """Return the rule that withholds the type of the `messages` between their senders and receivers."""
-    senders = frozenset([one.event[SOURCE] for one in messages])
-    receivers = frozenset([one.event[TARGET] for one in messages])
+    senders = frozenset([message.event[SOURCE] for message in messages])
+    receivers = frozenset([message.event[TARGET] for message in messages])
     return HoldRule("", name=messages[0].label, senders=senders, receivers=receivers)

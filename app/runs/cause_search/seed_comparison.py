@@ -1,7 +1,8 @@
 """Compares replays with and without a fault, seed by seed, to tell the effect of the fault from chance.
 
-One replay without a fault is no proof, because any change shifts the later random draws. Each further pair of replays
-gets the same new seed at the time of the fault. Pairs are added until their difference is clear, or unlikely to be.
+One replay without a fault is no proof, because any change shifts the later random draws. So the comparison runs pairs
+of replays. Both replays of a pair get the same new seed at the time of the fault, and only one has the fault. This is a
+paired t-test that stops early: it adds pairs until the difference is clear, or is unlikely to become clear.
 """
 
 from __future__ import annotations
@@ -14,61 +15,74 @@ from typing import NamedTuple, TypeAlias
 from app.runs.cause_search.replays import ReplayPlan, Steps
 
 Measurement: TypeAlias = Callable[[ReplayPlan], Steps[Sequence[float]]]
-"""Runs a replay, and returns the size of each harm in it. More is worse."""
+"""Runs a replay, and returns the size of each harm in it, always in the same order. More is worse."""
 
 
-class _Look(NamedTuple):
-    """The standard errors from which a difference is `clear`, or still `doubtful`, after a number of `seeds`."""
+class _Stage(NamedTuple):
+    """The decision after a number of `seeds`, by the t statistic of the differences.
+
+    From `clear_from` on, the fault has an effect. Below `continue_from`, the comparison gives up.
+    """
 
     seeds: int
-    clear: float
-    doubtful: float
+    clear_from: float
+    continue_from: float
 
 
-_LOOKS = (_Look(4, 8.0, 1.2), _Look(6, 5.0, 1.6), _Look(8, 4.2, 2.0), _Look(12, 3.3, math.inf))
-"""By Student's distribution, chance reaches each `clear` in two to four of 1,000 comparisons."""
+_STAGES = (_Stage(4, 8.0, 1.2), _Stage(6, 5.0, 1.6), _Stage(8, 4.2, 2.0), _Stage(12, 3.3, math.inf))
+"""By Student's distribution, chance reaches each `clear_from` in two to four of 1,000 comparisons."""
 
-MIN_REPLAYS = 2 * _LOOKS[0].seeds + 1  # to name one fault
+MIN_REPLAYS = 2 * _STAGES[0].seeds + 1  # to name one fault: the pairs, and one replay with the user's seed
 
 
 class SeedComparison(NamedTuple):
-    """The sizes of the harm at `position` for each seed, `with_fault` and `without`."""
+    """The sizes of one harm for each seed, and whether it `is_clear` that the fault makes them larger.
 
-    position: int
-    with_fault: list[float]
-    without: list[float]
+    `harm_index` is the position of that harm in the results of the `Measurement`.
+    """
+
+    harm_index: int
+    sizes_with_fault: list[float]
+    sizes_without: list[float]
     is_clear: bool
 
 
 def compare_seeds(
-    measure: Measurement, with_fault: ReplayPlan, without: ReplayPlan, least_effects: Mapping[int, float]
+    measure: Measurement, with_fault: ReplayPlan, without: ReplayPlan, min_effects: Mapping[int, float]
 ) -> Steps[SeedComparison]:
-    """Return the first harm that is clearly worse `with_fault`, or else the first of all.
+    """Return the first harm that is clearly larger `with_fault` than `without`. If none is, return the first harm.
 
-    `least_effects` has the positions of the harms to compare, each with the least mean difference that counts.
+    `min_effects` selects the harms to compare, by index. Its values are the smallest mean differences that count.
     """
-    sides: tuple[list[Sequence[float]], ...] = ([], [])
-    for look in _LOOKS:
-        for draw in range(len(sides[0]) + 1, look.seeds + 1):
-            for side, plan in zip(sides, (with_fault, without), strict=True):
-                side.append((yield from measure(plan._replace(draw=draw, redraws_agents=True))))
-        comparisons, is_doubtful = [], False
-        for position, least in least_effects.items():
-            worse, better = ([sizes[position] for sizes in side] for side in sides)
-            errors, effect = _errors_apart(worse, better), fmean(worse) - fmean(better)
-            comparisons.append(SeedComparison(position, worse, better, errors >= look.clear and effect >= least))
-            is_doubtful |= errors >= look.doubtful and effect >= least
-        clear = next((one for one in comparisons if one.is_clear), None)
-        if clear or not is_doubtful:
+    results_with_fault: list[Sequence[float]] = []
+    results_without: list[Sequence[float]] = []
+    for stage in _STAGES:
+        for number in range(len(results_without) + 1, stage.seeds + 1):
+            for results, plan in ((results_with_fault, with_fault), (results_without, without)):
+                results.append((yield from measure(plan._replace(seed_number=number, reseeds_agents=True))))
+        comparisons, may_become_clear = [], False
+        for index, min_effect in min_effects.items():
+            sizes_with_fault = [sizes[index] for sizes in results_with_fault]
+            sizes_without = [sizes[index] for sizes in results_without]
+            statistic = _t_statistic(sizes_with_fault, sizes_without)
+            is_large_enough = fmean(sizes_with_fault) - fmean(sizes_without) >= min_effect
+            is_clear = is_large_enough and statistic >= stage.clear_from
+            comparisons.append(SeedComparison(index, sizes_with_fault, sizes_without, is_clear))
+            may_become_clear |= is_large_enough and statistic >= stage.continue_from
+        clear = next((comparison for comparison in comparisons if comparison.is_clear), None)
+        if clear or not may_become_clear:
             break
     return clear or comparisons[0]
 
 
-def _errors_apart(worse: Sequence[float], better: Sequence[float]) -> float:
-    """Return by how many standard errors `worse` exceeds `better`, pair by pair.
+def _t_statistic(with_fault: Sequence[float], without: Sequence[float]) -> float:
+    """Return by how many standard errors the sizes `with_fault` exceed those `without`, pair by pair.
 
-    The differences are relative, so that a large harm is clear after a few seeds, although its size varies.
+    Each difference is divided by the sum of its pair. Outages of 2 s and 20 s against none then both count as 1, so a
+    large harm is clear after a few seeds, although its size varies.
     """
-    differences = [(a - b) / (abs(a) + abs(b)) if a != b else 0.0 for a, b in zip(worse, better, strict=True)]
-    excess, error = fmean(differences), stdev(differences) / math.sqrt(len(differences))
-    return excess / error if error else math.copysign(math.inf, excess) if excess else 0.0
+    differences = [(a - b) / (abs(a) + abs(b)) if a != b else 0.0 for a, b in zip(with_fault, without, strict=True)]
+    mean, standard_error = fmean(differences), stdev(differences) / math.sqrt(len(differences))
+    if standard_error:
+        return mean / standard_error
+    return math.copysign(math.inf, mean) if mean else 0.0

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
-from app.runs.cause_search.event_search import has_notes_since
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import REPAIRED
 from app.runs.control_run.snapshot import RecoverySnapshot
@@ -16,13 +15,14 @@ from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import HONEST
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
-from engine.tools.explanation.histories.history_steps import line_of, notes_of_event
+from engine.tools.explanation.causes.suspects import faults_before
 from engine.tools.explanation.reasons.answers import NO_REASON, AnswerWriter, AnyReason, ReasonText
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages, describe_stop
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Points, Reasons
-from engine.tools.explanation.shared.faults import Fault, faults_until
+from engine.tools.explanation.shared.faults import RecordedFault
+from engine.tools.explanation.shared.trace_queries import has_notes_since, line_of, notes_of_event
 from engine.tools.explanation.violations.symptom import Symptom
 from engine.views.headline import ACTED, SPLIT, STALLED, WAITING, is_warning
 from scenarios.reasons import reasons_of
@@ -96,8 +96,8 @@ class Questions:
     def _event(self, index: int, text: str) -> list[AnyReason]:
         if note := self._note(index, text):
             return note
-        for fault in faults_until(self._sim, self._sim.events + 1):
-            if index in [change.event for span in fault for change in (span.start, span.end) if change]:
+        for fault in faults_before(self._sim, self._sim.events + 1):
+            if index in [change.event for span in fault.spans for change in (span.start, span.end) if change]:
                 return self._fault(fault)
         return self._first_action(index)
 
@@ -113,10 +113,10 @@ class Questions:
         ]
         return [lambda _: notes[:1]] if notes else []
 
-    def _fault(self, fault: Fault) -> list[AnyReason]:
+    def _fault(self, fault: RecordedFault) -> list[AnyReason]:
         """Return what `fault` has done. The harm of several faults together is left to the status line."""
-        snapshot, start = self._latest_snapshot(), fault[0].start.event
-        parts = self._changed_agent([span for span in fault if span.end is None], ())
+        snapshot, start = self._latest_snapshot(), fault.start_event
+        parts = self._changed_agent([span for span in fault.spans if span.end is None], ())
         if snapshot is not None and {span.start.event for span in snapshot.spans} == {start}:
             parts += self._harm(snapshot) or ([] if parts else self._no_harm(snapshot))
         return [*parts, partial(count_affected_messages, fault=fault)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from operator import attrgetter
 
-from app.runs.cause_search.event_search import CauseSearch, search_for
+from app.runs.cause_search.event_search import EventSearch, search_for_event
 from app.runs.cause_search.harm_gauges import Gauge
 from app.runs.cause_search.harm_search import HarmSearch
 from app.runs.control_run.controls import ControlRuns, has_control_runs
@@ -18,30 +18,34 @@ from engine.declarations.notes import Note, tone_of
 from engine.declarations.work import Work, work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
+from engine.tools.explanation.causes.suspects import faults_before
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
-from engine.tools.explanation.shared.faults import end_of, faults_until
 from engine.views.headline import COST, COST_SO_FAR, NEWS, STALLED, is_warning
 
 ROUTINE_FORK = 2  # blocks. The event that started such a fork explains it.
 
 
 def search_for_harm(history: History, headline: Headline, controls: ControlRuns | None) -> HarmSearch | None:
-    """Return the search for the harm that the status line `headline` reports, or None if it reports none."""
+    """Return the search for the harm that the status line `headline` reports, or None if it reports none.
+
+    A warning about a long fork is tested against the faults that were active during that fork. Any other line is tested
+    against the faults of the latest comparison with the control run, and earlier ones that were still active then.
+    """
     sim, work = history.sim, work_of(history.sim)
     if work is None or not has_control_runs(sim) or not sim.fault_log.periods:
         return None
-    faults = faults_until(sim, sim.events + 1)
+    faults = faults_before(sim, sim.events + 1)
     if headline.index and not is_about_command(sim, headline) and (gauges := _gauges_of_fork(sim, work, headline)):
-        faults = [fault for fault in faults if end_of(fault) >= gauges[0].start]
+        faults = [fault for fault in faults if fault.end_time >= gauges[0].start]
     else:
         first = controls.compared[-1].first if controls else sim.fault_log.periods[-1]
         snapshot = controls.snapshot(controls.compared[-1]) if controls else None
         gauges = _gauges_of_work(sim, work, headline, snapshot, first.start.time)
         if headline.rank == STALLED and (stall := stall_gauge(sim)):
             gauges.insert(0, stall)
-        faults = [fault for fault in faults if fault[0].start.event > first.events or end_of(fault) > first.start.time]
+        faults = [fault for fault in faults if fault.start_event > first.events or fault.end_time > first.start.time]
     end = max([gauge.end for gauge in gauges], default=0)
-    faults = [fault for fault in faults if fault[0].start.time < end]
+    faults = [fault for fault in faults if fault.start_time < end]
     return HarmSearch(history, gauges, faults) if faults else None
 
 
@@ -51,9 +55,10 @@ def is_about_command(sim: Simulation, headline: Headline) -> bool:
 
 
 def hides_harm(sim: Simulation, headline: Headline) -> bool:
-    """Return whether `headline` leaves a harm to Metrics: it answers a command, or reports a detail of the run's state.
+    """Return whether the status line `headline` shows something minor, while only Metrics may show the real harm.
 
-    Such a detail is a short fork, or a task that was awarded again. A key event has a cause of its own.
+    That is so if it acknowledges a command, or reports a detail such as a short fork or a task that was awarded again.
+    `W` then explains the harm in Metrics. A key event is not minor, because it has a cause of its own.
     """
     is_state = NEWS < headline.rank < STALLED and headline.answer != "cause"
     is_detail = is_state and (is_warning(headline) if headline.index else headline.tone == "accent")
@@ -68,7 +73,8 @@ def reports_recovery(headline: Headline, snapshot: RecoverySnapshot) -> bool:
 def gauges_of_recovery(snapshot: RecoverySnapshot) -> list[Gauge]:
     """Return a gauge for each harm that the sentence about `snapshot` reports, the worst first.
 
-    A gap that remains is also measured where it was largest, because other seeds may have closed it sooner.
+    A *gap* is the work by which the run is behind the control run. If it has shrunk, it gets a second gauge that ends
+    where it was largest. With other seeds, the run may have caught up by now, which would hide the fault's effect.
     """
     harms = reported_harms(snapshot)
     if ReportedHarm(Measure.WORK) in harms and snapshot.recovery.worst > snapshot.recovery.gap:
@@ -82,24 +88,24 @@ def stall_gauge(sim: Simulation) -> Gauge | None:
     return stall and Gauge(ReportedHarm(Measure.OUTAGE), _rounded_down(sim.now - stall.duration), sim.now)
 
 
-def search_for_line(history: History, index: int, text: str) -> CauseSearch | HarmSearch | None:
-    """Return the search for a line of Events, or None. See `search_for`.
+def search_for_line(history: History, index: int, text: str) -> EventSearch | HarmSearch | None:
+    """Return the search for a line of Events, or None. See `search_for_event`.
 
-    A warning between a repair and the end of a fork that outlasted it, such as a reorg, gets the cause of that fork.
-    Healthy runs have such warnings too, so their number would show less than the length of the fork.
+    One case is treated as a harm. After a partition heals, its fork stays open until a reorg ends it. Healthy runs have
+    reorgs too, so counting them would show little. Such a warning therefore gets the cause of the fork's length.
     """
     sim = history.sim
-    search = search_for(history, index, text) if has_control_runs(sim) else None
+    search = search_for_event(history, index, text) if has_control_runs(sim) else None
     work = work_of(sim) if search and isinstance(search.note.data, Note) else None
     if search is None or work is None or tone_of(search.note.data) != "warn":
         return search
-    time, faults = search.note.time, faults_until(sim, index)
-    repairs = [end_of(fault) for fault in faults if fault[0].kind in FORKING_KINDS]
+    time, faults = search.note.time, faults_before(sim, index)
+    repairs = [fault.end_time for fault in faults if fault.kind in FORKING_KINDS]
     for fork in sorted(work.forks, key=attrgetter("start")):
         end = sim.now if fork.end is None else fork.end
         if time <= end and any(fork.start < repair < time for repair in repairs):
             gauge = Gauge(ReportedHarm(Measure.FORK), _rounded_down(fork.start), end)
-            return HarmSearch(history, [gauge], [fault for fault in faults if end_of(fault) >= fork.start])
+            return HarmSearch(history, [gauge], [fault for fault in faults if fault.end_time >= fork.start])
     return search
 
 
@@ -139,7 +145,7 @@ def _gauges_of_work(
 
 
 def _gauge_of(harm: ReportedHarm, snapshot: RecoverySnapshot) -> Gauge:
-    """Return the gauge of `harm`. It spans the chart, unless the harm is known to lie in a part of that."""
+    """Return the gauge of `harm`. It spans the time since the faults, unless the harm lies in a known part of that."""
     recovery = snapshot.recovery
     start, end = recovery.base.time, snapshot.time
     if harm.measure is Measure.OUTAGE and not harm.is_past:
@@ -155,6 +161,7 @@ def _gauge_of(harm: ReportedHarm, snapshot: RecoverySnapshot) -> Gauge:
 
 
 def _usual_harms(work: Work) -> list[ReportedHarm]:
+    """Return the harms that a run with this `work` can have, for a warning that no control run has measured."""
     harms = [ReportedHarm(Measure.FAILURES, kind=(harm.noun, harm.verb)) for harm in work.harms if harm.count]
     harms += [ReportedHarm(Measure.FORK)] if work.forks else []
     harms += [ReportedHarm(Measure.BACKLOG)] if work.waiting else []

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.errors import SwarmscopeError
 from engine.base.muted_output import muted_output
-from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.authoring.validation import errors_attributed_to
 from engine.runtime.liveness.follow_up import Checks, Conclusion, FollowUp, UnmetInvariant
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
             checks = Checks(copy.invariant_checker.unmet_liveness, lambda: watched_events and _failure(copy))
             follow_up = FollowUp(copy, checks, copy.now, max_events=max_events, watched_events=watched_events)
             outcome = follow_up.finish()
-        except (SwarmscopeError, *SCENARIO_ERRORS):  # such as state that cannot be saved
+        except SwarmscopeError:  # such as state that cannot be saved
             return Outlook(Conclusion.UNKNOWN, sim.now)
     if outcome is Conclusion.FAILED and (failure := _failure(copy)):
         return Outlook(outcome, failure[0], failure=failure[1])
@@ -50,11 +50,12 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
 
 
 def copy_of(sim: Simulation) -> Simulation:
-    """Return a copy of `sim` without its scheduled commands. Raises an error if its state cannot be saved."""
+    """Return a copy of `sim` without its scheduled commands. Raise SwarmscopeError if it cannot be copied."""
     twins = () if sim.twins is None else sim.twins.scenarios
-    scenario = type(sim.scenario)(sim.params)
-    copy = type(sim)(scenario, sim.seed, record=sim.record, twins=twins, network_graph=sim.network_graph)
-    copy.restore(sim.checkpoint())
+    with errors_attributed_to(sim.scenario, "copying the run"):
+        scenario = type(sim.scenario)(sim.params)
+        copy = type(sim)(scenario, sim.seed, record=sim.record, twins=twins, network_graph=sim.network_graph)
+        copy.restore(sim.checkpoint())
     copy.record = False
     copy.cancel_pending()
     return copy

@@ -10,7 +10,6 @@ from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError, SwarmscopeError
 from engine.base.muted_output import muted_output
-from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.liveness.follow_up import (
     CHEAP_EVENTS,
     EVENTS_PER_STEP,
@@ -67,7 +66,7 @@ def judge_liveness(
         except StopIteration as end:
             verdict: LivenessVerdict = end.value
             return verdict
-        except (SwarmscopeError, *SCENARIO_ERRORS):  # such as state that cannot be saved
+        except SwarmscopeError:  # such as state that cannot be saved
             return LivenessVerdict(Conclusion.UNKNOWN)
         yield events
 

@@ -1,16 +1,13 @@
-"""Explains a violation, or the cause of a warning, from the facts of a replay.
+"""Answers the questions of `W` and `w` from the facts of a run. Each folder answers one question.
 
-| Step | Modules |
+| Question | Folder |
 |---|---|
-| Record the replay | `run_log`, with `faults`, `states`, `timers`, `reads`, `progress` and `clock_values` |
-| Find the evidence | client `requests` and `operations`, a `conflict` and its `causes`, or the `awaited` entries |
-| Follow one item | `subjects` and `subject_events` |
-| Add it with the faults | `builder`, `stall` and `fault_summary`, which fill a `draft` |
-| List the other events | `listing`: all of its agents' events, with `folding`, or those of all agents by `rarity` |
-| Describe them | `sentences`, `effects`, `actions` and `values`; `plain_text` writes the lines |
-| Tell the cause of a warning | `missing` finds the messages that a fault withheld, and `cause` has the sentences |
-| Give a scenario's rule, with this run's numbers | `reasons/` |
+| Which events led to this violated or stuck invariant? | `violations/` |
+| Which fault caused this warning or this harm? | `causes/` |
+| Which rule of the protocol decided this? | `reasons/` |
+| What has happened to this item or this agent? | `histories/` |
 
-The selection is a heuristic, so a sentence states only what happened. Only a replay without a fault can show that the
-fault was needed.
+The four never import each other. `shared/` has the facts about faults, messages and notes that several of them need.
+
+Nothing here starts a replay. `app/runs/cause_search/` does that, and `app/runs/questions/` chooses what to ask.
 """

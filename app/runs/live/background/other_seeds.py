@@ -21,7 +21,7 @@ from engine.base.duration import SECOND, brief_duration
 from engine.base.numbers import MAX_SEED
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.panes import OtherSeeds
-from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.declarations.recent import recent_values
 from engine.simulation import Simulation
 from engine.views.metrics import series_name
@@ -81,8 +81,8 @@ class OtherSeedRuns:
         while len(samples.runs) < WANTED and not samples.refused:
             try:
                 self._advance_runs(setup, samples)
-            except SCENARIO_ERRORS:
-                samples.refused.append("one of the runs failed")
+            except SCENARIO_ERRORS as error:
+                samples.refused.append(f"one of the runs failed: {format_error(error)}")
             if self._clock() >= end:
                 return True
         return False

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
-from engine.tools.explanation.causes.missing_messages import named_agents
+from engine.tools.explanation.shared.trace_queries import named_agents
 
 
 def decision_to_remove(sim: Simulation, event: TraceEvent) -> int:

@@ -21,15 +21,11 @@ from engine.runtime.observers.fault_kinds import (
 )
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
-from engine.tools.explanation.causes.missing_messages import named_agents
-from engine.tools.explanation.causes.sentences import describe_period
-from engine.tools.explanation.histories.history_steps import HistoryStep, describe_fault, describe_trace_start, line_of
-from engine.tools.explanation.shared.message_fates import (
-    SentMessage,
-    faults_by_start,
-    first_traced_event,
-    sent_messages,
-)
+from engine.tools.explanation.histories.history_steps import HistoryStep, describe_fault, describe_trace_start
+from engine.tools.explanation.shared.fault_names import describe_period
+from engine.tools.explanation.shared.faults import RecordedFault, faults_by_start
+from engine.tools.explanation.shared.message_fates import SentMessage, sent_messages
+from engine.tools.explanation.shared.trace_queries import first_traced_event, line_of, named_agents
 from engine.views.behaviours import behaviour_summary
 from engine.views.events import is_silent
 
@@ -60,15 +56,15 @@ def history_of_agent(sim: Simulation, agent: int) -> AgentHistory | None:
     affecting = {message.fault for message in messages if message.fault}
     steps = []
     for start, fault in faults.items():
-        own = [span for span in fault if span.kind in AGENT_KINDS and span.agent == agent]
+        own = [span for span in fault.spans if span.kind in AGENT_KINDS and span.agent == agent]
         counts = list(_counts(sim, agent, messages, fault)) if start in affecting else []
         if own or counts:
             subject = _describe_own_fault(sim, own) if own else describe_fault(sim, fault)
             text = " ".join([f"{sentence}." for sentence in (subject, *counts)])
-            steps.append(HistoryStep(start, fault[0].start.time, (own or fault)[0].traits.tone, text))
-        elif _is_older_than_trace(sim, start) and any(_can_affect(span, agent) for span in fault):
+            steps.append(HistoryStep(start, fault.start_time, (own[0] if own else fault.first_span).traits.tone, text))
+        elif _is_older_than_trace(sim, start) and any(_can_affect(span, agent) for span in fault.spans):
             unknown = f"The trace no longer shows whether it affected the messages of {sim.names[agent]}."
-            steps.append(HistoryStep(start, fault[0].start.time, "dim", f"{describe_fault(sim, fault)}. {unknown}"))
+            steps.append(HistoryStep(start, fault.start_time, "dim", f"{describe_fault(sim, fault)}. {unknown}"))
     if not steps:
         return None
     remarks = [describe_trace_start(sim)] if _is_older_than_trace(sim, steps[0].event) else []
@@ -103,12 +99,14 @@ def _describe_own_fault(sim: Simulation, spans: Sequence[FaultSpan]) -> str:
         state = f"{span.value / NORMAL_SLOWNESS:g}× slower"
     elif span.kind in (FaultKind.SKEW, FaultKind.DRIFT):
         name = f"The clock of {name}"
-    return f"{name} {'has been' if span.end is None else 'was'} {state} {describe_period([span])}{remark}"
+    return (
+        f"{name} {'has been' if span.end is None else 'was'} {state} {describe_period(RecordedFault((span,)))}{remark}"
+    )
 
 
-def _counts(sim: Simulation, agent: int, messages: Sequence[SentMessage], fault: Sequence[FaultSpan]) -> Iterator[str]:
+def _counts(sim: Simulation, agent: int, messages: Sequence[SentMessage], fault: RecordedFault) -> Iterator[str]:
     """Yield a sentence for each fate that `fault` gave to the messages to `agent`, and then to those from it."""
-    start = fault[0].start.event
+    start = fault.start_event
     exposed = [message for message in messages if message.fault == start or _was_exposed(message, fault)]
     for own_end, peer_end, word in ((TARGET, SOURCE, "from"), (SOURCE, TARGET, "to")):
         directed = [message for message in exposed if message.event[own_end] == agent]
@@ -120,19 +118,19 @@ def _counts(sim: Simulation, agent: int, messages: Sequence[SentMessage], fault:
             if len(peers) <= MAX_PEERS:
                 others = f"{word} {abbreviate_list([sim.name_of(peer) for peer in peers], MAX_PEERS)}"
                 route = f"{others} {route}" if own_end == TARGET else f"{route} {others}"
-            elif fault[0].kind is FaultKind.PARTITION:
+            elif fault.kind is FaultKind.PARTITION:
                 route += " across the partition"
-            elif fault[0].kind in LINK_COMMANDS and fault[0].target is not None:
+            elif fault.kind in LINK_COMMANDS and fault.first_span.target is not None:
                 route += " on these links"
             verb = "was" if len(own) == 1 else "were"
             total = plural(len(directed), "message")
             yield f"{len(own):,} of {total} {route} {verb} {fate}{_qualify_fate(own)}: {_count_labels(own)}"
 
 
-def _was_exposed(message: SentMessage, fault: Sequence[FaultSpan]) -> bool:
+def _was_exposed(message: SentMessage, fault: RecordedFault) -> bool:
     """Return whether `message` took a link of `fault`, or went to or from its agent, while the fault lasted."""
     source, target = message.event[SOURCE], message.event[TARGET]
-    for span in fault:
+    for span in fault.spans:
         end = NEVER if span.end is None else span.end.event
         if span.kind in (*DOWN_KINDS, FaultKind.FREEZE, FaultKind.DEPARTURE, FaultKind.BYZANTINE):
             is_exposed = span.agent == target and span.start.event <= message.index < end

@@ -8,9 +8,9 @@ from typing import NamedTuple
 from engine.runtime.events import CAUSE
 from engine.runtime.observers.meters import UserCommand
 from engine.simulation import Simulation
-from engine.tools.explanation.histories.history_steps import notes_of_event
 from engine.tools.explanation.histories.item_entries import ItemEntries, Mention, mention_in_message, mention_in_note
 from engine.tools.explanation.shared.message_fates import messages_in_flight
+from engine.tools.explanation.shared.trace_queries import notes_of_event
 
 
 class CreatedItem(NamedTuple):

@@ -14,13 +14,13 @@ from engine.declarations.notes import Note
 from engine.runtime.events import CAUSE, MESSAGE, SENT, SOURCE, TARGET, Event
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.tools.explanation.histories.history_steps import line_of, notes_of_event
 from engine.tools.explanation.shared.message_fates import (
     SentMessage,
     is_between_agents,
     messages_in_flight,
     sent_messages,
 )
+from engine.tools.explanation.shared.trace_queries import line_of, notes_of_event
 
 
 class Mention(NamedTuple):

@@ -26,7 +26,9 @@ from engine.tools.explanation.histories.history_steps import (
 from engine.tools.explanation.histories.item_entries import ItemEntries, Mention
 from engine.tools.explanation.histories.item_phases import ItemEntry, Phase, describe_phase, entries_of, fold
 from engine.tools.explanation.histories.item_waits import awaited_events, faults_of_holders
-from engine.tools.explanation.shared.message_fates import SentMessage, faults_by_start, first_traced_event
+from engine.tools.explanation.shared.faults import RecordedFault, faults_by_start, group_by_start
+from engine.tools.explanation.shared.message_fates import SentMessage
+from engine.tools.explanation.shared.trace_queries import first_traced_event
 
 MAX_FULL_STEPS = 12  # a longer history leaves out the messages that all arrived
 PAUSE_DELAYS = 3  # an item rests if nothing happens to it for this many of the network's longest delays
@@ -86,37 +88,37 @@ def _present_state(sim: Simulation, item: str) -> tuple[str, Tone]:
     return "", "good"
 
 
-def _spans_that_affected(message: SentMessage, faults: dict[int, list[FaultSpan]]) -> list[FaultSpan]:
+def _spans_that_affected(message: SentMessage, faults: dict[int, RecordedFault]) -> list[FaultSpan]:
     """Return the spans of the fault of `message`, without those of other agents that the same command has stopped."""
     ends = (None, message.event[SOURCE], message.event[TARGET])
-    return [span for span in faults.get(message.fault, ()) if span.agent in ends]
+    fault = faults.get(message.fault)
+    return [span for span in fault.spans if span.agent in ends] if fault else []
 
 
 def _fault_steps(
     sim: Simulation, notes: Sequence[Noted], spans: Iterable[FaultSpan], end: int
 ) -> Iterator[HistoryStep]:
     """Yield a step for each command that started some of `spans`, or repaired them by the time `end` (µs)."""
-    started: dict[int, list[FaultSpan]] = {}
+    distinct = sorted({(span.number, span.end_time): span for span in spans}.values(), key=attrgetter("number"))
     repaired: dict[int, list[FaultSpan]] = {}
-    for span in sorted({(span.number, span.end_time): span for span in spans}.values(), key=attrgetter("number")):
-        started.setdefault(span.start.event, []).append(span)
+    for span in distinct:
         if span.end is not None and not span.is_brief and span.end.time <= end:
             repaired.setdefault(span.end.event, []).append(span)
-    for event, fault in started.items():
-        change = fault[0].start
-        untold = HistoryStep(change.event, change.time, fault[0].traits.tone, f"{describe_fault(sim, fault)}.")
-        yield step_of_change(sim, notes, [*fault, *repaired.pop(event, ())], change) or untold
-    for fault in repaired.values():
-        if fault[0].end and (repair := step_of_change(sim, notes, fault, fault[0].end)):
-            if any(_has_other_links(sim, span) for span in fault):
+    for event, fault in group_by_start(distinct).items():
+        change = fault.first_span.start
+        untold = HistoryStep(change.event, change.time, fault.first_span.traits.tone, f"{describe_fault(sim, fault)}.")
+        yield step_of_change(sim, notes, [*fault.spans, *repaired.pop(event, ())], change) or untold
+    for ended in repaired.values():
+        if ended[0].end and (repair := step_of_change(sim, notes, ended, ended[0].end)):
+            if any(_has_other_links(sim, span) for span in ended):
                 repair = repair._replace(text=f"{repair.text} The fault remains on its other links.")
             yield repair
 
 
 def _has_other_links(sim: Simulation, span: FaultSpan) -> bool:
     """Return whether the command that started `span` has left other links faulty beyond its end."""
-    parts = faults_by_start(sim).get(span.start.event, ()) if span.kind in LINK_COMMANDS else ()
-    return any(part.end_time > span.end_time for part in parts)
+    fault = faults_by_start(sim).get(span.start.event) if span.kind in LINK_COMMANDS else None
+    return fault is not None and fault.end_time > span.end_time
 
 
 def _notable_phases(phases: Iterable[Phase], long_wait: int) -> Iterator[Phase]:

@@ -19,13 +19,14 @@ from engine.declarations.labels import note_display_of
 from engine.declarations.notes import Note, tone_of
 from engine.runtime.events import CAUSE, SENT, SOURCE, TARGET
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
-from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.tools.explanation.causes.sentences import name_fault
-from engine.tools.explanation.histories.history_steps import HistoryStep, line_of, trace_start
+from engine.tools.explanation.histories.history_steps import HistoryStep
 from engine.tools.explanation.histories.item_entries import Mention, naming_payload
+from engine.tools.explanation.shared.fault_names import name_fault
+from engine.tools.explanation.shared.faults import RecordedFault
 from engine.tools.explanation.shared.message_fates import Fate, SentMessage
+from engine.tools.explanation.shared.trace_queries import line_of, trace_start
 from engine.views.events import is_routine
 
 MAX_NAMED_AGENTS = 4
@@ -166,9 +167,7 @@ def _has_moved_on(previous: ItemEntry, entry: ItemEntry, events: Iterable[int], 
     return entry.time - previous.time >= wait and any(previous.index < one <= entry.index for one in events)
 
 
-def describe_phase(
-    sim: Simulation, phase: Phase, faults: Mapping[int, Sequence[FaultSpan]], long_wait: int
-) -> HistoryStep:
+def describe_phase(sim: Simulation, phase: Phase, faults: Mapping[int, RecordedFault], long_wait: int) -> HistoryStep:
     """Return the step for `phase`. It mentions a wait before it, and its own end, if they take `long_wait` µs.
 
     It also mentions an end that follows a turn, because the step stands above that turn.
@@ -180,7 +179,7 @@ def describe_phase(
 
 
 def _describe_entries(
-    sim: Simulation, phase: Phase, faults: Mapping[int, Sequence[FaultSpan]], long_wait: int
+    sim: Simulation, phase: Phase, faults: Mapping[int, RecordedFault], long_wait: int
 ) -> HistoryStep:
     first, last = phase.first, phase.entries[-1]
     end = brief_duration(last.time)
@@ -204,7 +203,7 @@ def _describe_entries(
 
 
 def _describe_messages(
-    sim: Simulation, messages: Sequence[SentMessage], faults: Mapping[int, Sequence[FaultSpan]], remarks: list[str]
+    sim: Simulation, messages: Sequence[SentMessage], faults: Mapping[int, RecordedFault], remarks: list[str]
 ) -> str:
     """Return a sentence such as `PREPARE: 6 sent, 2 lost (r0 was down).`"""
     ends = [(word, {message.event[end] for message in messages}) for word, end in (("from", SOURCE), ("to", TARGET))]
@@ -214,7 +213,7 @@ def _describe_messages(
 
 
 def _count_fates(
-    sim: Simulation, messages: Sequence[SentMessage], faults: Mapping[int, Sequence[FaultSpan]]
+    sim: Simulation, messages: Sequence[SentMessage], faults: Mapping[int, RecordedFault]
 ) -> Iterator[str]:
     """Yield a clause for each fate and reason, the most frequent first, as in `2 lost (r0, r1 were down)`."""
     receivers: dict[tuple[Fate, Reason], list[int]] = {}
@@ -226,10 +225,10 @@ def _count_fates(
         yield f"{len(agents):,} {fate} ({words})" if words else f"{len(agents):,} {fate}"
 
 
-def _reason(sim: Simulation, message: SentMessage, faults: Mapping[int, Sequence[FaultSpan]]) -> Reason:
+def _reason(sim: Simulation, message: SentMessage, faults: Mapping[int, RecordedFault]) -> Reason:
     """Return the state of the receiver of `message`, or a few words about the fault; empty if that is unknown."""
     if not message.fault or message.fault not in faults:
         return ""
     fault = faults[message.fault]
-    kind = fault[0].kind
+    kind = fault.kind
     return RECEIVER_STATES.get(kind) or ("partition" if kind is FaultKind.PARTITION else name_fault(sim, fault))

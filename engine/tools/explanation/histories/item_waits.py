@@ -14,8 +14,9 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.tools.explanation.histories.history_steps import HistoryStep, line_of, notes_of_event
+from engine.tools.explanation.histories.history_steps import HistoryStep
 from engine.tools.explanation.histories.item_phases import ItemEntry
+from engine.tools.explanation.shared.trace_queries import line_of, notes_of_event
 
 HOLDER_FAULT_KINDS = (*DOWN_KINDS, FaultKind.FREEZE, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
 AWAITED_TONES = ("warn", "bad", "accent")

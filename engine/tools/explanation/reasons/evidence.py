@@ -10,9 +10,9 @@ from engine.declarations.labels import label_of_type
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TARGET, Event
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.tools.explanation.histories.history_steps import trace_start
 from engine.tools.explanation.reasons.fates import Fates, fates_of
 from engine.tools.explanation.shared.message_fates import sent_messages
+from engine.tools.explanation.shared.trace_queries import trace_start
 
 MAX_NAMES = 4  # in a complete list
 

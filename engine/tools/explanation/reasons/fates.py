@@ -11,7 +11,8 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.latency import quantiles
 from engine.simulation import Simulation
-from engine.tools.explanation.shared.message_fates import SentMessage, faults_by_start
+from engine.tools.explanation.shared.faults import faults_by_start
+from engine.tools.explanation.shared.message_fates import SentMessage
 
 
 class MessageOutcome(Enum):
@@ -98,7 +99,7 @@ def fates_of(sim: Simulation, messages: Collection[SentMessage]) -> list[Message
     fates = []
     for message in messages:
         event = message.event
-        fault = faults[message.fault][0] if message.fault in faults else None
+        fault = faults[message.fault].first_span if message.fault in faults else None
         delay = (event[TIME] if message.arrival is None else message.arrival) - event[SENT]
         outcome = _outcome(sim, message, fault, is_slow=delay > usual_delay)
         fates.append(MessageFate(event[MESSAGE], event[SOURCE], event[TARGET], event[SENT], delay, outcome, fault))

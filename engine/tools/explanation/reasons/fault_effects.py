@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
-from engine.tools.explanation.histories.history_steps import trace_start
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import Statement, describe_own_fault
-from engine.tools.explanation.shared.faults import Fault
+from engine.tools.explanation.shared.faults import RecordedFault
 from engine.tools.explanation.shared.message_fates import sent_messages
+from engine.tools.explanation.shared.trace_queries import trace_start
 from engine.views.stopped import STOP_KINDS
 
 MAX_KINDS = 3  # of message, in one sentence
@@ -31,19 +31,19 @@ def describe_stop(evidence: RunEvidence, agent: int) -> Iterator[Statement]:
             yield Statement(f"{describe_own_fault(evidence, [agent], span)}. {effect}", frozenset([span.start.event]))
 
 
-def count_affected_messages(evidence: RunEvidence, fault: Fault) -> Iterator[str]:
+def count_affected_messages(evidence: RunEvidence, fault: RecordedFault) -> Iterator[str]:
     """Yield a sentence such as `This fault has affected 9 messages: 6 Push lost, 3 Pull lost.`"""
-    sim, first = evidence.sim, fault[0]
+    sim = evidence.sim
     messages = sent_messages(sim, lambda _: True)
-    affected = [message for message in messages if message.fault == first.start.event]
+    affected = [message for message in messages if message.fault == fault.start_event]
     start = trace_start(sim)
-    since = f" since {format_moment(start)}, where the trace begins" if start > first.start.time else ""
+    since = f" since {format_moment(start)}, where the trace begins" if start > fault.start_time else ""
     if affected:
         counts = Counter([(message.label, message.fate) for message in affected]).most_common()
         kinds = [f"{count:,} {label} {fate}" for (label, fate), count in counts[:MAX_KINDS]]
         rest = sum([count for _, count in counts[MAX_KINDS:]])
         others = f" and {plural(rest, 'other')}" if rest else ""
         yield f"This fault has affected {plural(len(affected), 'message')}{since}: {', '.join(kinds)}{others}."
-    elif first.kind in COUNTED_KINDS and not since:
+    elif fault.kind in COUNTED_KINDS and not since:
         is_open = any(message.fate == "in flight" for message in messages)
         yield f"This fault has affected no message{', apart from any that are still in flight' if is_open else ''}."

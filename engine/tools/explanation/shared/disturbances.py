@@ -15,6 +15,7 @@ from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.latency import quantiles
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.tools.explanation.shared.faults import group_by_start
 
 Verb = Literal["dropped", "intercepted", "queued", "delayed", "duplicated", "edited"]
 
@@ -37,22 +38,21 @@ class _SpanIndex:
 
     def __init__(self, sim: Simulation, first: int) -> None:
         self.changes = sim.fault_log.spans.changes
-        self.by_start: dict[int, list[FaultSpan]] = {}
         self.by_kind: dict[tuple[FaultKind, int | None], list[FaultSpan]] = {}  # with the agent, if there is one
         self.agents: dict[int, set[int]] = {}
         self.interruptions: dict[int, str] = {}
         self.point_commands: dict[int, int] = {}  # by interrupted event
-        for span in sim.fault_log.spans.between(0, NEVER):
-            if span.start.event > first:
-                self._add(span)
+        spans = [span for span in sim.fault_log.spans.between(0, NEVER) if span.start.event > first]
+        for span in spans:
+            if span.kind is FaultKind.WAITING_CRASH and span.end is not None:
+                self.point_commands[span.end.event] = span.start.event
+        spans = [span for span in spans if span.traits.note and span.kind is not FaultKind.FAILURE]
+        self.by_start = group_by_start(spans)
+        for span in spans:
+            self._add(span)
 
     def _add(self, span: FaultSpan) -> None:
         start = span.start.event
-        if span.kind is FaultKind.WAITING_CRASH and span.end is not None:
-            self.point_commands[span.end.event] = start
-        if not span.traits.note or span.kind is FaultKind.FAILURE:
-            return
-        self.by_start.setdefault(start, []).append(span)
         self.by_kind.setdefault((span.kind, span.agent), []).append(span)
         if span.agent is not None:
             self.agents.setdefault(start, set()).add(span.agent)
@@ -70,8 +70,8 @@ class _SpanIndex:
         return [span for span in spans if span.start.event <= event < self.end_of(span)]
 
 
-class FaultLog:
-    """The faults of a replay. It must receive each note at once, and may receive the events later.
+class DisturbanceLog:
+    """The faults of `sim` and their effects. It must receive each note at once, and may receive the events later.
 
     With `with_earlier_faults`, `disturbance_of` also names the faults that began before the position of `sim`.
     """
@@ -83,7 +83,6 @@ class FaultLog:
         self.texts: dict[int, str] = {}
         """The script line of each of the user's commands. It may name a message that the command has by number."""
         self.disturbances: dict[int, Disturbance] = {}
-        sim.fault_log.spans.max_ended = NEVER
         self._first_event = 0 if with_earlier_faults else sim.events
         self._index = _SpanIndex(sim, self._first_event)
         self._message_faults: dict[int, int] = {}  # message number → the index of its command
@@ -112,9 +111,13 @@ class FaultLog:
 
     def end_of(self, fault: int) -> int | None:
         """Return the index of the event that ended all of `fault`, or None."""
-        spans = self._spans.by_start.get(self.interrupted_by(fault) or fault, ())
-        end = max(map(self._spans.end_of, spans), default=NEVER)
+        end = max(map(self._spans.end_of, self._spans_of(fault)), default=NEVER)
         return None if end == NEVER else end
+
+    def _spans_of(self, fault: int) -> tuple[FaultSpan, ...]:
+        """Return the spans that the command `fault` started, at once or at its crash point."""
+        recorded = self._spans.by_start.get(self.interrupted_by(fault) or fault)
+        return recorded.spans if recorded else ()
 
     def interrupted_by(self, fault: int) -> int:
         """Return the event whose handler the command `fault` stopped at a crash point, or 0."""
@@ -128,7 +131,7 @@ class FaultLog:
         """Return each agent that `fault` crashed, with the events of its crash and of its restart, or else 0."""
         return [
             (span.target, span.start.event, 0 if (end := self._spans.end_of(span)) == NEVER else end)
-            for span in self._spans.by_start.get(self.interrupted_by(fault) or fault, ())
+            for span in self._spans_of(fault)
             if span.kind is FaultKind.CRASH and self._command_of(span.start.event) == fault
         ]
 

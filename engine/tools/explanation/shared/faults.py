@@ -1,43 +1,65 @@
-"""Lists the user's faults that a search for a cause can leave out of a replay."""
+"""Groups the spans in the run's record of faults by the event that started them.
+
+The record has one span for each agent or set of links. `crash r0,r1` thus starts two spans, but an answer treats it as
+one fault.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from itertools import chain
-from typing import TypeAlias
+from collections.abc import Iterable
 
-from engine.base.commands import vocabulary as c
+from msgspec import Struct
+
+from engine.base.commands.vocabulary import Command
 from engine.base.duration import NEVER
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.runtime.observers.fault_spans import FaultChange, FaultSpan
+from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
 
-Fault: TypeAlias = Sequence[FaultSpan]
-"""The spans that one command started."""
+
+class RecordedFault(Struct, frozen=True):
+    """The `spans` that one event started. That event is usually a user's command."""
+
+    spans: tuple[FaultSpan, ...]
+
+    @property
+    def first_span(self) -> FaultSpan:
+        """The span that stands for the whole fault. Its `target` and `value` describe a partition or a link's fault."""
+        return self.spans[0]
+
+    @property
+    def kind(self) -> FaultKind:
+        return self.first_span.kind
+
+    @property
+    def command(self) -> Command | None:
+        """The user's command that started the fault, or None if a parameter or an exception did."""
+        return self.first_span.start.command
+
+    @property
+    def start_event(self) -> int:
+        """The index of the event that started the fault. It identifies the fault on its branch."""
+        return self.first_span.start.event
+
+    @property
+    def start_time(self) -> int:
+        """The time (µs) at which the fault started."""
+        return self.first_span.start.time
+
+    @property
+    def end_time(self) -> int:
+        """The time (µs) at which its last span ended; NEVER if a span is active, or if an agent has left for good."""
+        return max([NEVER if span.kind is FaultKind.DEPARTURE else span.end_time for span in self.spans])
 
 
-def faults_until(sim: Simulation, event: int) -> list[Fault]:
-    """Return the faults whose commands precede the event `event`, oldest first. Some may have ended long ago."""
-    faults: dict[int, list[FaultSpan]] = {}
-    for span in chain(sim.fault_log.spans.between(0, sim.now), _holds(sim)):
-        if span.start.command is not None and span.start.event < event:
-            faults.setdefault(span.start.event, []).append(span)
-    return [faults[index] for index in sorted(faults)]
+def group_by_start(spans: Iterable[FaultSpan]) -> dict[int, RecordedFault]:
+    """Return the faults that consist of `spans`, by their `start_event`."""
+    groups: dict[int, list[FaultSpan]] = {}
+    for span in spans:
+        groups.setdefault(span.start.event, []).append(span)
+    return {event: RecordedFault(tuple(group)) for event, group in groups.items()}
 
 
-def end_of(fault: Fault) -> int:
-    """Return the time (µs) at which all of `fault` has ended; NEVER if a part is active, or if an agent has left."""
-    return max([NEVER if span.kind is FaultKind.DEPARTURE else span.end_time for span in fault])
-
-
-def _holds(sim: Simulation) -> Iterator[FaultSpan]:
-    """Yield a span for each hold of a kind of message or timer.
-
-    The run's record has none, because such a hold is also a way to step through a run, and a control run shares it.
-    """
-    changes = [FaultChange(given.time, given.index, given.command) for given in sim.series.latest_commands]
-    for position, start in enumerate(changes):
-        if isinstance(start.command, c.Hold) and c.message_number(start.command) is None:
-            releases = (c.Unhold(), c.Unhold(start.command.target))
-            end = next((change for change in changes[position:] if change.command in releases), None)
-            yield FaultSpan(0, FaultKind.RESCHEDULED_MESSAGE, None, None, start, end)
+def faults_by_start(sim: Simulation) -> dict[int, RecordedFault]:
+    """Return all faults in the record of `sim`, oldest first, by their `start_event`."""
+    return group_by_start(sim.fault_log.spans.between(0, NEVER))

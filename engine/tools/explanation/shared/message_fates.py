@@ -24,9 +24,9 @@ from engine.runtime.events import (
     Kind,
 )
 from engine.runtime.observers.fault_kinds import MESSAGE_FAULTS
-from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
-from engine.tools.explanation.shared.disturbances import Disturbance, FaultLog, Verb
+from engine.tools.explanation.shared.disturbances import Disturbance, DisturbanceLog, Verb
+from engine.tools.explanation.shared.trace_queries import first_traced_event
 
 Fate = Literal["delivered", "in flight", "lost", "intercepted", "held", "delayed", "duplicated", "edited"]
 
@@ -68,19 +68,6 @@ class SentMessage(Struct):
         return self.fate not in ("delivered", "in flight")
 
 
-def faults_by_start(sim: Simulation) -> dict[int, list[FaultSpan]]:
-    """Return the recorded faults, oldest first, by the event that started them. One command can start many spans."""
-    faults: dict[int, list[FaultSpan]] = {}
-    for span in sim.fault_log.spans.between(0, NEVER):
-        faults.setdefault(span.start.event, []).append(span)
-    return faults
-
-
-def first_traced_event(sim: Simulation) -> int:
-    """Return the index of the oldest event in the trace."""
-    return sim.events - len(sim.trace.ring) + 1
-
-
 def sent_messages(sim: Simulation, is_wanted: Callable[[Event], bool]) -> list[SentMessage]:
     """Return the messages in the trace or in flight for which `is_wanted` is true, in the order of sending."""
     reader = _FateReader(sim)
@@ -108,16 +95,14 @@ class _FateReader:
     def __init__(self, sim: Simulation) -> None:
         self.messages: list[SentMessage] = []
         spans = sim.fault_log.spans
-        max_ended = spans.max_ended
-        self._log = FaultLog(sim, with_earlier_faults=True)
-        spans.max_ended = max_ended  # a FaultLog lifts the limit, which suits only a replay
+        self._log = DisturbanceLog(sim, with_earlier_faults=True)
         self._commands = {span.target: span.start.event for span in spans.between(0, NEVER, *MESSAGE_FAULTS.values())}
         self._has_copies = sim.network.duplicated > 0
         self._by_sending: dict[tuple[int, int, Any], list[SentMessage]] = {}
 
     def add_past(self, index: int, event: Event) -> None:
         message = self._earlier_message(event)
-        if message is not None:  # a checkpoint can turn one payload into two objects, and FaultLog compares identities
+        if message is not None:  # a checkpoint can turn one payload into two objects, and the log compares identities
             event = (*event[:MESSAGE], message.event[MESSAGE], event[CAUSE], event[SENT])
         found = self._log.disturbance_of(index, event)
         is_delivery = event[KIND] in _DELIVERIES

@@ -8,13 +8,14 @@ from collections.abc import Iterator
 from functools import cached_property
 from itertools import chain, takewhile
 
+from engine.base.duration import NEVER
 from engine.checkers.operations import Operation
 from engine.declarations.labels import label_of
 from engine.declarations.notes import Quiet
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Continuation, Event, Kind
 from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.simulation import Simulation
-from engine.tools.explanation.shared.disturbances import FaultLog
+from engine.tools.explanation.shared.disturbances import DisturbanceLog
 from engine.tools.explanation.violations.clock_values import ClockValues
 from engine.tools.explanation.violations.conflict import Conflict
 from engine.tools.explanation.violations.progress import LivenessLog
@@ -45,7 +46,8 @@ class RunLog:
         """The number of events before the first recorded one."""
         self.skipped_commands = tuple(sim.user_commands)
         self.notes: list[Noted] = []
-        self.faults = FaultLog(sim)
+        sim.fault_log.spans.max_ended = NEVER  # an explanation may need a fault that ended long ago
+        self.faults = DisturbanceLog(sim)
         self.states = StateLog()
         self.timers = TimerLog()
         self.progress = LivenessLog(sim, symptom)

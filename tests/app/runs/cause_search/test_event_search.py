@@ -4,7 +4,7 @@ from statistics import median
 
 import pytest
 
-from app.runs.cause_search.event_search import UNKNOWN_CAUSE, search_for
+from app.runs.cause_search.event_search import UNKNOWN_CAUSE, search_for_event
 from engine.base.duration import SECOND
 from tests.support.guilty_faults import (
     demo_with,
@@ -28,7 +28,7 @@ def search_of(name, seed, script, until, words, params=None):
     """Return the history of a demo, and the search for the first line with these `words`."""
     history = history_of(name, seed, script.split("; ") if script else [], until, params)
     note, line = next(pair for pair in lines_of(history.sim) if words in pair[1].text)
-    return history, note, search_for(history, note.index, line.text)
+    return history, note, search_for_event(history, note.index, line.text)
 
 
 def finish(search):
@@ -119,7 +119,7 @@ def test_an_attack_and_the_hash_power_that_it_needed_are_both_named():
     script = "at 20s hashpower miner-1 0.51; at 20s double-spend miner-1 miner-2 2"
     _, _, search = search_of("pow", 5, script, 60, "Double spend succeeded")
     finish(search)
-    assert {fault[0].start.command.name for fault in search.causes} == {"hashpower", "double-spend"}
+    assert {fault.command.name for fault in search.causes} == {"hashpower", "double-spend"}
 
 
 def ask_about_reorg_after_heal(seed, params):
@@ -130,14 +130,14 @@ def ask_about_reorg_after_heal(seed, params):
     if not reorgs:
         return None
     note, line = max(reorgs, key=lambda pair: pair[0].data.depth)
-    search = search_for(history, note.index, line.text)
+    search = search_for_event(history, note.index, line.text)
     finish(search)
     if evidence := search.repair:
         repaired = demo_with("pow", seed, script_with_repair(script, evidence, "heal"), params)
         repaired.run_to(evidence.until)
-        assert has_outcome(history.sim, note, evidence.repaired)
-        assert not has_outcome(repaired, note, evidence.repaired), search.answer
-    return [fault[0].noun for fault in finished_search(history, note, line).causes] == ["partition"]
+        assert has_outcome(history.sim, note, evidence.repaired_at)
+        assert not has_outcome(repaired, note, evidence.repaired_at), search.answer
+    return [fault.first_span.noun for fault in finished_search(history, note, line).causes] == ["partition"]
 
 
 @pytest.mark.parametrize("seed", [4, 14])
@@ -158,7 +158,7 @@ def test_the_same_reorg_on_another_miner_has_not_gone():
     earlier = demo_with("pow", 14, ["at 20s partition 50% | 50%", "at 67s heal"], {"mining": "sampled"})
     earlier.run(until=90)
     assert has_outcome(earlier, note, 67 * SECOND)
-    answer = finish(search_for(history, note.index, line.text))
+    answer = finish(search_for_event(history, note.index, line.text))
     assert answer.startswith("Cause: the partition") and "t=67s" not in answer
 
 
@@ -171,7 +171,7 @@ def test_a_search_ends_at_its_limit_of_events(monkeypatch):
 def test_a_user_who_gives_the_repair_at_the_stated_time_gets_no_such_event():
     _, _, search = search_of("auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired")
     finish(search)
-    repair = f"at {search.repair.repaired / SECOND}s loss 0% c-03 > m-1"
+    repair = f"at {search.repair.repaired_at / SECOND}s loss 0% c-03 > m-1"
     repaired = history_of("auction", 22, [*LOST_REPORTS.split("; "), repair], 9).sim
     assert len(repaired.commands) == 3
     assert not [line.text for _, line in lines_of(repaired) if "Lease on t-04 expired" in line.text]
@@ -187,7 +187,7 @@ def test_a_fault_that_was_typed_after_other_events_of_its_time_is_found(script):
     crash = next(span for span in history.sim.fault_log.spans.active() if span.agent is not None)
     assert history.event(crash.start.event - 1).time == crash.start.time
     note, line = next(pair for pair in lines_of(history.sim) if "declares w-2 dead" in pair[1].text)
-    assert finish(search_for(history, note.index, line.text)).startswith("Cause: the crash of w-2, since t=10s.")
+    assert finish(search_for_event(history, note.index, line.text)).startswith("Cause: the crash of w-2, since t=10s.")
 
 
 def test_a_message_that_had_arrived_by_the_warning_is_not_named_as_late():
@@ -234,7 +234,7 @@ def test_a_fork_is_not_blamed_on_a_fault_that_only_changed_the_miners_luck():
 def test_a_routine_event_has_no_search(script, words):
     history = history_of("auction", 22, script.split("; ") if script else [], 12)
     lines = [pair for pair in lines_of(history.sim, since=4) if words in pair[1].text]
-    assert lines and not any(search_for(history, note.index, line.text) for note, line in lines)
+    assert lines and not any(search_for_event(history, note.index, line.text) for note, line in lines)
 
 
 def test_the_search_leaves_the_run_and_its_branches_as_they_were():

@@ -40,7 +40,7 @@ def ask(name, seed, script, until, params=None, *, has_control=True):
     line, search = search_at(history_of(name, seed, script.split("; "), until, params), has_control=has_control)
     for _ in search.steps():
         pass
-    return line, [str(fault[0].start.command) for fault in search.causes], " ".join(search.answer)
+    return line, [str(fault.command) for fault in search.causes], " ".join(search.answer)
 
 
 @pytest.mark.parametrize(
@@ -131,7 +131,7 @@ def test_a_warning_about_the_present_is_not_blamed_on_an_earlier_fault():
     _, search = search_at(history, has_control=False)
     for _ in search.steps():
         pass
-    assert [str(fault[0].start.command) for fault in search.causes] == ["crash c-01,c-04,c-05"]
+    assert [str(fault.command) for fault in search.causes] == ["crash c-01,c-04,c-05"]
 
 
 def test_a_fork_that_other_seeds_have_without_the_fault_is_not_blamed_on_it():

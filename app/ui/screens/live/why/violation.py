@@ -13,7 +13,7 @@ from textual.widgets import Static
 from app.runs.cause_search.explainer import Explainer
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.live.why.cause_list import event_step
-from app.ui.screens.live.why.why import PADDING_CELLS, REPLAYING, EventListScreen
+from app.ui.screens.live.why.why import INTERNAL_ERROR, PADDING_CELLS, REPLAYING, EventListScreen
 from engine.base.duration import seconds
 from engine.tools.explanation.reasons.answers import NO_REASON, ReasonText
 from engine.tools.explanation.violations.builder import ExplainedEvent, ViolationReport
@@ -60,6 +60,13 @@ class ViolationScreen(EventListScreen):
         self.run_worker(self._replay())
 
     async def _replay(self) -> None:
+        try:
+            await self._explain()
+        except Exception:  # the application reports it, and saves the run
+            self._show_remark(INTERNAL_ERROR)
+            raise
+
+    async def _explain(self) -> None:
         """Show the evidence as soon as it is known, and then mark the faults that were needed."""
         explainer = self._explainer
         if not await self._run_steps(explainer.replay(), self._show_progress):

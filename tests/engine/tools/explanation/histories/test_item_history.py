@@ -16,7 +16,7 @@ from engine.tools.explanation.histories import item_history
 from engine.tools.explanation.histories.history_steps import describe_trace_start
 from engine.tools.explanation.histories.item_entries import ItemEntries, mention_in_line, mention_in_message
 from engine.tools.explanation.histories.item_history import history_of_item
-from engine.tools.explanation.shared.message_fates import first_traced_event
+from engine.tools.explanation.shared.trace_queries import first_traced_event
 from scenarios.auction import cluster as auction
 from scenarios.gossip.messages import Answer, Push
 from scenarios.pbft import cluster as pbft

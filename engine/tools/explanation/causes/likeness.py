@@ -1,0 +1,79 @@
+"""Decides whether a replay still has the note that the user asked about.
+
+A changed replay seldom repeats a note exactly, because times and counts shift. So the answer is a degree of likeness.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from enum import IntEnum
+
+from engine.declarations.notes import Note, tone_of
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from engine.tools.explanation.shared.trace_queries import named_agents, texts_of
+from engine.views.events import is_silent
+
+
+class Likeness(IntEnum):
+    """How closely a note of a replay resembles the target. The examples are for "the lease of c-03 on t-04 expired"."""
+
+    NONE = 0
+    SAME_KIND = 1  # the lease of another contractor expired
+    SAME_AGENTS = 2  # the lease of c-03 on another task expired
+    SAME_ITEMS = 3  # the lease of c-03 on t-04 expired
+
+
+class TargetNote:
+    """The `note` in the user's run `sim` whose cause a search looks for.
+
+    A comparison ignores which agent recorded a note. If a replay has the same reorg on another miner, the repair has
+    not prevented that reorg.
+    """
+
+    def __init__(self, sim: Simulation, note: Noted) -> None:
+        self.note = note
+        self.named_agents = named_agents(sim, note)
+        self.items: frozenset[str] = frozenset()
+        """The tasks, blocks or other items that the note names. The search sets them from `RecordedRun.items_of`."""
+        fields = dict(note.data.items())
+        self._silent_originals = [
+            other
+            for other in sim.trace.notes
+            if other.index == note.index and other.agent == note.agent and is_silent(other.data) and texts_of(other)
+            if all(name in fields and fields[name] == value for name, value in other.data.items())
+        ]
+        """The notes without a line in Events that `note` copies, in the same event.
+
+        A scenario may make such a visible copy for only the first of many similar notes. A replay that has the silent
+        note then has the same outcome, although Events would show no line for it.
+        """
+
+    def may_resemble(self, payload: type) -> bool:
+        """Return whether notes of the class `payload` can have any likeness. A search skips all others for speed."""
+        return any(payload is type(one.data) for one in (self.note, *self._silent_originals))
+
+    def closest_likeness(self, replay: Simulation, notes: Iterable[Noted]) -> Likeness:
+        """Return the closest likeness among the `notes` of `replay`."""
+        return max([self._likeness_of(replay, other) for other in notes], default=Likeness.NONE)
+
+    def is_same_kind(self, other: Noted) -> bool:
+        """Return whether `other` gives the same kind of line as the target, whatever agents and items it names.
+
+        One class of note can be routine at first, and a warning when it recurs: the first announcement of a task has no
+        line, and the second is a warning. Those two count as different kinds.
+        """
+        target = self.note.data
+        if other.kind != self.note.kind or (isinstance(target, Note) and tone_of(other.data) != tone_of(target)):
+            return False
+        has_recurred_less = other.data.get("times", 0) < target.get("times", 1)
+        return not (is_silent(other.data) and not is_silent(target) and has_recurred_less)
+
+    def _likeness_of(self, replay: Simulation, other: Noted) -> Likeness:
+        if any(other.data == original.data for original in self._silent_originals):
+            return Likeness.SAME_ITEMS
+        if not self.is_same_kind(other):
+            return Likeness.NONE
+        if named_agents(replay, other) != self.named_agents:
+            return Likeness.SAME_KIND
+        return Likeness.SAME_AGENTS if self.items and self.items.isdisjoint(texts_of(other)) else Likeness.SAME_ITEMS
