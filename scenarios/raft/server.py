@@ -57,7 +57,10 @@ class Server(Agent):
         self.votes: set[int] = set()
         self.rejections: set[int] = set()
 
-        # Volatile state on leaders
+        self.reset_leader_state()
+
+    def reset_leader_state(self) -> None:
+        """Initialize the volatile state on leaders, at the start and after each election that this server wins."""
         self.next_index: dict[int, int] = {}
         self.match_index: dict[int, int] = {}
         self.inflight: dict[int, list[int]] = {}  # by follower: the last index of each unacknowledged request
@@ -224,19 +227,9 @@ class Server(Agent):
         """Reinitialize the leader state and append a no-op entry, whose commit also commits earlier terms (§8)."""
         self.raft_state = "leader"
         self.leader = self.id
-        self.next_index = {}
-        self.match_index = {}
-        self.inflight = {}
-        self.probing = set()
-        self.snapshot_sent_at = {}
-        self.snapshot_timeout = {}
-        self.last_ack = {}
+        self.reset_leader_state()
         self.term_start_index = self.log.last + 1
-        self.pending_reads = []
-        self.transfer_target = NOBODY
-        self.transfer_deadline = 0
         self.target_voters = self.members.target_voters
-        self.catch_up = {}
         self.reload_members()
         self.ctx.note(notes.Elected(self.term, len(self.votes), len(self.members.voters)))
         self.ctx.cancel_timer("election")
