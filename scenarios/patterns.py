@@ -227,6 +227,12 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
             "A worker whose heartbeats stop is suspected, and then replaced.",
             "heartbeats",
         ),
+        Pattern(
+            "retry storm", _tutorial("retries"), "Clients retry every task that times out, which doubles the load."
+        ),
+        Pattern(
+            "metastable failure", _tutorial("retries"), "Retries keep the pool overloaded after a partition heals."
+        ),
         Pattern("load shedding", _experiment("overload"), "A full pool rejects the tasks of low priority."),
         Pattern(
             "graceful degradation",
