@@ -11,7 +11,7 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.behaviours import count_during_attack
 from scenarios.common.quorum_reasons import be, join_sentences
 from scenarios.pbft import cluster, notes
-from scenarios.pbft.faults import slow_delay
+from scenarios.pbft.faults import FORGED_RESULT, slow_delay
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -87,9 +87,11 @@ def false_results(evidence: RunEvidence) -> Points:
             f"{evidence.names(forgers)} could forge the {sim.params.f + 1} matching replies that a client needs."
         )
     elif len(corrupters) > sim.params.f:
+        has_succeeded = any(note.data.result == FORGED_RESULT for note in evidence.notes(notes.Answered))
         yield (
             f"A client trusts {sim.params.f + 1} matching replies, because at most {sim.params.f} may be false. "
-            f"{evidence.names(corrupters)} all returned the same false result."
+            f"{evidence.names(corrupters)} {'all returned' if has_succeeded else 'can all return'} the same false "
+            "result."
         )
 
 

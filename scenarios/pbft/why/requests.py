@@ -12,6 +12,7 @@ from engine.runtime.observers.fault_kinds import HONEST, FaultKind
 from scenarios.common.quorum_reasons import (
     SlowRequest,
     delayed,
+    delivered,
     describe_absence,
     describe_lost_quorum,
     describe_period,
@@ -212,8 +213,9 @@ def _slow_steps(evidence: RunEvidence, slow: SlowRequest, resends: list[Noted[no
         yield completion
     elif (
         any(sim.lifecycle.is_up(one.receiver) for one in missed(votes))
-        and not delayed(own)
-        and evidence.notes(notes.SendsAgain, slow.sent, end)
+        and not (delayed(own) or delayed(votes))
+        and end - slow.sent > waiting.late_after(sim.params)
+        and delivered(sent_before(evidence.fates(m.Status, since=slow.sent), end))
     ):
         yield f"{ordering.status_rule(evidence)} {completion}"
         yield votes
