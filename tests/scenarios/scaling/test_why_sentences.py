@@ -1,0 +1,438 @@
+"""Each figure in the reasons of a scaling run is the right quantity in the right place.
+
+Tasks arrive only on command, each takes 2s, and every message takes 10ms, so most figures follow from the script. A
+task that is submitted at 1s is assigned at 1.01s, starts at 1.02s, and is due at 3.01s. The slack is 100ms, the health
+checks run every 500ms, and the autoscaler decides every 4s. Only the phase of each worker's heartbeats is random. The
+last tests compare the figures that depend on it with the run.
+"""
+
+from functools import lru_cache
+
+import pytest
+
+from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
+from engine.tools.explanation.reasons.evidence import RunEvidence
+from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
+from scenarios.scaling import cluster, messages, notes
+from scenarios.scaling.headlines import headlines
+from scenarios.scaling.why.hooks import REASONS
+from tests.support.guilty_faults import history_of
+from tests.support.questions import Moment
+
+pytestmark = pytest.mark.integration
+
+PARAMS = {
+    "arrivals": "steady",
+    "arrival_rate": 0.0,
+    "service": "deterministic",
+    "service_rate": 0.5,
+    "latency": 0.01,
+    "latency_model": "constant",
+    "workers": 3,
+    "policy": "fixed",
+    "interval": 4.0,
+    "startup": 2.5,
+    "detector": "timeout",
+    "heartbeat": 1.0,
+    "timeout": 3.0,
+    "lease": 5.0,
+    "retries": 6,
+    "backoff": 0.75,
+    "eject": 3.5,
+}
+UTILIZATION = {"policy": "target-utilisation", "target": 0.6}  # the tolerance is a tenth of the target
+STATUS = "W"
+
+
+def run(*script, **params):
+    return list(script), PARAMS | params
+
+
+RUNS = {
+    "busy": run("at 1s submit 14"),
+    # w-1 gets every third task.
+    "round robin": run("at 1s submit 15", routing="round-robin"),
+    "closed loop": run(loop="closed", users=7, arrival_rate=3.0),
+    "impatient clients": run("at 1s submit 7", client_timeout=3.5, client_retries=2),
+    # The only heartbeat of w-1 arrives at 0.74s. It gets task 1 at 1.01s, and task 4 at 2.99s.
+    "crash": run("at 1s submit 4", "at 1.5s crash w-1"),
+    "crash under load": run("at 1s submit 16", "at 1.5s crash w-1"),
+    "crash without retries": run("at 1s submit 4", "at 1.5s crash w-1", retries=0),
+    "crash in a team": run("at 1s submit 4", "at 1.5s crash w-1", teams=2, workers=4, retries=0),
+    "restart": run("at 1s submit 4", "at 1.5s crash w-1", "at 2.8s restart w-1"),
+    "replacement crashes": run("at 1.5s crash w-1", "at 9s crash w-4"),
+    "late return": run("at 1.5s partition w-1 | *", "at 11s heal"),
+    "short freeze": run("at 1s submit 3", "at 1.5s freeze w-1", "at 2.5s thaw w-1"),
+    "frozen coordinator": run("at 1.5s freeze coordinator", "at 2s submit 4", "at 5.5s thaw coordinator"),
+    "rare heartbeats": run("at 0.5s slow w-1 20x"),
+    "phi": run("at 1.5s slow w-1 8x", detector="phi", phi=7.0, heartbeat=0.9),
+    "lost assignment": run("at 0.5s drop assign coordinator > w-2", "at 1s submit 3"),
+    "lost assignments": run(
+        "at 0.5s loss 100% coordinator > worker", "at 1s submit 30", "at 1.5s loss 0% coordinator > worker"
+    ),
+    "lost delegation": run("at 0.5s drop assign coordinator > lead-1", "at 1s submit 4", teams=2, workers=4),
+    # The network loses the submissions of each task at 1s, 2s and 3s.
+    "lost submissions": run("at 0.5s loss 100% clients > *", "at 1s submit 4", "at 3.5s loss 0% clients > *"),
+    "slow network": run("at 0.5s latency 300ms", "at 1s submit 30"),
+    "slow link": run("at 0.5s latency 400ms w-2 - coordinator", "at 1s submit 30"),
+    # The pace is the mean of its last value and the latest slowdown.
+    "slow worker": run("at 0.5s slow w-2 2x", "at 1s submit 9"),
+    "briefly slow worker": run("at 0.5s slow w-2 2x", "at 1s submit 3", "at 2s slow w-2 1x"),
+    # A task of 250ms takes 2s, so the pace is 4.5 at 3.03s, and 6.25 at 5.03s.
+    "slow mode": run("at 0.5s byzantine w-1,w-2 slow", "at 1s submit 60", service_rate=4.0),
+    # w-2 gets tasks 2 and 5, which are due at 3.01s and 5.01s.
+    "hoarder": run("at 0.5s byzantine w-2 hoarder", "at 1s submit 9"),
+    "liar": run("at 0.01s byzantine w-1 liar", **UTILIZATION),
+    # The pool grows to its limit at 4s. By 8s, 9 tasks are done and 5 run, and by 16s, none waits.
+    "overload": run("at 1s submit 30", max_workers=5, shed=1.5, **UTILIZATION),
+    "overloaded teams": run("at 1s submit 30", teams=2, workers=4, max_workers=4, shed=1.5, **UTILIZATION),
+    "spike": run("at 1s spike x6 for 5s", arrival_rate=1.25, max_workers=9, **UTILIZATION),
+    "idle pool": run("at 8.5s submit 20", workers=5, stabilisation=7.0, **UTILIZATION),
+    "queue length": run("at 1s submit 14", policy="queue-length", target=6.0),
+    "rate limit": run("at 1s submit 90", policy="queue-length", target=2.0, max_workers=20, scale_period=9.0),
+    "predictive": run(policy="predictive", target=0.6),
+    "budget": run("at 1s submit 40", policy="budget", budget=85.0, horizon=40.0),
+}
+
+# Each case has a run, a time in seconds, a question and a part of its answer. A question is STATUS, the name of an
+# agent, or words from a line of Events.
+STATUS_LINES = [
+    (
+        "crash", 5, STATUS,
+        "A suspected worker gets no tasks, but stays until a health check finds its lease of 5s expired. No heartbeat "
+        "of w-1, which has 2 tasks, has arrived since t=0.74s. Its lease ends at t=5.74s.",
+    ),
+    (
+        "crash under load", 11, STATUS,
+        "A replacement waits for the next scaling decision, and needs 2.5s to start. That decision was at t=8s, and "
+        "w-4 was ready at t=10.51s.",
+    ),
+    (
+        "lost assignment", 3.3, STATUS,  # the lease and the slack
+        "A worker gets no new task while a result is overdue, and loses that task after 5.1s. Task 2 was due from w-2 "
+        "at t=3.01s.",
+    ),
+    ("lost assignments", 6, STATUS, "That happened 3 times from t=3.29s on."),
+    (
+        "lost submissions", 7, STATUS,
+        "The clients resend a task after 1s, until the coordinator acks it. The network lost 12 submissions from t=1s "
+        "on.",
+    ),
+    (
+        "slow network", 8, STATUS,
+        "A worker gets no new task while its result is over 100ms late, so it idles for a round trip. Assignments and "
+        "results took up to 300ms.",
+    ),
+    (
+        "overload", 5, STATUS,
+        "The pool never grows beyond 5 workers, however long the queue is. That includes 2 starting or suspected. The "
+        "pool has 3 ready workers, and a normal worker runs 0.5/s. Since t=0s, the clients submitted 30 tasks, and "
+        "the pool completed 3. A new worker takes no task during its start-up of 2.5s. w-4 and w-5 were started at "
+        "t=4s.",
+    ),
+    (
+        "spike", 4.9, STATUS,  # 3 of the 5 workers report
+        "The autoscaler ignores the queue, and scales up only above 66% utilization. Without a report, w-4, w-5 count "
+        "as idle, which lowers the mean from 90% to 54%.",
+    ),
+    (
+        "spike", 7, STATUS,  # 7.5 tasks/s for 5s
+        "The spike multiplied the load by 6. From t=1s to t=6s, the clients submitted 38 tasks, and the pool "
+        "completed 6. The autoscaler decides every 4s, and a new worker needs 2.5s to start. It asked for 5 workers "
+        "at t=4s. The oldest waiting task arrived at 6× the usual load, and the pool has 5 ready workers.",
+    ),
+    ("rate limit", 5, STATUS, "Now the rate limit is 7 (4 more than the 3 workers of 9s ago)."),
+    (
+        "budget", 5, STATUS,  # 3 workers for 5s
+        "The budget policy saves enough for the minimum pool until t=40s, and spends only the rest. The pool has used "
+        "15 of 85 worker-seconds.",
+    ),
+]  # fmt: skip
+AGENTS = [
+    ("busy", 5, "coordinator", "Every 4s, the autoscaler restores the fixed size of 3. Its next decision is at t=8s."),
+    ("round robin", 1.5, "w-1", "w-1 started task 3, normally 2s of work, at t=1.02s, with 4 more queued."),
+    ("closed loop", 1, "clients", "Of 7 users, 3 wait now."),
+    ("crash", 3.5, "coordinator", "coordinator has 2 open tasks for 3 workers."),
+    (
+        "crash", 7, "w-1",
+        "After 5s without a heartbeat, the next health check declares a worker dead and retries its tasks. The "
+        "coordinator declared w-1 dead at t=6s, and took back 2 tasks. Every 4s, the autoscaler restores the fixed "
+        "size of 3. The pool has 2 of 3 desired workers.",
+    ),
+    ("restart", 5, "w-1", "A worker takes no task during its start-up of 2.5s. That of w-1 ends at t=5.3s."),
+    (
+        "frozen coordinator", 3.2, "coordinator",
+        "It holds 0 open tasks. The clients resend a task after 1s, until the coordinator acks it. It has yet to "
+        "accept 4 tasks.",
+    ),
+    (
+        "frozen coordinator", 3.2, "clients",
+        "The clients resend a task after 1s, until the coordinator acks it. They wait for 4 tasks, among them task 1 "
+        "from t=2s.",
+    ),
+    (
+        "slow worker", 5.5, "w-2",
+        "A worker is replaced only when its tasks take 3.5× the expected time. Those of w-2 average 1.5×.",
+    ),
+    (
+        "overload", 1.1, "coordinator",  # all heartbeats so far were sent before the tasks arrived
+        "The autoscaler ignores the queue, and scales up only above 66% utilization. The heartbeats of 3 ready "
+        "workers report a mean of 0%. Every 4s, the autoscaler resizes the pool if the reported utilization is "
+        "outside 54% to 66%.",
+    ),
+    (
+        "overload", 9, "coordinator",  # three times and half of the parameter shed
+        "A saturated pool sheds low priorities, and normal ones above 4.5 queued per worker. It stops at 0.75 per "
+        "worker.",
+    ),
+    (
+        "spike", 4.9, "clients",
+        "The load is 6× the usual one, at 7.5 tasks/s for 3 ready workers, and a normal worker runs 0.5/s. Since "
+        "t=0s, the clients submitted 30 tasks, and the pool completed 4.",
+    ),
+    (
+        "idle pool", 9, "coordinator",
+        "At t=8s, the autoscaler shrank the pool from 5 to 2 (the minimum is 2; reported utilization 0% × 5 workers ÷ "
+        "target 60% rounds up to 0).",
+    ),
+    (
+        "queue length", 1.5, "coordinator",
+        "The autoscaler allows 6 open tasks per worker, and the coordinator has 3 workers. Every 4s, the autoscaler "
+        "sizes the pool for 6 open tasks per worker.",
+    ),
+    (
+        "predictive", 1, "coordinator",
+        "Every 4s, the autoscaler sizes the pool for the forecast arrivals at 60% utilization, plus the backlog.",
+    ),
+]  # fmt: skip
+LINES = [
+    ("impatient clients", 4.6, "times out", "A client waits 3.5s for a result. At t=4.5s, task 4 was at w-1."),
+    (
+        "crash", 7, "suspects w-1",
+        "A manager suspects a worker after 3s without a heartbeat. No heartbeat of w-1 arrived from t=0.74s to t=4s, "
+        "because of its crash.",
+    ),
+    (
+        "crash", 7, "declares w-1 dead",
+        "After 5s without a heartbeat, the next health check declares a worker dead and retries its tasks. No "
+        "heartbeat of w-1 arrived from t=0.74s to t=6s, because of its crash.",
+    ),
+    (
+        "crash under load", 11, "after losing w-1",
+        "A manager restores the desired size only at a scaling decision, every 4s. A new worker then needs 2.5s to "
+        "start.",
+    ),
+    (
+        "crash under load", 11, "registers w-4",
+        "A worker takes no task during its start-up of 2.5s. w-4 was started at t=8s, and registered at t=10.51s.",
+    ),
+    (
+        "crash without retries", 6.1, "dead-letters task 4",
+        "A task becomes a dead letter after 0 retries. Task 4 arrived at t=1s, and its last attempt failed at t=6s.",
+    ),
+    ("crash in a team", 6.1, "dead-letters", "lead-1 returned task 1 at t=6.01s."),
+    (
+        "restart", 6, "suspects w-1",
+        "w-1 was down from t=1.5s to t=2.8s, and sends no heartbeat until its start-up of 2.5s is over.",
+    ),
+    (
+        "restart", 6, "retries task 4",
+        "w-1 registered after a restart at t=5.31s, without task 4. A task gets 6 retries, after a backoff that "
+        "starts at 0.75s and doubles.",
+    ),
+    ("restart", 6, "registers w-1", "start-up of 2.5s. w-1 restarted at t=2.8s, and registered at t=5.31s."),
+    (
+        "replacement crashes", 20.1, "declares w-4 dead",  # the check after the start-up, a lease and 4 heartbeats
+        "w-4 was started at t=8s, and had not registered by t=20s.",
+    ),
+    (
+        "late return", 12, "rejects w-1",  # a round trip after the heartbeat that arrives at 11.74s
+        "At t=11.76s, the pool was full at 3.",
+    ),
+    ("frozen coordinator", 6, "is frozen", "Its freeze lasted from t=1.5s to t=5.5s."),
+    (
+        "frozen coordinator", 6, "suspects w-1, silent",
+        "After its own freeze, the coordinator had read no heartbeat of w-1 from t=0.74s to t=5.5s.",
+    ),
+    (
+        "rare heartbeats", 25.6, "ejects w-1",  # it registers again at 5.47s, and its next heartbeat is 20s later
+        "A worker may not register again after 2 leases in a row have expired unrenewed. w-1 was declared dead at "
+        "t=5s and t=10.5s.",
+    ),
+    ("phi", 4.1, "suspects w-1", "its usual heartbeat interval of 684ms (φ ≥ 7)."),
+    (
+        "phi", 4.1, "suspects w-1",
+        "A worker sends a heartbeat every 900ms. w-1 had been 8× slower since t=1.5s, which stretches that to 7.2s.",
+    ),
+    ("lost assignment", 3.5, "resends task 2", "Task 2 was assigned at t=1.01s, and resent at t=3.42s."),
+    (
+        "lost delegation", 6.6, "retries task 1",
+        "The coordinator takes a task back after 5s if the heartbeats of its team omit it. Those of lead-1 omitted "
+        "task 1 until t=6.48s.",
+    ),
+    (
+        "slow link", 6, "ejects w-2",
+        "While tasks wait, a worker is replaced if 5 heartbeats in a row take 3.5× as long as another worker's. Those "
+        "of w-2 took at least 400ms, and those of w-1 at most 10ms.",
+    ),
+    ("overload", 9, "scales up", "Its workers had reported 78% to 84%."),
+    (
+        "overload", 9, "is saturated",
+        "A pool that may not grow sheds low priorities above 1.5 queued tasks per worker, and normal ones above 4.5. "
+        "At t=8s, it was at its limit of 5 workers, and the queue of 16 exceeded 7.5.",
+    ),
+    (
+        "overload", 16.1, "stops shedding",
+        "A pool stops shedding at 0.75 queued per worker. At t=16s, its queue was 0 for 5 workers.",
+    ),
+    (
+        "overloaded teams", 17, "coordinator is saturated",  # the leads decide at 4s and 16s
+        "A pool that may not grow sheds low priorities above 1.5 queued tasks per worker, and normal ones above 4.5. "
+        "Every team had reported that state by t=5s.",
+    ),
+    (
+        "overloaded teams", 17, "coordinator stops shedding",
+        "A pool stops shedding at 0.75 queued per worker. A team had reported that by t=16.5s.",
+    ),
+    (
+        "idle pool", 9, "holds at",
+        "The pool shrinks only to the highest recommendation of the last 7s. The autoscaler recommended 5 or more at "
+        "t=0s, and 0 at t=4s.",
+    ),
+]  # fmt: skip
+ATTACKS = [
+    (
+        "slow mode", 1.1, "w-2",
+        "A worker is replaced when its tasks take 3.5× the expected time, on a moving average. w-2 is at 1× so far.",
+    ),
+    (
+        "slow mode", 3.3, "w-2",
+        "A worker is replaced at its next result if its tasks then take 3.5× the expected time. Those of w-2 average "
+        "4.5×.",
+    ),
+    (
+        "slow mode", 5.2, "w-2",
+        "A manager replaces at most 1 slow worker at a time. The tasks of w-2 take 6.2× the expected time, but a "
+        "replacement is not ready yet.",
+    ),
+    (
+        "slow mode", 5.2, "ejects w-1",
+        "A worker is replaced when its tasks take 3.5× the expected time, on a moving average. w-1 reached 6.2× at "
+        "t=5.03s, when task 4 had taken 2s.",
+    ),
+    (
+        "hoarder", 10.6, "retries task 2",
+        "A manager takes a task back 5.1s after its planned end. Task 2 was sent to w-2 at t=1.01s, and reclaimed at "
+        "t=8.5s.",
+    ),
+    (
+        "hoarder", 10.6, "ejects w-2",
+        "A worker that sends heartbeats is replaced after 2 tasks in a row that are 5.1s overdue. w-2 reached that at "
+        "t=10.5s.",
+    ),
+    (
+        "liar", 3, "w-1",  # the other two workers are idle
+        "Every 4s, the autoscaler resizes the pool if the reported utilization is outside 54% to 66%. The mean is 33% "
+        "with the false reports, and 0% without them.",
+    ),
+]  # fmt: skip
+CASES = sorted([*STATUS_LINES, *AGENTS, *LINES, *ATTACKS])  # the questions about one moment are neighbours
+
+
+def history_at(name, until):
+    script, params = RUNS[name]
+    return history_of("scaling", 1, script, until, params)
+
+
+@lru_cache(maxsize=1)
+def moment_at(name, until):
+    return Moment(history_at(name, until))
+
+
+@pytest.mark.parametrize(
+    ("name", "until", "question", "expected"), CASES, ids=[f"{case[0]}-{case[1]}-{case[2]}" for case in CASES]
+)
+def test_an_answer_has_the_figures_of_its_run(name, until, question, expected):
+    moment = moment_at(name, until)
+    if question == STATUS:
+        answer = moment.status()
+    else:
+        answer = moment.agent(question) if question in moment.sim.ids else moment.line(question)
+    assert expected in answer.text
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        ("queue length", "14 tasks in the system need only 3 workers"),
+        ("overload", "reported utilization 0% is not above 66% (target 60% plus tolerance)"),
+    ],
+)
+def test_the_status_line_has_the_figures_that_keep_the_pool_at_its_size(name, expected):
+    [headline] = headlines(history_at(name, 1.1).sim)
+    assert headline.texts[0].endswith(f"not scaling up: {expected}")
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        (
+            "briefly slow worker",
+            "w-2 was 2× slower from t=0.5s to t=2s. A worker is replaced when its tasks take 3.5× the expected time, "
+            "on a moving average.",
+        ),
+        (
+            "short freeze",
+            "After 5s without a heartbeat, the next health check declares a worker dead and retries its tasks. w-1 "
+            "was frozen from t=1.5s to t=2.5s.",
+        ),
+    ],
+)
+def test_a_delay_without_a_verdict_has_the_fault_and_the_threshold_that_it_stayed_below(name, expected):
+    sim = history_at(name, 5).sim
+    faults = sim.fault_log.spans.between(0, sim.now)
+    period = HarmPeriod(ReportedHarm(Measure.DELAY), 0, sim.now, faults, is_over=True)
+    assert list(REASONS.harm(RunEvidence(sim), period)) == [expected]
+
+
+# The figures in the cases that depend on random times
+
+
+@pytest.mark.parametrize(
+    ("name", "sender", "after", "expected"),
+    [
+        ("crash", "w-1", 0, "t=0.74s"),
+        ("lost assignments", "w-3", 3.11, "t=3.29s"),  # a heartbeat causes the resend once the slack has passed
+        ("lost assignment", "w-2", 3.11, "t=3.42s"),
+        ("lost delegation", "lead-1", 6.01, "t=6.48s"),  # or once the lease has passed
+    ],
+)
+def test_a_time_is_that_of_the_next_heartbeat(name, sender, after, expected):
+    sim = history_at(name, after + 1).sim
+    arrivals = [
+        event[TIME]
+        for event in sim.trace.ring
+        if (event[KIND], event[SOURCE]) == (Kind.DELIVER, sim.ids[sender])
+        and isinstance(event[MESSAGE], messages.Heartbeat)
+    ]
+    assert format_moment(min(time for time in arrivals if time > after * SECOND)) == expected
+
+
+def test_a_utilization_is_that_in_the_records_of_the_coordinator():
+    def reports(name, until):
+        return [record.busy / 1000 for record in cluster.records_in_state(history_at(name, until).sim, "ready")]
+
+    overload, spike = reports("overload", 4), reports("spike", 4.9)
+    assert [f"{share:.0%}" for share in (min(overload), max(overload), sum(spike) / 3)] == ["78%", "84%", "90%"]
+
+
+def test_a_count_is_that_of_the_clients_and_the_results():
+    sim = history_at("spike", 4.9).sim
+    assert (cluster.clients(sim).arrived, len(RunEvidence(sim).notes(notes.Done))) == (30, 4)
+    assert len(cluster.clients(history_at("closed loop", 1).sim).pending) == 3
+
+
+def test_the_usual_interval_is_the_mean_of_the_detector():
+    sim = history_at("phi", 4.1).sim
+    assert brief_duration(round(cluster.coordinator(sim).records[sim.ids["w-1"]].detector.mean)) == "684ms"
