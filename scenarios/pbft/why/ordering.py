@@ -9,7 +9,7 @@ from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.protocols.quorums import Votes
 from engine.protocols.replicated import Request, digest_of
-from scenarios.common.quorum_reasons import be, delivered, describe_absence, has, join_sentences, sent_before, troubled
+from scenarios.common.quorum_reasons import delivered, describe_absence, has, join_sentences, sent_before, troubled
 from scenarios.pbft import cluster
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import Client
@@ -200,7 +200,7 @@ def _unsent_votes(evidence: RunEvidence, quiet: list[Replica], view: int, seq: i
             "that it has left."
         )
     if late := [one.id for one in quiet if one.is_future_view(view)]:
-        yield f"{evidence.names(late)} {be(evidence, len(late))} still waiting for the NEW-VIEW of view {view}."
+        yield f"{evidence.names(late)} {has(evidence, len(late))} not entered view {view} yet."
     present = [one for one in quiet if one.view == view and not one.view_pending and one.last_executed < seq]
     slots = {one.id: _accepted_slot(one, seq, view) for one in present}
     if uninformed := [one for one, slot in slots.items() if slot is None and one != primary]:

@@ -233,7 +233,7 @@ def _manager(evidence: RunEvidence, manager: Manager) -> Points:
         )
         yield (
             f"A task waits {place}. "
-            f"{manager_name(manager)} has {plural(len(manager.open), 'open task')} for "
+            f"{manager_name(manager, starts_sentence=True)} has {plural(len(manager.open), 'open task')} for "
             f"{plural(manager.pool_size(), 'worker')}."
         )
     yield autoscaler.next_decision(evidence, manager)

@@ -153,7 +153,7 @@ AGENTS = [
     ("busy", 5, "coordinator", "Every 4s, the autoscaler restores the fixed size of 3. Its next decision is at t=8s."),
     ("round robin", 1.5, "w-1", "w-1 started task 3, normally 2s of work, at t=1.02s, with 4 more queued."),
     ("closed loop", 1, "clients", "Of 7 users, 3 wait now."),
-    ("crash", 3.5, "coordinator", "coordinator has 2 open tasks for 3 workers."),
+    ("crash", 3.5, "coordinator", "is free. The coordinator has 2 open tasks for 3 workers."),
     (
         "crash", 7, "w-1",
         "After 5s without a heartbeat, the next health check declares a worker dead and retries its tasks. The "

@@ -3,9 +3,11 @@
 import pytest
 
 from engine.base.duration import SECOND
+from engine.tools.explanation.causes.suspects import faults_before
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.fates import MessageOutcome
+from engine.tools.explanation.reasons.fault_effects import count_affected_messages
 from swarmscope import Agent, Message, Misbehaviour, Role, Scenario, simulate
 
 
@@ -75,6 +77,18 @@ def evidence_after(script, *, is_past=False):
 def test_the_sentence_says_what_became_of_the_messages(script, sentence):
     evidence = evidence_after(script)
     assert describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0)).text == sentence
+
+
+def test_a_sender_that_is_back_has_the_start_and_the_end_of_its_fault():
+    evidence = evidence_after("at 1.5s crash p2; at 3.7s restart p2")
+    statement = describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0))
+    assert "p2 was down from t=1.5s to t=3.7s" in statement.text
+
+
+def test_a_fault_counts_its_messages_by_their_fates():
+    evidence = evidence_after("at 1.5s freeze p1; at 4.3s thaw p1; at 3.5s crash p3")
+    freeze = faults_before(evidence.sim, evidence.sim.events)[0]
+    assert list(count_affected_messages(evidence, freeze)) == ["This fault has affected 5 messages: 5 Beat held."]
 
 
 def test_the_fates_are_data():

@@ -176,6 +176,11 @@ def test_a_list_that_lacks_the_start_of_the_run_says_so(monkeypatch):
     assert_tells(texts(report.details), "meter receives Reading number=9 ")
 
 
+def test_a_step_with_several_messages_names_the_first_and_counts_the_others():
+    report = checked_report(metered(LOST_READING), "all-counted")
+    assert_tells(texts(report.details), r".* sends Reading number=10 value=5 to meter \(and 2 other messages\)")
+
+
 def test_there_is_only_a_selection_if_the_states_are_unknown(monkeypatch):
     monkeypatch.setattr(states, "MAX_BYTES", -1)
     report = checked_report(metered(LOST_READING), "all-counted")

@@ -62,5 +62,6 @@ def test_a_read_is_explained_with_its_replies_while_the_checker_waits_for_anothe
         checked_summary(history, "linearizable"),
         "r1 receives Put value=7 from c1",
         r"c1 completes write x 7 after Ack from r1, r1 \(duplicated\)",
-        r"c2 completes read x → nothing after Ack from r[23], r[23]\. .* misses c1's write x 7, which had completed",
+        r"c2 completes read x → nothing after Ack from r[23], r[23]\. "
+        r"It started at 2\.000s and misses c1's write x 7, which had completed",
     )

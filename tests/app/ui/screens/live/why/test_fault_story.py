@@ -6,9 +6,10 @@ from itertools import count
 import pytest
 
 from app.runs.cause_search.event_search import UNKNOWN_CAUSE
+from app.runs.cause_search.harm_gauges import Gauge
 from app.runs.cause_search.harm_search import HarmSearch
 from app.ui.screens.live.why.cause_list import CauseList
-from app.ui.screens.live.why.why import REPLAYING, StoryScreen, WhyScreen
+from app.ui.screens.live.why.why import INTERNAL_ERROR, REPLAYING, StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND
 from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, toasts, until
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
@@ -221,3 +222,26 @@ async def test_just_after_a_repair_the_answer_is_about_the_harm_and_not_the_comm
         await press(pilot, "W")
         text = await answer(pilot)
         assert "no request answered for" in text and "Cause: the crash of r0, from t=3s to t=5s" in text
+
+
+def planted_bug(*_):
+    raise AttributeError("planted")
+
+
+async def test_a_bug_in_a_search_is_reported_as_an_internal_error(monkeypatch):
+    monkeypatch.setattr(Gauge, "_longest_pause", planted_bug)
+    async with demo_at("pbft", 1, "at 3s crash r0", 6) as (screen, pilot):
+        screen.app.fails_tests_on_error = False
+        await press(pilot, "W")
+        text = await answer(pilot)
+        assert INTERNAL_ERROR in text and "Cause" not in text and "unknown" not in text
+        assert [report.message for report in screen.app.errors.reports] == ["AttributeError: planted"]
+
+
+async def test_a_failed_replay_is_named_below_the_reason(monkeypatch):
+    monkeypatch.setattr("app.runs.cause_search.replays.run_safely", planted_bug)
+    async with demo_at("pbft", 1, "at 3s crash r0", 6) as (screen, pilot):
+        await press(pilot, "W")
+        text = await answer(pilot)
+        assert text.index("A replica asks for a new view") < text.index("a replay failed: AttributeError: planted")
+        assert not screen.app.errors.reports
