@@ -209,7 +209,7 @@ def _unpaid_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Poin
 def _trust(evidence: RunEvidence, contractor: Contractor) -> Points:
     """Yield why a manager ignores or weights the bids of `contractor`, if one does."""
     for manager in cluster.acting_managers(evidence.sim):
-        failures = leases.failures_of(evidence, contractor.id)[-leases.MAX_LISTED_FAILURES :]
+        failures = leases.latest_failures(evidence, manager.id, contractor.id)
         tasks = join_with_and([one.data.task for one in failures])
         failed = f" {manager.name} counts {tasks} as failed." if failures else ""
         if manager.ctx.steady < manager.barred.get(contractor.id, 0):

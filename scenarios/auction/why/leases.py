@@ -270,14 +270,15 @@ def _expired_bid(evidence: RunEvidence, manager: Manager, award: TaskAward) -> P
     winner = evidence.names([award.holder])
     bids = award.fates(evidence, messages.Bid, senders=[award.holder]).messages
     awards = award.fates(evidence, messages.Award, to=award.holder)
+    rejections = award.fates(evidence, messages.Rejection, to=award.holder).with_outcome(*DELIVERED)
     delivered, validity = last_delivered(awards), manager.leases.length + manager.params.reply_timeout
     rule = "A contractor returns an award for which it has no open bid."
     if not bids or delivered is None:
         yield rule
     elif fault := own_fault(evidence, award.holder, bids[-1].sent, *DOWN_KINDS):
         yield f"{rule} {fault}, and a crash loses the open bids."
-    elif rejection := last_delivered(award.fates(evidence, messages.Rejection, to=award.holder)):
-        yield f"{rule} A rejection had closed {winner}'s bid for {award.task} at {format_moment(arrival(rejection))}."
+    elif closed := [arrival(one) for one in rejections if arrival(one) >= bids[-1].sent]:
+        yield f"{rule} A rejection had closed {winner}'s bid for {award.task} at {format_moment(min(closed))}."
     elif arrival(delivered) - bids[-1].sent >= validity:
         yield (
             f"A bid is binding for {brief_duration(validity)}, and a later award is returned. {winner} bid for "
@@ -304,7 +305,7 @@ def lowered_trust(evidence: RunEvidence, note: Noted[notes.TrustLowered]) -> Poi
 def bar(evidence: RunEvidence, note: Noted[notes.Barred]) -> Points:
     """Give the rule of the bar, and the awards that had failed."""
     barred = note.data.contractor
-    failures = failures_of(evidence, barred)[-MAX_LISTED_FAILURES:]
+    failures = latest_failures(evidence, note.agent, barred)
     listed = join_with_and([f"{one.data.task} at {format_moment(one.time)}" for one in failures])
     facts = f" {evidence.names([barred])} failed {listed}, which left {note.data.trust:.0%}." if failures else ""
     yield bar_rule(evidence.sim.params) + facts
@@ -314,6 +315,11 @@ def bar(evidence: RunEvidence, note: Noted[notes.Barred]) -> Points:
 def failures_of(evidence: RunEvidence, winner: int) -> list[Noted[Any]]:
     """Return the notes about the failed awards of `winner`, oldest first."""
     return [note for note in evidence.notes(FAILED_AWARDS) if failed_winner(note) == winner]
+
+
+def latest_failures(evidence: RunEvidence, manager: int, winner: int) -> list[Noted[Any]]:
+    """Return the latest failed awards for which `manager` itself has lowered its trust in `winner`, oldest first."""
+    return [note for note in failures_of(evidence, winner) if note.agent == manager][-MAX_LISTED_FAILURES:]
 
 
 def failed_winner(note: Noted[notes.LeaseLost | notes.GivenBack]) -> int:

@@ -229,7 +229,13 @@ def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
     name, bidder = note.data.task, note.data.bidder
     if event is None:
         return
-    round = event[MESSAGE].round
+    round, record = event[MESSAGE].round, manager.tasks[name]
+    if (record.state, record.round) == ("bidding", round):  # only an English auction has late bids in an open round
+        yield (
+            f"A manager rejects a bid that arrives after the price has moved. {evidence.names([bidder])}'s bid for "
+            f"step {event[MESSAGE].step} arrived at {format_moment(note.time)}, when {name} was at step {record.step}."
+        )
+        return
     calls = evidence.fates(
         messages.Call,
         since=0,

@@ -210,8 +210,9 @@ def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
         )
     else:
         yield (
-            f"After the deadline, an owner waits {OVERDUE_FACTOR} times the longest work for a result. {task.id} was "
-            f"due at {deadline}, and {owner.name} gave up at {format_moment(note.time)}."
+            f"After the deadline, an owner waits {OVERDUE_FACTOR} times the longest work, plus "
+            f"{brief_duration(owner.params.reply_timeout)}, for a result. {task.id} was due at {deadline}, and "
+            f"{owner.name} gave up at {format_moment(note.time)}."
         )
     if holder >= 0 and (fault := own_fault(evidence, holder, task.released, *HOLDER_FAULTS)):
         yield f"Its last holder {fault}."
