@@ -192,7 +192,7 @@ class Trial:
             is_guilty = [fault.start_time for fault in causes] == [round(self.start * SECOND)]
             score.add("guilty" if is_guilty else "innocent" if causes else "unknown", self._describe(both, line))
             if is_guilty and getattr(search, "repair", None) and not self.is_typed:
-                self._add_claim(score, search.repair, note, self._describe(both, line))
+                self._add_claim(score, search.repair_evidence, note, self._describe(both, line))
         usual = {(note.kind, line.tone) for note, line in lines_of(self.plain)}
         lines = [pair for pair in lines_of(both.sim, self.start) if pair[1].tone not in ("warn", "bad")]
         self._add_routine(score, both, lines, usual)

@@ -11,7 +11,7 @@ from functools import partial
 from statistics import fmean
 
 from app.runs.cause_search.repair_search import RepairSearch
-from app.runs.cause_search.replays import OVERRUN, ReplayPlan, Replays, Steps
+from app.runs.cause_search.replays import OVERRUN_SHARE, ReplayPlan, Replays, Steps
 from app.runs.cause_search.seed_comparison import compare_seeds
 from app.runs.rewinding.history import History
 from engine.declarations.exceptions import SCENARIO_ERRORS
@@ -26,20 +26,23 @@ from engine.views.events import lines_of_event
 
 MAX_FAULTS = 12  # the latest ones
 MAX_LOOKBACK_EVENTS = 30_000
-MIN_RATE_RATIO = 4  # with the fault to without it. At a lower one, chance would explain too many single warnings.
+MIN_RATE_RATIO = 4
+"""How many times as frequent a fault must make a warning. It then explains at least three in four of them."""
 
 UNKNOWN_CAUSE = "The cause is unknown: no replay showed that one fault was needed."
 
 
 def search_for_event(history: History, index: int, text: str) -> EventSearch | None:
-    """Return the search for the event `index`. If the event has several lines, `text` begins with the one to explain.
+    """Return the search for the event `index`. Return None if it is a command, or precedes the first fault.
 
-    Two kinds of line get a search: a warning, and a highlighted line of a kind that did not occur before the first
-    fault, such as a state transfer. Return None for other lines, for a fault itself, and before the first fault.
+    `text` is the title of the dialog, which may add words to a line. It selects that line if the event has several.
+    Two kinds of the scenario's lines get a search: a warning, and a highlighted line, such as a state transfer, if the
+    trace shows that its kind did not occur before the first fault. Return None for all other lines.
     """
     sim = history.sim
     faults = faults_before(sim, index)
-    if not faults or any(given.index == index for given in sim.series.latest_commands):
+    is_command = any(command.index == index for command in sim.series.latest_commands)
+    if is_command or not faults:
         return None
     if not has_notes_since(sim, index):
         sim = history.simulation_at(index)
@@ -61,18 +64,19 @@ def search_for_event(history: History, index: int, text: str) -> EventSearch | N
 
 
 class EventSearch:
-    """Searches among the `faults`, oldest first, for the causes of `target`, on the current branch of `history`."""
+    """Searches for the causes of `target` on the current branch of `history`. `faults` are sorted by their start."""
 
     def __init__(
         self, history: History, target: TargetNote, faults: Sequence[RecordedFault], *, is_warning: bool
     ) -> None:
         self.replays = Replays(history)
         self.note = target.note
-        self.repair: RepairEvidence | None = None
-        """The fault that withheld a message, once `steps` is exhausted."""
+        self.repair_evidence: RepairEvidence | None = None
+        """The evidence for the fault that withheld a message, once `steps` is exhausted."""
         self._frequency_causes: list[RecordedFault] = []  # the faults that make such warnings far more frequent
         earlier = [note for note in history.sim.trace.notes if note.index < faults[0].start_event]
-        self._occurs_without_faults = any(map(target.is_same_kind, earlier))
+        self._is_routine = any(map(target.is_same_kind, earlier))
+        """Whether such notes occur before the first fault, or in a replay without the only fault that is tested."""
         self._is_warning = is_warning
         self._sim = history.sim
         self._target = target
@@ -81,24 +85,27 @@ class EventSearch:
     @property
     def causes(self) -> list[RecordedFault]:
         """The faults that the answer names."""
-        return [*([self.repair.fault] if self.repair else []), *self._frequency_causes]
+        return [*([self.repair_evidence.fault] if self.repair_evidence else []), *self._frequency_causes]
 
     @property
     def answer(self) -> list[str]:
         """A paragraph for each cause, and one if a replay failed.
 
-        Without either, a warning gets `UNKNOWN_CAUSE`. If such warnings also occur without faults, the answer is empty
-        instead, because that sentence would suggest that a fault is to blame.
+        Without either, a warning gets `UNKNOWN_CAUSE`. A routine warning gets an empty answer instead, because that
+        sentence would suggest that a fault is to blame.
         """
-        paragraphs = [describe_repair_evidence(self._sim, self.repair)] if self.repair else []
+        paragraphs = [describe_repair_evidence(self._sim, self.repair_evidence)] if self.repair_evidence else []
         if self._frequency_causes:
             paragraphs.append(describe_causes(self._sim, self._frequency_causes))
         if self.replays.failure:
             paragraphs.append(self.replays.failure)
-        return paragraphs or ([UNKNOWN_CAUSE] if self._is_warning and not self._occurs_without_faults else [])
+        return paragraphs or ([UNKNOWN_CAUSE] if self._is_warning and not self._is_routine else [])
 
     def steps(self) -> Iterator[None]:
-        """Run the replays, and yield after each few events."""
+        """Run the replays, and yield periodically.
+
+        A failed replay ends the search, and the answer names its error. A bug in the search itself raises.
+        """
         return self.replays.run_search(self._search())
 
     def _search(self) -> Steps[None]:
@@ -110,7 +117,7 @@ class EventSearch:
         self._target.items = recorded.items_of(note)
         faults = [fault for fault in self._faults if fault.end_time >= recorded.start]
         repair_search = RepairSearch(replays, recorded, self._target, is_warning=self._is_warning)
-        self.repair = yield from repair_search.search_among(faults)
+        self.repair_evidence = yield from repair_search.search_among(faults)
         if not self._is_warning:
             return
         for fault in reversed(faults):
@@ -121,15 +128,15 @@ class EventSearch:
     def _is_superseded(self, fault: RecordedFault, latest: RecordedFault) -> bool:
         """Return whether `fault` is too old to test.
 
-        It is if it ended before the `latest` fault started, and also more than the metrics' window before the note.
+        Such a fault ended before the `latest` fault started, and also more than the metrics' window before the note.
         """
         return fault.end_time < min(latest.start_time, self.note.time - self._sim.meters.window)
 
     def _may_be_another_cause(self, fault: RecordedFault) -> bool:
         """Return whether `fault` may be a cause besides those that were found.
 
-        It must be active or recent: the time from its end to the note is at most its own duration, or half the metrics'
-        window. And it must not have ended before one of those causes started, which explains the note better.
+        The fault must be active or recent: the time from its end to the note is at most its own duration, or half the
+        metrics' window. A cause that started after the fault had ended also rules it out.
         """
         duration = fault.end_time - fault.start_time
         is_recent = self.note.time - fault.end_time <= max(duration, self._sim.meters.window // 2)
@@ -139,32 +146,33 @@ class EventSearch:
         """Return whether warnings of the target's kind are `MIN_RATE_RATIO` times as frequent with `fault` as without.
 
         One replay with the user's seed comes first. If it still has the target, or several warnings of its kind, the
-        fault is not the cause, and no further seeds are needed.
+        fault is not the cause, and no further seeds are needed. A single other warning may be chance.
         """
-        without = ReplayPlan(fault.start_time, fault)
+        without = ReplayPlan.without(fault)
         start, end = self._counting_period(fault)
-        is_only_fault = len(self._faults) == 1
+        is_only_tested_fault = len(self._faults) == 1
         notes = yield from self._notes_between(start, end, without)
         has_target = self._target.closest_likeness(self.replays.sim, notes) is Likeness.SAME_ITEMS
         if has_target or self._count_same_kind(notes) > 1:
-            self._occurs_without_faults |= is_only_fault
+            self._is_routine |= is_only_tested_fault
             return False
         measure = partial(self._count_warnings, start, end)
-        counts = yield from compare_seeds(measure, without.with_fault(), without, min_effects={0: 0})
-        self._occurs_without_faults |= is_only_fault and any(counts.sizes_without)
+        any_difference = {0: 0.0}  # for the only harm
+        counts = yield from compare_seeds(measure, without.with_fault(), without, any_difference)
+        self._is_routine |= is_only_tested_fault and any(counts.sizes_without)
         return counts.is_clear and fmean(counts.sizes_with_fault) >= MIN_RATE_RATIO * fmean(counts.sizes_without)
 
     def _counting_period(self, fault: RecordedFault) -> tuple[int, int]:
         """Return the times (µs) between which warnings count: from the start of `fault` until shortly after the note.
 
-        If the fault was repaired before the note, only the time around the note counts. Otherwise the warnings during
-        the fault would get it named for any later warning of their kind.
+        If the fault was repaired before the note, only the time around the note counts. The warnings during the fault
+        do not show that it also caused a much later one.
         """
         time, step = self.note.time, self._sim.meters.step
         if fault.start_time < fault.end_time < time:
-            margin = max(step, int(OVERRUN * (time - fault.end_time)))
+            margin = max(step, int(OVERRUN_SHARE * (time - fault.end_time)))
             return max(fault.end_time, time - margin), time + margin
-        return fault.start_time, time + max(step, int(OVERRUN * (time - fault.start_time)))
+        return fault.start_time, time + max(step, int(OVERRUN_SHARE * (time - fault.start_time)))
 
     def _count_warnings(self, start: int, end: int, plan: ReplayPlan) -> Steps[Sequence[float]]:
         """Return the only harm that `compare_seeds` compares here: the number of warnings of the target's kind."""

@@ -40,7 +40,8 @@ def take_reading(sim: Simulation, time: int) -> ReplayReading:
         if sim.sample_error is not None:
             raise failure_from(sim.sample_error)
         raise ReplayFailedError(f"the scenario measures no work at {format_moment(time)}")
-    delays = sim.meters.distributions.get(work.spread_time or work.delay)
+    delay_metric = work.spread_time or work.delay
+    delays = sim.meters.distributions.get(delay_metric)
     delay_sum, delay_count = (delays.total, delays.count) if delays else (0.0, 0)
     return ReplayReading(time, work, delay_sum, delay_count, frozenset(sim.invariant_checker.broken))
 
@@ -54,16 +55,16 @@ class Gauge(NamedTuple):
 
     @property
     def min_effect(self) -> float:
-        """The smallest mean difference in size that counts as an effect of a fault.
+        """The smallest difference in size that counts as an effect of a fault.
 
         A difference of one unit of work does not count. A request that completes just before `end` in one replay may
-        complete just after it in another, although no fault has harmed it.
+        complete just after it in another, although no fault has harmed it. The mean over several seeds must round to 2.
         """
         return 1.5 if self.harm.measure in (Measure.WORK, Measure.BACKLOG) else 0
 
     @property
     def readings_per_step(self) -> int:
-        """How often to read a replay in each `meters.step`. An outage needs more, as the readings time it."""
+        """How often to read a replay in each `meters.step`. That limits the precision of an outage."""
         return 5 if self.harm.measure is Measure.OUTAGE else 1
 
     def size(self, readings: Sequence[ReplayReading]) -> float:
@@ -84,18 +85,22 @@ class Gauge(NamedTuple):
             case Measure.FORK:
                 return self._longest_fork(so_far)
             case Measure.BACKLOG:
-                in_period = [reading for reading in so_far if reading.time >= first.time]
-                return max([reading.work.waiting or 0 for reading in (in_period if self.harm.is_past else [last])])
+                if not self.harm.is_past:  # the status line reports the present backlog, and not the largest one
+                    return last.work.waiting or 0
+                return max([reading.work.waiting or 0 for reading in so_far if reading.time >= first.time])
             case Measure.DELAY:
                 return SECOND * (last.delay_sum - first.delay_sum) / max(1, last.delay_count - first.delay_count)
             case Measure.WORK:
                 return first.work.done - last.work.done
 
     def _failures(self, work: Work) -> int:
-        return sum([harm.count for harm in work.harms if (harm.noun, harm.verb) == self.harm.kind])
+        return sum([failure.count for failure in work.harms if (failure.noun, failure.verb) == self.harm.kind])
 
     def _longest_pause(self, readings: Sequence[ReplayReading]) -> int:
-        """Return the longest time (µs) for which work has waited and none was completed."""
+        """Return the longest time (µs) without completed work. A pause that began before `start` counts in full.
+
+        Time in which no work waited does not count, if the scenario reports its waiting work.
+        """
         longest, since = 0, readings[0].time
         for before, reading in pairwise(readings):
             if reading.work.done > before.work.done or 0 in (before.work.waiting, reading.work.waiting):
@@ -125,19 +130,20 @@ class Gauge(NamedTuple):
         period = f"up to {end}" if starts_at_fault else f"from {format_moment(self.start)} to {end}"
         match harm.measure:
             case Measure.VIOLATION:
-                return Quantity("", "violation", f"of {harm.invariant} {period}")
+                return Quantity(noun="violation", after=f"of {harm.invariant} {period}")
             case Measure.FAILURES:
-                return Quantity("", harm.kind[0], f"{harm.kind[1]} {period}")
+                noun, verb = harm.kind
+                return Quantity(noun=noun, after=f"{verb} {period}")
             case Measure.OUTAGE:
                 remark = "" if work.waiting is None else "(not counting idle time)"
-                return Quantity(f"the longest pause in {plural_noun(work.noun)} {period} is about", "", remark)
+                return Quantity(before=f"the longest pause in {plural_noun(work.noun)} {period} is about", after=remark)
             case Measure.FORK:
-                return Quantity(f"the longest fork {period} has", "block", "")
+                return Quantity(before=f"the longest fork {period} has", noun="block")
             case Measure.BACKLOG if harm.is_past:
-                return Quantity(f"the largest backlog {period} has", work.noun, "")
+                return Quantity(before=f"the largest backlog {period} has", noun=work.noun)
             case Measure.BACKLOG:
-                return Quantity("", work.noun, f"{work.waiting_label} at {end}")
+                return Quantity(noun=work.noun, after=f"{work.waiting_label} at {end}")
             case Measure.DELAY:
-                return Quantity(f"the mean {'time to spread' if work.spread_time else 'delay'} {period} is", "", "")
+                return Quantity(before=f"the mean {'time to spread' if work.spread_time else 'delay'} {period} is")
             case Measure.WORK:
-                return Quantity("", work.noun, f"{work.verb} from {format_moment(self.start)} to {end}")
+                return Quantity(noun=work.noun, after=f"{work.verb} from {format_moment(self.start)} to {end}")

@@ -1,8 +1,9 @@
 """Finds the faults that caused a harm, such as an outage, by measuring it in replays with and without each.
 
-1. Two replays with the user's seed measure each harm with all faults and with none. The difference is the *excess*.
-2. Each fault is left out in turn. It is a cause if that removes `MIN_SHARE` of an excess, with the user's seed and
-   with others.
+1. Two replays with the user's seed measure each harm with all tested faults and with none of them. The difference is
+   the *excess*.
+2. Each fault is left out in turn. It is a cause if that removes `MIN_SHARE` of an excess and at least the gauge's
+   `min_effect`, with the user's seed and with others. `seed_comparison` says when such a difference is *clear*.
 3. If that names no fault, several may each be enough: a crash and a partition can both stop the same quorum, so leaving
    out one of them changes nothing. Each fault is therefore replayed alone.
 """
@@ -12,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from app.runs.cause_search.harm_gauges import Gauge, ReplayReading, take_reading
-from app.runs.cause_search.replays import ReplayPlan, Replays, Steps
+from app.runs.cause_search.replays import ReplayPlan, Replays, Steps, round_up
 from app.runs.cause_search.seed_comparison import MIN_REPLAYS, compare_seeds
 from app.runs.rewinding.history import History
 from engine.base.duration import format_moment
@@ -29,10 +30,10 @@ MIN_SHARE = 0.25  # of the excess of a harm
 
 
 class HarmSearch:
-    """Searches among the `faults`, oldest first, for those that cause the harms which the `gauges` measure.
+    """Searches among the `faults` for those that cause the harms which the `gauges` measure.
 
-    The gauges are in order of importance: the answer about a fault gives the first harm that it clearly causes. The
-    search replays the current branch of `history`, which stays where it is.
+    The faults are sorted by their start, and the gauges by importance: the answer about a fault gives the first harm
+    that it clearly causes. The search replays the current branch of `history`, which stays where it is.
     """
 
     def __init__(self, history: History, gauges: Sequence[Gauge], faults: Sequence[RecordedFault]) -> None:
@@ -40,7 +41,8 @@ class HarmSearch:
         self._sim = history.sim
         self._gauges = gauges
         self._end = max([gauge.end for gauge in gauges])
-        # The replays of an older fault would exceed the limit of events before they could name it.
+        # Naming a fault takes at least MIN_REPLAYS replays from its start to the present. A fault that is too old for
+        # that many within the limit of events stays in every replay, and counts as untested.
         first_event = max(self.replays.earliest_event, history.sim.events - self.replays.events_left // MIN_REPLAYS)
         self._faults = [fault for fault in faults if fault.start_event >= first_event]
         self._untested_count = len(faults)
@@ -48,7 +50,7 @@ class HarmSearch:
         self._readings_in_run: list[ReplayReading] = []
         self._sizes_in_run: Sequence[float] = ()
         self._evidence: list[HarmEvidence] = []
-        self._answer_without_cause = "The cause is unknown."
+        self._fallback_answer = "The cause is unknown."
 
     @property
     def causes(self) -> list[RecordedFault]:
@@ -59,14 +61,17 @@ class HarmSearch:
     def answer(self) -> list[str]:
         """A paragraph for each cause, or one that says why there is none. Further ones say what was not tested."""
         paragraphs = [describe_harm_evidence(self._sim, evidence) for evidence in self._evidence]
-        paragraphs = paragraphs or [self._answer_without_cause]
+        paragraphs = paragraphs or [self._fallback_answer]
         if self._untested_count:
             faults = plural(self._untested_count, "fault")
             paragraphs.append(f"Not tested: {faults}, whose replays are too long or failed.")
         return [*paragraphs, self.replays.failure] if self.replays.failure else paragraphs
 
     def steps(self) -> Iterator[None]:
-        """Run the replays, and yield after each few events."""
+        """Run the replays, and yield periodically.
+
+        A failed replay ends the search, and the answer names its error. A bug in the search itself raises.
+        """
         if self._faults:
             yield from self.replays.run_search(self._search())
 
@@ -78,16 +83,16 @@ class HarmSearch:
         sizes_without_faults = yield from self._measure(self._plan_without(self._faults))
         min_effects = self._min_effects(sizes_without_faults)
         for fault in reversed(self._faults):  # the latest first, because its replays are the shortest
-            if evidence := (yield from self._test_if_needed(fault, min_effects)):
+            if evidence := (yield from self._test_necessity(fault, min_effects)):
                 self._evidence.insert(0, evidence)
             self._untested_count -= 1
         if not self._evidence:
-            yield from self._test_together(sizes_without_faults, min_effects)
+            yield from self._answer_about_all_faults(sizes_without_faults, min_effects)
 
     def _min_effects(self, sizes_without_faults: Sequence[float]) -> dict[int, float]:
         """Return by how much a cause must change each harm, by the index of its gauge.
 
-        A harm that is just as large without any fault has no entry, because no fault can have caused it.
+        A harm that is at least as large without the tested faults has no entry, because they have not caused it.
         """
         excesses = [in_run - without for in_run, without in zip(self._sizes_in_run, sizes_without_faults, strict=True)]
         return {
@@ -96,13 +101,13 @@ class HarmSearch:
             if excess > 0
         }
 
-    def _test_if_needed(self, fault: RecordedFault, min_effects: Mapping[int, float]) -> Steps[HarmEvidence | None]:
+    def _test_necessity(self, fault: RecordedFault, min_effects: Mapping[int, float]) -> Steps[HarmEvidence | None]:
         """Return the evidence if some harm needs `fault`, and otherwise None.
 
         One replay with the user's seed shows which harms shrink by their `min_effects` without the fault. Only for
         those do further seeds decide whether that was chance.
         """
-        without = ReplayPlan(fault.start_time, fault)
+        without = ReplayPlan.without(fault)
         sizes = yield from self._measure(without)
         reduced_harms = {
             index: min_effect
@@ -114,30 +119,34 @@ class HarmSearch:
         comparison = yield from compare_seeds(self._measure, without.with_fault(), without, reduced_harms)
         return self._evidence_for([fault], sizes, comparison.harm_index) if comparison.is_clear else None
 
-    def _test_together(self, sizes_without_faults: Sequence[float], min_effects: Mapping[int, float]) -> Steps[None]:
-        """Find the answer if no single fault is needed: several are each enough, or the replays show no cause."""
+    def _answer_about_all_faults(
+        self, sizes_without_faults: Sequence[float], min_effects: Mapping[int, float]
+    ) -> Steps[None]:
+        """Set the answer if no single fault is needed: several are each enough, or the replays show no cause."""
         faults = self._faults
         them = "the faults" if len(faults) > 1 else "the fault"
         if not min_effects:
             harm = self._quantity(0, faults).clause(sizes_without_faults[0])
-            self._answer_without_cause = f"The run is no better without {them}: {harm}."
+            self._fallback_answer = f"The run is no better without {them}: {harm}."
             return
         with_all, with_none = self._plan_without([]), self._plan_without(faults)
         comparison = yield from compare_seeds(self._measure, with_all, with_none, min_effects)
         if comparison.is_clear and len(faults) > 1:
-            if evidence := (yield from self._test_if_each_is_enough(min_effects)):
+            if evidence := (yield from self._test_sufficiency(min_effects)):
                 self._evidence.append(evidence)
                 return
             verdict = "The faults cause this together, but no replay showed which of them are needed."
+        elif comparison.is_clear:
+            verdict = "The fault has a clear effect with other seeds, but only a small one in this run."
         else:
             verdict = f"With other seeds, replays show no clear effect of {them} by {format_moment(self._end)}."
         evidence = self._evidence_for(faults, sizes_without_faults, comparison.harm_index)
-        self._answer_without_cause = f"{verdict} {describe_size_without(evidence)}"
+        self._fallback_answer = f"{verdict} {describe_size_without(evidence)}"
 
-    def _test_if_each_is_enough(self, min_effects: Mapping[int, float]) -> Steps[HarmEvidence | None]:
+    def _test_sufficiency(self, min_effects: Mapping[int, float]) -> Steps[HarmEvidence | None]:
         """Return the evidence for the faults that cause a harm even when they are alone, or None.
 
-        They count as the cause only if the run is also clearly better without all of them, while the others stay.
+        Leaving out all of these faults, and keeping the rest, must also clearly improve the run.
         """
         with_all, with_none = self._plan_without([]), self._plan_without(self._faults)
         sufficient = []
@@ -169,7 +178,8 @@ class HarmSearch:
         """Return the words for a harm, in a sentence about `faults`. Its period starts no earlier than the replays."""
         readings, gauge = self._readings_in_run, self._gauges[harm_index]
         gauge = gauge._replace(start=max(gauge.start, readings[0].time))
-        starts_at_fault = abs(gauge.start - faults[0].start_time) <= 1  # a gauge may start 1 µs before its fault
+        # The comparison with the control run starts 1 µs before its first fault.
+        starts_at_fault = abs(gauge.start - faults[0].start_time) <= 1
         return gauge.quantity(readings[-1].work, starts_at_fault=starts_at_fault)
 
     # Replays
@@ -204,6 +214,6 @@ class HarmSearch:
     def _reading_times(self, start: int) -> list[int]:
         """Return the times (µs) of the readings from `start` on: regular ones, and the limits of each gauge."""
         interval = max(1, self._sim.meters.step // max([gauge.readings_per_step for gauge in self._gauges]))
-        first_regular = -(-start // interval) * interval
+        first_regular = round_up(start, interval)
         limits = [time for gauge in self._gauges for time in (gauge.start, gauge.end) if time > start]
         return sorted({start, *range(first_regular, self._end, interval), *limits})

@@ -3,11 +3,11 @@
 Suppose that a lease expired at 7 s, and a link has lost all messages since 3.6 s. A replay that repairs the link at
 6.5 s delivers a renewal, and has no such expiry. That names both the fault and the message.
 
-The first replay starts just before the note, and each further one twice as early. Any change shifts the later random
-draws, so a long replay can lose the note by luck. A fault is therefore named only if
+The first replay starts just before the note, and each further one doubles that distance. Any change shifts the later
+random draws, so a long replay can lose the note by luck. A fault is therefore named only if
 
 - the replay that repairs it lacks the note, and delivers a message that the fault really withheld, and
-- with other seeds, the note is always gone after the repair, and usually there without the repair.
+- with other seeds, the repair always removes the note, and most replays with the fault have a more similar note.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from app.runs.cause_search.replays import OVERRUN, ReplayPlan, Replays, Steps, can_repair
+from app.runs.cause_search.replays import OVERRUN_SHARE, ReplayPlan, Replays, Steps, can_repair, round_up
 from engine.base.duration import MILLISECOND
 from engine.declarations.items import item_names
 from engine.runtime.events import MESSAGE, SOURCE, TARGET, TIME, Event
@@ -27,10 +27,10 @@ from engine.tools.explanation.causes.recorded_run import MissingMessage, Recorde
 from engine.tools.explanation.causes.sentences import RepairEvidence
 from engine.tools.explanation.shared.faults import RecordedFault
 
-FIRST_LOOKBACK = 8  # median latencies from the first repair to the note
-MIN_CONFIRMATIONS = 2  # by other seeds
-MAX_CONFIRMATIONS = 4
-MAX_SEEDS = 6  # for these confirmations
+FIRST_LOOKBACK_LATENCIES = 8  # the first repair precedes the note by this many median latencies
+MIN_LEAD = 2  # of the seeds that confirm a cause over those that do not
+MAX_LEAD = 4
+MAX_SEEDS = 6
 MAX_MESSAGE_TYPES = 4  # each takes up to two replays
 
 
@@ -44,8 +44,8 @@ class _ReplayResult(NamedTuple):
 class RepairSearch:
     """Searches among the faults of the `recorded` run for the cause of `target`.
 
-    A note that is no warning may be part of normal operation, so it gets a stricter test: the replay must start where
-    the record does, and have no note of that kind at all.
+    A note that is no warning may be part of normal operation, so a short replay without it would show little. It gets
+    one attempt: the replay lacks as much of the fault as was recorded, and must have no note of that kind at all.
     """
 
     def __init__(self, replays: Replays, recorded: RecordedRun, target: TargetNote, *, is_warning: bool) -> None:
@@ -73,49 +73,56 @@ class RepairSearch:
         )
 
     def _find_latest_repair(self, faults: Sequence[RecordedFault]) -> Steps[RepairEvidence | None]:
-        """Return the latest repair of one of `faults` that prevents the note, or None. It depends least on luck."""
+        """Return the latest repair of one of `faults` that prevents the note, or None.
+
+        The later a repair is, the shorter is its replay, and the less can luck explain the result.
+        """
         tried: set[tuple[int, int]] = set()
         for doublings, time in enumerate(self._repair_times()):
-            confirmations = min(max(MIN_CONFIRMATIONS, doublings), MAX_CONFIRMATIONS)  # a longer replay needs more
+            required_lead = min(max(MIN_LEAD, doublings), MAX_LEAD)  # each further attempt is another chance to err
             for fault in faults:
                 start = max(time, fault.start_time)
                 if (fault.start_event, start) not in tried and can_repair(fault, start):
                     tried.add((fault.start_event, start))
-                    if evidence := (yield from self._test_repair(ReplayPlan(start, fault), confirmations)):
+                    if evidence := (yield from self._test_repair(ReplayPlan(start, fault), required_lead)):
                         return evidence
         return None
 
     def _repair_times(self) -> Iterator[int]:
-        """Yield ever earlier times (µs), back to the start of the record. They are round, as the answer names one."""
-        delays = quantiles(self._replays.sim.network.configured.latency)
-        lookback = max(MILLISECOND, FIRST_LOOKBACK * delays[len(delays) // 2])
-        while self._is_warning:
-            unit = 10 ** (len(str(lookback)) - 1)
-            time = (self._note.time - lookback) // unit * unit
-            if time <= self._recorded.start:
-                break
-            yield time
-            lookback *= 2
+        """Yield ever earlier times (µs), which are round because the answer names one, and last the record's start."""
+        if self._is_warning:
+            yield from self._times_before_note()
         yield self._recorded.start
 
-    def _test_repair(self, repair: ReplayPlan, confirmations: int) -> Steps[RepairEvidence | None]:
-        """Return the evidence if `repair` removes the note, and enough `confirmations` rule out luck. Else None."""
+    def _times_before_note(self) -> Iterator[int]:
+        delays = quantiles(self._replays.sim.network.configured.latency)
+        lookback = max(MILLISECOND, FIRST_LOOKBACK_LATENCIES * delays[len(delays) // 2])
+        while True:
+            unit = _place_of_digit(lookback, 1)
+            time = (self._note.time - lookback) // unit * unit
+            if time <= self._recorded.start:
+                return
+            yield time
+            lookback *= 2
+
+    def _test_repair(self, repair: ReplayPlan, required_lead: int) -> Steps[RepairEvidence | None]:
+        """Return the evidence if `repair` removes the note, and other seeds confirm that. Otherwise return None."""
         likeness_after_repair, events = yield from self._replay(repair)
         if likeness_after_repair is Likeness.SAME_ITEMS:
             return None
         missing = missing_messages(self._target, repair.fault, repair.start, self._recorded, events)
-        yield
+        yield  # that comparison takes as long as a step of a replay
         if not missing:
             return None
-        # A replay that never mentions an item of the note has taken another course, in which that block or task does
-        # not exist. The agents' luck is then part of the difference, so the other seeds must vary it too.
+        # If the replay never mentions the note's block or task, the repair has changed the agents' own random choices,
+        # such as who mines a block. The other seeds must then vary those too, and not only delays and losses.
         has_diverged = not all(any_mentions(events.values(), [item]) for item in self._target.items)
         is_about_item = not has_diverged and any(message.is_about_item for message in missing)
         is_confirmed = yield from self._confirm_with_other_seeds(
             repair._replace(reseeds_agents=has_diverged),
             likeness_after_repair,
             self._likeness_of_recurrence(is_about_item=is_about_item),
-            confirmations,
+            required_lead,
         )
         if not is_confirmed:
             return None
@@ -125,7 +132,7 @@ class RepairSearch:
         return RepairEvidence(repair.fault, repair.start, self._end_of(repair), message)
 
     def _likeness_of_recurrence(self, *, is_about_item: bool) -> Likeness:
-        """Return the likeness from which a note in a repaired replay counts as the target, so that the repair failed.
+        """Return the minimum likeness at which a repaired replay counts as having the target again.
 
         If a missing message `is_about_item`, such as the renewal of one task, a warning about another task is another
         event. Otherwise, the same warning about the same agents is the same event, whichever task it names.
@@ -135,22 +142,23 @@ class RepairSearch:
         return Likeness.SAME_ITEMS if is_about_item else Likeness.SAME_AGENTS
 
     def _confirm_with_other_seeds(
-        self, repair: ReplayPlan, likeness_after_repair: Likeness, recurrence: Likeness, confirmations: int
+        self, repair: ReplayPlan, likeness_after_repair: Likeness, recurrence: Likeness, required_lead: int
     ) -> Steps[bool]:
         """Return whether other seeds confirm that the fault, and not luck, makes the difference.
 
         Each seed gets one replay with the fault, and one with the `repair`. The test fails as soon as a repaired replay
         reaches the likeness `recurrence`. A seed confirms if its replay with the fault resembles the target more
-        closely than any repaired replay has. The seeds that confirm must outnumber the others by `confirmations`.
+        closely than any repaired replay so far, so a later replay can undo a confirmation. The seeds that confirm must
+        outnumber the others by `required_lead`.
         """
         likenesses_with_fault: list[Likeness] = []
         while likeness_after_repair < recurrence:
             seeds = len(likenesses_with_fault)
             confirming = sum([likeness > likeness_after_repair for likeness in likenesses_with_fault])
             lead = confirming - (seeds - confirming)
-            if lead >= confirmations:
+            if lead >= required_lead:
                 return True
-            if lead + (MAX_SEEDS - seeds) < confirmations:  # even if all remaining seeds confirmed
+            if lead + (MAX_SEEDS - seeds) < required_lead:  # even if all remaining seeds confirmed
                 return False
             reseeded = repair._replace(seed_number=seeds + 1)
             likenesses_with_fault.append((yield from self._replay(reseeded.with_fault())).likeness)
@@ -160,12 +168,12 @@ class RepairSearch:
     def _find_needed_message(
         self, repair: ReplayPlan, missing: Sequence[MissingMessage], likeness_after_repair: Likeness
     ) -> Steps[MissingMessage | None]:
-        """Return the first of the `missing` messages whose type mattered, or None.
+        """Return the first `missing` message of the type that mattered, or None. It tests `MAX_MESSAGE_TYPES` types.
 
         The repair restores all types of message at once. To single one out, further replays repair the fault, but hold
         back some types:
 
-        1. A type mattered if the note comes back when only that type is held.
+        1. A type mattered if the note comes back when only that type is held. Of several, the closest likeness wins.
         2. Any of several types may be enough, as any message shows that its sender is alive. The note then comes back
            only when all are held. A type mattered if the note stays away when that type alone gets through.
         """
@@ -206,9 +214,8 @@ class RepairSearch:
 
     def _end_of(self, plan: ReplayPlan) -> int:
         """Return the time (µs) up to which `plan` runs. It is rounded up to a few digits, as the answer names it."""
-        end = self._note.time + int(OVERRUN * (self._note.time - plan.start))
-        unit: int = max(MILLISECOND, 10 ** (len(str(end - plan.start)) - 2), 10 ** (len(str(end)) - 3))
-        return -(-end // unit) * unit
+        end = self._note.time + int(OVERRUN_SHARE * (self._note.time - plan.start))
+        return round_up(end, max(MILLISECOND, _place_of_digit(end - plan.start, 2), _place_of_digit(end, 3)))
 
     def _replay(self, plan: ReplayPlan) -> Steps[_ReplayResult]:
         """Run the `plan` until shortly after the time of the note, or until it has the same note again."""
@@ -226,6 +233,11 @@ class RepairSearch:
             events_read, notes_read = sim.events, sim.trace.notes.total
             yield
         return _ReplayResult(likeness, events)
+
+
+def _place_of_digit(number: int, position: int) -> int:
+    """Return the place value of a digit of `number`, counted from the left. In 4,200, that of the second is 100."""
+    return int(10 ** max(0, len(str(number)) - position))
 
 
 def _hold_rule_for(messages: Sequence[MissingMessage]) -> HoldRule:

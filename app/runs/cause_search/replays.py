@@ -23,7 +23,7 @@ from engine.tools.explanation.shared.faults import RecordedFault
 
 MAX_EVENTS = 600_000  # in all replays of one search. A limit on the seconds would give each machine another answer.
 STEP_EVENTS = 32  # between two yields
-OVERRUN = 0.5
+OVERRUN_SHARE = 0.5
 """How far a replay runs past a note, as a share of the time from its start to the note.
 
 A repair may only postpone the note, so a replay that stopped at the note's time would prove too little.
@@ -58,6 +58,11 @@ class ReplayPlan(NamedTuple):
     reseeds_agents: bool = False
     holds: Sequence[HoldRule] = ()
     also_omitted: frozenset[int] = frozenset()
+
+    @classmethod
+    def without(cls, fault: RecordedFault) -> ReplayPlan:
+        """Return the plan that leaves out the whole `fault`."""
+        return cls(fault.start_time, fault, is_repaired=True)
 
     @property
     def starts_with_fault(self) -> bool:
@@ -210,6 +215,11 @@ class Replays:
             if is_fault_pending:
                 run_safely(sim, plan.start, 1)
             reseed(sim, plan.seed_number)
+
+
+def round_up(time: int, unit: int) -> int:
+    """Return the first multiple of `unit` that is not before `time`."""
+    return time + -time % unit
 
 
 def can_repair(fault: RecordedFault, start: int) -> bool:

@@ -49,7 +49,7 @@ class ViolationSearch:
         self._outcome_with_all_faults = Conclusion.UNKNOWN  # of the follow-up of a liveness invariant
 
     def steps(self) -> Iterator[None]:
-        """Run the replays, and yield after each few events."""
+        """Run the replays, and yield periodically."""
         faults = list(self._log.faults.commands)
         if not faults:
             return

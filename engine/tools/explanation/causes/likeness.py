@@ -19,9 +19,12 @@ class Likeness(IntEnum):
     """How closely a note of a replay resembles the target. The examples are for "the lease of c-03 on t-04 expired"."""
 
     NONE = 0
-    SAME_KIND = 1  # the lease of another contractor expired
-    SAME_AGENTS = 2  # the lease of c-03 on another task expired
-    SAME_ITEMS = 3  # the lease of c-03 on t-04 expired
+    SAME_KIND = 1
+    """It names other agents: the lease of another contractor expired."""
+    SAME_AGENTS = 2
+    """It names the same agents, but none of the target's items: the lease of c-03 on another task expired."""
+    SAME_ITEMS = 3
+    """It also names one of the target's items, or the target has none."""
 
 
 class TargetNote:
@@ -35,7 +38,11 @@ class TargetNote:
         self.note = note
         self.named_agents = named_agents(sim, note)
         self.items: frozenset[str] = frozenset()
-        """The tasks, blocks or other items that the note names. The search sets them from `RecordedRun.items_of`."""
+        """The tasks, blocks or other items that the note names.
+
+        Only a record of the run's messages shows which texts are items. So the search sets them from
+        `RecordedRun.items_of` before its first comparison.
+        """
         fields = dict(note.data.items())
         self._silent_originals = [
             other
@@ -43,10 +50,10 @@ class TargetNote:
             if other.index == note.index and other.agent == note.agent and is_silent(other.data) and texts_of(other)
             if all(name in fields and fields[name] == value for name, value in other.data.items())
         ]
-        """The notes without a line in Events that `note` copies, in the same event.
+        """The notes without a line in Events, in the same event, whose fields all recur in `note`.
 
-        A scenario may make such a visible copy for only the first of many similar notes. A replay that has the silent
-        note then has the same outcome, although Events would show no line for it.
+        `note` counts as a visible copy of them. A scenario may make such a copy for only the first of many similar
+        notes. A replay that has the silent original then has the same outcome, although Events would show no line.
         """
 
     def may_resemble(self, payload: type) -> bool:
@@ -61,13 +68,15 @@ class TargetNote:
         """Return whether `other` gives the same kind of line as the target, whatever agents and items it names.
 
         One class of note can be routine at first, and a warning when it recurs: the first announcement of a task has no
-        line, and the second is a warning. Those two count as different kinds.
+        line, and the second is a warning. Those two count as different kinds. Such a note numbers its occurrences in
+        the field `times`. A silent note without that field never counts as a visible one.
         """
         target = self.note.data
         if other.kind != self.note.kind or (isinstance(target, Note) and tone_of(other.data) != tone_of(target)):
             return False
-        has_recurred_less = other.data.get("times", 0) < target.get("times", 1)
-        return not (is_silent(other.data) and not is_silent(target) and has_recurred_less)
+        if is_silent(other.data) and not is_silent(target):
+            return bool(other.data.get("times", 0) >= target.get("times", 1))
+        return True
 
     def _likeness_of(self, replay: Simulation, other: Noted) -> Likeness:
         if any(other.data == original.data for original in self._silent_originals):

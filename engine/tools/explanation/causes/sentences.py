@@ -34,13 +34,13 @@ class RepairEvidence(NamedTuple):
 class Quantity(NamedTuple):
     """The words around the size of a harm.
 
-    `Quantity("the longest fork has", "block", "").clause(3)` is `the longest fork has 3 blocks`. Without a `noun`, the
+    `Quantity("the longest fork has", "block").clause(3)` is `the longest fork has 3 blocks`. Without a `noun`, the
     size is a time in µs. The sign is dropped, because a search counts completed work negatively.
     """
 
-    before: str
-    noun: str
-    after: str
+    before: str = ""
+    noun: str = ""
+    after: str = ""
 
     def clause(self, size: float) -> str:
         return f"{self.before} {self.amount(size)} {self.after}".strip()

@@ -132,7 +132,7 @@ def ask_about_reorg_after_heal(seed, params):
     note, line = max(reorgs, key=lambda pair: pair[0].data.depth)
     search = search_for_event(history, note.index, line.text)
     finish(search)
-    if evidence := search.repair:
+    if evidence := search.repair_evidence:
         repaired = demo_with("pow", seed, script_with_repair(script, evidence, "heal"), params)
         repaired.run_to(evidence.until)
         assert has_outcome(history.sim, note, evidence.repaired_at)
@@ -171,7 +171,7 @@ def test_a_search_ends_at_its_limit_of_events(monkeypatch):
 def test_a_user_who_gives_the_repair_at_the_stated_time_gets_no_such_event():
     _, _, search = search_of("auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired")
     finish(search)
-    repair = f"at {search.repair.repaired_at / SECOND}s loss 0% c-03 > m-1"
+    repair = f"at {search.repair_evidence.repaired_at / SECOND}s loss 0% c-03 > m-1"
     repaired = history_of("auction", 22, [*LOST_REPORTS.split("; "), repair], 9).sim
     assert len(repaired.commands) == 3
     assert not [line.text for _, line in lines_of(repaired) if "Lease on t-04 expired" in line.text]

@@ -24,9 +24,9 @@ class Idle(Scenario):
     roles = (Role("p{}", Agent, 2),)
 
 
-def answer_if(done, monkeypatch):
+def answer_if(done, monkeypatch, script="at 3s crash p1\nat 4s freeze p2"):
     """Return the answer about a crash and a freeze. `done(has_crash, has_freeze, seed)` is the work of a replay."""
-    sim = simulate(Idle, seed=1, script="at 3s crash p1\nat 4s freeze p2", until=8)
+    sim = simulate(Idle, seed=1, script=script, until=8)
     faults = faults_before(sim, sim.events + 1)
 
     def replay(_, plan):
@@ -81,3 +81,11 @@ def answer_if(done, monkeypatch):
 )
 def test_the_answer_follows_from_the_replays(done, answer, monkeypatch):
     assert answer_if(done, monkeypatch) == answer
+
+
+def test_a_fault_that_is_clear_only_with_other_seeds_is_not_called_unclear(monkeypatch):
+    answer = answer_if(lambda crash, seed: 40 - crash * (28 if seed else 1), monkeypatch, "at 3s crash p1")
+    assert answer == (
+        "The fault has a clear effect with other seeds, but only a small one in this run. "
+        f"Without it: 40 tasks {PERIOD}, instead of 39."
+    )
