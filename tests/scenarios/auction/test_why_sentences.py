@@ -235,8 +235,8 @@ def test_an_award_is_returned_if_a_crash_has_lost_the_bid():
 
 
 def test_an_award_is_returned_if_a_rejection_has_closed_the_bid():
-    # The copy of a bid arrives after the price has moved, so the manager rejects it.
-    moment = moment_at(3, SHORT, "at 0.5s duplicate 100%", rule="english", capacity=4, latency_model="uniform")
+    # The manager accepts one copy of the bid, and rejects the other, which has a wrong step.
+    moment = moment_at(3, SHORT, "at 1.07s duplicate bid c-01 > m-1", "at 1.08s edit bid c-01 > m-1 step=9")
     rejections = [one for one in moment.sim.trace.ring if isinstance(one[MESSAGE], messages.Rejection)]
     closed = [one[TIME] for one in rejections if (one[KIND], one[TARGET]) == (Kind.DELIVER, moment.sim.ids["c-01"])]
     assert moment.line("re-announces").points == [
