@@ -264,8 +264,8 @@ def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
 
 def duplicate_bid(evidence: RunEvidence, note: Noted[notes.Duplicate]) -> Points:
     """Give the rule by which a second bid is ignored."""
-    bidder = note.data.bidder
-    yield f"Only the first reply of {evidence.names([bidder])} in each round counts, so it cannot change its bid."
+    bidder, period = note.data.bidder, "step" if evidence.sim.params.rule == "english" else "round"
+    yield f"Only the first reply of {evidence.names([bidder])} in each {period} counts, so it cannot change its bid."
     if fault := own_fault(evidence, bidder, note.time, FaultKind.BYZANTINE):
         yield f"{fault}."
 
