@@ -61,7 +61,7 @@ def picture_lines(file):
         pytest.param("pbft", ["c", *["full_stop"] * 3, "4", "v"], marks=pytest.mark.slow),
         pytest.param("pbft", ["3", "v", "v", "v", "slash", *"commit", "enter", "4", "v"], marks=pytest.mark.slow),
         pytest.param("gossip", ["5", "slash", *"a-0", "enter", "z", "full_stop"], marks=pytest.mark.slow),
-        pytest.param("gossip", ["2", "down", "w", "5", "v"], marks=pytest.mark.slow),
+        pytest.param("messaging", ["2", "down", "w", "5", "v"], marks=pytest.mark.slow),
         pytest.param("finality", ["1", "1", "full_stop"], marks=pytest.mark.slow),
     ],
     ids=["rewind", "deliveries", "table after a fault", "filter", "zoom", "findings", "side"],
