@@ -25,6 +25,11 @@ def current_leader(sim: Simulation) -> Server | None:
     return max(leaders, key=lambda leader: leader.term, default=None)
 
 
+def servers_ever(sim: Simulation) -> list[Server]:
+    """Return all servers of the run, including those that have left it."""
+    return [agent for agent in sim.agents if isinstance(agent, Server)]
+
+
 def running_candidates(sim: Simulation) -> list[Server]:
     """Return the running servers that have started an election. A pre-vote is none."""
     return [server for server in servers(sim) if server.raft_state == "candidate" and sim.lifecycle.is_up(server.id)]

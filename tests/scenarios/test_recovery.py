@@ -31,6 +31,7 @@ EXEMPTIONS = {
     ("paxos", "first_proposed_at"): "Log truncation discards these times.",
     ("paxos", "promises"): "The promises for the latest ballot stay until the next ballot.",
     ("pow", "hidden"): "An attacker keeps its private branch until it wins or gives up.",
+    ("scaling", "ejected"): "An ejection is final, so it has each worker that was ever ejected.",
     ("scaling", "retired_sessions"): "It has the last session of each worker that was ever told to leave.",
     ("security", "call"): "Clients work off their backlog, and the compromised broker relays and replays each request.",
     ("security", "response"): "Each of those requests gets one response, which the broker relays.",

@@ -93,7 +93,7 @@ def _payment_rule(leader: Manager) -> str:
 
 
 def _witness(evidence: RunEvidence, witness: Witness) -> Points:
-    markets = [managers[0].market for managers in waiting.managers_by_market(evidence.sim)]
+    markets = [managers[0].market for managers in waiting.managers_by_market(evidence.sim) if len(managers) > 1]
     market = max(markets, key=witness.time_since_heartbeat, default=0)
     since = leadership.silence_start(evidence, witness, market)
     yield (

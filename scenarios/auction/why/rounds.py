@@ -11,7 +11,7 @@ from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED
 from scenarios.auction import messages, notes
-from scenarios.auction.manager import Manager
+from scenarios.auction.manager import KEPT_BIDS, Manager
 from scenarios.auction.reasons import RoundReasons
 from scenarios.common.reason_facts import (
     arrival,
@@ -264,7 +264,8 @@ def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
 
 def duplicate_bid(evidence: RunEvidence, note: Noted[notes.Duplicate]) -> Points:
     """Give the rule by which a second bid is ignored."""
-    bidder, period = note.data.bidder, "step" if evidence.sim.params.rule == "english" else "round"
+    bidder, agent = note.data.bidder, evidence.sim.agents[note.agent]
+    period = "step" if isinstance(agent, Manager) and agent.tasks[note.data.task].rule == "english" else "round"
     yield f"Only the first reply of {evidence.names([bidder])} in each {period} counts, so it cannot change its bid."
     if fault := own_fault(evidence, bidder, note.time, FaultKind.BYZANTINE):
         yield f"{fault}."
@@ -297,7 +298,13 @@ def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
     )
     if failure := latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == name):
         yield failure
-    if record.called and record.winner not in record.bids and (record.refusals or record.awaiting):
+    takeovers = evidence.notes(notes.TookOver, since=task.released)
+    takeovers = [one for one in takeovers if one.agent in (manager.id, manager.partner)]
+    has_discarded_refusals = record.called - len(record.awaiting) > KEPT_BIDS  # see `end_task`
+    if has_discarded_refusals and not (record.bids or record.refusals or takeovers):
+        yield f"Every reply in the last round for {name} was a refusal."
+        yield from _missing_in_latest_round(evidence, manager, record)
+    elif record.called and record.winner not in record.bids and (record.refusals or record.awaiting):
         yield from round_without_award(evidence, manager, record)
-    elif takeovers := evidence.notes(notes.TookOver, since=task.released):
+    elif takeovers:
         yield takeovers[-1]

@@ -24,7 +24,7 @@ def no_contractor(evidence: RunEvidence, leader: Manager) -> Points:
     since = max([span.start.time for span in spans], default=0)
     yield (
         f"A task needs a bid, but leadership needs only the acks of a voter. So {leader.name} keeps leading, and "
-        "repeats its rounds until their deadlines."
+        "its tasks stay open until their deadlines."
     )
     calls = evidence.fates(messages.Call, since=since, senders=[leader.id])
     yield calls if is_disturbed(calls) else evidence.fates(rounds.REPLIES, since=since, to=leader.id)

@@ -123,7 +123,10 @@ def _describe_receipt(evidence: RunEvidence, agent: Gossiper, update: Tracked) -
         is_publisher = receipt.later_version or update.version.origin == agent.id
         return f"{agent.name} {'published' if is_publisher else 'stored'} {label} at {time}."
     delay = brief_duration(receipt.received_at - propagation.publication_time(update.receipts))
-    age = "" if receipt.later_version or update.version.origin == agent.id else f", {delay} after its publication"
+    origin = update.version.origin
+    is_publication_known = next(iter(update.receipts)) == origin  # `delete` removes the publisher's receipt
+    has_age = is_publication_known and origin != agent.id and not receipt.later_version
+    age = f", {delay} after its publication" if has_age else ""
     return f"{agent.name} received {label} from {sim.names[receipt.sender]} at {time}{age}."
 
 

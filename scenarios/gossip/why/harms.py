@@ -148,7 +148,8 @@ def _explain_outcome(evidence: RunEvidence, period: HarmPeriod) -> Points:
         )
     newest = {spread.version.key: spread.version.version for spread in spreads}
     superseded = [spread for spread in spreads if spread.version.version < newest[spread.version.key]]
-    others = len(sim.present()) - 1
+    involved = {agent for one in spreads for agent in (one.version.origin, *[note.agent for note in one.received])}
+    others = len(involved.union(sim.present())) - 1  # some may have left since
     skipped = [spread for spread in superseded if 2 * _count_skips(spread, spreads) > others - len(spread.received)]
     if skipped and period.harm.measure is Measure.WORK and sim.params.protocol != "rumour":
         worst = min(skipped, key=lambda spread: len(spread.received))

@@ -50,8 +50,11 @@ def explain_distrust(evidence: RunEvidence, agent: int, peer: int) -> Points:
 
 
 def describe_avoidance(peer: Gossiper, count: int) -> str:
-    """Say that `count` agents avoid `peer`, which does not reply."""
-    return f"An agent avoids a peer after several missed replies. {peer.name} is avoided by {plural(count, 'agent')}."
+    """Say that `count` agents avoid `peer`."""
+    return (
+        "An agent avoids a peer after several missed replies or a conflicting text. "
+        f"{peer.name} is avoided by {plural(count, 'agent')}."
+    )
 
 
 def _explain_missed_replies(evidence: RunEvidence, agent: int, peer: int, missed: int) -> Points:

@@ -42,6 +42,8 @@ def departure(evidence: RunEvidence, note: Noted[notes.WantsView]) -> Points:
     elif event is None or event[KIND] != Kind.TIMER:
         if replica.mode != HONEST:
             yield attacks.describe_mode(evidence, replica)
+    elif replica.ctx.is_timer_fired:
+        yield f"The command fire made the timer of {replica.name} expire at {format_moment(note.time)}."
     elif event[MESSAGE] == "progress":
         yield from _request_timeout(evidence, replica, before, event)
     else:

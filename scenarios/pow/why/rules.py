@@ -147,7 +147,7 @@ def _revealed(evidence: RunEvidence, noted: Noted[notes.Revealed]) -> Points:
     wins = [one for one in evidence.notes(notes.DoubleSpendWins, noted.time) if one.index == noted.index]
     if wins:
         yield wins[-1]
-    elif not isinstance(node.strategy, faults.Selfish):
+    elif not isinstance(node.strategy, faults.Selfish) or not node.strategy.reveals:
         yield f"When an attack ends, its miner publishes a private branch that has more work, as {node.name} did."
     elif node.hidden:
         yield (

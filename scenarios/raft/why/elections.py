@@ -118,6 +118,8 @@ def election_start(evidence: RunEvidence, note: Noted[notes.Stands]) -> Points:
             f"{now}."
         )
         yield from earlier
+    elif server.ctx.is_timer_fired:
+        yield f"The command fire made the election timer of {server.name} expire at {now}."
     else:
         yield from _election_timeout(evidence, server, earlier[0] if earlier else None)
 

@@ -149,7 +149,7 @@ def _oldest_request(evidence: RunEvidence) -> Points:
 def _past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
     """Give the steps through which the wait for the request `slow` passed, in their order."""
     sim, start, end = evidence.sim, slow.sent, slow.answer.time
-    newest = max(cluster.servers(sim), key=cluster.last_entry)
+    newest = max(cluster.servers_ever(sim), key=cluster.last_entry)
     members = newest.members
     is_same_cluster = not evidence.notes(notes.Changes, since=start)
     lost = describe_lost_quorum(evidence, members.servers, members.is_quorum, start, end) if is_same_cluster else ""
@@ -262,7 +262,7 @@ def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
             yield restart if span.value in attacks.RESTART_MODES else ""
     drifts = [span for span in spans if span.kind is FaultKind.DRIFT]
     if is_about_reads and drifts and sim.params.reads == "lease":
-        lease = brief_duration(cluster.servers(sim)[0].min_election_timeout)
+        lease = brief_duration(cluster.servers_ever(sim)[0].min_election_timeout)
         yield (
             f"With a lease, a leader answers reads alone for {lease} by its own clock. That is safe only if all "
             f"clocks run at the same rate, but that of {evidence.names({span.target for span in drifts})} drifted."

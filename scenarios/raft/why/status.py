@@ -89,7 +89,7 @@ def no_leader(evidence: RunEvidence, stopped: int = NOBODY) -> Points:
     if not voters:
         yield (
             "Only a running voter can become the leader. "
-            f"{describe_absence(evidence, [one.id for one in cluster.servers(sim)])}"
+            f"{describe_absence(evidence, [one.id for one in cluster.servers(sim) or cluster.servers_ever(sim)])}"
         )
         return
     newest = max(voters, key=cluster.last_entry)

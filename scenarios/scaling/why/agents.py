@@ -203,7 +203,7 @@ def _manager(evidence: RunEvidence, manager: Manager) -> Points:
     ):
         yield from health.silent_worker(evidence, coordinator, coordinator.records[manager.id])
     if manager.degraded:
-        yield from load.shedding(evidence)
+        yield from load.shedding(evidence, manager)
     is_long = manager.degraded or len(manager.open) > LONG_QUEUE_FACTOR * max(1, manager.pool_size())
     if is_long:
         yield autoscaler.recent_scale_down(evidence)

@@ -108,7 +108,10 @@ def _window_rule(manager: Manager) -> str:
 def scale_down(evidence: RunEvidence, note: Noted[notes.Shrinks]) -> Points:
     """Give the policy, and the window that delays a scale-down."""
     manager = one_of(Manager, evidence.sim, note.agent)
-    yield policy_rule(manager)
+    if note.data.policy == "budget" and note.data.wanted < manager.sizer.scaler.stabilised.size:
+        yield f"The pool keeps no more workers than the remaining budget allows, which was {note.data.wanted:,}."
+    else:
+        yield policy_rule(manager)
     if manager.params.stabilisation and note.data.wanted >= manager.sizer.scaler.stabilised.size:
         yield _window_rule(manager)
     yield load.count_flow(evidence, max(0, note.time - manager.sizer.interval), note.time)

@@ -52,7 +52,7 @@ def missing_heartbeats(evidence: RunEvidence, manager: Manager, worker: int, sin
     sim = evidence.sim
     beats = evidence.fates(messages.Heartbeat, since=since, senders=[worker], to=manager.id)
     slowdowns = faults_of(evidence, worker, since, FaultKind.SLOWDOWN)
-    if faults_of(evidence, manager.id, since + 1, FaultKind.FREEZE) and not beats.with_outcome(*MISSED):
+    if _is_silence_from_own_freeze(evidence, manager, worker, since):
         yield "At a thaw, the overdue health check can run before the heartbeats that have queued up are read."
     elif beats.with_outcome(*MISSED):
         yield beats
@@ -73,10 +73,17 @@ def missing_heartbeats(evidence: RunEvidence, manager: Manager, worker: int, sin
         yield beats
 
 
+def _is_silence_from_own_freeze(evidence: RunEvidence, manager: Manager, worker: int, since: int) -> bool:
+    """Return whether only a freeze of `manager` explains the silence of `worker` after the time `since` (µs)."""
+    beats = evidence.fates(messages.Heartbeat, since=since, senders=[worker], to=manager.id)
+    has_other_cause = beats.with_outcome(*MISSED) or faults_of(evidence, worker, since, *STOP_KINDS)
+    return bool(faults_of(evidence, manager.id, since + 1, FaultKind.FREEZE)) and not has_other_cause
+
+
 def _past_silence(evidence: RunEvidence, manager: Manager, worker: int, since: int) -> str:
     """Say that `manager` had not heard from `worker` since the time `since` (µs), and what began that silence."""
     name, start, end = evidence.names([worker]), format_moment(since), format_moment(evidence.sim.now)
-    if faults_of(evidence, manager.id, since + 1, FaultKind.FREEZE):
+    if _is_silence_from_own_freeze(evidence, manager, worker, since):
         return f"After its own freeze, {manager_name(manager)} had read no heartbeat of {name} from {start} to {end}."
     beats = evidence.fates(messages.Heartbeat, since=since, senders=[worker], to=manager.id).messages
     faults = faults_of(evidence, worker, since, *STOP_KINDS) or faults_of(evidence, worker, since, FaultKind.SLOWDOWN)

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
 
 RECENT_TASK_TIMES = 5  # mean run times over which the present arrivals and completions are counted
+TEAM_RULE = "The coordinator sheds tasks only while every team is saturated."
 
 
 def spike_factor(sim: Simulation, time: int) -> float | None:
@@ -68,18 +69,24 @@ def recent_flow(evidence: RunEvidence) -> str:
 def shedding_rule(evidence: RunEvidence) -> str:
     """State when the pool sheds tasks."""
     shed = evidence.sim.params.shed
-    return (
-        f"A pool that may not grow sheds low priorities above {shed:g} queued tasks per worker, and normal ones above "
-        f"{SHED_NORMAL_FACTOR * shed:g}."
-    )
+    normal = f", and normal ones above {SHED_NORMAL_FACTOR * shed:g}" if _sheds_normal_tasks(evidence) else ""
+    return f"A pool that may not grow sheds low priorities above {shed:g} queued tasks per worker{normal}."
 
 
-def shedding(evidence: RunEvidence) -> Points:
-    """Yield when a saturated coordinator stops shedding."""
+def _sheds_normal_tasks(evidence: RunEvidence) -> bool:
+    """Return whether tasks of normal priority can be shed. Only the length of the central queue decides that."""
+    return cluster.coordinator(evidence.sim).has_central_queue
+
+
+def shedding(evidence: RunEvidence, manager: Manager) -> Points:
+    """Yield what the saturated `manager` does, and when a coordinator stops shedding."""
+    if manager.id != messages.COORDINATOR:
+        yield f"{manager.name} reports that its team is saturated. {TEAM_RULE}"
+        return
     shed = evidence.sim.params.shed
+    normal = f", and normal ones above {SHED_NORMAL_FACTOR * shed:g} queued per worker"
     yield (
-        f"A saturated pool sheds low priorities, and normal ones above {SHED_NORMAL_FACTOR * shed:g} queued per "
-        "worker. "
+        f"A saturated pool sheds low priorities{normal if _sheds_normal_tasks(evidence) else ''}. "
         f"It stops at {RECOVERY_SHARE * shed:g} per worker."
     )
 
@@ -95,6 +102,8 @@ def saturation(evidence: RunEvidence, note: Noted[notes.Degraded]) -> Points:
             f"{shedding_rule(evidence)} At {format_moment(note.time)}, it was at its limit of "
             f"{plural(note.data.workers, 'worker')}, and the queue of {note.data.waiting:,} exceeded {threshold:g}."
         )
+    if manager.id != messages.COORDINATOR:
+        yield TEAM_RULE
     yield recent_flow(evidence)
 
 

@@ -63,7 +63,7 @@ def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
     if sizer.policy == "predictive":  # computing its recommendation would change its state
         return None
     recommendation, _ = sizer.recommend_size(manager.observe_pool())
-    if recommendation > size:
+    if recommendation > size or (manager.open and not size):  # an open task starts an empty pool
         return None
     if sizer.policy == "queue-length":
         tasks, needed = f"{plural(len(manager.open), 'task')} in the system", plural(recommendation, "worker")

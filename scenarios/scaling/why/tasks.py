@@ -181,6 +181,8 @@ def client_timeout(evidence: RunEvidence, note: Noted[notes.TimedOut]) -> Points
     task = coordinator.open.get(number)
     if number not in coordinator.accepted:
         place = "had not reached the coordinator"
+    elif failure := latest_note(evidence, (notes.Shed, notes.DeadLetter), lambda one: one.data.task == number):
+        place = "had been shed" if isinstance(failure.data, notes.Shed) else "had become a dead letter"
     elif task is None:
         place = "had ended at the coordinator, but no result had reached the client"
     else:

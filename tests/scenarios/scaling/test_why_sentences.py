@@ -288,7 +288,7 @@ LINES = [
     ),
     (
         "overloaded teams", 17, "coordinator is saturated",  # the leads decide at 4s and 16s
-        "A pool that may not grow sheds low priorities above 1.5 queued tasks per worker, and normal ones above 4.5. "
+        "A pool that may not grow sheds low priorities above 1.5 queued tasks per worker. "
         "Every team had reported that state by t=5s.",
     ),
     (
