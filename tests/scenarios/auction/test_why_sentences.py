@@ -1,4 +1,4 @@
-"""The figures in the reasons of an auction. The figures of one sentence differ, so a test fails if two are swapped.
+"""The numbers in the reasons of an auction. The numbers of one sentence differ, so a test fails if two are swapped.
 
 Every message takes 50ms, so most times follow from the script. A task that arrives at t=1s has its bids sent at
 t=1.05s, and is awarded at t=1.1s. Its winner, c-01, starts at t=1.15s, and reports then and once a second. A round

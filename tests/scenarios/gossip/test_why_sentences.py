@@ -1,4 +1,4 @@
-"""The figures in the reasons of gossip. The figures of one sentence differ, so a test fails if two are swapped."""
+"""The numbers in the reasons of gossip. The numbers of one sentence differ, so a test fails if two are swapped."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Each figure in the reasons of PBFT is the right quantity in the right place.
+"""Each number in the reasons of PBFT is the right quantity in the right place.
 
 The group has 7 replicas, so f is 2, f+1 is 3 and a quorum is 5. Clients send only on command, and every message takes
 20ms, so each time follows from the script. A request that is sent at t reaches the primary at t+20ms. It is
@@ -284,7 +284,7 @@ def evidence_at(name, until):
 @pytest.mark.parametrize(
     ("name", "until", "question", "expected"), CASES, ids=[f"{case[0]}-{case[1]}-{case[2]}" for case in CASES]
 )
-def test_an_answer_has_the_figures_of_its_run(name, until, question, expected):
+def test_an_answer_has_the_numbers_of_its_run(name, until, question, expected):
     moment = moment_at(name, until)
     if question == STATUS:
         answer = moment.status()

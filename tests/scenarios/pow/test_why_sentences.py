@@ -1,7 +1,7 @@
-"""The figures in the reasons of pow. The figures of one sentence differ, so a test fails if two are swapped.
+"""The numbers in the reasons of pow. The numbers of one sentence differ, so a test fails if two are swapped.
 
 Four miners find a block every 5s on average, and a message takes about 600ms. The times of the blocks are random, so
-each test first states those from which its figures follow.
+each test first states those from which its numbers follow.
 """
 
 import pytest

@@ -1,4 +1,4 @@
-"""Each figure in the reasons of Raft is the right quantity in the right place.
+"""Each number in the reasons of Raft is the right quantity in the right place.
 
 Clients send only on command, and every message takes 10ms, so most times follow from the script. s1 campaigns at 0.1s,
 wins term 1 at 0.12s, and sends a heartbeat every 70ms from then on. Entry 1 is its empty entry, so write n is entry
@@ -188,7 +188,7 @@ def sentences_about_delay(moment, start):
 @pytest.mark.parametrize(
     ("name", "until", "question", "expected"), CASES, ids=[f"{case[0]}-{case[1]}-{case[2]}" for case in CASES]
 )
-def test_an_answer_has_the_figures_of_its_run(name, until, question, expected):
+def test_an_answer_has_the_numbers_of_its_run(name, until, question, expected):
     moment = moment_at(name, until)
     if question == STATUS:
         answer = moment.status()

@@ -1,9 +1,9 @@
-"""Each figure in the reasons of a scaling run is the right quantity in the right place.
+"""Each number in the reasons of a scaling run is the right quantity in the right place.
 
-Tasks arrive only on command, each takes 2s, and every message takes 10ms, so most figures follow from the script. A
+Tasks arrive only on command, each takes 2s, and every message takes 10ms, so most numbers follow from the script. A
 task that is submitted at 1s is assigned at 1.01s, starts at 1.02s, and is due at 3.01s. The slack is 100ms, the health
 checks run every 500ms, and the autoscaler decides every 4s. Only the phase of each worker's heartbeats is random. The
-last tests compare the figures that depend on it with the run.
+last tests compare the numbers that depend on it with the run.
 """
 
 from functools import lru_cache
@@ -353,7 +353,7 @@ def moment_at(name, until):
 @pytest.mark.parametrize(
     ("name", "until", "question", "expected"), CASES, ids=[f"{case[0]}-{case[1]}-{case[2]}" for case in CASES]
 )
-def test_an_answer_has_the_figures_of_its_run(name, until, question, expected):
+def test_an_answer_has_the_numbers_of_its_run(name, until, question, expected):
     moment = moment_at(name, until)
     if question == STATUS:
         answer = moment.status()
@@ -369,7 +369,7 @@ def test_an_answer_has_the_figures_of_its_run(name, until, question, expected):
         ("overload", "reported utilization 0% is not above 66% (target 60% plus tolerance)"),
     ],
 )
-def test_the_status_line_has_the_figures_that_keep_the_pool_at_its_size(name, expected):
+def test_the_status_line_has_the_numbers_that_keep_the_pool_at_its_size(name, expected):
     [headline] = headlines(history_at(name, 1.1).sim)
     assert headline.texts[0].endswith(f"not scaling up: {expected}")
 
@@ -396,7 +396,7 @@ def test_a_delay_without_a_verdict_has_the_fault_and_the_threshold_that_it_staye
     assert list(REASONS.harm(RunEvidence(sim), period)) == [expected]
 
 
-# The figures in the cases that depend on random times
+# The numbers in the cases that depend on random times
 
 
 @pytest.mark.parametrize(

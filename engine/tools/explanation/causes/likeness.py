@@ -20,11 +20,11 @@ class Likeness(IntEnum):
 
     NONE = 0
     SAME_KIND = 1
-    """It names other agents: the lease of another contractor expired."""
+    """The note names other agents: the lease of another contractor expired."""
     SAME_AGENTS = 2
-    """It names the same agents, but none of the target's items: the lease of c-03 on another task expired."""
+    """The note names the same agents, but other items: the lease of c-03 on another task expired."""
     SAME_ITEMS = 3
-    """It also names one of the target's items, or the target has none."""
+    """The note also names one of the target's items, or the target has none."""
 
 
 class TargetNote:

@@ -1,4 +1,4 @@
-"""Each figure and each name in a sentence about a cause stands in the right place. All figures of a case differ."""
+"""Each number and each name in a sentence about a cause stands in the right place. All numbers of a case differ."""
 
 import pytest
 
