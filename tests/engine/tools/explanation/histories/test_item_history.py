@@ -415,7 +415,7 @@ def check_update(sim, item, state):
     versions = [
         getattr(sim.agents[one].facts.get(key), "version", 0) for one in sim.present() if sim.lifecycle.is_alive(one)
     ]
-    assert sum(map(int, re.findall(r"stored by (\d+)", state))) == versions.count(int(version[1:]))
+    assert sum(map(int, re.findall(r"(?:stored|”|texts) by (\d+)", state))) == versions.count(int(version[1:]))
     assert ("missing at" in state or "stored by 0 " in state) == (min(versions) < int(version[1:]))
 
 
