@@ -11,9 +11,12 @@ CRASH_RUNS = (
     CrashRun(
         "auction", {**TASKS, "loss": 0.1}, crashes("m-1 c-01 s-1 w-1 c-02 m-1 c-03", 2, 2.1, 1, 28), 100,
         {"Worker": "delivered=paid-for-results earned=state-is-durable profit=profit worked=utilisation",
-         "Manager": "tasks=every-task-ends trust=tasks_reawarded barred=tasks_reawarded finished=efficiency "
-                    "unreplicated=tasks_reawarded",
+         "Manager": "tasks=every-task-ends finished=efficiency unreplicated=tasks_reawarded",
          "Contractor": "unpaid=tasks_reawarded managers=raises"},
+    ),
+    CrashRun(
+        "auction", TASKS, script("at 0s byzantine c-01,c-02 defaulter", crashes("m-1,s-1", 12, 9, 0.1, 4)), 60,
+        {"Manager": "trust=tasks_reawarded barred=views"},
     ),
     CrashRun(
         "auction", {**TASKS, "gap": 0.6},

@@ -39,7 +39,7 @@ CRASH_RUNS = (
         {"requests": 60, "rate": 4.0},
         script(*(f"at 1s put c-1 k{number} {number}" for number in range(6)), crashes("c-1", 1.05, 0.7, 0.2, 10)),
         40,
-        {"Client": "backlog=committed"},
+        {"Client": "backlog=committed is_manual=notes"},
         side=find("raft"),
     ),
 )
@@ -50,7 +50,6 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     durable_exemptions={
         "raft Client.operation": "without it the operation stays open, which the checker allows",
-        "raft Client.is_manual": "without it Events does not report the answer, which no invariant needs",
     },
     progress=lambda sim: sim.meters.value("answered"),
     bounded_state=(300, "crash s1"),
