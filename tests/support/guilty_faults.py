@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from random import Random
 from time import perf_counter, process_time
 
+from app.runs.cause_search.event_search import EventSearch
 from app.runs.questions.searches import search_for_line
 from app.runs.rewinding.history import History, run_safely
 from engine.base.commands.grammar import parse
@@ -191,7 +192,7 @@ class Trial:
             score.cpu_seconds.append(process_time() - began)
             is_guilty = [fault.start_time for fault in causes] == [round(self.start * SECOND)]
             score.add("guilty" if is_guilty else "innocent" if causes else "unknown", self._describe(both, line))
-            if is_guilty and getattr(search, "repair", None) and not self.is_typed:
+            if is_guilty and isinstance(search, EventSearch) and search.repair_evidence and not self.is_typed:
                 self._add_claim(score, search.repair_evidence, note, self._describe(both, line))
         usual = {(note.kind, line.tone) for note, line in lines_of(self.plain)}
         lines = [pair for pair in lines_of(both.sim, self.start) if pair[1].tone not in ("warn", "bad")]
