@@ -23,7 +23,7 @@ from engine.runtime.execution.holds import HoldRule
 from engine.runtime.topology.latency import quantiles
 from engine.tools.explanation.causes.likeness import Likeness, TargetNote
 from engine.tools.explanation.causes.missing_messages import missing_messages
-from engine.tools.explanation.causes.recorded_run import MissingMessage, RecordedRun, any_mentions
+from engine.tools.explanation.causes.recorded_messages import MissingMessage, RecordedMessages, any_mentions
 from engine.tools.explanation.causes.sentences import RepairEvidence
 from engine.tools.explanation.shared.faults import RecordedFault
 
@@ -48,7 +48,7 @@ class RepairSearch:
     one attempt: the replay lacks as much of the fault as was recorded, and must have no note of that kind at all.
     """
 
-    def __init__(self, replays: Replays, recorded: RecordedRun, target: TargetNote, *, is_warning: bool) -> None:
+    def __init__(self, replays: Replays, recorded: RecordedMessages, target: TargetNote, *, is_warning: bool) -> None:
         self._replays = replays
         self._recorded = recorded
         self._target = target

@@ -18,7 +18,7 @@ from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.observers.meters import LATEST_COMMANDS
 from engine.simulation import Simulation
-from engine.tools.explanation.causes.recorded_run import RecordedRun
+from engine.tools.explanation.causes.recorded_messages import RecordedMessages
 from engine.tools.explanation.shared.faults import RecordedFault
 
 MAX_EVENTS = 600_000  # in all replays of one search. A limit on the seconds would give each machine another answer.
@@ -117,12 +117,12 @@ class Replays:
         except ReplayFailedError as error:
             self.failure = f"The search stopped, because a replay failed: {error}."
 
-    def record_run(self, first: int, last: int) -> Steps[RecordedRun]:
+    def record_run(self, first: int, last: int) -> Steps[RecordedMessages]:
         """Repeat the user's run unchanged from the event `first` to the event `last`, and record its messages."""
         run = self._get_copies()[0]
         yield
         yield from self._seek(first - 1)
-        recorded = RecordedRun(run.sim)
+        recorded = RecordedMessages(run.sim)
         while run.sim.events < last and self._advance_run(NEVER, min(STEP_EVENTS, last - run.sim.events)):
             recorded.read()
             yield

@@ -3,7 +3,7 @@
 | Module | Says |
 |---|---|
 | `suspects` | Which faults a search can test |
-| `recorded_run` | Which messages each fault withheld in the user's run |
+| `recorded_messages` | Which messages each fault withheld in the user's run |
 | `likeness` | Whether a replay still has the warning |
 | `missing_messages` | Which of the withheld messages a replay without the fault delivers |
 | `sentences` | The result, in words |

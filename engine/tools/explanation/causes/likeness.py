@@ -41,7 +41,7 @@ class TargetNote:
         """The tasks, blocks or other items that the note names.
 
         Only a record of the run's messages shows which texts are items. So the search sets them from
-        `RecordedRun.items_of` before its first comparison.
+        `RecordedMessages.items_of` before its first comparison.
         """
         fields = dict(note.data.items())
         self._silent_originals = [

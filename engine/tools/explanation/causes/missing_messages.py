@@ -11,9 +11,9 @@ from engine.runtime.execution.matching import ARRIVING
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.causes.likeness import TargetNote
-from engine.tools.explanation.causes.recorded_run import (
+from engine.tools.explanation.causes.recorded_messages import (
     MissingMessage,
-    RecordedRun,
+    RecordedMessages,
     any_mentions,
     is_in_effect,
     route_of,
@@ -26,7 +26,7 @@ _SILENCING = frozenset({FaultKind.CRASH, FaultKind.FREEZE, FaultKind.DEPARTURE, 
 
 
 def missing_messages(
-    target: TargetNote, fault: RecordedFault, repaired_at: int, run: RecordedRun, replay: Mapping[int, Event]
+    target: TargetNote, fault: RecordedFault, repaired_at: int, run: RecordedMessages, replay: Mapping[int, Event]
 ) -> list[MissingMessage]:
     """Return the messages that `fault` prevented in the `run`, the likeliest cause of the `target` first.
 

@@ -10,7 +10,7 @@ from engine.base.plural import plural_noun
 from engine.runtime.events import SENT, SOURCE, TARGET, TIME
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS
 from engine.simulation import Simulation
-from engine.tools.explanation.causes.recorded_run import MissingMessage
+from engine.tools.explanation.causes.recorded_messages import MissingMessage
 from engine.tools.explanation.shared.fault_names import is_on_one_link, name_with_period
 from engine.tools.explanation.shared.faults import RecordedFault
 

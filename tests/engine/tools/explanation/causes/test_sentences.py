@@ -4,7 +4,7 @@ import pytest
 
 from engine.base.duration import MILLISECOND, SECOND
 from engine.runtime.events import Kind
-from engine.tools.explanation.causes.recorded_run import MissingMessage
+from engine.tools.explanation.causes.recorded_messages import MissingMessage
 from engine.tools.explanation.causes.sentences import (
     HarmEvidence,
     Quantity,

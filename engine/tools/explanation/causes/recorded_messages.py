@@ -44,7 +44,7 @@ class MissingMessage(NamedTuple):
         return label_of(self.event[MESSAGE])
 
 
-class RecordedRun:
+class RecordedMessages:
     """Records the messages of `sim`, an unchanged replay of the user's run, from its present position on.
 
     Call `read` after every few events, because the trace keeps only the latest ones, and `read_end` at the end. From
