@@ -155,7 +155,7 @@ async def test_a_violation_opens_on_the_fault_that_was_needed():
         await until(pilot, lambda: "“Needed” means" in dialog_text(pilot))
         causes = pilot.app.screen.query_one(CauseList)
         assert causes.steps[causes.position].text == "Fault: byzantine a-09 liar (needed)"
-        assert "Fault: byzantine a-09 liar (needed)" in dialog_text(pilot)
+        await until(pilot, lambda: "Fault: byzantine a-09 liar (needed)" in dialog_text(pilot))  # it scrolls later
 
 
 async def test_each_step_of_a_chain_has_its_sentence():
