@@ -67,6 +67,14 @@ CASES = {
         "at 0s byzantine miner-8 double-spender; at 0s hashpower miner-8 70%; at 20s byzantine miner-8 selfish", 20.1,
         line("publishes"), "When an attack ends", "A selfish miner",
     ),
+    "latency after a miner has left": (
+        "pow", {"mining": "sampled"}, "at 1s leave miner-2; at 2s latency 2s", 2.1,
+        status, "At a latency of 2s, they take about 6s.", "",
+    ),
+    "past latency after a miner has left": (
+        "pow", {"mining": "sampled"}, "at 1s leave miner-2; at 2s latency 12s; at 20s latency default", 70,
+        status, "At a latency of 12s, they take about 36s.", "",
+    ),
     "fired view-change timer": (
         "pbft", {}, "at 1s crash r0; at 2.9s fire r2 progress", 2.91,
         line("r2 timed out"), "The command fire made the timer of r2 expire at t=2.9s.", "within 1s",
@@ -82,6 +90,10 @@ CASES = {
     "short freeze during a crash": (
         "scaling", {}, "at 5s crash w-1; at 7.5s freeze coordinator; at 7.6s thaw coordinator", 11.2,
         line("declares w-1 dead"), "because of its crash", "freeze",
+    ),
+    "restart after an outage": (
+        "pbft", {}, "at 5s crash r0; at 9s restart r0", 9.3,
+        status, "r0 has waited for", "c-1 sent request 7",
     ),
     "empty pool": (
         "scaling", {"workers": 0, "min_workers": 0, "arrival_rate": 4}, "", 1.9,

@@ -127,13 +127,17 @@ class Questions:
         """Return what the command `index` has led to, and the reason for the line that its answer hides for a moment.
 
         A fault that was injected at the same time counts as part of the command, as a suggested fault adds work.
+        A repaired agent's reason omits that of the harm, which would read as an effect of the repair.
         """
         sim = self._sim
         time = next((given.time for given in sim.series.latest_commands if given.index == index), sim.now)
         spans = [span for span in sim.fault_log.spans.between(time, time) if not span.is_setup]
         started = [span for span in spans if span.start.time == time and span.end is None]
         repaired = [span for span in spans if span.end is not None and span.end.event == index]
-        parts = self._changed_agent(started, repaired) or self._note(index, "")
+        agent_reason = self._changed_agent(started, repaired)
+        if agent_reason and not started:
+            return [*agent_reason, *_highest_warning(own)]
+        parts = agent_reason or self._note(index, "")
         has_effect = snapshot is not None and snapshot.has_had_effect
         if not (started or repaired or (snapshot is not None and snapshot.is_harmed)):
             return parts

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, brief_duration, format_moment
@@ -130,17 +131,18 @@ def _explain_bad_links(evidence: RunEvidence, period: HarmPeriod) -> Iterator[st
     sim = evidence.sim
     for span in _faults_of(period, FaultKind.LATENCY, FaultKind.LOSS, FaultKind.BANDWIDTH)[-1:]:
         if span.kind is FaultKind.LATENCY:
-            sender, receiver = _link_of(sim, span)
-            yield delays.describe_relay_time(sim, sender, miner(sim, receiver), span.start.time)
+            yield from _describe_slow_relay(sim, span, span.start.time)
         elif span.kind is FaultKind.LOSS:
             yield _describe_repair_of_loss(sim)
         yield from delays.describe_pace(evidence, span, period.end)
 
 
-def _link_of(sim: Simulation, span: FaultSpan) -> tuple[int, int]:
-    """Return the ends of one link that the fault `span` affects."""
-    link: tuple[int, int] = min(span.target) if span.target else (0, 1)
-    return link
+def _describe_slow_relay(sim: Simulation, span: FaultSpan, since: int) -> Iterator[str]:
+    """Yield the relay time since `since` (µs) on one link of the fault `span`, if any still joins two miners."""
+    links = [link for link in span.target or pairwise(sim.present()) if sim.lifecycle.left.isdisjoint(link)]
+    if links:
+        sender, receiver = min(links)
+        yield delays.describe_relay_time(sim, sender, miner(sim, receiver), since)
 
 
 def _describe_repair_of_loss(sim: Simulation) -> str:
@@ -219,8 +221,7 @@ def explain_tolerance(evidence: RunEvidence) -> Points:
     if spans.active(*POWER_KINDS) or not math.isclose(total_hash_power(sim), 1):
         yield describe_block_rate(evidence)
     for span in spans.active(FaultKind.LATENCY)[-1:]:
-        sender, receiver = _link_of(sim, span)
-        yield delays.describe_relay_time(sim, sender, miner(sim, receiver), sim.now)
+        yield from _describe_slow_relay(sim, span, sim.now)
         yield from delays.describe_pace(evidence, span, sim.now)
     for span in spans.active(FaultKind.LOSS)[-1:]:
         yield _describe_repair_of_loss(sim)
