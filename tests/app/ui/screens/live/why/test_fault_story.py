@@ -31,7 +31,7 @@ async def test_the_story_has_the_fault_its_detection_and_the_recovery():
         await press(pilot, "W")
         text = await answer(pilot)
         assert "Active fault" not in text
-        parts = ["A replica asks for a new view", "Cause: the crash of r0, since t=3s", "Events since the fault"]
+        parts = ["A replica asks for a new view", "Cause: the crash of r0, since t=3s", "Main events since the fault"]
         parts += ["3.000s", "timed out waiting for r0", "View 1 started"]
         assert [text.index(part) for part in parts] == sorted(map(text.index, parts))
         await press(pilot, "enter")
@@ -132,9 +132,9 @@ async def test_w_in_the_list_explains_that_line_and_escape_returns_to_the_list()
         await press(pilot, "w")
         text = await answer(pilot)
         assert f"Why: {step.text.removesuffix('.')} A manager" in text and "Cause: latency 600ms on all links" in text
-        assert "Events since the fault" not in screen_text(pilot.app)
+        assert "Main events since the fault" not in screen_text(pilot.app)
         await press(pilot, "escape")
-        assert pilot.app.screen is story and "Events since the fault" in screen_text(pilot.app)
+        assert pilot.app.screen is story and "Main events since the fault" in screen_text(pilot.app)
         await press(pilot, "w", "enter")
         await until(pilot, lambda: pilot.app.screen is screen and screen.sim.events == step.event)
 
@@ -176,7 +176,7 @@ async def test_the_story_is_that_of_the_side_that_the_status_line_names():
     async with demo_at("finality", 1, "at 10s crash node-1,node-2", 60) as (_, pilot):
         await press(pilot, "W")
         text = dialog_text(pilot)
-        assert "Events since the fault · PBFT: Stalled" in text and REPLAYING not in text
+        assert "Main events since the fault · PBFT: Stalled" in text and REPLAYING not in text
         assert "timed out" in text and "mines" not in text
 
 

@@ -51,7 +51,7 @@ async def test_a_past_harm_has_its_rules_in_order_and_fits_with_a_part_of_its_li
         assert text.index("A client resends") < text.index(TIMEOUT_RULE) < text.index("Cause: the crash of r0")
         assert "Without it" not in text and "other seeds" not in text
         rows = rows_of(pilot)
-        caption = next(position for position, row in enumerate(rows) if "Events since the fault" in row)
+        caption = next(position for position, row in enumerate(rows) if "Main events since the fault" in row)
         assert rows[:caption].count("") == len(pilot.app.screen.reason.points) == 3
         assert "r0 crashed" in rows[caption + 1] and len(rows) > caption + 3
 
