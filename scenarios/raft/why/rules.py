@@ -160,8 +160,7 @@ def _learner_stalled(evidence: RunEvidence, note: Noted[notes.LearnerStalled]) -
     leader = one_of(Server, sim, note.agent)
     yield (
         f"A leader waits {MAX_CATCH_UP_ROUNDS} rounds of {brief_duration(leader.max_election_timeout)} for a learner "
-        "to "
-        f"catch up. {sim.names[learner]} had acknowledged index {leader.match_index.get(learner, 0):,}, and "
+        f"to catch up. {sim.names[learner]} had acknowledged index {leader.match_index.get(learner, 0):,}, and "
         f"{leader.name} had committed {leader.commit_index:,}."
     )
     yield from replication.exchange(evidence, leader, [learner], replication.recent_start(evidence, leader))

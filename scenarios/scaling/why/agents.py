@@ -59,9 +59,7 @@ def _stopped_worker(evidence: RunEvidence, worker: Worker) -> Points:
         if dead := latest_note(evidence, notes.Dead, lambda one: one.data.worker == worker.name):
             yield (
                 f"{health.lease_rule(manager)} {manager_name(manager, starts_sentence=True)} declared {worker.name} "
-                "dead at "
-                f"{format_moment(dead.time)}, "
-                f"and took back {plural(dead.data.tasks, 'task')}."
+                f"dead at {format_moment(dead.time)}, and took back {plural(dead.data.tasks, 'task')}."
             )
         yield (
             f"{autoscaler.policy_rule(manager)} The pool has {manager.pool_size():,} of {manager.sizer.desired:,} "
@@ -249,8 +247,7 @@ def _clients(evidence: RunEvidence, clients: Client) -> Points:
         if disturbed := list(filter(is_disturbed, (submissions, acks))):
             yield (
                 f"{tasks.client_resend_rule(evidence)} They wait for {plural(len(clients.pending), 'task')}, among "
-                "them "
-                f"task {oldest.task} from {format_moment(oldest.arrived)}."
+                f"them task {oldest.task} from {format_moment(oldest.arrived)}."
             )
             yield from disturbed
     if clients.closed:

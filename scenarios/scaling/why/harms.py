@@ -111,8 +111,7 @@ def _spike(evidence: RunEvidence, period: HarmPeriod) -> Points:
         if growth := evidence.notes(notes.Grows, spike.time, period.end):
             yield (
                 f"The autoscaler decides every {params.interval:g}s, and a new worker needs {params.startup:g}s to "
-                "start. "
-                f"It asked for {plural(growth[-1].data.wanted, 'worker')} at {format_moment(growth[-1].time)}."
+                f"start. It asked for {plural(growth[-1].data.wanted, 'worker')} at {format_moment(growth[-1].time)}."
             )
 
 
