@@ -210,7 +210,8 @@ def _trust(evidence: RunEvidence, contractor: Contractor) -> Points:
     """Yield why a manager ignores or weights the bids of `contractor`, if one does."""
     for manager in cluster.acting_managers(evidence.sim):
         failures = leases.latest_failures(evidence, manager.id, contractor.id)
-        tasks = join_with_and([one.data.task for one in failures])
+        counts = Counter([one.data.task for one in failures])
+        tasks = join_with_and([task if count == 1 else f"{count} awards of {task}" for task, count in counts.items()])
         failed = f" {manager.name} counts {tasks} as failed." if failures else ""
         if manager.ctx.steady < manager.barred.get(contractor.id, 0):
             end = clock_moment(evidence, manager, manager.barred[contractor.id])

@@ -377,7 +377,7 @@ def test_an_overbidder_returns_its_awards_until_it_is_barred():
         "A winner returns an award if it already runs as many tasks as its capacity of 1. c-01 was full when it got "
         "t-02, which was awarded at t=2.3s.",
     ]
-    assert f"{BAR} c-01 is barred until t=32.4s. m-1 counts t-02 and t-02 as failed." in moment.agent("c-01").points
+    assert f"{BAR} c-01 is barred until t=32.4s. m-1 counts 2 awards of t-02 as failed." in moment.agent("c-01").points
 
 
 def test_an_overbidder_fails_a_task_without_its_skill():
