@@ -42,13 +42,13 @@ def silence_start(evidence: RunEvidence, voter: Witness, market: int) -> int:
 
 
 def describe_silence(evidence: RunEvidence, voter: Witness, market: int) -> str:
-    """Return a predicate such as `got its last at t=5s`, about the heartbeats of `market` that reached `voter`."""
+    """Return a predicate such as `got its last heartbeat at t=5s`, about `voter` and the leader of `market`."""
     since = silence_start(evidence, voter, market)
     if market not in voter.last_heartbeat:
         return f"has had none since its start at {format_moment(since)}"
     beats = evidence.fates(messages.Heartbeat, since=0, to=voter.id, where=lambda beat: beat.market == market)
     is_heartbeat = any(arrival(beat) == since for beat in beats.with_outcome(*DELIVERED))  # a vote also counts as one
-    return f"{'got its last at' if is_heartbeat else 'has had none since'} {format_moment(since)}"
+    return f"{'got its last heartbeat at' if is_heartbeat else 'has had none since'} {format_moment(since)}"
 
 
 def no_leader(evidence: RunEvidence, managers: list[Manager]) -> Points:

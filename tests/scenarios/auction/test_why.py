@@ -122,7 +122,7 @@ def test_a_failover_is_explained_while_it_lasts_and_afterwards():
     during, after = (moment_at(time, "at 5s crash m-1") for time in (6.5, 9))
     heard = format_moment(deliveries(during, messages.Heartbeat, "m-1", "s-1")[-1][TIME])
     timeout = brief_duration(during.sim.agents[during.sim.ids["s-1"]].election_timeout)
-    assert f"timeout of {timeout} without a heartbeat. s-1 got its last at {heard}." in (during.status().text)
+    assert f"timeout of {timeout} without a heartbeat. s-1 got its last heartbeat at {heard}." in (during.status().text)
     assert during.agent("m-1").text.count("has been down") == 1
     [takeover] = notes_of(after, notes.TookOver)
     answer = after.line("takes over")

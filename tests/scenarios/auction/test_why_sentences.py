@@ -68,7 +68,7 @@ def test_each_agent_has_its_latest_time_and_its_next_deadline():
         "won.",
         "m-1": f"{LEADERSHIP} The lease of m-1 lasts until t=4.5s.",
         "s-1": "A standby needs a second vote to lead, and asks for it after its own timeout of "
-        f"{timeout} without a heartbeat. s-1 got its last at t=2.55s.",
+        f"{timeout} without a heartbeat. s-1 got its last heartbeat at t=2.55s.",
         "w-1": "The witness votes for a standby only after 2s without a heartbeat. w-1 follows term 1, and got its "
         "last at t=2.55s.",
     }
