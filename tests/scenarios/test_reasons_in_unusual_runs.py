@@ -91,9 +91,13 @@ CASES = {
         "scaling", {}, "at 5s crash w-1; at 7.5s freeze coordinator; at 7.6s thaw coordinator", 11.2,
         line("declares w-1 dead"), "because of its crash", "freeze",
     ),
-    "restart after an outage": (
-        "pbft", {}, "at 5s crash r0; at 9s restart r0", 9.3,
-        status, "r0 has waited for", "c-1 sent request 7",
+    "heal without a measured harm": (
+        "gossip", {}, "at 6.1s partition a-01,a-02,a-03,a-04 | *; at 7.1s heal", 7.2,
+        status, "at t=6s, and it has yet to reach 11 agents. The partition blocked messages from t=6.1s to t=7.1s.", "",
+    ),
+    "repair without a harm or a status line of the scenario": (
+        "pbft", {}, "at 5s loss 5%; at 6s loss 0%", 6.05,
+        status, "This fault has affected 2 messages: 1 PREPARE lost, 1 COMMIT lost.", "",
     ),
     "empty pool": (
         "scaling", {"workers": 0, "min_workers": 0, "arrival_rate": 4}, "", 1.9,

@@ -127,22 +127,23 @@ class Questions:
         """Return what the command `index` has led to, and the reason for the line that its answer hides for a moment.
 
         A fault that was injected at the same time counts as part of the command, as a suggested fault adds work.
-        A repaired agent's reason omits that of the harm, which would read as an effect of the repair.
+        A repair without a harm or a warning gets the reason for the scenario's own line, and the effects of its fault.
         """
         sim = self._sim
         time = next((given.time for given in sim.series.latest_commands if given.index == index), sim.now)
         spans = [span for span in sim.fault_log.spans.between(time, time) if not span.is_setup]
         started = [span for span in spans if span.start.time == time and span.end is None]
         repaired = [span for span in spans if span.end is not None and span.end.event == index]
-        agent_reason = self._changed_agent(started, repaired)
-        if agent_reason and not started:
-            return [*agent_reason, *_highest_warning(own)]
-        parts = agent_reason or self._note(index, "")
+        parts = self._changed_agent(started, repaired) or self._note(index, "")
         has_effect = snapshot is not None and snapshot.has_had_effect
         if not (started or repaired or (snapshot is not None and snapshot.is_harmed)):
             return parts
         hidden = _highest_warning(own) or (self._harm(snapshot) if snapshot and has_effect else [])
-        return [*parts, *hidden] or (self._no_harm(snapshot) if snapshot and started else [])
+        if parts or hidden:
+            return [*parts, *hidden]
+        if started:
+            return self._no_harm(snapshot) if snapshot else []
+        return [*_highest_reason(own), *self._event(index, "")] if repaired else []
 
     def _changed_agent(self, started: Sequence[FaultSpan], repaired: Sequence[FaultSpan]) -> list[AnyReason]:
         """Return the reason for the first agent that has one of the `started` faults, or had a `repaired` one."""
@@ -221,8 +222,11 @@ class Questions:
 
 
 def _highest_warning(own: Sequence[ExplainedHeadline]) -> list[AnyReason]:
-    warnings = [one for one in own if is_warning(one.headline)]
-    return [max(warnings, key=lambda one: one.headline.rank).reason] if warnings else []
+    return _highest_reason([one for one in own if is_warning(one.headline)])
+
+
+def _highest_reason(own: Sequence[ExplainedHeadline]) -> list[AnyReason]:
+    return [max(own, key=lambda one: one.headline.rank).reason] if own else []
 
 
 def _is_same_line(own: Headline, shown: Headline) -> bool:
