@@ -71,6 +71,7 @@ def evidence_after(script, *, is_past=False):
         ),
         ("at 0.5s hold beat", "All 3 Beat messages from p2 to p1 since t=2s are still held."),
         ("at 2.5s crash p2", "p2 has been down since t=2.5s."),
+        ("at 2.5s leave p2", "p2 left at t=2.5s."),
         ("at 0.5s slow p2 20x", "p2 has been 20× slower since t=0.5s, and has sent no Beat to p1 since t=2s."),
     ],
 )

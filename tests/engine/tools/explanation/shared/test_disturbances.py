@@ -81,7 +81,10 @@ def test_a_command_for_one_message_affects_only_that_message(command, verb):
 @pytest.mark.parametrize(
     ("script", "endings"),
     [
-        ("at 0.5s deliver append-entries * > s2 in 200ms", ["delayed by the deliver fault"]),
+        (
+            "at 0.5s deliver append-entries * > s2 in 200ms",
+            ["after 200ms, behind 2 newer ones, delayed by the deliver fault"],
+        ),
         ("at 0.5s duplicate append-entries * > s2; then deliver append-entries * > s2 in 200ms", ["a second time"]),
     ],
 )
