@@ -70,7 +70,7 @@ def test_each_agent_has_its_latest_time_and_its_next_deadline():
         "s-1": "A standby needs a second vote to lead, and asks for it after its own timeout of "
         f"{timeout} without a heartbeat. s-1 got its last heartbeat at t=2.55s.",
         "w-1": "The witness votes for a standby only after 2s without a heartbeat. w-1 follows term 1, and got its "
-        "last at t=2.55s.",
+        "last heartbeat at t=2.55s.",
     }
 
 
