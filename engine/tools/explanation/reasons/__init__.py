@@ -3,6 +3,7 @@
 | Module | Holds |
 |---|---|
 | `hooks` | `Reasons`, the functions that a scenario has in its `why/` folder |
+| `statements` | One point of an answer, with its rule apart from its facts |
 | `harms` | The harms that the status line can report, as data |
 | `evidence` | What those functions can look up in the trace |
 | `fates` | What became of the messages that a rule waited for, as data |

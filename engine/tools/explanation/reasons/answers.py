@@ -11,9 +11,10 @@ from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, form
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.fate_sentences import Statement, describe_fates
+from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.fates import Fates
 from engine.tools.explanation.reasons.hooks import Reasons
+from engine.tools.explanation.reasons.statements import Statement
 
 MAX_POINTS = 3
 MAX_DEPTH = 2  # of notes that stand for their rules

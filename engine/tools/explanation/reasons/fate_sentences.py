@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from typing import NamedTuple
 
 from engine.base.commands.values import MILLION, format_percent
 from engine.base.duration import brief_duration, format_moment
@@ -12,19 +11,13 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, Fa
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fates import Fates, MessageFate, MessageOutcome
+from engine.tools.explanation.reasons.statements import Statement
 from engine.views.stopped import STOP_KINDS
 
 MAX_SENTENCES = 3
 MAX_ROUTE_NAMES = 3
 SENDER_FAULT_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE, FaultKind.BYZANTINE, FaultKind.SLOWDOWN)
 """The faults that can keep an agent from sending, the most severe first."""
-
-
-class Statement(NamedTuple):
-    """A `text`, and the events that started the `faults` which it names with their times."""
-
-    text: str
-    faults: frozenset[int] = frozenset()
 
 
 def describe_fates(evidence: RunEvidence, fates: Fates) -> Statement:

@@ -9,7 +9,8 @@ from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.fate_sentences import Statement, describe_own_fault
+from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
+from engine.tools.explanation.reasons.statements import Statement
 from engine.tools.explanation.shared.faults import RecordedFault
 from engine.tools.explanation.shared.message_fates import sent_messages
 from engine.tools.explanation.shared.trace_queries import trace_start

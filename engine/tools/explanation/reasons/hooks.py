@@ -2,7 +2,8 @@
 
 Each yields points, the most important first, and changes no state. An answer shows at most three. A point is:
 
-- One or two short sentences with their full stops: a rule, and then this run's numbers.
+- `by_rule(rule, *facts)`: a rule of the protocol, and then this run's numbers, as short sentences with full stops.
+- A string, which has only facts.
 - `Fates`, which becomes a sentence about those messages. It is left out if they all arrived on time.
 - An earlier note, which stands for the first point of its rule, and for further ones if the answer has room.
 """
@@ -20,8 +21,9 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.harms import HarmPeriod
+    from engine.tools.explanation.reasons.statements import Statement
 
-Points: TypeAlias = Iterable["str | Fates | Noted[Any]"]
+Points: TypeAlias = Iterable["str | Statement | Fates | Noted[Any]"]
 Reason: TypeAlias = Callable[["RunEvidence"], Points]
 Rule: TypeAlias = Callable[["RunEvidence", "Noted[Any]"], Points]
 AgentReason: TypeAlias = Callable[["RunEvidence", Any], Points]
