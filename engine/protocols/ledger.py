@@ -14,6 +14,7 @@ from typing import Annotated, Any
 from msgspec import Meta, Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.protocols.signing import KEY_SIZE, SIGNATURE_SIZE, is_signed, public_key, secret_key, sign
 
 ADDRESS_DIGITS = 40
@@ -29,6 +30,7 @@ MOST = MAX_AMOUNT
 LONGEST_ADDRESS = MAX_ADDRESS_LENGTH
 
 
+@called("transaction")
 class Transfer(Struct, frozen=True, cache_hash=True):
     """A payment signed by the payer. Amounts are integers in the smallest unit.
 
@@ -56,7 +58,6 @@ class Transfer(Struct, frozen=True, cache_hash=True):
         Field("fee", "paid to the miner of the block that includes it"),
         Field("nonce", "the number of earlier transactions of the payer"),
         Field("signature", "the payer's Ed25519 signature", summary=False),
-        meaning="transaction",
         about="payment {id:.8}",
         rule="Ignore a known transaction. Add a new one to the mempool if its signature, nonce and amount are "
         "valid, and announce it to the other peers unless relay is direct. A hybrid committee ignores "

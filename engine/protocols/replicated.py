@@ -15,6 +15,7 @@ from typing import Annotated, ClassVar
 from msgspec import Meta, Struct, field, msgpack
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.protocols.authentication import AUTHENTICATOR, Authenticated
 from engine.protocols.ledger import MAX_ADDRESS_LENGTH, Amount, Ledger, Transfer, encode
 from engine.protocols.wellformed import Digest, Number
@@ -27,6 +28,7 @@ Accounts = tuple[tuple[Annotated[str, Meta(max_length=MAX_ADDRESS_LENGTH)], Amou
 REQUEST_NAME = "request {timestamp} of {client}"
 
 
+@called(item="{.timestamp}")
 class Request(Authenticated):
     """A client's request for a transfer.
 

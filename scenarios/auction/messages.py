@@ -13,6 +13,7 @@ from msgspec import Meta
 
 from engine.base.duration import SECOND
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number
 from scenarios.auction.params import Name, Rule, Task
@@ -56,6 +57,7 @@ EXTENSION = Field("leaseExtension", "added to the lease on a slow network", "ext
 TRADE_ROUND = Field("round", "counts the requests for quotes on this task", summary=False)
 
 
+@called("call for proposals", short="call", item="for {.task.id}")
 class Call(Message):
     """A task announcement (call for proposals). `price` is the opening price of an English auction."""
 
@@ -79,7 +81,6 @@ class Call(Message):
         Field("managers", "the market's leader and its standby", "chiefs", "agent", summary=False),
         ROUND,
         TERM,
-        meaning="call for bids",
         about=RECORD_NAME,
         rule="Refuse if the contractor lacks the skill, has no free slot, or cannot meet the opening price. "
         "Otherwise send a binding bid. Reject a stale term, and report a task that is already done.",
@@ -98,6 +99,7 @@ class ToContractor(Message):
     term: Number
 
 
+@called("next price", short="price", item="for {.task}")
 class Price(ToContractor):
     """The next price of an English auction."""
 
@@ -118,6 +120,7 @@ class Price(ToContractor):
     )
 
 
+@called("award", item="of {.task}")
 class Award(ToContractor):
     """The award of a task at `price`, under a lease. `sent` is the time of the winning bid."""
 
@@ -141,6 +144,7 @@ class Award(ToContractor):
     )
 
 
+@called("bid rejection", short="rejection", item="for {.task}")
 class Rejection(ToContractor):
     """The rejection of a bid."""
 
@@ -156,6 +160,7 @@ class Rejection(ToContractor):
     )
 
 
+@called("lease renewal", short="renewal", item="for {.task}")
 class Renewed(ToContractor):
     """A lease renewal, counted from `sent`."""
 
@@ -174,6 +179,7 @@ class Renewed(ToContractor):
     )
 
 
+@called("cancellation", item="of {.task}")
 class Cancel(ToContractor):
     """The revocation of an award."""
 
@@ -189,6 +195,7 @@ class Cancel(ToContractor):
     )
 
 
+@called("payment", item="for {.task}")
 class Payment(ToContractor):
     """The payment for a result. `due` is false if the result arrived too late to be paid."""
 
@@ -222,6 +229,7 @@ class ToManager(Message):
     round: Number
 
 
+@called("bid", item="for {.task}")
 class Bid(ToManager):
     """A sealed bid, or in an English auction the acceptance of this step's price."""
 
@@ -245,6 +253,7 @@ class Bid(ToManager):
     )
 
 
+@called("refusal", item="of {.task}")
 class Refusal(ToManager):
     """A refusal to bid. `never` means that a later round is pointless, and `busy` that it has no free slot.
 
@@ -273,6 +282,7 @@ class Refusal(ToManager):
     )
 
 
+@called("result", item="of {.task}")
 class Result(ToManager):
     """A final report: the task is done or, if `why` is set, has failed."""
 
@@ -296,6 +306,7 @@ class Result(ToManager):
     )
 
 
+@called("progress report", short="report", item="on {.task}")
 class Progress(ToManager):
     """An interim report, which requests a lease renewal. The first one accepts the award."""
 
@@ -329,6 +340,7 @@ LEADERSHIP_TERM = Field("term", "numbers the periods of leadership")
 LEADERSHIP_MARKET = Field("market", "the market whose managers are concerned, counted from 0")
 
 
+@called("heartbeat")
 class Heartbeat(InTerm):
     """The leader's request to renew its leadership lease."""
 
@@ -349,6 +361,7 @@ class Heartbeat(InTerm):
     )
 
 
+@called("heartbeat ack")
 class HeartbeatAck(InTerm):
     """A voter's renewal of the leadership lease. `stale` requests a full copy of the records."""
 
@@ -371,6 +384,7 @@ class HeartbeatAck(InTerm):
     )
 
 
+@called("vote request")
 class Claim(InTerm):
     """A candidate's request for a vote in a new term."""
 
@@ -389,6 +403,7 @@ class Claim(InTerm):
     )
 
 
+@called("vote")
 class Grant(InTerm):
     """A vote, and a promise to reject earlier terms. `extension` also covers the leases of those terms."""
 
@@ -407,6 +422,7 @@ class Grant(InTerm):
     )
 
 
+@called("stale-term notice", short="stale term")
 class Later(InTerm):
     """A notice to a deposed manager that a higher term exists."""
 
@@ -434,6 +450,7 @@ class Entry(Message):
         return f"{self.task.id} {self.state}"
 
 
+@called("copy of records", short="copy")
 class Update(InTerm):
     """Records for the other manager; all of them if `full`. It is resent until `Copied` arrives."""
 
@@ -455,6 +472,7 @@ class Update(InTerm):
     )
 
 
+@called("copy ack")
 class Copied(Message):
     """The confirmation that update `number` is stored durably."""
 
@@ -472,6 +490,7 @@ class Copied(Message):
     )
 
 
+@called("takeover notice", short="takeover")
 class Takeover(InTerm):
     """A new leader's request for a contractor's tasks. It is resent until `Holding` arrives."""
 
@@ -484,6 +503,7 @@ class Takeover(InTerm):
     )
 
 
+@called("task status")
 class Holding(InTerm):
     """A contractor's running (`works`), unpaid (`did`) and `paid` tasks, each as task, round and price."""
 
@@ -511,6 +531,7 @@ class Holding(InTerm):
 # --- trade between neighbours ---------------------------------------------------------------------
 
 
+@called("request for quotes", short="request", item="on {.task.id}")
 class Offer(Message):
     """A request for a quote on a task that costs the sender `cost`."""
 
@@ -530,6 +551,7 @@ class Offer(Message):
     )
 
 
+@called("quote", item="for {.task}")
 class Quote(Message):
     """The sender's cost for an offered task; None if it lacks the skill or capacity."""
 
@@ -550,6 +572,7 @@ class Quote(Message):
     )
 
 
+@called("handover", item="of {.task.id}")
 class Transfer(Message):
     """A proposal to hand over a task at `price`. It is resent until `Taken` arrives."""
 
@@ -571,6 +594,7 @@ class Transfer(Message):
     )
 
 
+@called("handover reply", short="reply", item="for {.task}")
 class Taken(Message):
     """The acceptance or refusal of a transfer."""
 
@@ -589,6 +613,7 @@ class Taken(Message):
     )
 
 
+@called("holder notice", item="for {.task}")
 class Holds(Message):
     """A notice to a task's owner that the sender now holds the task."""
 
@@ -604,6 +629,7 @@ class Holds(Message):
     )
 
 
+@called("outcome", item="of {.task.id}")
 class Delivery(Message):
     """A notice to a task's owner of how the task ended."""
 
@@ -622,6 +648,7 @@ class Delivery(Message):
     )
 
 
+@called("outcome ack", item="for {.task}")
 class Receipt(Message):
     """The owner's acknowledgement of a delivery, with the payment if the task is done."""
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from scenarios.blackboard.entries import Entry, Proposal, hypothesis_name
@@ -20,6 +21,7 @@ BOARD_TOPIC = "board"
 POSITION = Field("boardVersion", "the state of the board that the sender has seen, as problem:changes", "position")
 
 
+@called("new problem")
 class Problem(Message):
     number: int
     clues: tuple[Entry, ...] = ()
@@ -41,6 +43,7 @@ class Problem(Message):
     )
 
 
+@called("board change", short="change")
 class Change(Message):
     """An atomic change. The first of `retracted` was named by `author`, and the others rested on it."""
 
@@ -59,6 +62,7 @@ class Change(Message):
     )
 
 
+@called("closing notice", short="closed")
 class Outcome(Message):
     """The end of work on a problem. A later change reopens it."""
 
@@ -80,6 +84,7 @@ BoardRecord = Problem | Change | Outcome
 # Control. Each `position` is the state of the board that the sender has seen.
 
 
+@called("bid")
 class Offer(Message):
     """A source's rating of what it could contribute; 0 if it has nothing."""
 
@@ -95,6 +100,7 @@ class Offer(Message):
     )
 
 
+@called("activation")
 class Activation(Message):
     task: Task
 
@@ -107,6 +113,7 @@ class Activation(Message):
     )
 
 
+@called("contribution")
 class Contribution(Message):
     position: Position
     proposal: Proposal
@@ -122,6 +129,7 @@ class Contribution(Message):
     )
 
 
+@called("idle notice", short="idle")
 class Idle(Message):
     """The controller's report that no trusted source has an offer."""
 

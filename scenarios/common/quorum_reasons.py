@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import format_moment
 from engine.base.plural import join_with_and
-from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED, Fates, MessageFate, MessageOutcome
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
@@ -143,7 +143,7 @@ def sent_before(fates: Fates, time: int) -> Fates:
 
 def with_exact_label(fates: Fates) -> Fates:
     """Return `fates` with the labels that its messages have in other panes. A subclass has its own label."""
-    labels = sorted({label_of(message.message) for message in fates.messages})
+    labels = sorted({words_of(message.message) for message in fates.messages})
     return fates._replace(label=join_with_and(labels)) if labels else fates
 
 

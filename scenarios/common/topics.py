@@ -17,6 +17,7 @@ from engine.base.plural import plural
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field, Formatter, MessageDisplay
 from engine.declarations.labels import label_of
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message, Wrapped
 from engine.runtime.context import Context
 from engine.simulation import Simulation
@@ -45,6 +46,7 @@ class Record(Wrapped, frozen=True):
     )
 
 
+@called("catch-up request", short="catch-up")
 class Fetch(Message):
     """A request for the records from `position` on."""
 
@@ -58,6 +60,7 @@ class Fetch(Message):
     )
 
 
+@called("missed records", short="records")
 class Backlog(Message):
     """The reply to a `Fetch`: all records from `position` on."""
 

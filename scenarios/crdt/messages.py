@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from scenarios.crdt.clocks import Clock
@@ -13,6 +14,7 @@ from scenarios.crdt.datatypes.base import Operation, Payload
 CLOCK = Field("clock", "the sender's vector clock: the updates that it has from each replica", format="agent: _")
 
 
+@called("full state")
 class State(Message):
     """The sender's whole state."""
 
@@ -28,6 +30,7 @@ class State(Message):
     )
 
 
+@called("delta")
 class Delta(Message):
     """The join of the sender's deltas that the receiver has not acknowledged."""
 
@@ -54,6 +57,7 @@ class StampedOperation(Struct, frozen=True, array_like=True):
         return f"{formatter.agent(self.origin)}: {formatter.text(self.operation)}"
 
 
+@called("operations")
 class Operations(Message):
     """A new operation, or those that the receiver has not acknowledged."""
 
@@ -69,6 +73,7 @@ class Operations(Message):
     )
 
 
+@called("ack")
 class Ack(Message):
     clock: Clock
 

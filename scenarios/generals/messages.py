@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import ClassVar, Literal
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 
 Order = Literal["attack", "retreat"]
@@ -44,6 +45,7 @@ class OrderMessage(Message):
         return self.order
 
 
+@called("order to attack", short="attack")
 class Attack(OrderMessage):
     order = "attack"
 
@@ -56,6 +58,7 @@ class Attack(OrderMessage):
     )
 
 
+@called("order to retreat", short="retreat")
 class Retreat(OrderMessage):
     order = "retreat"
 

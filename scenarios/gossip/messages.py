@@ -7,6 +7,7 @@ from typing import Annotated, ClassVar
 from msgspec import Meta
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number
 
@@ -70,6 +71,7 @@ MEMBER = Field(
 CARRIED_UPDATES = "update {entries.key} v{entries.version}"
 
 
+@called("push")
 class Push(Message):
     """The sender's database (anti-entropy) or hot rumours (rumour mongering). `asks` requests an answer (push-pull)."""
 
@@ -88,6 +90,7 @@ class Push(Message):
     )
 
 
+@called("pull")
 class Pull(Message):
     """A request for the updates that are newer than `known`."""
 
@@ -108,6 +111,7 @@ class Pull(Message):
     )
 
 
+@called("pull reply", short="reply")
 class Answer(Message):
     """The reply to a pull or push-pull: updates that the requester may lack."""
 
@@ -124,6 +128,7 @@ class Answer(Message):
     )
 
 
+@called("pull reply of version 2", short="reply v2")
 class AnswerV2(Answer):
     """An answer of version 2. It also carries the advertisement of its sender; version 1 ignores that field."""
 
@@ -137,6 +142,7 @@ class AnswerV2(Answer):
     )
 
 
+@called("checksum")
 class Checksum(Message):
     """The start of an anti-entropy exchange in version 2: a hash of the sender's database. Version 1 cannot read it."""
 
@@ -152,6 +158,7 @@ class Checksum(Message):
     )
 
 
+@called("checksum mismatch", short="mismatch")
 class Mismatch(Message):
     """The reply to a checksum that differs from the receiver's. The agents then compare their databases."""
 
@@ -165,6 +172,7 @@ class Mismatch(Message):
     )
 
 
+@called("feedback")
 class Feedback(Message):
     """The receiver's report of which rumours were new to it and which it already had."""
 
@@ -181,6 +189,7 @@ class Feedback(Message):
     )
 
 
+@called("join request", short="join")
 class Hello(Message):
     """An announcement that the sender has joined or restarted."""
 
@@ -194,6 +203,7 @@ class Hello(Message):
     )
 
 
+@called("join reply")
 class Welcome(Message):
     """The reply to a hello."""
 
@@ -206,6 +216,7 @@ class Welcome(Message):
     )
 
 
+@called("warning")
 class Warn(Message):
     """A first-hand report that a peer does not reply."""
 

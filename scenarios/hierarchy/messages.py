@@ -6,6 +6,7 @@ A member's `epoch` grows whenever it restarts or changes its lead. Messages from
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.common.tasks import Task
 
@@ -23,6 +24,7 @@ RESULTS = Field(
 )
 
 
+@called("assignment")
 class Order(Message):
     """All tasks that a member is now responsible for. It replaces the orders with lower serial numbers."""
 
@@ -41,6 +43,7 @@ class Order(Message):
     )
 
 
+@called("result")
 class Result(Message):
     """The combined results of a member's subtree, sent once its order is complete."""
 
@@ -55,6 +58,7 @@ class Result(Message):
     )
 
 
+@called("progress report", short="report")
 class Progress(Message):
     """A member's periodic report. It is also its heartbeat, its request to join a team, and the retry of a result."""
 
@@ -79,6 +83,7 @@ class Progress(Message):
     )
 
 
+@called("heartbeat")
 class Heartbeat(Message):
     """A lead's answer to a report or a probe."""
 
@@ -90,12 +95,14 @@ class Heartbeat(Message):
     )
 
 
+@called("probe")
 class Probe(Message):
     """A member's question whether a lead that it prefers is back."""
 
     display = MessageDisplay("ProbeLead", rule="Reply with a heartbeat, so that the sender returns to this lead.")
 
 
+@called("resignation")
 class Resign(Message):
     """A member's notice that it returns to a lead that it prefers."""
 

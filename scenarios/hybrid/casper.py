@@ -13,6 +13,7 @@ from typing import NamedTuple
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.protocols.authentication import AUTHENTICATOR
 from engine.protocols.wellformed import Digest, Number
 from scenarios.hybrid.statements import Statement
@@ -40,6 +41,7 @@ class CheckpointLink(NamedTuple):
         return f"epoch {self.source_epoch} → {self.epoch}"
 
 
+@called("vote")
 class Vote(Statement):
     """A validator's vote for the link from a justified `source` to the `target` checkpoint of `epoch` (table 1)."""
 

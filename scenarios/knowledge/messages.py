@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.knowledge.facts import Statement
 
 
+@called("digest")
 class Digest(Message):
     """The highest version that the sender has from each source. The receiver answers with what is newer."""
 
@@ -22,6 +24,7 @@ class Digest(Message):
     )
 
 
+@called("missing changes", short="changes")
 class Deltas(Message):
     """The statements that a digest lacks, in the order of their versions."""
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 
@@ -64,6 +65,7 @@ class Order(Request, frozen=True):
     )
 
 
+@called("bid")
 class Bid(Order):
     """An order to buy at `price` or less."""
 
@@ -74,6 +76,7 @@ class Bid(Order):
     )
 
 
+@called("ask")
 class Ask(Order):
     """An order to sell at `price` or more."""
 
@@ -84,6 +87,7 @@ class Ask(Order):
     )
 
 
+@called("cancellation")
 class Cancel(Request):
     """A request to remove the trader's order."""
 
@@ -100,6 +104,7 @@ class Cancel(Request):
 # From the market maker to the traders
 
 
+@called("order ack")
 class Ack(Message):
     side: Side
     sequence: int
@@ -112,6 +117,7 @@ class Ack(Message):
     )
 
 
+@called("opening notice", short="open")
 class Open(Message):
     period: int
 
@@ -122,6 +128,7 @@ class Open(Message):
     )
 
 
+@called("trade")
 class Trade(Message):
     number: int
     buyer: AgentId
@@ -144,6 +151,7 @@ class Trade(Message):
     )
 
 
+@called("closing notice", short="close")
 class Close(Message):
     period: int
 
@@ -155,6 +163,7 @@ class Close(Message):
     )
 
 
+@called("best quote")
 class Quote(Message):
     """A new order at the best price of its side, which has not traded."""
 
@@ -172,6 +181,7 @@ class Quote(Message):
 # Between the aggregator and the solvers
 
 
+@called("question")
 class Question(Message):
     number: int
     solvers: int  # how many are asked
@@ -191,6 +201,7 @@ class Question(Message):
     )
 
 
+@called("opinion")
 class Opinion(Message):
     """A solver's answer at the start of an exchange round, for the other solvers."""
 
@@ -208,6 +219,7 @@ class Opinion(Message):
     )
 
 
+@called("final answer")
 class Answer(Message):
     """A solver's final answer, for the aggregator."""
 
@@ -223,6 +235,7 @@ class Answer(Message):
     )
 
 
+@called("verdict")
 class Verdict(Message):
     question: int
     answer: bool

@@ -7,6 +7,7 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from engine.runtime.events import NOBODY
@@ -94,6 +95,7 @@ class Ack(Packet):
     )
 
 
+@called("indirect ping")
 class PingReq(Packet):
     sequence: int
     target: AgentId
@@ -104,12 +106,12 @@ class PingReq(Packet):
         SEQUENCE,
         UPDATES,
         CHECKSUM,
-        meaning="indirect ping",
         rule="Apply the updates, ping the target on behalf of the sender, and relay its ack (§3.1). With "
         "Lifeguard, send a nack if the ack is late.",
     )
 
 
+@called("no-answer report", short="no answer")
 class Nack(Packet):
     """A helper's report that it received a ping-req, but has no ack from the target yet."""
 
@@ -120,7 +122,6 @@ class Nack(Packet):
         SEQUENCE,
         UPDATES,
         CHECKSUM,
-        meaning="no answer",
         rule="Apply the updates, and count the nack. It shows that this member can reach its helper, so a failed "
         "probe does not count against its local health.",
     )
@@ -157,6 +158,7 @@ class Reconnect(Packet):
     )
 
 
+@called("state exchange", short="exchange")
 class Sync(Message):
     """All differences between the sender's view and the initial member list."""
 
@@ -190,6 +192,7 @@ class Lookup(Message):
     )
 
 
+@called("lookup reply")
 class Instances(Message):
     """The answer to a lookup: members that advertise the service and are healthy in the sender's view."""
 

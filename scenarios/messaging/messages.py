@@ -10,6 +10,7 @@ from msgspec import msgpack
 from msgspec.structs import asdict
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 
 MAX_TEXT_CHARS = 1000
@@ -84,6 +85,7 @@ class AppMessage(Message):
         return format_id(self.id, formatter)
 
 
+@called("message")
 class Letter(AppMessage):
     """A one-way message: a direct message, a publication, or a task sent to a queue."""
 
@@ -96,6 +98,7 @@ class Letter(AppMessage):
     )
 
 
+@called("undeliverable message", short="returned")
 class Returned(AppMessage):
     """An undeliverable part of an order, returned to the order's sender."""
 
@@ -107,6 +110,7 @@ class Returned(AppMessage):
     )
 
 
+@called("request")
 class Question(AppMessage):
     """A request. The `Answer` serves as its ack."""
 
@@ -118,6 +122,7 @@ class Question(AppMessage):
     )
 
 
+@called("response")
 class Answer(Message):
     """The response to a `Question`."""
 
@@ -132,6 +137,7 @@ class Answer(Message):
     )
 
 
+@called("task")
 class Task(AppMessage):
     """A message from a queue to a worker. `Done` serves as its ack."""
 
@@ -143,6 +149,7 @@ class Task(AppMessage):
     )
 
 
+@called("ack")
 class Receipt(Message):
     """The ack of a message."""
 
@@ -155,6 +162,7 @@ class Receipt(Message):
     )
 
 
+@called("ack of version 2", short="ack v2")
 class ReceiptV2(Receipt):
     """An ack of version 2. It repeats `earlier` acks in case they were lost; version 1 ignores that field."""
 
@@ -168,6 +176,7 @@ class ReceiptV2(Receipt):
     )
 
 
+@called("task done")
 class Done(Message):
     """A worker's report that it has finished a task."""
 
@@ -181,6 +190,7 @@ class Done(Message):
     )
 
 
+@called("poll")
 class Poll(Message):
     """A broker's question whether a worker is idle, with the tasks that it has assigned to that worker."""
 
@@ -195,6 +205,7 @@ class Poll(Message):
     )
 
 
+@called("worker idle", short="idle")
 class Idle(Message):
     """An idle worker's reply to a `Poll`. It repeats the ids, so that it does not apply to later assignments."""
 
@@ -209,6 +220,7 @@ class Idle(Message):
     )
 
 
+@called("batch")
 class Bundle(Message):
     """A batch of messages in one transmission."""
 
@@ -221,6 +233,7 @@ class Bundle(Message):
     )
 
 
+@called("frame")
 class Frame(Bundle):
     """A transmission of version 2: one or more messages with their CRC-32. Version 1 cannot read it."""
 
@@ -240,6 +253,7 @@ def checksum_of(letters: tuple[AppMessage, ...]) -> int:
     return crc32(msgpack.encode(letters))
 
 
+@called("connection request", short="connect")
 class Connect(Message):
     """A connection request, or its confirmation."""
 
@@ -250,6 +264,7 @@ class Connect(Message):
     )
 
 
+@called("service query", short="query")
 class WhoKnows(Message):
     """A service discovery query for agents that can answer requests about `topic`."""
 
@@ -263,6 +278,7 @@ class WhoKnows(Message):
     )
 
 
+@called("service offer", short="offer")
 class IKnow(Message):
     """A positive reply to `WhoKnows`."""
 
@@ -276,6 +292,7 @@ class IKnow(Message):
     )
 
 
+@called("subscription")
 class Subscriptions(Message):
     """All of the sender's topics and patterns, such as `news/*`. The version with the highest `number` applies."""
 

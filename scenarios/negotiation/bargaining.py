@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.common.timers import unknown_timer
 from scenarios.negotiation import notes
@@ -41,6 +42,7 @@ DEAL = Field("negotiationId", "numbers the negotiations", "deal")
 ROUND = Field("round", "counts the alternating offers in this deal")
 
 
+@called("offer")
 class Offer(Message):
     """Offers the receiver `share`. An offer after round 1 also rejects the receiver's own last offer."""
 
@@ -58,6 +60,7 @@ class Offer(Message):
     )
 
 
+@called("agreement")
 class Agree(Message):
     """Accepts the offer of this deal and round."""
 

@@ -8,6 +8,7 @@ counts its lease from then.
 from __future__ import annotations
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.negotiation.amounts import Amounts, format_amounts
 
@@ -28,6 +29,7 @@ SERIAL = Field("request", "numbers the process's requests", "serial", summary=Fa
 VERSION = Field("grantVersion", "numbers the owner's grants and offers; the highest applies", "version")
 
 
+@called("request")
 class Acquire(Message):
     """Requests `amounts` in addition to what the process holds. Repeating it renews the lease."""
 
@@ -52,6 +54,7 @@ class Acquire(Message):
     )
 
 
+@called("renewal request", short="renew")
 class Renew(Message):
     """Renews the lease. `version` tells the owner which terms the process has seen."""
 
@@ -69,6 +72,7 @@ class Renew(Message):
     )
 
 
+@called("release")
 class Release(Message):
     """Ends an attempt, and returns all that it holds."""
 
@@ -81,6 +85,7 @@ class Release(Message):
     )
 
 
+@called("lease renewal", short="renewal")
 class Renewed(Message):
     """Confirms the lease. In reply to a request, it means that the request is waiting."""
 
@@ -115,6 +120,7 @@ class Terms(Message):
     )
 
 
+@called("grant")
 class Grant(Terms):
     """Terms that meet the request in full."""
 
@@ -126,6 +132,7 @@ class Grant(Terms):
     )
 
 
+@called("counter-offer")
 class CounterOffer(Terms):
     """Terms that need an answer. The owner reserves the amounts until it has one."""
 
@@ -141,6 +148,7 @@ class CounterOffer(Terms):
     )
 
 
+@called("acceptance")
 class Accept(Message):
     attempt: int
     version: int
@@ -154,6 +162,7 @@ class Accept(Message):
     )
 
 
+@called("refusal")
 class Decline(Message):
     """Turns down a counter-offer. The request keeps its place in the queue."""
 
@@ -169,6 +178,7 @@ class Decline(Message):
     )
 
 
+@called("denial")
 class Deny(Message):
     attempt: int
     serial: int
@@ -186,6 +196,7 @@ class Deny(Message):
     )
 
 
+@called("expiry notice", short="expired")
 class Expired(Message):
     """Tells a process that the owner has ended its attempt."""
 
@@ -199,6 +210,7 @@ class Expired(Message):
     )
 
 
+@called("deadlock probe", short="probe")
 class Probe(Message):
     """Follows the wait-for edges from `initiator`, to find out whether it is deadlocked."""
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from engine.runtime.events import NOBODY
@@ -53,6 +54,7 @@ BALLOT = Field("ballot", "the proposal number, as round:proposer")
 VALUE = Field("value", "the proposed value")
 
 
+@called("forwarded value", short="forward")
 class Ask(Message):
     """A value that a proposer forwards to the leader."""
 
@@ -145,6 +147,7 @@ class Accepted(BallotMessage):
     )
 
 
+@called("rejection")
 class Refuse(BallotMessage):
     """A rejection of `ballot`, because the acceptor has promised a higher one."""
 
@@ -155,12 +158,12 @@ class Refuse(BallotMessage):
         Field("ballot", "the rejected ballot, as round:proposer"),
         Field("promised", "the higher ballot that the acceptor has promised"),
         SLOT,
-        meaning="rejection",
         rule="Remember the higher round. If the rejected ballot is the current one, abandon it: retry after a "
         "random backoff or, in Multi-Paxos, forward the waiting values to the new leader.",
     )
 
 
+@called("catch-up request", short="catch-up")
 class Missing(Message):
     """A catch-up request for the values chosen in `slot` and later."""
 
@@ -175,6 +178,7 @@ class Missing(Message):
     )
 
 
+@called("chosen values", short="chosen")
 class Chosen(Message):
     """A single value in the response to a catch-up request."""
 
@@ -191,6 +195,7 @@ class Chosen(Message):
     )
 
 
+@called("truncation notice", short="truncated")
 class Truncated(Message):
     """A notice that all slots before `slot` are chosen, and that the sender has discarded them."""
 

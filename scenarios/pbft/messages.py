@@ -12,6 +12,7 @@ from typing import Annotated, ClassVar
 from msgspec import Meta, Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.protocols.authentication import AUTHENTICATOR, Authenticated
 from engine.protocols.replicated import REQUEST_NAME, Batch, Result, Snapshot
 from engine.protocols.wellformed import Digest, Number
@@ -29,6 +30,7 @@ BATCH_NAME = "batch {digest:.16}"
 BATCHED_REQUESTS = "request {batch.timestamp} of {batch.client}"
 
 
+@called(item="for seq {.seq}")
 class PrePrepare(Authenticated):
     """The primary assigns the sequence number `seq` to a batch of requests."""
 
@@ -56,6 +58,7 @@ class PrePrepare(Authenticated):
         return f"seq {self.seq:,} in view {self.view}, digest {formatter.text(self.digest)}"
 
 
+@called(item="for seq {.seq}")
 class Prepare(Authenticated):
     """A backup has accepted the pre-prepare with this view, sequence number and digest."""
 
@@ -77,6 +80,7 @@ class Prepare(Authenticated):
     )
 
 
+@called(item="for seq {.seq}")
 class Commit(Authenticated):
     """A replica has a prepared certificate: the pre-prepare and 2f matching prepares."""
 
@@ -99,6 +103,7 @@ class Commit(Authenticated):
     )
 
 
+@called(item="to request {.timestamp}")
 class Reply(Authenticated):
     """The result of a client's request."""
 
@@ -121,6 +126,7 @@ class Reply(Authenticated):
     )
 
 
+@called(item="at seq {.seq}")
 class Checkpoint(Authenticated):
     """The digest of a replica's state after it executed `seq`."""
 
@@ -161,6 +167,7 @@ class PrePrepared(Struct, frozen=True):
         return f"seq {self.seq:,} in view {self.view}, digest {formatter.text(self.digest)}"
 
 
+@called(item="to view {.view}")
 class ViewChange(Authenticated):
     """A replica's request to move to `view`, with its last stable checkpoint and the sets C, P and Q.
 
@@ -195,6 +202,7 @@ class ViewChange(Authenticated):
         return f"{formatter.agent(self.replica)} for view {self.view}"
 
 
+@called(item="for view {.view}")
 class NewView(Authenticated):
     """The new primary starts `view` with at least 2f+1 view-changes (V) and the pre-prepares derived from them (O).
 
@@ -219,6 +227,7 @@ class NewView(Authenticated):
     )
 
 
+@called("status report", short="status")
 class Status(Authenticated):
     """A stalled replica's progress, from which the others work out what to retransmit (Castro & Liskov 2002)."""
 
@@ -243,6 +252,7 @@ class Status(Authenticated):
     )
 
 
+@called("missed batch")
 class Committed(Authenticated):
     """A claim that `batch` committed with the sequence number `seq`. A replica executes it on f+1 matching claims."""
 
@@ -264,6 +274,7 @@ class Committed(Authenticated):
     )
 
 
+@called("request for state", short="get state")
 class Fetch(Authenticated):
     """A lagging replica's request for the state at the checkpoint `seq`."""
 
@@ -279,6 +290,7 @@ class Fetch(Authenticated):
     )
 
 
+@called("state transfer", short="state")
 class State(Authenticated):
     """The state at a checkpoint. The receiver installs it if f+1 replicas have reported the same digest."""
 

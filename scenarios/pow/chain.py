@@ -17,6 +17,7 @@ from msgspec.structs import replace
 
 from engine.base.portable_math import exp
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.protocols.ledger import (
     ADDRESS_DIGITS,
     Ledger,
@@ -61,6 +62,7 @@ class Header(Struct, frozen=True, cache_hash=True):
         return f"block {_short_id_of(self)}"
 
 
+@called("block", item=lambda block: _short_id_of(block.header))
 class Block(Struct, frozen=True, cache_hash=True):
     """A header and the contents that its Merkle root commits to."""
 

@@ -6,7 +6,9 @@ from typing import Annotated
 
 from msgspec import Meta
 
+from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.ledger import ID_DIGITS
 from engine.protocols.wellformed import Digest
@@ -29,6 +31,16 @@ TRANSACTIONS = Field("tx", "the first digits of each transaction's id", "transfe
 PAYMENT_NAMES = "payment {transfers:.8}"  # four digits would soon give two payments one name
 
 
+def _items(message: Inv | GetData) -> str:
+    """Name the block of `message`, or else count its blocks or transactions."""
+    if len(message.blocks) == 1:
+        return f"block {short_id(message.blocks[0])}"
+    if message.blocks:
+        return plural(len(message.blocks), "block")
+    return "a transaction" if len(message.transfers) == 1 else plural(len(message.transfers), "transaction")
+
+
+@called("announcement", short="announce", item=lambda message: f"of {_items(message)}")
 class Inv(Message):
     """An announcement of blocks and transactions that the sender has."""
 
@@ -39,13 +51,13 @@ class Inv(Message):
         "inv",
         BLOCKS,
         TRANSACTIONS,
-        meaning="announcement",
         about=PAYMENT_NAMES,
         rule="Request the unknown blocks and transactions with getdata. If a known block has less work than the "
         "own tip, announce the tip to the sender.",
     )
 
 
+@called("request", item=lambda message: f"for {_items(message)}")
 class GetData(Message):
     """A request for blocks and transactions."""
 
@@ -56,13 +68,13 @@ class GetData(Message):
         "getdata",
         BLOCKS,
         TRANSACTIONS,
-        meaning="request",
         about=PAYMENT_NAMES,
         rule="Send each requested block, and each requested transaction that is in the mempool. Reply notfound "
         "for unknown or withheld blocks.",
     )
 
 
+@called("not-found reply", short="not found")
 class NotFound(Message):
     """A reply that lists requested blocks that the sender does not have."""
 
@@ -75,6 +87,7 @@ class NotFound(Message):
     )
 
 
+@called("request for headers", short="get headers")
 class GetHeaders(Message):
     """A request for the headers after the first `locator` block that is on the receiver's active chain."""
 
@@ -88,6 +101,7 @@ class GetHeaders(Message):
     )
 
 
+@called("block headers", short="headers")
 class Headers(Message):
     """A reply with consecutive headers, oldest first."""
 
@@ -101,6 +115,7 @@ class Headers(Message):
     )
 
 
+@called("purchase order", short="order")
 class Order(Message):
     """An order that tells a merchant which transaction pays for it."""
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.quorum.versions import Versions
 
@@ -29,6 +30,7 @@ ENTRIES = Field(
 )
 
 
+@called("read", item="of {.key}")
 class Read(Message):
     """Asks a node for its versions of a key."""
 
@@ -44,6 +46,7 @@ class Read(Message):
     )
 
 
+@called("read reply", short="reply")
 class ReadReply(Message):
     """Answers a `Read`. A node that does not have the key replies with no versions."""
 
@@ -59,6 +62,7 @@ class ReadReply(Message):
     )
 
 
+@called("write", item="of {.key}")
 class Write(Message):
     """Asks a node to store a new version. `hint` is the replica that it stands in for, if any (§4.6)."""
 
@@ -84,6 +88,7 @@ class Write(Message):
     )
 
 
+@called("read repair", short="repair")
 class ReadRepair(Message):
     """Gives a replica the versions that its `ReadReply` lacked (§5)."""
 
@@ -100,6 +105,7 @@ class ReadRepair(Message):
     )
 
 
+@called("write ack", short="ack")
 class WriteAck(Message):
     """Confirms that a `Write` or `ReadRepair` is stored."""
 
@@ -116,6 +122,7 @@ class WriteAck(Message):
 # Hinted handoff (§4.6)
 
 
+@called("hinted handoff", short="handoff")
 class Handoff(Message):
     """Delivers the versions that the sender has kept for the receiver."""
 
@@ -129,6 +136,7 @@ class Handoff(Message):
     )
 
 
+@called("handoff ack")
 class HandoffAck(Message):
     """Confirms that the entries of a `Handoff` are stored."""
 
@@ -144,6 +152,7 @@ class HandoffAck(Message):
 # Anti-entropy (§4.7)
 
 
+@called("Merkle root")
 class SyncRoot(Message):
     """Starts a comparison with the Merkle root of the keys that both nodes replicate."""
 
@@ -156,6 +165,7 @@ class SyncRoot(Message):
     )
 
 
+@called("Merkle branches", short="branches")
 class SyncBranches(Message):
     """Answers a root that differs with the hashes of its branches."""
 
@@ -169,6 +179,7 @@ class SyncBranches(Message):
     )
 
 
+@called("differing keys", short="keys")
 class SyncKeys(Message):
     """Carries the sender's keys in the branches that differ."""
 
@@ -184,6 +195,7 @@ class SyncKeys(Message):
     )
 
 
+@called("reply with keys", short="reply")
 class SyncReply(Message):
     """Carries the versions that `SyncKeys` lacked."""
 

@@ -9,6 +9,7 @@ from msgspec import Struct, field
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.item_roles import ImpliesNote
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import Note
 from engine.protocols.log import Entry
@@ -27,6 +28,7 @@ def commands_in(entries: Iterable[Entry]) -> tuple[Command, ...]:
     return tuple([entry.what for entry in entries if isinstance(entry.what, Command)])
 
 
+@called(item="for term {.term}")
 class RequestVote(Message):
     """A candidate's request for a vote."""
 
@@ -59,6 +61,7 @@ class RequestVote(Message):
     )
 
 
+@called("vote reply", short="vote", item=lambda vote: "(granted)" if vote.granted else "(refused)")
 class Vote(Message):
     """The response to RequestVote."""
 
@@ -78,6 +81,14 @@ class Vote(Message):
     )
 
 
+def _entries_text(message: AppendEntries) -> str:
+    first, last = message.prev_index + 1, message.prev_index + len(message.entries)
+    if not message.entries:
+        return "without entries"
+    return f"with entry {first}" if first == last else f"with entries {first} to {last}"
+
+
+@called(item=_entries_text)
 class AppendEntries(Message):
     """The leader's request to store `entries` after `prev_index`."""
 
@@ -110,6 +121,11 @@ class AppendEntries(Message):
         return commands_in(self.entries)
 
 
+@called(
+    "AppendEntries reply",
+    short="reply",
+    item=lambda reply: f"(stored up to {reply.index})" if reply.success else "(rejected)",
+)
 class Appended(Message, ImpliesNote):
     """The response to AppendEntries or InstallSnapshot.
 
@@ -150,6 +166,7 @@ class Appended(Message, ImpliesNote):
         return notes.NotStored(cause.commands, why)
 
 
+@called("heartbeat")
 class Heartbeat(AppendEntries):
     """An AppendEntries request without entries."""
 
@@ -162,6 +179,7 @@ class Heartbeat(AppendEntries):
     )
 
 
+@called("heartbeat reply", short="reply")
 class Heard(Appended):
     """The response to a heartbeat."""
 
@@ -224,6 +242,7 @@ class TimeoutNow(Message):
     )
 
 
+@called("join request", short="join")
 class AddServer(Message):
     """A new server's request to join the cluster (thesis §4.1)."""
 
@@ -239,6 +258,7 @@ class AddServer(Message):
     )
 
 
+@called("removal notice", short="removed")
 class Removed(Message):
     """A notice that the receiver is not a member as of the committed entry with `commit_term` and `commit_index`."""
 

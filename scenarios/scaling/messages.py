@@ -8,6 +8,7 @@ from msgspec import Meta
 
 from engine.declarations.agent import Agent, handler_of
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number, is_well_formed
 from engine.protocols.workload import LONGEST
@@ -31,6 +32,7 @@ KIND = Field("taskType", "workers that specialize in this type are preferred", "
 SESSION = Field("registrationNumber", "counts the worker's registrations", "session")
 
 
+@called("new task", item="{.task}")
 class Submit(Message):
     """A new task. It was due at time `arrived`, and had `waited` at the client before this attempt."""
 
@@ -61,6 +63,7 @@ class Submit(Message):
     )
 
 
+@called("task ack", short="ack")
 class Accepted(Message):
     """The ack of submitted tasks."""
 
@@ -74,6 +77,7 @@ class Accepted(Message):
     )
 
 
+@called("outcome", item="of task {.task}")
 class Ended(Message):
     """The notice that a task was finished. A closed-loop user also gets it if the task was shed or dead-lettered."""
 
@@ -88,6 +92,7 @@ class Ended(Message):
     )
 
 
+@called("assignment", item="of task {.task}")
 class Assign(Message):
     """The assignment of a task. `turn` is its sequence number at this worker, or 0 if it is resent."""
 
@@ -110,6 +115,7 @@ class Assign(Message):
     )
 
 
+@called("result", item="of task {.task}")
 class Result(Message):
     """A task's result, with its waiting and running time at the worker. A lead also names the worker."""
 
@@ -135,6 +141,7 @@ class Result(Message):
     )
 
 
+@called("failure report", short="failure", item="for task {.task}")
 class Refused(Message):
     """A lead's report that its team has run out of retries for a task."""
 
@@ -149,6 +156,7 @@ class Refused(Message):
     )
 
 
+@called("registration")
 class Hello(Message):
     """A worker's registration. `session` increases with each one, and `afresh` means that it has lost its tasks."""
 
@@ -173,6 +181,7 @@ class Hello(Message):
     )
 
 
+@called("not-registered reply", short="unknown")
 class Unknown(Message):
     """The reply to a heartbeat from an unregistered worker. It repeats the heartbeat's `session`."""
 
@@ -186,6 +195,7 @@ class Unknown(Message):
     )
 
 
+@called("heartbeat")
 class Heartbeat(Message):
     """A heartbeat with the utilization since the last one, in thousandths.
 
@@ -223,6 +233,7 @@ class Heartbeat(Message):
     )
 
 
+@called("order to terminate", short="terminate")
 class Retire(Message):
     """An order to leave the pool. It applies only up to this session."""
 
@@ -235,6 +246,7 @@ class Retire(Message):
     )
 
 
+@called("termination notice", short="terminated")
 class Gone(Message):
     """A worker's confirmation that it has left."""
 

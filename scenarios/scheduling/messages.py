@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.common.tasks import Task
 
@@ -13,6 +14,7 @@ SERIAL = Field("assignment", "numbers the scheduler's instructions to this worke
 EPOCH = Field("epoch", "the number of the worker's restarts", summary=False)
 
 
+@called("assignment")
 class Assign(Message):
     """The order to run `task` instead of the current one. The worker obeys the highest `serial` of its `epoch`."""
 
@@ -37,6 +39,7 @@ class Assign(Message):
     )
 
 
+@called("cancellation")
 class Cancel(Message):
     """The order to abandon the current task. It is numbered like an `Assign`."""
 
@@ -51,6 +54,7 @@ class Cancel(Message):
     )
 
 
+@called("result")
 class Result(Message):
     """The notice that a task is finished."""
 
@@ -63,6 +67,7 @@ class Result(Message):
     )
 
 
+@called("heartbeat")
 class Heartbeat(Message):
     """A worker's state. The scheduler repairs lost assignments with `serial`, and lost results with `finished`."""
 

@@ -9,6 +9,7 @@ from msgspec import Struct
 
 from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from scenarios.security.crypto.macaroons import Macaroon
@@ -153,6 +154,7 @@ class Packet(Message):
     )
 
 
+@called("handshake")
 class Handshake(Packet):
     """A message of Noise XX, which has three, or the responder's confirmation as the fourth."""
 
@@ -174,6 +176,7 @@ class Handshake(Packet):
     )
 
 
+@called("request")
 class Call(Packet):
     """A request: a task or a share."""
 
@@ -186,6 +189,7 @@ class Call(Packet):
     )
 
 
+@called("response")
 class Response(Packet):
     """The result of a call."""
 
@@ -200,6 +204,7 @@ class Response(Packet):
 # The authority and the auditor talk to the other agents directly.
 
 
+@called("revocation list", short="revocations")
 class RevocationList(Message):
     """The lowest valid serial number of each agent that has had a certificate revoked."""
 
@@ -226,6 +231,7 @@ class TreeHead(Struct, frozen=True):
         return f"{plural(self.size, 'entry')}, root {formatter.text(self.root)}"
 
 
+@called("audit request", short="audit")
 class AuditRequest(Message):
     size: int  # of the last tree head that the auditor has seen
 
@@ -238,6 +244,7 @@ class AuditRequest(Message):
     )
 
 
+@called("signed tree head", short="tree head")
 class AuditReply(Message):
     """A signed tree head, its consistency proof from `old_size`, and each newer entry with its inclusion proof."""
 

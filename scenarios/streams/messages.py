@@ -6,6 +6,7 @@ from msgspec import Struct
 
 from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.streams.records import Batch, Position, Record
 
@@ -50,6 +51,7 @@ LAST_SEEK = Field("lastSeek", "the number of the last seek that the member has a
 SCHEMA = Field("schema", "the Avro schema, as JSON", summary=False)
 
 
+@called("metadata")
 class Metadata(Message):
     """The state of all partitions, and the epoch of each live broker. Version 0 means that none has arrived yet."""
 
@@ -72,6 +74,7 @@ class Metadata(Message):
     )
 
 
+@called("metadata request", short="get metadata")
 class MetadataRequest(Message):
     """A client asks a broker for metadata that is newer than `version`, or a broker probes the controller."""
 
@@ -86,6 +89,7 @@ class MetadataRequest(Message):
     )
 
 
+@called("broker heartbeat", short="heartbeat")
 class BrokerHeartbeat(Message):
     """A broker tells the controller that it is alive, and which version of the metadata it has."""
 
@@ -113,6 +117,7 @@ class IsrChange(Struct, frozen=True):
         return f"{self.partition}: {' '.join(map(formatter.agent, self.isr))}"
 
 
+@called("in-sync change")
 class AlterPartition(Message):
     """A leader asks the controller to change in-sync replica sets (KIP-497)."""
 
@@ -130,6 +135,7 @@ class AlterPartition(Message):
 # Producing
 
 
+@called("produce request", short="produce")
 class Produce(Message):
     """A batch of records for the leader of `partition`."""
 
@@ -150,6 +156,7 @@ class Produce(Message):
     )
 
 
+@called("produce ack", short="ack")
 class ProduceResponse(Message):
     """The acknowledgement of the batch `sequence`, which ends at `end`."""
 
@@ -181,6 +188,7 @@ class Cursor(Struct, frozen=True, gc=False):
         return f"{self.partition}@{self.position.offset}"
 
 
+@called("fetch request", short="fetch")
 class Fetch(Message):
     """A follower or consumer asks for records. The leader holds each cursor until it has something to return."""
 
@@ -234,6 +242,7 @@ class OutOfRange(Struct, frozen=True):
 FetchResult = Fetched | Diverged | OutOfRange
 
 
+@called("fetched records", short="records")
 class FetchResponse(Message):
     """The results for those cursors of a fetch that the leader can answer."""
 
@@ -256,6 +265,7 @@ class FetchResponse(Message):
 # The consumer group
 
 
+@called("join request", short="join")
 class JoinGroup(Message):
     """A consumer asks for an assignment, and commits `offsets`. `owned` are the partitions that it keeps meanwhile.
 
@@ -283,6 +293,7 @@ class JoinGroup(Message):
     )
 
 
+@called("heartbeat")
 class Heartbeat(Message):
     """A member renews its session, and commits `offsets`. `seek_number` is that of the last `Seek` it applied."""
 
@@ -303,6 +314,7 @@ class Heartbeat(Message):
     )
 
 
+@called("heartbeat reply", short="reply")
 class HeartbeatResponse(Message):
     """The coordinator confirms the membership `member_epoch`, and has nothing else to tell."""
 
@@ -316,6 +328,7 @@ class HeartbeatResponse(Message):
     )
 
 
+@called("seek")
 class Seek(Message):
     """The coordinator tells a member to continue from `offsets`, which the `seek` command has set."""
 
@@ -333,6 +346,7 @@ class Seek(Message):
     )
 
 
+@called("assignment")
 class Assignment(Message):
     """A member's partitions in `generation`, each with its committed position."""
 
@@ -359,6 +373,7 @@ class Assignment(Message):
     )
 
 
+@called("rebalance notice", short="rebalance")
 class RebalanceInProgress(Message):
     """The coordinator tells a member of `generation` to join again."""
 
@@ -373,6 +388,7 @@ class RebalanceInProgress(Message):
     )
 
 
+@called("unknown-member error", short="unknown")
 class UnknownMember(Message):
     """The coordinator tells a consumer that its membership has ended."""
 
@@ -386,6 +402,7 @@ class UnknownMember(Message):
     )
 
 
+@called("leave request", short="leave")
 class LeaveGroup(Message):
     """A consumer ends its membership because it has exceeded the maximum poll interval."""
 
@@ -401,6 +418,7 @@ class LeaveGroup(Message):
 # The schema registry
 
 
+@called("new schema")
 class RegisterSchema(Message):
     """The orchestrator proposes a schema, as JSON text. `number` counts its proposals."""
 
@@ -417,6 +435,7 @@ class RegisterSchema(Message):
     )
 
 
+@called("schema verdict", short="verdict")
 class SchemaVerdict(Message):
     """The version of the schema in proposal `number`, or None if the registry rejected it."""
 
@@ -437,6 +456,7 @@ class SchemaVerdict(Message):
     )
 
 
+@called("schema request", short="get schema")
 class SchemaRequest(Message):
     """A consumer asks for the schema with this version."""
 
@@ -449,6 +469,7 @@ class SchemaRequest(Message):
     )
 
 
+@called("schema")
 class SchemaResponse(Message):
     """A registered schema, as JSON text."""
 

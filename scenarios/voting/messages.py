@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from scenarios.voting.choice.profiles import Ranking
@@ -16,6 +17,7 @@ def format_ranking(ranking: Ranking | None, _: Formatter) -> str:
 POLL = Field("poll", "the number of the poll")
 
 
+@called("call for votes", short="call")
 class Proposal(Message):
     poll: int
     rule: str
@@ -31,6 +33,7 @@ class Proposal(Message):
     )
 
 
+@called("ballot")
 class Ballot(Message):
     poll: int
     ranking: Ranking
@@ -46,6 +49,7 @@ class Ballot(Message):
     )
 
 
+@called("result")
 class Result(Message):
     poll: int
     winner: str  # empty if the poll reached no decision

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.workflow.asl.execution import TaskRequest
 from scenarios.workflow.mocks import Outcome
@@ -25,6 +26,7 @@ CAUSE = Field("cause", "why the task failed", "outcome.cause", when=lambda messa
 OUTPUT = Field("output", "the result of the task", "outcome.result", when=lambda message: not message.outcome.error)
 
 
+@called("activity")
 class Assign(Message):
     """Gives a task to a worker, which sends a heartbeat every `interval` µs.
 
@@ -49,6 +51,7 @@ class Assign(Message):
     )
 
 
+@called("heartbeat")
 class Heartbeat(Message):
     """The worker is still running this task."""
 
@@ -62,6 +65,7 @@ class Heartbeat(Message):
     )
 
 
+@called("result")
 class Result(Message):
     """The outcome of a task, from its worker."""
 
@@ -79,6 +83,7 @@ class Result(Message):
     )
 
 
+@called("cancellation")
 class Revoke(Message):
     """The orchestrator no longer needs this task."""
 
@@ -91,12 +96,14 @@ class Revoke(Message):
     )
 
 
+@called("ping")
 class Ping(Message):
     """Asks a worker that was declared dead whether it is ready."""
 
     display = MessageDisplay("PingWorker", rule="Answer with WorkerReady if no task is running.")
 
 
+@called("ready notice", short="ready")
 class Ready(Message):
     """The worker is idle. If it `has_restarted`, it has lost its task."""
 
@@ -110,6 +117,7 @@ class Ready(Message):
     )
 
 
+@called("service call", short="call")
 class Call(Message):
     """Asks the service for the effect of a task. Calls with the same idempotency `key` have one effect."""
 
@@ -129,6 +137,7 @@ class Call(Message):
     )
 
 
+@called("response")
 class Response(Message):
     """The outcome of a call."""
 
@@ -146,6 +155,7 @@ class Response(Message):
     )
 
 
+@called("approval request", short="ask approval")
 class RequestVote(Message):
     """Asks a worker to approve a step of an execution."""
 
@@ -161,6 +171,7 @@ class RequestVote(Message):
     )
 
 
+@called("approval vote", short="vote")
 class Vote(Message):
     """A worker's answer to RequestVote."""
 

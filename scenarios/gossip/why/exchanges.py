@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
-from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.runtime.events import TIME
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import Fates
@@ -109,5 +109,5 @@ def if_disturbed(fates: Fates) -> list[Fates]:
 
 def with_used_label(fates: Fates) -> Fates:
     """Return `fates` with a label that names only the kinds of message that were sent."""
-    labels = dict.fromkeys([label_of(one.message) for one in fates.messages])
+    labels = dict.fromkeys([words_of(one.message) for one in fates.messages])
     return fates._replace(label=" or ".join(sorted(labels, reverse=True))) if labels else fates

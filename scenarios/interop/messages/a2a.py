@@ -7,6 +7,7 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.interop.messages.envelopes import METHOD, RPC_ID, HttpRequest, JsonRpc, StreamEvent
 
@@ -15,6 +16,7 @@ TASK_NOT_FOUND = -32001
 # The agent card
 
 
+@called("request for the card", short="get card")
 class GetCard(HttpRequest):
     path = "/.well-known/agent-card.json"
 
@@ -47,6 +49,7 @@ class AgentSkill(Struct, frozen=True):
         return cls(skill, skill, f"Handles {skill} orders.", tuple(skill.split("-")))
 
 
+@called("agent card")
 class AgentCard(Message, rename="camel"):
     name: str
     description: str
@@ -142,6 +145,7 @@ UPDATE_RULE = (
 )
 
 
+@called("task request", short="request")
 class SendMessage(JsonRpc):
     """Starts a task, and opens the stream of its events."""
 
@@ -165,6 +169,7 @@ class GetTaskParams(Struct, frozen=True):
     id: str
 
 
+@called("task query")
 class GetTask(JsonRpc):
     id: str
     params: GetTaskParams
@@ -179,6 +184,7 @@ class GetTask(JsonRpc):
     )
 
 
+@called("task state")
 class TaskResult(JsonRpc):
     """The reply to `GetTask`."""
 
@@ -203,6 +209,7 @@ class TaskPayload(Struct, frozen=True):
     task: Task
 
 
+@called("new task")
 class TaskEvent(StreamEvent):
     """The first event, with the task as it is now."""
 
@@ -229,6 +236,7 @@ class StatusPayload(Struct, frozen=True, rename="camel"):
     status_update: StatusChange
 
 
+@called("status update", short="status")
 class StatusUpdate(StreamEvent):
     id: str
     result: StatusPayload
@@ -254,6 +262,7 @@ class ArtifactPayload(Struct, frozen=True, rename="camel"):
     artifact_update: ArtifactChange
 
 
+@called("artifact")
 class ArtifactUpdate(StreamEvent):
     id: str
     result: ArtifactPayload

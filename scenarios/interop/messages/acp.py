@@ -7,6 +7,7 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.interop.messages.envelopes import TIMESTAMP, HttpRequest
 
@@ -16,6 +17,7 @@ def as_uuid(number: int) -> str:
     return f"00000000-0000-4000-8000-{number:012x}"
 
 
+@called("request for agents", short="list agents")
 class ListAgents(HttpRequest):
     path = "/agents"
 
@@ -29,6 +31,7 @@ class AgentManifest(Struct, frozen=True):
     output_content_types: tuple[str, ...] = ("text/plain",)
 
 
+@called("agent list")
 class AgentList(Message):
     agents: tuple[AgentManifest, ...]
 
@@ -57,6 +60,7 @@ AGENT_NAME = Field("agent", "the ACP agent that does the work", "agent_name")
 SESSION_ID = Field("sessionId", "links the run to the adapter's A2A task", "session_id", summary=False)
 
 
+@called("run request")
 class CreateRun(HttpRequest):
     verb = "POST"
     path = "/runs"
@@ -76,6 +80,7 @@ class CreateRun(HttpRequest):
     )
 
 
+@called("run result")
 class RunResult(Message):
     """The finished run, which is the reply to a synchronous `CreateRun`."""
 

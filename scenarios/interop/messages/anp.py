@@ -5,10 +5,12 @@ from __future__ import annotations
 from msgspec import Struct, field
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.interop.messages.envelopes import TIMESTAMP, HttpRequest
 
 
+@called("request for the DID", short="get DID")
 class GetDid(HttpRequest):
     path = "/.well-known/did.json"
 
@@ -24,6 +26,7 @@ class VerificationMethod(Struct, frozen=True, rename="camel"):
     type: str = "Multikey"
 
 
+@called("DID document")
 class DidDocument(Message, rename="camel"):
     id: str
     verification_method: tuple[VerificationMethod, ...]
@@ -50,6 +53,7 @@ class DidDocument(Message, rename="camel"):
     )
 
 
+@called("description request", short="describe")
 class GetDescription(HttpRequest):
     path = "/ad.json"
 
@@ -75,6 +79,7 @@ class Proof(Struct, frozen=True, rename="camel"):
     created: str = TIMESTAMP
 
 
+@called("description")
 class AgentDescription(Message, rename="camel"):
     name: str
     identifier: str  # the agent's DID

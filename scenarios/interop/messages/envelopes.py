@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 from msgspec import Struct, json
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wire import WireSummary, decode, decode_http_request
 
@@ -32,6 +33,7 @@ class ErrorObject(Struct, frozen=True):
     message: str
 
 
+@called("error")
 class RpcError(JsonRpc):
     id: str
     error: ErrorObject

@@ -7,6 +7,7 @@ from typing import Literal
 from msgspec import Struct, field
 
 from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.message_words import called
 from engine.protocols.wire.mcp import VERSION_KEY
 from scenarios.interop.messages.envelopes import METHOD, RPC_ID, JsonRpc
 
@@ -47,6 +48,7 @@ class InitializeParams(Struct, frozen=True, rename="camel"):
     capabilities: Empty = Empty()
 
 
+@called("initialize request", short="initialize")
 class Initialize(JsonRpc):
     id: str
     params: InitializeParams
@@ -68,6 +70,7 @@ class SessionTerms(Struct, frozen=True, rename="camel"):
     capabilities: ServerCapabilities = ServerCapabilities()
 
 
+@called("initialize result", short="init result")
 class InitializeResult(JsonRpc):
     id: str
     result: SessionTerms
@@ -82,6 +85,7 @@ class InitializeResult(JsonRpc):
     )
 
 
+@called("initialized notice", short="initialized")
 class Initialized(JsonRpc):
     method: Literal["notifications/initialized"] = "notifications/initialized"
 
@@ -100,6 +104,7 @@ class DiscoverParams(Struct, frozen=True):
     meta: RequestMeta = field(default=RequestMeta(STATELESS, Empty()), name="_meta")
 
 
+@called("discovery request", short="discover")
 class Discover(JsonRpc):
     id: str
     params: DiscoverParams = DiscoverParams()
@@ -123,6 +128,7 @@ class ServerFeatures(Struct, frozen=True, rename="camel"):
     ttl_ms: int = 3_600_000
 
 
+@called("discovery result", short="discovered")
 class DiscoverResult(JsonRpc):
     id: str
     result: ServerFeatures = ServerFeatures()
@@ -152,6 +158,7 @@ class CallParams(Struct, frozen=True):
     meta: RequestMeta = field(name="_meta")
 
 
+@called("tool call")
 class CallTool(JsonRpc):
     id: str
     params: CallParams
@@ -184,6 +191,7 @@ class ToolOutput(Struct, frozen=True, rename="camel", omit_defaults=True):
     result_type: str | None = None  # since 2026-07-28
 
 
+@called("tool result")
 class ToolResult(JsonRpc):
     id: str
     result: ToolOutput

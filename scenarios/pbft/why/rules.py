@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.declarations.notes import Note
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import HONEST
@@ -139,7 +139,7 @@ def _message_rejected(evidence: RunEvidence, note: Noted[notes.Rejected]) -> Poi
         return
     receiver, sender, message = sim.agents[note.agent], sim.agents[event[SOURCE]], event[MESSAGE]
     assert isinstance(receiver, (Replica, Client))
-    got = f"{receiver.name} got this {label_of(message)} from {sender.name} at {format_moment(note.time)}."
+    got = f"{receiver.name} got this {words_of(message)} from {sender.name} at {format_moment(note.time)}."
     if not receiver.is_authentic(message):
         yield f"A message must be well formed, and carry a valid MAC or signature of the author that it names. {got}"
     elif isinstance(message, m.PrePrepare):

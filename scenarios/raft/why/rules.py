@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.declarations.notes import Note
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from scenarios.common.quorum_reasons import (
@@ -37,7 +37,7 @@ def _steps_down(evidence: RunEvidence, note: Noted[notes.StepsDown]) -> Points:
     server, now = one_of(Server, sim, note.agent), format_moment(note.time)
     has_new_term = any(one.index == note.index for one in evidence.notes(notes.NewTerm, since=note.time))
     if event is not None and has_new_term:
-        yield from _higher_term(evidence, server, event[SOURCE], label_of(event[MESSAGE]))
+        yield from _higher_term(evidence, server, event[SOURCE], words_of(event[MESSAGE]))
     elif server.is_removed or not server.members.has_vote(server.id):
         yield f"A leader steps down once a configuration without it is committed. {server.name} learned that at {now}."
     elif event is not None and event[KIND] == Kind.TIMER:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterable
 from typing import Any, NamedTuple, TypeAlias
 
 from engine.base.plural import abbreviate_list, join_with_and
-from engine.declarations.labels import label_of_type
+from engine.declarations.message_words import message_words
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TARGET, Event
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
@@ -56,7 +56,7 @@ class RunEvidence(NamedTuple):
                 and (where is None or bool(where(event[MESSAGE])))
             )
 
-        label = " or ".join([label_of_type(kind) for kind in (kinds if isinstance(kinds, tuple) else (kinds,))])
+        label = " or ".join([message_words(kind) for kind in (kinds if isinstance(kinds, tuple) else (kinds,))])
         messages = fates_of(self.sim, sent_messages(self.sim, is_wanted))
         return Fates(label, about, start, start == since, sorted(senders or ()), sorted(receivers or ()), messages)
 

@@ -8,7 +8,7 @@ from typing import Any, Literal
 from msgspec import Struct
 
 from engine.base.duration import NEVER
-from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.runtime.events import (
     CAUSE,
     IN_FLIGHT,
@@ -60,7 +60,7 @@ class SentMessage(Struct):
 
     @property
     def label(self) -> str:
-        return label_of(self.event[MESSAGE])
+        return words_of(self.event[MESSAGE])
 
     @property
     def is_affected(self) -> bool:

@@ -1,0 +1,86 @@
+"""The plain words for the messages of the built-in scenarios. Nothing here is public.
+
+Messages, histories and reasons say "call for proposals", which `words_of` returns. The log, the inspector, commands
+and files say `cfp`, which is the label of `labels.py`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, NamedTuple, TypeVar
+
+from engine.declarations.display import arguments_of
+from engine.declarations.envelope import Envelope
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.labels import display_of, label_of, label_of_type
+from engine.declarations.messages import Wrapped
+
+C = TypeVar("C", bound=type)
+
+
+class Words(NamedTuple):
+    """The `name` of a type of message, a `short` one for a narrow pane, and the template or function for its `item`."""
+
+    name: str
+    short: str
+    item: str | Callable[[Any], str] = ""
+
+
+_DECLARED: dict[type, Words] = {}  # not an attribute of the class, whose subclasses may use any name
+
+
+def called(name: str = "", *, short: str = "", item: str | Callable[[Any], str] = "") -> Callable[[C], C]:
+    """Return a decorator that gives a message class its plain `name`, by default its label.
+
+    `item` follows the name in a list, and says what one message is about. It is a function of the message, or a
+    template with the message as its argument, such as `for {.task}`. A subclass inherits none of these.
+    """
+
+    def declare(kind: C) -> C:
+        default = Words(name, name) if name else declared_words(kind)
+        _DECLARED[kind] = Words(default.name, short or default.short, item)
+        return kind
+
+    return declare
+
+
+def declared_words(kind: type[Any]) -> Words:
+    """Return the words of the message class `kind`. A class that declares none has its label."""
+    label = label_of_type(kind)
+    return _DECLARED.get(kind) or Words(label, arguments_of(display_of(kind)).short_label or label)
+
+
+def message_words(kind: type[Any]) -> str:
+    """Return the plain name of the message class `kind`."""
+    return declared_words(kind).name
+
+
+def words_of(message: Any) -> str:
+    """Return the plain name of `message`, or of the message inside it."""
+    words = _DECLARED.get(type(_content_of(message)))
+    return words.name if words else label_of(message)
+
+
+def short_words_of(message: Any) -> str:
+    """Return the name of `message` for a narrow pane."""
+    kind = type(_content_of(message))
+    if kind in _DECLARED:
+        return _DECLARED[kind].short
+    return arguments_of(display_of(kind)).short_label or label_of(message)
+
+
+def item_of(message: Any) -> str:
+    """Return what `message` is about, such as `for t-07`; empty if its class does not say, or if it is malformed."""
+    content = _content_of(message)
+    if (words := _DECLARED.get(type(content))) is None:
+        return ""
+    try:
+        return words.item(content) if callable(words.item) else words.item.format(content)
+    except SCENARIO_ERRORS:  # a Byzantine agent can put anything into a field
+        return ""
+
+
+def _content_of(message: Any) -> Any:
+    while isinstance(message, Wrapped) or (isinstance(message, Envelope) and message.purpose != "ack"):
+        message = message.content if isinstance(message, Wrapped) else message.body
+    return message
