@@ -97,7 +97,7 @@ CASES = {
     ),
     "repair without a harm or a status line of the scenario": (
         "pbft", {}, "at 5s loss 5%; at 6s loss 0%", 6.05,
-        status, "This fault has affected 2 messages: 1 PREPARE lost, 1 COMMIT lost.", "",
+        status, "Because of 5% loss on all links, 2 messages were lost.", "",
     ),
     "empty pool": (
         "scaling", {"workers": 0, "min_workers": 0, "arrival_rate": 4}, "", 1.9,

@@ -68,4 +68,4 @@ class Moment:
 
 
 def _asked(question, answer):
-    return Asked(question, list(answer.points), answer.has_failed)
+    return Asked(question, [point.text for point in answer.points], answer.has_failed)

@@ -96,7 +96,7 @@ class Questions:
     def _event(self, index: int, text: str) -> list[AnyReason]:
         if note := self._note(index, text):
             return note
-        for fault in faults_before(self._sim, self._sim.events + 1):
+        for fault in reversed(faults_before(self._sim, index + 1)):  # a fault that starts comes before one that it ends
             if index in [change.event for span in fault.spans for change in (span.start, span.end) if change]:
                 return self._fault(fault)
         return self._first_action(index)

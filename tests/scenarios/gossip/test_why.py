@@ -83,7 +83,7 @@ def test_loss_has_the_lost_messages_during_it_and_after_its_repair():
 
 def test_latency_delays_each_hop():
     status = moment_of(4, ["at 3s latency 2s"], 10).status()
-    assert "each hop takes" in status.points[0] and "took 2s to arrive" in status.points[-1]
+    assert "each hop takes" in status.points[0] and "had a delay of 2s" in status.points[-1]
 
 
 def test_an_update_waits_at_its_crashed_publisher():

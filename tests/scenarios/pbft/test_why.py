@@ -91,7 +91,7 @@ def test_a_thawed_replica_acts_on_its_expired_timer():
 
 def test_latency_counts_once_for_each_step():
     text = moment_of(4, ["at 2s latency 300ms"], 5).line("completed after 1.5s").text
-    assert "5 message delays in a row" in text and "took 300ms to arrive" in text
+    assert "5 message delays in a row" in text and "had a delay of 300ms" in text
 
 
 def test_a_restarted_replica_says_how_it_catches_up():

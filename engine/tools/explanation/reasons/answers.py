@@ -23,14 +23,18 @@ AnyReason: TypeAlias = Callable[[RunEvidence], Iterable["str | Statement | Fates
 
 
 class ReasonText(NamedTuple):
-    """The `points` of a reason, and the events that started the `faults` which they name with their times.
+    """The `points` of a reason.
 
     If a reason has raised an exception, the last point says so, and `has_failed` is True.
     """
 
-    points: Sequence[str] = ()
-    faults: frozenset[int] = frozenset()
+    points: Sequence[Statement] = ()
     has_failed: bool = False
+
+    @property
+    def faults(self) -> set[int]:
+        """The events that started the faults which the points name."""
+        return {fault for point in self.points for fault in point.faults}
 
 
 NO_REASON = ReasonText()
@@ -64,9 +68,8 @@ class AnswerWriter:
                 ranked += self._expand(part, RunEvidence(self._sim), MAX_DEPTH)
             except SCENARIO_ERRORS as error:
                 errors = [f"Cannot give the reason: its code raised {format_error(error)}{error_location(error)}."]
-        statements = _best(ranked, MAX_POINTS - len(errors))
-        faults: frozenset[int] = frozenset().union(*[statement.faults for statement in statements])
-        return ReasonText([*[statement.text for statement in statements], *errors], faults, has_failed=bool(errors))
+        points = _without_repeated_rules(_best(ranked, MAX_POINTS - len(errors)))
+        return ReasonText([*points, *map(Statement, errors)], has_failed=bool(errors))
 
     def _expand(self, reason: AnyReason, evidence: RunEvidence, depth: int) -> list[_RankedStatement]:
         """Return the first points of `reason`, with the points of its rule in place of each note."""
@@ -92,7 +95,8 @@ class AnswerWriter:
     def _rule_of(self, note: Noted[Any], depth: int) -> list[Statement]:
         if not depth:
             return []
-        sim = self._sim if note.index == self._sim.events else self._simulation_at(note.index)
+        is_present = (note.index, note.time) == (self._sim.events, self._sim.now)
+        sim = self._sim if is_present else self._simulation_at(note.index)
         rule = self._reasons.rules[type(note.data)]
         ranked = self._expand(lambda evidence: rule(evidence, note), RunEvidence(sim, is_past=True), depth - 1)
         return _best(ranked, MAX_POINTS)
@@ -102,3 +106,14 @@ def _best(ranked: Sequence[_RankedStatement], count: int) -> list[Statement]:
     """Return the `count` different statements with the lowest ranks, in their original order."""
     kept = list(dict.fromkeys([one.statement for one in sorted(ranked, key=attrgetter("rank"))]))[:count]
     return [statement for statement in dict.fromkeys([one.statement for one in ranked]) if statement in kept]
+
+
+def _without_repeated_rules(statements: Sequence[Statement]) -> list[Statement]:
+    """Return the `statements`, of which only the first with each rule keeps it."""
+    kept: list[Statement] = []
+    for statement in statements:
+        is_repeated = any(statement.rule == earlier.rule for earlier in kept)
+        point = statement._replace(rule="") if is_repeated else statement
+        if not any(point.text in earlier.text for earlier in kept):
+            kept.append(point)
+    return kept

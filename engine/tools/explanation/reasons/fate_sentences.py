@@ -6,11 +6,10 @@ from collections.abc import Collection, Iterator, Sequence
 
 from engine.base.commands.values import MILLION, format_percent
 from engine.base.duration import brief_duration, format_moment
-from engine.base.plural import join_with_and
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.fates import Fates, MessageFate, MessageOutcome
+from engine.tools.explanation.reasons.fates import MISSED, Fates, MessageFate, MessageOutcome
 from engine.tools.explanation.reasons.statements import Statement
 from engine.views.stopped import STOP_KINDS
 
@@ -18,15 +17,21 @@ MAX_SENTENCES = 3
 MAX_ROUTE_NAMES = 3
 SENDER_FAULT_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE, FaultKind.BYZANTINE, FaultKind.SLOWDOWN)
 """The faults that can keep an agent from sending, the most severe first."""
+DISTURBANCES = (
+    MISSED,
+    (MessageOutcome.LATE, MessageOutcome.SLOW),
+    (MessageOutcome.INTERCEPTED,),
+    (MessageOutcome.QUEUED,),
+    (MessageOutcome.HELD,),
+)
+"""The outcomes that a sentence counts together."""
 
 
 def describe_fates(evidence: RunEvidence, fates: Fates) -> Statement:
     """Return the sentences about `fates`. The text is empty if no sender has stopped and all messages came on time."""
-    sim = evidence.sim
-    troubled = {message.sender for message in fates.messages if message.outcome is not MessageOutcome.ARRIVED}
-    messages = [message for message in fates.messages if message.sender in troubled or not fates.senders]
-    statements = [Statement(_describe_messages(evidence, fates, messages))] if troubled else []
-    stopped = [sender for sender in fates.senders if not sim.lifecycle.is_up(sender)]
+    telling = _most_telling(fates)
+    statements = [Statement(_describe_messages(evidence, fates, telling))] if telling else []
+    stopped = [sender for sender in fates.senders if not evidence.sim.lifecycle.is_up(sender)]
     statements += _describe_senders(evidence, fates, sorted({*stopped, *fates.silent}))
     shown = statements[:MAX_SENTENCES]
     return Statement(" ".join([one.text for one in shown]), frozenset().union(*[one.faults for one in shown]))
@@ -97,41 +102,46 @@ def _sent_none(evidence: RunEvidence, fates: Fates, agents: Collection[int]) -> 
 # Messages
 
 
-def _describe_messages(evidence: RunEvidence, fates: Fates, messages: Sequence[MessageFate]) -> str:
-    """Return a sentence such as `Of 5 COMMIT messages from r1 to r2 for seq 7, 2 arrived and 3 were lost.`"""
-    has_slow_ones = any(message.outcome is MessageOutcome.SLOW for message in messages)
-    groups: dict[MessageOutcome, list[MessageFate]] = {}
-    for message in messages:
-        outcome = (
-            MessageOutcome.SLOW if has_slow_ones and message.outcome is MessageOutcome.IN_FLIGHT else message.outcome
-        )
-        groups.setdefault(outcome, []).append(message._replace(outcome=outcome))
+def _most_telling(fates: Fates) -> list[MessageFate]:
+    """Return the largest group of messages that were disturbed in the same way.
+
+    Messages in flight with a usual delay explain a wait only if their sender has sent no other.
+    """
+    if disturbed := max([fates.with_outcome(*outcomes) for outcomes in DISTURBANCES], key=len):
+        return disturbed
+    heard = {message.sender for message in fates.with_outcome(MessageOutcome.ARRIVED)}
+    in_flight = [message for message in fates.messages if message.sender not in heard]
+    return in_flight if fates.senders or not heard else []
+
+
+def _describe_messages(evidence: RunEvidence, fates: Fates, telling: Sequence[MessageFate]) -> str:
+    """Return a sentence such as `3 of 5 COMMIT messages from r1 to r2 for seq 7 were lost.`"""
+    troubled = {message.sender for message in telling}
+    messages = [message for message in fates.messages if message.sender in troubled or not fates.senders]
     senders, receivers = {message.sender for message in messages}, {message.receiver for message in messages}
     route = f" from {evidence.names(senders)}" if fates.senders or len(senders) <= MAX_ROUTE_NAMES else ""
     route += f" to {evidence.names(receivers)}" if fates.receivers or len(receivers) <= MAX_ROUTE_NAMES else ""
-    which = route + _scope(fates)
     if len(messages) == 1:
-        return f"The {fates.label}{which} {_predicate(evidence, messages)}."
-    if len(groups) == 1:
-        amount = "Both" if len(messages) == 2 else f"All {len(messages):,}"
-        return f"{amount} {fates.label} messages{which} {_predicate(evidence, *groups.values())}."
-    parts = [f"{len(own):,} {_predicate(evidence, own)}" for own in sorted(groups.values(), key=len, reverse=True)]
-    return f"Of {len(messages):,} {fates.label} messages{which}, {join_with_and(parts)}."
+        subject = f"The {fates.label}"
+    elif len(telling) == len(messages):
+        subject = f"{'Both' if len(messages) == 2 else f'All {len(messages):,}'} {fates.label} messages"
+    else:
+        subject = f"{len(telling):,} of {len(messages):,} {fates.label} messages"
+    return f"{subject}{route}{_scope(fates)} {_predicate(evidence, telling)}."
 
 
 def _predicate(evidence: RunEvidence, messages: Sequence[MessageFate]) -> str:
-    """Return the words for the outcome that all `messages` have."""
+    """Return the words for what became of `messages`, which are in flight or share one of the `DISTURBANCES`."""
     was = "was" if len(messages) == 1 else "were"
     is_still = f"{was} still" if evidence.is_past else "is still" if len(messages) == 1 else "are still"
     receivers = {message.receiver for message in messages}
     receiver = evidence.names(receivers) if len(receivers) == 1 else "the receiver"
-    match messages[0].outcome:
-        case MessageOutcome.ARRIVED:
-            return "arrived"
+    outcome = messages[0].outcome
+    if any(message.outcome is not outcome for message in messages):
+        return "were lost" if outcome in MISSED else f"had a delay of {_delay(messages)}"
+    match outcome:
         case MessageOutcome.LATE:
             return f"took {_delay(messages)} to arrive"
-        case MessageOutcome.IN_FLIGHT:
-            return f"{is_still} in flight"
         case MessageOutcome.SLOW:
             return f"{is_still} in flight with a delay of {_delay(messages)}"
         case MessageOutcome.CUT:
@@ -149,6 +159,7 @@ def _predicate(evidence: RunEvidence, messages: Sequence[MessageFate]) -> str:
             return f"{is_still} waiting for {receiver} to thaw"
         case MessageOutcome.HELD:
             return f"{is_still} held"
+    return f"{is_still} in flight"
 
 
 def _delay(messages: Sequence[MessageFate]) -> str:

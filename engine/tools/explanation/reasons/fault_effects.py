@@ -2,23 +2,22 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 
-from engine.base.duration import format_moment
 from engine.base.plural import plural
-from engine.runtime.observers.fault_kinds import LINK_COMMANDS, FaultKind
+from engine.runtime.events import TIME
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
 from engine.tools.explanation.reasons.statements import Statement
+from engine.tools.explanation.shared.fault_names import name_fault
 from engine.tools.explanation.shared.faults import RecordedFault
 from engine.tools.explanation.shared.message_fates import sent_messages
 from engine.tools.explanation.shared.trace_queries import trace_start
 from engine.views.stopped import STOP_KINDS
 
-MAX_KINDS = 3  # of message, in one sentence
-COUNTED_KINDS = (FaultKind.PARTITION, *LINK_COMMANDS, *STOP_KINDS)
-"""The faults for which it is news that they have affected no message."""
+LOSING_KINDS = (FaultKind.PARTITION, FaultKind.LOSS, FaultKind.CRASH)
+"""The faults for which it is news that they have lost no message."""
 
 
 def describe_stop(evidence: RunEvidence, agent: int) -> Iterator[Statement]:
@@ -32,19 +31,16 @@ def describe_stop(evidence: RunEvidence, agent: int) -> Iterator[Statement]:
             yield Statement(f"{describe_own_fault(evidence, [agent], span)}. {effect}", frozenset([span.start.event]))
 
 
-def count_affected_messages(evidence: RunEvidence, fault: RecordedFault) -> Iterator[str]:
-    """Yield a sentence such as `This fault has affected 9 messages: 6 Push lost, 3 Pull lost.`"""
-    sim = evidence.sim
-    messages = sent_messages(sim, lambda _: True)
-    affected = [message for message in messages if message.fault == fault.start_event]
-    start = trace_start(sim)
-    since = f" since {format_moment(start)}, where the trace begins" if start > fault.start_time else ""
-    if affected:
-        counts = Counter([(message.label, message.fate) for message in affected]).most_common()
-        kinds = [f"{count:,} {label} {fate}" for (label, fate), count in counts[:MAX_KINDS]]
-        rest = sum([count for _, count in counts[MAX_KINDS:]])
-        others = f" and {plural(rest, 'other')}" if rest else ""
-        yield f"This fault has affected {plural(len(affected), 'message')}{since}: {', '.join(kinds)}{others}."
-    elif fault.kind in COUNTED_KINDS and not since:
-        is_open = any(message.fate == "in flight" for message in messages)
-        yield f"This fault has affected no message{', apart from any that are still in flight' if is_open else ''}."
+def count_affected_messages(evidence: RunEvidence, fault: RecordedFault) -> Iterator[Statement]:
+    """Yield a sentence such as `Because of the crash of r0, 9 messages have been lost.`"""
+    sim, start = evidence.sim, trace_start(evidence.sim)
+    messages = sent_messages(sim, lambda event: event[TIME] >= fault.start_time)
+    fates = ["delayed" if one.fate == "in flight" else one.fate for one in messages if one.fault == fault.start_event]
+    name, named = name_fault(sim, fault), frozenset([fault.start_event])
+    if fates:
+        verbs = ("was", "were") if fault.end_time <= sim.now else ("has been", "have been")
+        outcome = f"{verbs[len(fates) > 1]} {' or '.join(sorted(set(fates)))}"
+        amount = f"{'at least ' if start > fault.start_time else ''}{plural(len(fates), 'message')}"
+        yield Statement(f"Because of {name}, {amount} {outcome}.", named)
+    elif fault.kind in LOSING_KINDS and start <= fault.start_time:
+        yield Statement(f"So far, no message has been lost because of {name}.", named)

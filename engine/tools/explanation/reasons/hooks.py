@@ -4,7 +4,7 @@ Each yields points, the most important first, and changes no state. An answer sh
 
 - `by_rule(rule, *facts)`: a rule of the protocol, and then this run's numbers, as short sentences with full stops.
 - A string, which has only facts.
-- `Fates`, which becomes a sentence about those messages. It is left out if they all arrived on time.
+- `Fates`, which becomes a sentence with one count. It is left out if they all arrived on time.
 - An earlier note, which stands for the first point of its rule, and for further ones if the answer has room.
 """
 

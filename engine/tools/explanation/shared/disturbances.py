@@ -208,7 +208,7 @@ class DisturbanceLog:
             return "duplicated", fault
         if event[TIME] - event[SENT] > self._max_delay:
             is_own = isinstance(own_command, c.DeliverMessage | c.DeliverMatching)
-            fault = own_fault if is_own else self._delaying_fault(event)
+            fault = own_fault if is_own else self.delaying_fault(event)
             return ("delayed", fault) if fault else None
         return None
 
@@ -218,7 +218,10 @@ class DisturbanceLog:
         active = [span for span in cuts if span.start.event < index and event[CAUSE] < self._spans.end_of(span)]
         return next((span.start.event for span in active if span.target.blocks(event[SOURCE], event[TARGET])), 0)
 
-    def _delaying_fault(self, event: Event) -> int:
+    def delaying_fault(self, event: Event) -> int:
+        """Return the fault that makes the delivery `event` take longer than the parameters allow, or 0."""
+        if event[TIME] - event[SENT] <= self._max_delay:
+            return 0
         slowed = self._agent_fault(event[SOURCE], event[CAUSE], FaultKind.SLOWDOWN)
         return self._link_fault(event, FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER) or slowed
 

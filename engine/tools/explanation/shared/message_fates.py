@@ -48,7 +48,7 @@ class SentMessage(Struct):
         event: The event that decided its fate.
         index: The index of that event. For a message in flight, it is that of the event that sent it.
         fate: What became of it.
-        fault: The event that started the fault which caused that fate, or 0.
+        fault: The event that started the fault which caused that fate or delays it in flight, or 0.
         arrival: The time (µs) of its first delivery, or None.
     """
 
@@ -118,7 +118,8 @@ class _FateReader:
 
     def add_in_flight(self, event: Event) -> None:
         if self._earlier_message(event) is None:
-            self._add(SentMessage(event, event[CAUSE], "in flight"))
+            fault = self._log.delaying_fault(event) if event[KIND] in _DELIVERIES else 0
+            self._add(SentMessage(event, event[CAUSE], "in flight", fault))
 
     def _set_fate(self, message: SentMessage, index: int, event: Event, found: Disturbance | None) -> None:
         message.event, message.index = event, index

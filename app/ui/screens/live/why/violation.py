@@ -120,7 +120,7 @@ class ViolationScreen(EventListScreen):
     def _list_text(self) -> str:
         selected = self._explanation.selected
         steps = [(seconds(event.time), clean(text), event.index in selected) for event, text in self._steps]
-        return "\n".join([*map(clean, self.reason.points), *event_lines(steps, self._scope_text)])
+        return "\n".join([*[clean(point.text) for point in self.reason.points], *event_lines(steps, self._scope_text)])
 
     def _fit_height(self) -> None:
         """Give the sentences the rows that they need, and show the diagram only if it fits as well."""

@@ -4,10 +4,12 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.tools.explanation.causes.suspects import faults_before
+from engine.tools.explanation.reasons.answers import AnswerWriter
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages
+from engine.tools.explanation.reasons.statements import by_rule
 from swarmscope import Agent, Message, Misbehaviour, Role, Scenario, simulate
 
 
@@ -54,17 +56,11 @@ def evidence_after(script, *, is_past=False):
     [
         ("", ""),
         ("at 0.5s partition p1 | *", "All 3 Beat messages from p2 to p1 since t=2s were lost in the partition."),
-        (
-            "at 2.5s loss 100% p2 > p1",
-            "Of 3 Beat messages from p2 to p1 since t=2s, 2 were lost and 1 arrived.",
-        ),
+        ("at 2.5s loss 100% p2 > p1", "2 of 3 Beat messages from p2 to p1 since t=2s were lost."),
+        ("at 2.5s loss 100%; at 3.5s partition p1 | *", "2 of 3 Beat messages from p2 to p1 since t=2s were lost."),
         ("at 0.5s crash p1", "All 3 Beat messages from p2 to p1 since t=2s were lost because p1 was down."),
         ("at 0.5s freeze p1", "All 3 Beat messages from p2 to p1 since t=2s are still waiting for p1 to thaw."),
-        (
-            "at 0.5s latency 1.2s",
-            "Of 3 Beat messages from p2 to p1 since t=2s, 2 took 1.2s to arrive and 1 is still in flight with a delay "
-            "of 1.2s.",
-        ),
+        ("at 0.5s latency 1.2s", "All 3 Beat messages from p2 to p1 since t=2s had a delay of 1.2s."),
         (
             "at 0.5s byzantine p1 deaf",
             "All 3 Beat messages from p2 to p1 since t=2s were intercepted by the Byzantine mode of p1.",
@@ -86,10 +82,25 @@ def test_a_sender_that_is_back_has_the_start_and_the_end_of_its_fault():
     assert "p2 was down from t=1.5s to t=3.7s" in statement.text
 
 
-def test_a_fault_counts_its_messages_by_their_fates():
-    evidence = evidence_after("at 1.5s freeze p1; at 4.3s thaw p1; at 3.5s crash p3")
-    freeze = faults_before(evidence.sim, evidence.sim.events)[0]
-    assert list(count_affected_messages(evidence, freeze)) == ["This fault has affected 5 messages: 5 Beat held."]
+@pytest.mark.parametrize(
+    ("script", "sentence"),
+    [
+        ("at 1.5s freeze p1; at 3.5s crash p3; at 4.3s thaw p1", "Because of the freeze of p1, 5 messages were held."),
+        ("at 3.5s latency 5s", "Because of latency 5s on all links, 2 messages have been delayed."),
+        ("at 0.5s partition p2 | p3", "So far, no message has been lost because of the partition {p2} | {p3}."),
+    ],
+)
+def test_a_fault_has_one_count_of_its_messages(script, sentence):
+    evidence = evidence_after(script)
+    fault = faults_before(evidence.sim, evidence.sim.events)[0]
+    assert [point.text for point in count_affected_messages(evidence, fault)] == [sentence]
+
+
+def test_an_answer_states_a_rule_once():
+    sim = evidence_after("").sim
+    points = [by_rule("Peers beat.", "p2 did."), by_rule("Peers beat.", "p3 did."), by_rule("Peers beat.")]
+    answer = AnswerWriter(sim, None, None).answer([lambda _: points])
+    assert [(point.rule, point.facts) for point in answer.points] == [("Peers beat.", "p2 did."), ("", "p3 did.")]
 
 
 def test_the_fates_are_data():

@@ -101,7 +101,7 @@ async def test_w_on_a_fault_says_what_it_did_and_does_not_repeat_the_command():
         await select_sentence(screen, pilot, lambda line: line.role == "fault")
         await press(pilot, "w")
         lost = sum([event[KIND] == Kind.CUT for event in screen.sim.trace.ring])
-        assert f"This fault has affected {lost} messages" in dialog_text(pilot)
+        assert f"{lost} messages have been lost" in dialog_text(pilot)
         assert "command “partition" not in dialog_text(pilot)
 
 
