@@ -10,7 +10,7 @@ from math import ceil, isfinite, nan
 from typing import NamedTuple
 
 from engine.base.duration import SECOND, brief_duration
-from engine.base.viewdata.formatting import NO_VALUE, format_metric
+from engine.base.viewdata.formatting import CATCHING_UP, NO_VALUE, NOT_READY, format_metric
 from engine.base.viewdata.panes import FigureView, Histogram, MetricView, OtherSeeds
 from widgets.kit.area import RANGE_GLYPH, THEORY_TOLERANCE, Area, filled_column
 from widgets.kit.axis import labels, ticks
@@ -224,6 +224,7 @@ def _legend(layout: DetailLayout, time: int | None) -> Line:
     own, other = pair_forms(own, SAME if metric.control and other == own else other, metric.unit).precise[0]
     parts: list[tuple[str, str, str, str]] = [(THIS_RUN, SELECTED_TONE, f"this run {own}", "title!")]
     if metric.control:
+        other = CATCHING_UP if metric.control == NOT_READY else other
         parts.append((CONTROL_LINE, "dim", f"{metric.control_heading.label} {other}", "plain"))
     if metric.whole_run and not (has_cursor or metric.rival):
         parts.append(("·", "dim", f"whole run {metric.whole_run}", "plain"))

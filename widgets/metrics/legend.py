@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import isfinite
 
+from engine.base.viewdata.formatting import NOT_READY
 from engine.base.viewdata.panes import ControlHeading, MetricView
-from widgets.kit.text import Line, line_cells
+from widgets.kit.text import Line, first_fitting, line_cells
 from widgets.metrics.chart import control_line
 from widgets.metrics.notes import luck_caveat
 from widgets.metrics.pairs import DIVIDER
@@ -38,7 +39,10 @@ def draw_legend(metrics: Sequence[MetricView], width: int, height: int) -> tuple
         return [], set()
     entries: list[Line] = [[("time: 0 to now", "dim")]]
     label = charted[0].control_heading.label
-    if charted[0].control:
+    if charted[0].control == NOT_READY:
+        notes = [f"{NOT_READY} {text}" for text in charted[0].control_heading.problem]
+        entries.insert(0, [(first_fitting(notes, width - 2, ""), "dim")])
+    elif charted[0].control:
         entries.insert(0, _pair_names(charted[0].control_heading))
     if caveat := luck_caveat(metrics):
         entries.append(_entry(CONTROL_LINE, "dim", f"{label} ({caveat[-1]})"))

@@ -150,7 +150,10 @@ class MetricTable(LineList):
         """Return the titles of the two columns of values."""
         heading = self._metrics[0].control_heading
         if heading.problem:
-            return [(f" {_fitting(heading.problem, width - 1)}", "warn")]
+            text = _fitting(heading.problem, width - 1)
+            if self._metrics[0].control == NOT_READY:  # not an error, so it is drawn like the column's title
+                return [(f" {text}".rjust(1 + self._widths.text + self._widths.control), "dim")]
+            return [(f" {text}", "warn")]
         return _control_titles(heading, self._widths)
 
     def placeholder(self) -> str:

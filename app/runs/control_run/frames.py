@@ -10,7 +10,7 @@ from app.base.recovery.watchdog import raise_if_stuck
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.faults import ComparedFaults, name_faults
 from app.runs.control_run.run import TOO_LARGE, ControlRun
-from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, NOT_READY, UNKNOWN
+from engine.base.viewdata.formatting import CATCHING_UP, NO_FAULT, NO_VALUE, NOT_READY, UNKNOWN
 from engine.base.viewdata.panes import ControlHeading, MetricView
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.views.metrics import with_whole_run
@@ -48,6 +48,7 @@ def with_current_control(rows: Rows, controls: ControlRuns, heading: ControlHead
     if control is None:
         return rows
     if not controls.has_caught_up:
+        heading = replace(heading, problem=(f"{heading.label}: {CATCHING_UP}", CATCHING_UP))
         return tuple([replace(row, control=NOT_READY, control_heading=heading) for row in rows])
     return with_control(rows, control, heading, quoted)
 

@@ -11,6 +11,7 @@ NO_VALUE = "–"
 NO_FAULT = "no fault"  # the label of a control run
 WITHOUT = "without"  # and of one that omits only the latest faults
 NOT_READY = "…"  # the value of a control run that has not caught up
+CATCHING_UP = "catching up"  # explains that value
 UNKNOWN = "?"  # and of one that has failed
 WHOLE_RUN = "so far"
 """Follows the label of a value that covers the whole run."""

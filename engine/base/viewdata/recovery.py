@@ -38,7 +38,7 @@ class RecoveryView(Struct, frozen=True):
         is_backlog: Whether the values are unfinished work or the length of a fork. Otherwise they are completed work.
         fault_times: The start and the end of each fault, as fractions of the chart's time.
         fault_labels: The fault and its duration.
-        end_label: `now`, or the time at which the comparison ended.
+        end_label: `now`, or the time at which the comparison has ended or waits for a late control run.
         undated_end_label: Replaces `end_label` if the title has no room for the time of the chart. A time beside the
             fault would then be read as that of the fault.
         values: The harms and the delay since `start`, and the waiting work. None if they are not compared.

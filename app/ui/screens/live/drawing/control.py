@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.control_run.faults import ComparedFaults
 from app.runs.control_run.frames import (
     Rows,
     heading_of,
@@ -95,19 +96,27 @@ class ControlRunController:
 
     def _update_snapshot(self, controls: ControlRuns, *, with_chart: bool) -> None:
         """Follow the recovery from the latest fault. A tutorial has none, because its steps quote the table."""
-        sim, last = self._run.sim, self._snapshot
-        faults = controls.compared[-1]
+        sim, faults = self._run.sim, controls.compared[-1]
         snapshot = None if self._host.tutorial else controls.snapshot(faults)
-        if snapshot is None and last is not None and not self._run.driver.paused:
-            is_recent = 0 <= sim.now - self._snapshot_time <= MAX_STALE_STEPS * sim.meters.step
-            if is_recent and last.faults.first.events == faults.first.events:
-                return
-        self._snapshot, self._snapshot_time = snapshot, sim.now
+        if snapshot is None:
+            snapshot = self._late_snapshot(faults)
+        else:
+            self._snapshot_time = sim.now
+        self._snapshot = snapshot
         display_time = CHART_DISPLAY_TIME_S * sim.declared.default_speed * SECOND
         if snapshot is None or sim.now - snapshot.time > display_time or snapshot.is_outdated:
             self.recovery = None
         elif with_chart:
             self.recovery = recovery_view(snapshot)
+
+    def _late_snapshot(self, faults: ComparedFaults) -> RecoverySnapshot | None:
+        """Return the previous snapshot of `faults`, marked as late, if it is recent and the run is playing."""
+        sim, last = self._run.sim, self._snapshot
+        if last is None or self._run.driver.paused or last.faults.first.events != faults.first.events:
+            return None
+        if not 0 <= sim.now - self._snapshot_time <= MAX_STALE_STEPS * sim.meters.step:
+            return None
+        return last._replace(is_late=not last.recovery.is_final)  # a chart that has stopped already has its time
 
     def work(self, seconds: float) -> bool:
         """Continue the control runs for about `seconds`. Return True if work remains."""
