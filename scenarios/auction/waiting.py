@@ -61,8 +61,8 @@ def failover_wait(sim: Simulation, managers: list[Manager]) -> Wait | None:
         if not standby.acting and sim.lifecycle.is_up(standby.id) and has_majority(sim, standby):
             heard = standby.last_heartbeat.get(standby.market, standby.started)
             if timer := timeout_countdown(standby, WATCH_TIMER, heard, standby.election_timeout):
-                brief = f"{standby.name} claims leadership in"
-                found.append(Wait((f"without a heartbeat, {brief}", brief), timer))
+                texts = f"without a heartbeat, {standby.name} claims leadership in", "no heartbeat: election in"
+                found.append(Wait(texts, timer))
     return soonest(found)
 
 
@@ -96,8 +96,9 @@ def _late_lease_waits(sim: Simulation, leader: Manager) -> Iterator[Wait]:
     """Yield a countdown for each of the late leases."""
     length = leader.leases.length
     for task, lease in late_leases(sim, leader):
-        brief = f"lease on {task} expires in"
         holder = sim.name_of(lease.holder)
-        cause = f"{holder} is overdue" if leader.tasks[task].overdue else f"no report from {holder}"
-        texts = (f"{cause}: its {brief}", f"the {brief}")
+        is_overdue = leader.tasks[task].overdue
+        cause = f"{holder} is overdue" if is_overdue else f"no report from {holder}"
+        brief = "overdue" if is_overdue else "no report"
+        texts = (f"{cause}: its lease on {task} expires in", f"{brief}: {task}'s lease expires in")
         yield Wait(texts, deadline_countdown(leader, min(leader.ctx.steady, lease.expires - length), lease.expires))

@@ -269,10 +269,11 @@ def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headlin
         yield Headline((f"{brief} wait for each other · {outlook}", brief), "bad", DEADLOCK_RANK)
     for owner, session, state in islice(_stopped_holders(sim), 1):
         remaining = brief_duration(_lease_left(owner, session))
-        name, expiry = sim.names[session.process], f"lease expires in {remaining}"
+        name = sim.names[session.process]
         texts = (
             f"{name} is {state} · its lease on {format_amounts(session.held)} expires in {remaining}",
-            f"{name}'s {expiry}",
+            f"{name} is {state} · its lease expires in {remaining}",
+            f"{name} is {state}",
         )
         yield Headline(texts, "warn", DEAD_HOLDER_RANK)
     for agent in map(sim.agent, sim.present()):

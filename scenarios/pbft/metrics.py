@@ -25,7 +25,7 @@ class PbftMetrics(Scenario):
 
     rate_window = 3.0
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "committed": "committed",
+        "committed": "answered",
         "view_changes": "view changes",
         "commit_latency_p50": "latency p50",
         "throughput": "throughput",
@@ -161,12 +161,12 @@ class PbftMetrics(Scenario):
 
     @metric(unit="/s", cumulative=True)
     def throughput(self, sim: Simulation) -> float:
-        """requests committed per second, over the whole run"""
+        """requests answered per second, over the whole run"""
         return self.committed(sim) / sim.seconds if sim.now else 0.0
 
     @live_metric(unit="/s", replaces="throughput")
     def recent_throughput(self, sim: Simulation) -> float:
-        """requests committed per second"""
+        """requests answered per second"""
         return sim.meters.rate("committed", sim.now)
 
     @metric()

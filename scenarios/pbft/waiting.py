@@ -88,7 +88,9 @@ def view_change_timer_name(replica: Replica) -> str:
 def view_change_wait(name: str, replica: Replica, timer: Countdown) -> Wait:
     """Describe the view-change `timer` of `replica`, which the agent called `name` runs."""
     text = f"{name} requests view {replica.view + 1} in"
-    return Wait((f"without a new-view, {text}", text) if replica.view_pending else (text,), timer)
+    if not replica.view_pending:
+        return Wait((text,), timer)
+    return Wait((f"without a new-view, {text}", f"{name} waits for view {replica.view}, timeout in"), timer)
 
 
 def next_timeout(sim: Simulation) -> Wait | None:

@@ -96,7 +96,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         "reorgs": len(agent.reorgs) or "",
         "pool": len(agent.mempool) or "",
     }
-    row = row_of(sim, agent, state, cells, tone=tone, category="hiding" if _is_shown_hiding(agent) else state)
+    shown = "main chain" if state == "mining" else state  # a miner on a fork mines too
+    row = row_of(sim, agent, shown, cells, tone=tone, category="hiding" if _is_shown_hiding(agent) else shown)
     return replace(row, selector_state=_miner_state(agent, cluster.chain_for_selectors(sim))[0])
 
 
@@ -105,7 +106,7 @@ def _is_shown_hiding(agent: Miner) -> bool:
 
 
 def _miner_state(agent: Miner, canonical: cluster.CanonicalChain) -> tuple[str, Tone]:
-    """Return the miner's state label and its tone."""
+    """Return the miner's state, as `state:` selects it, and its tone."""
     tip = agent.tree.tip
     if agent.eclipsed_by:
         return "eclipsed", "bad"

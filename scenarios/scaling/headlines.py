@@ -79,6 +79,14 @@ def _backlog_headline(sim: Simulation, queued: str) -> ExplainedHeadline:
     return ExplainedHeadline(Headline(_with_load(sim, texts), "warn", BACKLOG_RANK), reason)
 
 
+def _describe_pool(sim: Simulation) -> str:
+    """Compare the ready workers with the desired ones, as the chart does."""
+    ready, desired = len(cluster.ready_workers(sim)), cluster.desired_size(sim)
+    if ready > desired:
+        return f"{plural(ready, 'worker')} ready, {desired:,} desired"
+    return f"{ready:,} of {plural(desired, 'desired worker')} ready"
+
+
 def _backlog_texts(sim: Simulation, queued: str) -> tuple[tuple[str, ...], Reason]:
     """Return the texts that say why the queue is long, longest first, and their reason."""
     ready, size = cluster.records_in_state(sim, "ready"), cluster.pool_size(sim)
@@ -86,7 +94,7 @@ def _backlog_texts(sim: Simulation, queued: str) -> tuple[tuple[str, ...], Reaso
         brief = f"results overdue from {len(overdue):,}/{size:,} workers"
         return (f"{queued}; {brief}", brief), partial(status.overdue_results, records=overdue)
     manager = cluster.busiest_manager(sim)
-    pool = f"{len(cluster.ready_workers(sim)):,}/{size:,} workers ready"
+    pool = _describe_pool(sim)
     if not sim.lifecycle.is_up(manager.id):
         return (f"{queued}; {manager.name} is not running",), partial(status.stopped_manager, manager=manager)
     lead = "" if manager.id == COORDINATOR else f" ({manager.name})"

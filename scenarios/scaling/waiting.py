@@ -39,14 +39,14 @@ def _lease_wait(sim: Simulation, manager: Manager, record: WorkerRecord) -> Wait
     is_unheard = record.state == "suspected" or is_silent(sim, record.id, manager.id)
     if lease is not None and (record.is_removed_suspect or (record.state != "leaving" and is_unheard)):
         timer = deadline_countdown(manager, lease.expires - manager.leases.length, lease.expires)
-        brief = f"{record.name}'s lease expires in"
-        found.append(Wait((f"no heartbeat: {brief}", brief), _until_noticed(manager, CHECK_TIMER, timer)))
+        texts = f"no heartbeat: {record.name}'s lease expires in", f"{record.name} silent: lease expires in"
+        found.append(Wait(texts, _until_noticed(manager, CHECK_TIMER, timer)))
     if record.stalled and record.tasks:
         task = next(iter(record.tasks.values()))
         grace = manager.leases.length + manager.slack + 1
         timer = _until_noticed(manager, CHECK_TIMER, Countdown(max(0, task.end + grace - sim.now), grace))
         brief = f"task {task.id} times out in"
-        found.append(Wait((f"no result from {record.name}: {brief}", brief), timer))
+        found.append(Wait((f"no result from {record.name}: {brief}", f"no result: {brief}"), timer))
     return soonest(found)
 
 

@@ -61,12 +61,15 @@ def soonest(waits: Iterable[Wait]) -> Wait | None:
 def status_texts(cause: str, wait: Wait | None, brief: str = "") -> tuple[str, ...]:
     """Return the texts of a headline that names the `cause` of a delay and counts down to its end, longest first.
 
-    `brief` is a shorter form of `cause`.
+    `brief` is a shorter form of `cause`. The countdown never appears without one of them, since it holds only while
+    the cause lasts.
     """
     causes = tuple(dict.fromkeys((cause, brief or cause)))
     if wait is None:
         return causes
     timer = wait.timer
     bar = remaining_bar(timer.remaining, timer.duration, _STATUS_BAR_WIDTH).ljust(_STATUS_BAR_WIDTH, ELAPSED)
-    ends = [f"{text} {bar} {format_remaining(timer.remaining)}" for text in wait.texts]
-    return *[f"{one} · {end}" for one in causes for end in ends], ends[-1], causes[-1]
+    remaining = format_remaining(timer.remaining)
+    ends = [f"{text} {bar} {remaining}" for text in wait.texts]
+    without_bar = f"{causes[-1]} · {wait.texts[-1]} {remaining}"
+    return *[f"{one} · {end}" for one in causes for end in ends], without_bar, causes[-1]

@@ -58,7 +58,7 @@ def test_a_fork_shows_the_length_of_each_branch() -> None:
 
 @pytest.mark.integration(everywhere=True)
 def test_queued_tasks_are_shown_with_the_starting_workers() -> None:
-    assert said("scaling", 9.0)[0].startswith("4× load: 46 tasks queued; 3/5 workers ready, 2 starting; ")
+    assert said("scaling", 9.0)[0].startswith("4× load: 46 tasks queued; 3 of 5 desired workers ready, 2 starting; ")
 
 
 @pytest.mark.integration(everywhere=True)
@@ -178,9 +178,9 @@ def test_an_old_violation_keeps_its_time_and_gives_way_to_a_later_fault_or_a_sta
     ("until", "reason"),
     [
         (9.1, "not scaling up: silent w-1 counts as idle"),
-        (11.1, "2/2 workers ready · next scaling decision in "),
-        (14.1, "2/3 workers ready, 1 starting; new w-4 counts as idle"),
-        (26.1, "7/8 workers ready, 1 starting; the pool is at its limit of 8 workers"),
+        (11.1, "2 of 3 desired workers ready · next scaling decision in "),
+        (14.1, "2 of 3 desired workers ready, 1 starting; new w-4 counts as idle"),
+        (26.1, "7 of 8 desired workers ready, 1 starting; the pool is at its limit of 8 workers"),
     ],
 )
 def test_scaling_says_why_the_pool_does_not_grow(until: float, reason: str) -> None:

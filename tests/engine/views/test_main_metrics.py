@@ -20,7 +20,7 @@ def labels(sim):
         ("gossip", ["coverage", "time to all"]),
         ("auction", ["tasks done", "past deadline", "task wait"]),
         ("pow", ["height", "confirmed", "stale rate", "block time"]),
-        ("pbft", ["committed", "view changes", "latency p50"]),
+        ("pbft", ["answered", "view changes", "latency p50"]),
         ("scaling", ["tasks done", "tasks lost", "tasks shed", "latency p95"]),
     ],
 )

@@ -293,7 +293,8 @@ def test_agent_rows_show_state_share_and_tip() -> None:
     rows = {row.name: row for row in Framer(sim).agents().rows}
     assert rows["miner-2"].state == "eclipsed"
     assert rows["miner-6"].state in ("behind", "on a fork")
-    assert sum(row.state == "mining" for row in rows.values()) >= 4
+    on_main_chain = [row for row in rows.values() if row.state == "main chain"]
+    assert len(on_main_chain) >= 4 and {row.selector_state for row in on_main_chain} == {"mining"}
     assert rows["miner-1"].cells[0] == "12.5%" and rows["miner-1"].cells[1].startswith("#")
     node = sim.scenario.node_style(sim, agent(sim, "miner-6"))
     assert node[1].startswith("-")

@@ -24,15 +24,15 @@ def status(sim: Simulation) -> str:
 
 def test_a_worker_that_crashes_during_startup_is_not_shown_as_starting() -> None:
     sim = backlog(3, policy="queue-length", max_workers=5)
-    assert "3/5 workers ready, 2 starting;" in status(sim)
+    assert "3 of 5 desired workers ready, 2 starting;" in status(sim)
     sim.apply("crash w-4")
-    assert "3/5 workers ready, 1 starting;" in status(sim)
+    assert "3 of 5 desired workers ready, 1 starting;" in status(sim)
     sim.apply("crash w-5")
     assert "starting" not in status(sim)
     assert details.detail(sim, "w-5").lines[0][0] == "crashed: did not start"
     assert [(tile.text, tile.fill) for tile in views.pool_view(sim).workers[3:]] == [("did not start", 0)] * 2
     sim.apply("restart w-5")
-    assert "3/5 workers ready, 1 starting;" in status(sim)
+    assert "3 of 5 desired workers ready, 1 starting;" in status(sim)
 
 
 @pytest.mark.parametrize(
@@ -69,7 +69,7 @@ def test_a_stopped_worker_has_no_work_and_adds_no_capacity(command: str, health:
     sim = backlog(script=f"at 0.4s {command} w-1", policy="queue-length")
     lines = [text for text, _ in details.detail(sim, "w-1").lines]
     assert lines[:2] == [f"{health}: undetected", "0 tasks done"] and lines[-1].endswith("stalled, attempt 1")
-    assert "2/3 workers ready" in status(sim)
+    assert "2 of 3 desired workers ready" in status(sim)
     assert views.pool_view(sim).workers[0].fill == 0
     assert views.node_style(sim, sim.agents[1]) == ("warn", "")
 
@@ -85,13 +85,14 @@ def test_a_script_selects_a_frozen_worker_by_its_last_state() -> None:
 
 def test_the_rate_limit_is_named_after_the_pool_has_grown_by_four() -> None:
     sim = backlog(3, policy="queue-length")
-    assert status(sim).endswith("3/7 workers ready, 4 starting; the rate limit allows no more within 5s")
+    assert status(sim).endswith("3 of 7 desired workers ready, 4 starting; the rate limit allows no more within 5s")
 
 
 @pytest.mark.parametrize("policy", ["queue-length", "predictive"])
 def test_a_pool_that_can_grow_counts_down_to_its_next_decision(policy: str) -> None:
     text = status(backlog(policy=policy))
-    assert text.startswith("17 tasks queued; 3/3 workers ready · next scaling decision in") and text.endswith("1.5 s")
+    assert text.startswith("17 tasks queued; 3 of 3 desired workers ready · next scaling decision in")
+    assert text.endswith("1.5 s")
 
 
 def test_a_frozen_coordinator_is_the_reason_for_a_backlog() -> None:
@@ -133,7 +134,7 @@ def test_a_false_report_is_believed_by_a_policy_that_uses_utilization() -> None:
 
 def test_a_fixed_pool_that_has_lost_a_worker_counts_down_to_its_replacement() -> None:
     sim = backlog(9, "at 0.5s crash w-1", policy="fixed", interval=20)
-    assert "2/2 workers ready · next scaling decision in" in status(sim)
+    assert "2 of 3 desired workers ready · next scaling decision in" in status(sim)
 
 
 def test_the_limit_of_a_team_is_not_called_the_limit_of_the_pool() -> None:

@@ -1,0 +1,86 @@
+"""A label means what it says, in every form that a narrow pane may choose."""
+
+import re
+
+import pytest
+
+from engine.views.framing import Framer
+from tests.support.guilty_faults import demo_with
+
+pytestmark = pytest.mark.integration
+
+TIME_LEFT = re.compile(r" in [━╸─ ]*[\d.]+ ?m?s$")
+
+
+def demo_at(name, seed, seconds, *script, **params):
+    sim = demo_with(name, seed, script, params, record=True)
+    sim.run(until=seconds)
+    return sim
+
+
+def status_texts(sim):
+    return [text for headline in sim.declared.headlines(sim) for text in headline.texts]
+
+
+def test_the_ready_workers_are_compared_with_the_desired_ones():
+    texts = status_texts(demo_at("scaling", 16500, 10.5, "at 4s crash w-3"))
+    assert "2 of 3 desired workers ready" in texts[0]
+
+
+def test_pbft_calls_a_request_answered_when_its_client_has_the_result():
+    sim = demo_at("pbft", 5, 0.26)
+    rows = {row.name: row for row in sim.declared.metric_views(sim)}
+    assert (rows["committed"].label, rows["committed"].value) == ("answered", "0")
+    assert not [row.name for row in rows.values() if "committed" in f"{row.label} {row.help}"]
+
+
+def test_the_miners_of_both_sides_are_described_by_their_chain():
+    sim = demo_at("pow", 110898, 100, "at 0.312s partition miner-[1-4] | *", mining="sampled")
+    states = {(row.state, row.selector_state) for row in Framer(sim).agents().rows}
+    assert states == {("main chain", "mining"), ("on a fork", "on a fork")}
+
+
+@pytest.mark.parametrize(
+    ("name", "fault", "condition"),
+    [
+        ("pbft", "crash r0", "is down|No reply|View change"),
+        ("auction", "crash m-1", "heartbeat"),
+        ("streams", "crash c-01", "is not running"),
+        ("streams", "crash b-1", "is not running"),
+        ("scheduling", "crash w-2", "is silent"),
+        ("workflow", "crash w-*", "is silent"),
+        ("hierarchy", "crash w-2", "is silent"),
+        ("negotiation", "crash p1,p2,p3", "is (down|crashed)"),
+    ],
+)
+def test_every_form_of_a_countdown_in_the_status_line_has_its_condition(name, fault, condition):
+    sim, countdowns = demo_at(name, 1, 4, f"at 4s {fault}"), []
+    while not countdowns and sim.seconds < 8:
+        sim.run(until=sim.seconds + 0.5)
+        countdowns = list(filter(TIME_LEFT.search, status_texts(sim)))
+    assert countdowns and all(re.search(condition, text) for text in countdowns), countdowns
+
+
+def test_a_replica_that_waits_for_a_new_view_is_not_predicted_to_request_the_next():
+    sim = demo_at("pbft", 16163, 1, "at 1s crash r0")
+    texts = set()
+    while not sim.meters.value("new-view") and sim.seconds < 5:
+        sim.step()
+        texts.update(status_texts(sim))
+    assert any("waits for view 1, timeout in" in text for text in texts)
+    assert all("without a new-view" in text for text in texts if "requests view 2" in text)
+
+
+@pytest.mark.parametrize(
+    ("name", "fault", "condition"),
+    [
+        ("auction", "crash m-1", "heartbeat"),
+        ("auction", "crash contractor", "no report|overdue"),
+        ("scaling", "crash w-1", "no heartbeat|silent|no result"),
+    ],
+)
+def test_every_form_of_a_countdown_in_the_main_view_has_its_condition(name, fault, condition):
+    sim = demo_at(name, 1, 4.5, f"at 4s {fault}")
+    parts = Framer(sim).main_view().parts
+    texts = [text for part in parts for wait in getattr(part, "waits", ()) for text in wait.texts]
+    assert texts and all(re.search(condition, text) for text in texts), texts
