@@ -189,10 +189,17 @@ class TransferRequested(Note, CreatesItem):
     payee: AgentId
     amount: int
     timestamp: int = 0  # of the request that will carry it
+    is_queued: bool = False  # whether the client still waits for the result of an earlier request
     event_text = "{who} asks to pay {amount:,} to {payee}."
     tone = "accent"
 
-    display = NoteDisplay(hidden=("timestamp",), about=OWN_REQUEST)
+    display = NoteDisplay(hidden=("timestamp", "is_queued"), about=OWN_REQUEST)
+
+    def get_event_text(self) -> str:
+        """Say so if the client cannot send the request yet."""
+        if self.is_queued:
+            return "{who} is busy: its request to pay {amount:,} to {payee} is queued."
+        return self.event_text
 
 
 class JoinedAsNonMember(Note):

@@ -138,6 +138,7 @@ class LiveScreen(SizedScreen):
             self.export,
             self.playback,
             self.causes,
+            self.filters,
         )
         self.alerts = RunAlerts(self, run, app.errors)
         self.tutorial = open_tutorial(

@@ -26,10 +26,12 @@ from app.ui.screens.live.action_list.action_wording import (
 from app.ui.screens.live.action_list.command_entries import NETWORK, REPAIRS, CommandEntries, agent_group
 from app.ui.screens.live.action_list.dialog import ActionListDialog
 from app.ui.screens.live.action_list.history_entries import HistoryEntries
+from app.ui.screens.live.action_list.message_entries import MessageEntries
 from app.ui.screens.live.action_list.value_entries import go_to_target, parameter_entries, speed_entries
 from app.ui.screens.live.controls.commands import CommandController
 from app.ui.screens.live.controls.export import ExportController
 from app.ui.screens.live.controls.faults import FaultController
+from app.ui.screens.live.controls.filters import FilterController
 from app.ui.screens.live.controls.lifecycle import LifecycleController
 from app.ui.screens.live.controls.playback import PlaybackController
 from app.ui.screens.live.controls.selection import SelectionController
@@ -61,6 +63,7 @@ class ActionListController:
         export: ExportController,
         playback: PlaybackController,
         causes: CauseController,
+        filters: FilterController,
     ) -> None:
         self._host = host
         self._run = run
@@ -71,6 +74,7 @@ class ActionListController:
         self._export = export
         self._playback = playback
         self._causes = causes
+        self._filters = filters
 
     def open(self, actions: Sequence[Action], unavailable: Collection[str], others: Sequence[ActionEntry]) -> None:
         """Show the list. A search also finds each of the screen's `actions`, and the `others`.
@@ -103,6 +107,7 @@ class ActionListController:
             entries_for,
             commands.typed if commands else lambda query: None,
             HistoryEntries(self._run.sim, self._causes.show_item_history),
+            MessageEntries(self._run.sim, self._filters.filter_log),
             refuse=self._host.refuse,
             select=self._selection.select_agent,
         )

@@ -11,6 +11,7 @@ from app.runs.live.search.query_reader import NUMBER_WORDS, QueryReader
 from app.ui.bindings.actions import BY_ID
 from app.ui.bindings.entries import ActionEntry, has_same_words, has_search_words, search, unmatched_words
 from app.ui.screens.live.action_list.history_entries import HistoryEntries
+from app.ui.screens.live.action_list.message_entries import MessageEntries
 from engine.base.commands.selection import example_names_hint
 from engine.base.commands.values import quote
 from engine.base.errors import abbreviate
@@ -29,7 +30,8 @@ class ActionSearch:
     """Finds the entries for what the user types.
 
     `entries_for` builds all entries for a search, and `typed` the one that runs the search as a command. `histories`
-    has those of the items. `refuse` tells the user why something was not done, and `select` selects an agent.
+    has those of the items, and `messages` those of the message types. `refuse` tells the user why something was not
+    done, and `select` selects an agent.
     """
 
     def __init__(
@@ -38,6 +40,7 @@ class ActionSearch:
         entries_for: Callable[[Query], Sequence[ActionEntry]],
         typed: Callable[[Query], ActionEntry | None],
         histories: HistoryEntries,
+        messages: MessageEntries,
         *,
         refuse: Callable[[str], None],
         select: Callable[[int], None],
@@ -46,6 +49,7 @@ class ActionSearch:
         self._entries_for = entries_for
         self._typed = typed
         self._histories = histories
+        self._messages = messages
         self._refuse = refuse
         self._select = select
         self.entries = entries_for(Query())
@@ -91,6 +95,8 @@ class ActionSearch:
         if (agent := named_agent(query, self._reader.sim)) is not None:
             found = [entry._replace(run=partial(self._select_and_run, agent, entry.run)) for entry in found]
         found = self._with_short_title(found, text)
+        if message_types := self._messages.find(text):
+            found = sorted([*found, *message_types], key=lambda entry: bool(entry.ignores))
         if not typed:
             found = self._with_title_first([*self._history_entries(text), *found], text)
         return [self._refusal(query, matches[0])] if matches and not found else found

@@ -119,6 +119,10 @@ PARTITION = Wording(
     "Split the agents into two sides",
     "split cut separate divide half halves groups brain disconnect isolate netsplit minority fork rest others",
 )
+ONE_WAY_KEYWORDS = "one-way oneway asymmetric unidirectional direction"
+ONE_WAY = Wording(
+    "Partition one way", "Drop only what some agents send, or only what they receive", f"{ONE_WAY_KEYWORDS} isolate cut"
+)
 
 LINK_FAULTS = {
     "latency": Wording(

@@ -21,6 +21,8 @@ from app.ui.guides.repairs import Repair, active_repairs, link_resets, partition
 from app.ui.screens.live.action_list.action_wording import (
     AGENT_FAULTS,
     LINK_FAULTS,
+    ONE_WAY,
+    ONE_WAY_KEYWORDS,
     PARTITION,
     REPAIR_ALL,
     REPAIR_KEYWORDS,
@@ -316,7 +318,7 @@ class CommandEntries:
     # Faults of the network
 
     def _partitions(self, query: Query) -> Iterator[ActionEntry]:
-        """Yield the entry of the partition dialog, and the one that separates the agents of `query` from others."""
+        """Yield the entries of the partition dialog, and the one that separates the agents of `query` from others."""
         if len(self._run.sim.present()) < 2:
             return
         ticked, amounts = self._ticked(query)
@@ -330,6 +332,9 @@ class CommandEntries:
         if query.time is not None and not (ticked or query.duration):
             entry = self._scheduled(entry, query, "partition 50% | *")
         yield entry
+        run = partial(self._faults.open_partition_dialog, ticked, query.duration, one_way=True)
+        keywords = _keywords(ONE_WAY.keywords, query) if ticked else ONE_WAY.keywords
+        yield ONE_WAY.entry("", run, BY_ID["partition"])._replace(keywords=keywords, shows_key=False, ignores=unused)
 
         who, other = (
             (",".join(query.who), ",".join(query.whom)) if query.has_two_sides else (self._who(query), EVERYONE)
@@ -339,7 +344,8 @@ class CommandEntries:
         if query.has_two_sides:
             ends = f"{self._describe_selector(who)} {'to' if is_one_way else 'and'} {self._describe_selector(other)}"
             title = f"Cut the link {'from' if is_one_way else 'between'} {ends}"
-            wording = Wording(title, "Partition them; the other links stay", f"{PARTITION.keywords} partition block")
+            keywords = f"{PARTITION.keywords} partition block {ONE_WAY_KEYWORDS if is_one_way else ''}"
+            wording = Wording(title, "Partition them; the other links stay", keywords)
         elif query.agents and (query.time is not None or not ticked):  # which the dialog cannot do
             wording = wording._replace(keywords=f"{wording.keywords} {PARTITION.keywords}")
         mark = ">" if is_one_way else "|"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from app.runs.live.commands.agent_choices import agent_choices
 from app.runs.live.commands.command_forms import CommandForm, LinkForm, is_keyword
 from app.runs.live.commands.fault_settings import names_in
 from app.ui.bindings.actions import BY_ID
@@ -98,7 +99,7 @@ class FaultController:
         else:
             self._host.inform("Nothing to heal: the network is not partitioned.")
 
-    def open_partition_dialog(self, ticked: Sequence[str] = (), duration: str = "") -> None:
+    def open_partition_dialog(self, ticked: Sequence[str] = (), duration: str = "", *, one_way: bool = False) -> None:
         """Open the partition dialog with the agents `ticked` on one side, or else with the scenario's partition."""
         if self._host.refuse_if_read_only():
             return
@@ -114,21 +115,19 @@ class FaultController:
             selected = names[0]
         if self._tutorial_forms.open_partition(names, selected):
             return
-        if ticked:
-            self._commands.open_dialog(PartitionDialog(names, selected, ticked, duration=duration))
-        else:
-            self._commands.open_dialog(self._default_partition_dialog(names, selected, duration))
+        notice = ""
+        if not ticked:
+            ticked, notice = self._default_side(len(names))
+        dialog = PartitionDialog(names, selected, ticked, one_way=one_way, duration=duration)
+        dialog.top_notice = notice
+        self._commands.open_dialog(dialog)
 
-    def _default_partition_dialog(self, names: list[str], selected: str, duration: str) -> PartitionDialog:
-        """Return the dialog with the scenario's partition preselected, or with halves if that leaves a side empty."""
+    def _default_side(self, agents: int) -> tuple[list[str], str]:
+        """Return a side of the scenario's partition and its description, unless it has none or all of the `agents`."""
         sim = self._run.driver.sim
         default = declared_by(self._run.scenario).default_partition(sim)
         ticked = [sim.names[agent] for agent in sim.present() if agent in default.side]
-        if not 0 < len(ticked) < len(names):
-            return PartitionDialog(names, selected, duration=duration)
-        dialog = PartitionDialog(names, selected, ticked, duration=duration)
-        dialog.top_notice = f"Default: {default.description}"
-        return dialog
+        return (ticked, f"Default: {default.description}") if 0 < len(ticked) < agents else ([], "")
 
     def open_link_dialog(self, form: LinkForm = ALL_LINKS) -> None:
         """Open the link dialog with the values of `form`, or with those that a tutorial asks for."""
@@ -195,4 +194,5 @@ class FaultController:
         if all(map(is_keyword, form.args)):
             self._commands.run_and_draw(form.command())
         else:
-            self._commands.open_dialog(CommandFormDialog(form, self._agent_names()))
+            choices_for = partial(agent_choices, self._run.sim)
+            self._commands.open_dialog(CommandFormDialog(form, self._agent_names(), choices_for))

@@ -73,6 +73,11 @@ class FilterController:
             self._set_filter(filtered[0], "")
         return bool(filtered)
 
+    def filter_log(self, text: str) -> None:
+        """Show the log of the Messages pane, with only the lines that contain `text`."""
+        self._layout.show_messages_view("log")
+        self._set_filter(MESSAGES, text)
+
     def _filter_text(self, number: int) -> str:
         return self.texts.get(number, "").strip()
 

@@ -70,7 +70,7 @@ class Screenless:
         )
         commands = Recorder(self.calls, specs=self.commands.specs)
         others = Recorder(self.calls, can_change_parameters=True, is_simulated=True)
-        controller = ActionListController(self.host, self.run, selection, commands, *[others] * 5)
+        controller = ActionListController(self.host, self.run, selection, commands, *[others] * 6)
         controller.open(LIVE, unavailable, [])
         return self.calls.pop()[1]
 
