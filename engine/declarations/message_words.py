@@ -7,12 +7,13 @@ and files say `cfp`, which is the label of `labels.py`.
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import lru_cache
 from typing import Any, NamedTuple, TypeVar
 
 from engine.declarations.display import arguments_of
 from engine.declarations.envelope import Envelope
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.labels import display_of, label_of, label_of_type
+from engine.declarations.labels import display_of, has_fixed_label, label_of, label_of_type
 from engine.declarations.messages import Wrapped
 
 C = TypeVar("C", bound=type)
@@ -46,8 +47,14 @@ def called(name: str = "", *, short: str = "", item: str | Callable[[Any], str] 
 
 def declared_words(kind: type[Any]) -> Words:
     """Return the words of the message class `kind`. A class that declares none has its label."""
+    hashable: Any = kind
+    return _DECLARED.get(kind) or _words_of_display(hashable)
+
+
+@lru_cache(maxsize=512)
+def _words_of_display(kind: Any) -> Words:
     label = label_of_type(kind)
-    return _DECLARED.get(kind) or Words(label, arguments_of(display_of(kind)).short_label or label)
+    return Words(label, arguments_of(display_of(kind)).short_label or label)
 
 
 def message_words(kind: type[Any]) -> str:
@@ -64,9 +71,7 @@ def words_of(message: Any) -> str:
 def short_words_of(message: Any) -> str:
     """Return the name of `message` for a narrow pane."""
     kind = type(_content_of(message))
-    if kind in _DECLARED:
-        return _DECLARED[kind].short
-    return arguments_of(display_of(kind)).short_label or label_of(message)
+    return declared_words(kind).short if has_fixed_label(kind) else label_of(message)
 
 
 def item_of(message: Any) -> str:
@@ -81,6 +86,7 @@ def item_of(message: Any) -> str:
 
 
 def _content_of(message: Any) -> Any:
+    """Return the message inside the envelopes and wrappers. An ack has none."""
     while isinstance(message, Wrapped) or (isinstance(message, Envelope) and message.purpose != "ack"):
         message = message.content if isinstance(message, Wrapped) else message.body
     return message

@@ -30,7 +30,7 @@ MOST = MAX_AMOUNT
 LONGEST_ADDRESS = MAX_ADDRESS_LENGTH
 
 
-@called("transaction")
+@called("transaction", item="{.id:.4}")
 class Transfer(Struct, frozen=True, cache_hash=True):
     """A payment signed by the payer. Amounts are integers in the smallest unit.
 

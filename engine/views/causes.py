@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.viewdata.main_view import MainViewPart
 from engine.base.viewdata.passages import Cause
-from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.runtime.events import NOBODY, TARGET, TIME
 from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.views.causal_chains import Find, causal_chain, first_event_about, last_change_of_agent
@@ -59,7 +59,7 @@ class CauseFinder:
         events = causal_chain(index, self._find)
         steps = [
             Cause(
-                one.time, (one.peer_id, one.agent_id), one.sent, one.index, one.number, label=label_of(one.transmitted)
+                one.time, (one.peer_id, one.agent_id), one.sent, one.index, one.number, label=words_of(one.transmitted)
             )
             for one in events
             if NOBODY not in (one.peer_id, one.agent_id) and one.peer_id != one.agent_id

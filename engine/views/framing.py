@@ -63,6 +63,7 @@ from engine.views.fault_notes import expiry_line, fault_index
 from engine.views.faults import agent_marks, side_labels
 from engine.views.frame_inputs import DEFAULT_INPUTS, FrameInputs
 from engine.views.headline import DISPLAY_TIME_S, end_reason, headline
+from engine.views.messages.arrows import ArrowBuilder
 from engine.views.messages.drops import without_past_drops
 from engine.views.messages.exchanges import exchange_matrix
 from engine.views.messages.lanes import LaneBuilder
@@ -242,6 +243,10 @@ class Framer:
     def _lane_builder(self) -> LaneBuilder:
         return LaneBuilder(self.sim)
 
+    @cached_property
+    def _arrow_builder(self) -> ArrowBuilder:
+        return ArrowBuilder(self.sim)
+
     def network(self, inputs: FrameInputs = DEFAULT_INPUTS) -> NetworkView:
         """Return the network view, with the latest messages."""
         sim = self.sim
@@ -265,6 +270,8 @@ class Framer:
             is_picture_in_main_view=self._draws_network and not inputs.is_zoomed and all(inputs.main_view_size),
             colours_agents=self._colours_agents,
             lanes=lanes,
+            arrows=self._arrow_builder.arrows(lanes, self._lane_builder.nouns, layout.version),
+            roles=self._lane_builder.nouns,
             retained_from=self._lane_builder.retained_from,
             declared_kinds=len(sim.declared.message_kinds),
             hubs=reusable.hubs if reusable else self._lane_builder.hubs(moving),

@@ -14,6 +14,7 @@ from engine.declarations.describe import summary_of
 from engine.declarations.display import DisplayArguments, Field, arguments_of
 from engine.declarations.envelope import ENVELOPE_DISPLAYS, Envelope
 from engine.declarations.labels import display_of, is_declared, label_of
+from engine.declarations.message_words import item_of
 from engine.declarations.messages import Wrapped
 from engine.runtime.trace.value_text import ValueFormatter, is_empty, record_fields
 
@@ -69,6 +70,11 @@ class Summary(Struct, eq=False):
     def short_label(self) -> str:
         """The label for a narrow pane: the declared short one, or else the label."""
         return self._display_arguments.short_label or self.label
+
+    @property
+    def item(self) -> str:
+        """What the message is about, such as `for t-07`, if its class says so."""
+        return printable(item_of(self.message))
 
     @property
     def meaning(self) -> str:

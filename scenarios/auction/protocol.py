@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.auction import messages as m
+from scenarios.auction.params import AuctionParams
 
 MANAGERS = "manager standby"
 
@@ -27,3 +31,20 @@ PROTOCOL = ProtocolSpec(
     Reply(m.Taken, to=m.Transfer, key="round"),
     Reply(m.Receipt, to=m.Delivery),
 )
+
+
+@diagram_for(AuctionParams)
+def _arrows(params: AuctionParams) -> Iterator[PlacedArrow]:
+    manager, contractors = Party(MANAGERS, "manager", is_title=True), Party("contractor")
+    if params.managers > 1:
+        manager = Party(MANAGERS)
+    yield from between(manager, contractors, m.Call)
+    if params.rule == "english":
+        yield from between(manager, contractors, Arrow(m.Price, Priority.STEP))
+    yield from between(manager, contractors, Arrow(m.Bid, is_awaited=True), Arrow(m.Refusal, Priority.RARE), m.Award)
+    if params.mode != "single-item":
+        yield from between(manager, contractors, Arrow(m.Progress, Priority.RARE), m.Result)
+    yield from between(manager, contractors, Arrow(m.Payment, Priority.SIDE))
+    if params.mode == "neighbours":
+        trading = [Arrow(kind, Priority.STEP) for kind in (m.Offer, m.Quote, m.Transfer)]
+        yield from between(contractors, contractors, *trading)

@@ -111,7 +111,11 @@ class Pull(Message):
     )
 
 
-@called("pull reply", short="reply")
+def _only_update(answer: Answer) -> str:
+    return f"with {answer.entries[0].key}" if len(answer.entries) == 1 else ""
+
+
+@called("pull reply", short="reply", item=_only_update)
 class Answer(Message):
     """The reply to a pull or push-pull: updates that the requester may lack."""
 

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.declarations.compliance.declaration import Change, ProtocolSpec, Reply, Sends
+from engine.declarations.diagram import Arrow, Party, PlacedArrow, between, diagram_for
 from scenarios.gossip import messages as m
+from scenarios.gossip.params import GossipParams
 
 PROTOCOL = ProtocolSpec(
     "Gossip",
@@ -16,3 +20,13 @@ PROTOCOL = ProtocolSpec(
     Change(2, m.Checksum, "anti-entropy compares checksums before databases", compatible=False),
     Change(2, m.Mismatch, "the reply to a checksum that differs, as part of that change", compatible=False),
 )
+
+
+@diagram_for(GossipParams)
+def _arrows(params: GossipParams) -> Iterator[PlacedArrow]:
+    agent, peer = Party("gossiper", "an agent"), Party("gossiper", "a peer")
+    yield from between(agent, peer, m.Pull if params.mode == "pull" else m.Push)
+    if params.mode != "push":
+        yield from between(agent, peer, m.Answer)
+    if params.protocol == "rumour" and params.feedback:
+        yield from between(agent, peer, Arrow(m.Feedback, is_leftward=True))

@@ -2,12 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.declarations.compliance.declaration import Sends
+from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.protocols.embedding import Hosted
+from engine.protocols.ledger import Transfer
 from scenarios.hybrid.casper import Vote
 from scenarios.hybrid.committee import Entry
+from scenarios.hybrid.params import HybridParams
 from scenarios.hybrid.statements import GetStatements
+from scenarios.pbft.messages import Commit, Prepare, PrePrepare
 from scenarios.pbft.protocol import PROTOCOL as PBFT
+from scenarios.pow.chain import Block
+from scenarios.pow.messages import GetData, Inv
 from scenarios.pow.protocol import PROTOCOL as PROOF_OF_WORK
 from scenarios.pow.protocol import RELAYED
 
@@ -18,3 +26,16 @@ PROTOCOL = PROOF_OF_WORK.extended(
     Sends(NODES, NODES, *RELAYED, Vote, Entry, GetStatements),
     Sends(NODES, NODES, Hosted, *PBFT.routes),
 )
+
+
+@diagram_for(HybridParams)
+def _arrows(params: HybridParams) -> Iterator[PlacedArrow]:
+    node, peers = Party(f"{NODES} node", "a node"), Party(f"{NODES} node")
+    if params.relay == "inventory":
+        yield from between(node, peers, Inv, Arrow(GetData, is_leftward=True))
+    yield from between(node, peers, Block)
+    if params.mode == "gadget":
+        yield from between(node, peers, Vote)
+    else:
+        yield from between(node, peers, *[Arrow(kind, Priority.STEP) for kind in (PrePrepare, Prepare, Commit)], Entry)
+    yield from between(node, peers, Arrow(Transfer, Priority.SIDE))

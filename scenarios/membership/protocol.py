@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.membership import messages as m
+from scenarios.membership.params import MembershipParams
 
 PROTOCOL = ProtocolSpec(
     "Group membership",
@@ -15,3 +19,19 @@ PROTOCOL = ProtocolSpec(
     Reply(m.Instances, to=m.Lookup, key="asked_at"),
     Reply(m.Result, to=m.Call, key="number", deferred=True),
 )
+
+
+@diagram_for(MembershipParams)
+def _arrows(params: MembershipParams) -> Iterator[PlacedArrow]:
+    member = Party("member")
+    if params.detector in ("swim", "lifeguard"):
+        yield from between(member, member, m.Ping, m.Ack, Arrow(m.PingReq, is_recovery=True))
+    else:
+        yield from between(member, member, m.Heartbeat)
+    calls = [
+        Arrow(m.Lookup, Priority.RARE),
+        Arrow(m.Instances, Priority.RARE),
+        Arrow(m.Call, Priority.STEP),
+        Arrow(m.Result, Priority.STEP),
+    ]
+    yield from between(Party("client"), member, *calls)

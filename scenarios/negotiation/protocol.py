@@ -11,9 +11,13 @@ any other. A process that was denied counts in `fairness` with what it has, even
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.negotiation import messages as m
 from scenarios.negotiation.bargaining import Agree, Offer
+from scenarios.negotiation.params import NegotiationParams
 
 PROCESSES = "process philosopher"
 
@@ -27,3 +31,20 @@ PROTOCOL = ProtocolSpec(
     Sends("bargainer", "bargainer", Offer),
     Reply(Agree, to=Offer, key="deal"),
 )
+
+
+@diagram_for(NegotiationParams)
+def _arrows(_: NegotiationParams) -> Iterator[PlacedArrow]:
+    bargainer = Party("bargainer")
+    yield from between(bargainer, Party("bargainer", "the other"), Offer, Agree)
+    yield from between(
+        Party(PROCESSES),
+        Party("owner"),
+        m.Acquire,
+        m.Grant,
+        Arrow(m.CounterOffer, Priority.SIDE, is_recovery=True),
+        Arrow(m.Deny, is_recovery=True),
+        Arrow(m.Renew, Priority.SIDE, is_awaited=True),
+        m.Release,
+        Arrow(m.Probe, Priority.RARE, is_recovery=True),
+    )

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.declarations.profile_spec import ProfileSpec
 from scenarios.paxos import messages as m
 from scenarios.paxos.notes import Done
+from scenarios.paxos.params import PaxosParams
 
 LEARNERS = "proposer learner"
 
@@ -32,3 +36,18 @@ PROFILE = ProfileSpec(
     has_leader_among_clients=True,
     is_pipelined=True,
 )
+
+
+@diagram_for(PaxosParams)
+def _arrows(_: PaxosParams) -> Iterator[PlacedArrow]:
+    proposers, acceptors = Party("proposer"), Party("acceptor")
+    yield from between(
+        proposers,
+        acceptors,
+        m.Prepare,
+        m.Promise,
+        m.Accept,
+        m.Accepted,
+        Arrow(m.Refuse, Priority.STEP, is_recovery=True),
+    )
+    yield from between(Party("learner"), acceptors, Arrow(m.Accepted, Priority.SIDE))

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Annotated
 
 from msgspec import Meta
 
-from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.message_words import called
 from engine.declarations.messages import Message
@@ -31,16 +31,14 @@ TRANSACTIONS = Field("tx", "the first digits of each transaction's id", "transfe
 PAYMENT_NAMES = "payment {transfers:.8}"  # four digits would soon give two payments one name
 
 
-def _items(message: Inv | GetData) -> str:
-    """Name the block of `message`, or else count its blocks or transactions."""
-    if len(message.blocks) == 1:
-        return f"block {short_id(message.blocks[0])}"
-    if message.blocks:
-        return plural(len(message.blocks), "block")
-    return "a transaction" if len(message.transfers) == 1 else plural(len(message.transfers), "transaction")
+def _only_item(word: str, message: Inv | GetData) -> str:
+    """Return `word` and the block or transaction of `message`; nothing if it has several."""
+    items = [short_id(one) for one in message.blocks]
+    items += [f"transaction {one[:4]}" for one in message.transfers]
+    return f"{word} {items[0]}" if len(items) == 1 else ""
 
 
-@called("announcement", short="announce", item=lambda message: f"of {_items(message)}")
+@called("announcement", item=partial(_only_item, "of"))
 class Inv(Message):
     """An announcement of blocks and transactions that the sender has."""
 
@@ -57,7 +55,7 @@ class Inv(Message):
     )
 
 
-@called("request", item=lambda message: f"for {_items(message)}")
+@called("request", item=partial(_only_item, "for"))
 class GetData(Message):
     """A request for blocks and transactions."""
 

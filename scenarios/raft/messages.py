@@ -61,7 +61,7 @@ class RequestVote(Message):
     )
 
 
-@called("vote reply", short="vote", item=lambda vote: "(granted)" if vote.granted else "(refused)")
+@called("vote reply", short="vote", item=lambda vote: f"{'granted' if vote.granted else 'refused'} in term {vote.term}")
 class Vote(Message):
     """The response to RequestVote."""
 

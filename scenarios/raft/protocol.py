@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.declarations.profile_spec import ProfileSpec
 from scenarios.raft import messages as m
+from scenarios.raft.params import RaftParams
 from scenarios.raft.stores import Answer, Answered, Ask, Redirect
 
 PROTOCOL = ProtocolSpec(
@@ -28,3 +32,18 @@ PROFILE = ProfileSpec(
     request="put {client} k1 {number}",
     completed=Answered,
 )
+
+
+@diagram_for(RaftParams)
+def _arrows(_: RaftParams) -> Iterator[PlacedArrow]:
+    clients, servers = Party("client"), Party("server")
+    leader, followers = Party("server", "leader", is_title=True), Party("server", "followers")
+    candidate, voters = Party("server", "candidate", is_title=True), Party("server", "other servers")
+    yield from between(
+        candidate, voters, Arrow(m.RequestVote, is_recovery=True), Arrow(m.Vote, Priority.STEP, is_recovery=True)
+    )
+    yield from between(clients, servers, Arrow(Ask, Priority.SIDE))
+    yield from between(
+        leader, followers, m.AppendEntries, Arrow(m.Appended, Priority.STEP), m.Heartbeat, Arrow(m.Heard, Priority.RARE)
+    )
+    yield from between(clients, servers, Arrow(Answer, Priority.SIDE))

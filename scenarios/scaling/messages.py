@@ -92,7 +92,7 @@ class Ended(Message):
     )
 
 
-@called("assignment", item="of task {.task}")
+@called("assigned task", short="task", item="{.task}")
 class Assign(Message):
     """The assignment of a task. `turn` is its sequence number at this worker, or 0 if it is resent."""
 

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.streams import messages as m
+from scenarios.streams.params import StreamsParams
 
 CLIENTS = "orchestrator consumer"
 
@@ -26,3 +30,18 @@ PROTOCOL = ProtocolSpec(
     Reply(m.SchemaVerdict, to=m.RegisterSchema, key="number"),
     Reply(m.SchemaResponse, to=m.SchemaRequest, key="version"),
 )
+
+
+@diagram_for(StreamsParams)
+def _arrows(_: StreamsParams) -> Iterator[PlacedArrow]:
+    brokers, consumers = Party("broker"), Party("consumer")
+    yield from between(Party("orchestrator"), brokers, m.Produce, Arrow(m.ProduceResponse, Priority.RARE))
+    yield from between(consumers, brokers, m.Fetch, m.FetchResponse, Arrow(m.Produce, Priority.SIDE))
+    yield from between(
+        consumers,
+        Party("coordinator"),
+        Arrow(m.Heartbeat, Priority.STEP, is_awaited=True),
+        Arrow(m.JoinGroup, Priority.STEP, is_recovery=True),
+        Arrow(m.Assignment, Priority.SIDE, is_recovery=True, shares_row=True),
+    )
+    yield from between(brokers, Party("controller"), Arrow(m.BrokerHeartbeat, Priority.SIDE, is_awaited=True))

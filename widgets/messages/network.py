@@ -14,17 +14,19 @@ from engine.base.viewdata.panes import Layout, NetworkView
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.routing import Point
 from widgets.kit.text import Line
-from widgets.messages.traffic.composition import Composition, Playback
+from widgets.messages.flow.diagram import FlowDiagram
+from widgets.messages.traffic.composition import Composition
 from widgets.messages.traffic.placement import nearest_towards
+from widgets.messages.traffic.playback import Playback
 from widgets.messages.traffic.regions import division_key
 
 _EMPTY = NetworkView(Layout(version=-1, positions={}, edges=()), nodes=(), names=(), now=0)
 
 
 class NetworkPane(CachedDrawing, can_focus=True):
-    """The rates of the message types, the latest messages and a map. Arrow keys select an agent, and Enter inspects it.
+    """The protocol's diagram and the latest messages; when zoomed, the rates of the types and a map instead.
 
-    Agents, links and messages are clickable.
+    Arrow keys select an agent, and Enter inspects it. Agents, links and messages are clickable.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -93,14 +95,15 @@ class NetworkPane(CachedDrawing, can_focus=True):
     def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
         super().__init__(name=name, id=id, classes=classes)
         self.is_playing = False
+        self.is_zoomed = False
         self.speed: float | None = 1.0
         """The virtual seconds per real second, which set the length of the trails. None is max speed."""
         self.lists_selected = False
         """Whether the list has only the messages of the selected agent."""
         self.captions: tuple[str, ...] = ("",)
-        """The ways to name the window of the numbers in the title bar, the longest first."""
+        """The ways to write the total rate or the table's window in the title bar, the longest first."""
         self._view = _EMPTY
-        self._composition = Composition(_EMPTY, 0, 0)
+        self._composition: FlowDiagram | Composition = FlowDiagram(0, 0)
         self._layout_key: object = None
 
     def show(self, view: NetworkView) -> None:
@@ -119,13 +122,16 @@ class NetworkPane(CachedDrawing, can_focus=True):
         self.redraw_changed()
 
     def lay_out(self, width: int, height: int) -> list[Line]:
-        """Draw the lanes and, with enough room, the list and the picture. Without animations, nothing moves."""
+        """Draw the diagram, or else the table and the picture, and the list. Without animations, nothing moves."""
         view = replace(self._view, colours_kinds=self.colours_kinds)
         is_still = self.app.animation_level == "none"
-        layout_key = width, height, is_still, view.colours_agents, division_key(view)
+        layout_key = width, height, is_still, self.is_zoomed and (view.colours_agents, division_key(view))
         if layout_key != self._layout_key:
             self._layout_key = layout_key
-            self._composition = Composition(view, width, height, is_still=is_still)
+            if self.is_zoomed:
+                self._composition = Composition(view, width, height, is_still=is_still)
+            else:
+                self._composition = FlowDiagram(width, height, is_still=is_still)
         playback = Playback(self.speed, self.is_playing, self.lists_selected)
         lines = self._composition.lines(view, self.selected, playback)
         if self._composition.captions != self.captions:
@@ -136,6 +142,8 @@ class NetworkPane(CachedDrawing, can_focus=True):
     @property
     def positions(self) -> dict[int, Point]:
         """The cell of each agent in the pane; empty if there is no picture."""
+        if isinstance(self._composition, FlowDiagram):
+            return {}
         _, picture, placement = self._composition.regions
         return {agent: (picture.x + x, picture.y + y) for agent, (x, y) in placement.positions.items()}
 

@@ -13,6 +13,7 @@ from msgspec import Struct
 
 from engine.base.duration import seconds
 from engine.base.tone import Health, Tone
+from engine.base.viewdata.flow import FlowArrow
 from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN, WITHOUT
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.passages import Cause, DeliveryFaults, Fate, Lane, MessageSummary, Passage
@@ -257,6 +258,8 @@ class NetworkView(Struct, frozen=True):
     colours_agents: bool = False  # whether it uses the agents' colours
     colours_kinds: bool = False  # whether it has a diagram in the colours of the kinds; the pane sets this
     lanes: tuple[Lane, ...] = ()  # in the protocol's order
+    arrows: tuple[FlowArrow, ...] = ()  # likewise
+    roles: Sequence[str] = ()  # of each agent by id, as the lanes name them
     retained_from: int = 0  # the time (µs) from which the lanes have every message
     declared_kinds: int = 0  # the number of message kinds that the scenario declares
     hubs: tuple[int, ...] = ()  # the agents that take part in nearly all messages

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from enum import Enum, auto
 from typing import Any, Literal, Protocol
 
 from msgspec import Struct
@@ -30,6 +31,9 @@ class MessageSummary(Protocol):
 
     @property
     def short_label(self) -> str: ...
+
+    @property
+    def item(self) -> str: ...
 
     @property
     def fields(self) -> tuple[str, ...]: ...
@@ -75,7 +79,8 @@ class Lane(Struct, frozen=True):
 
     kind: str
     label: str
-    short_label: str  # for a pane in which the label does not fit
+    words: str  # the plain name of the label
+    short_words: str  # for a pane in which that does not fit
     senders: str  # their role, such as `replicas`
     receivers: str
     meaning: str = ""  # of a label that is an abbreviation
@@ -86,8 +91,41 @@ class Lane(Struct, frozen=True):
     moving: tuple[Passage, ...] = ()
 
 
+class Obstacle(Enum):
+    """A kind of reason for which a message is lost, held, late or not sent."""
+
+    DOWN = auto()
+    FROZEN = auto()
+    PARTITION = auto()
+    LOSS = auto()
+    DELAY = auto()
+    BYZANTINE = auto()
+    DROP_COMMAND = auto()
+    HOLD_COMMAND = auto()
+    DISCARDED = auto()  # the message had expired, or a Byzantine receiver ignored it
+
+
+class ActiveCause(Struct, frozen=True):
+    """An `obstacle`, and the `texts` that name it, the longest first, such as `c-02 is down`."""
+
+    obstacle: Obstacle
+    texts: tuple[str, ...]
+
+
+class Delay(Struct, frozen=True):
+    """A fault that has delayed messages `since` a time (µs): those of one `sender`, on some `links`, or else all."""
+
+    since: int
+    sender: int | None = None
+    links: frozenset[tuple[int, int]] | None = None
+
+    def applies_to(self, message: Passage) -> bool:
+        is_on_link = self.links is None or (message.source, message.target) in self.links
+        return message.sent >= self.since and is_on_link and self.sender in (None, message.source)
+
+
 class DeliveryFaults(Struct, frozen=True):
-    """The active faults that keep messages from arriving, apart from partitions, which a message's fate shows."""
+    """The active faults that keep messages from arriving in time."""
 
     changed_at: int = 0  # the time (µs) of the last fault or repair of any kind
     active_since: int = NEVER  # the start of the oldest active fault that is not part of the setup
@@ -96,6 +134,8 @@ class DeliveryFaults(Struct, frozen=True):
     lossy_links: frozenset[tuple[int, int]] = frozenset()  # (sender, receiver) of those with their own loss rate
     is_network_lossy: bool = False  # whether the other links lose messages
     has_recovered: bool = False  # whether the control run has shown that the faults no longer do harm
+    causes: tuple[ActiveCause, ...] = ()
+    delays: tuple[Delay, ...] = ()
 
 
 class Cause(Struct, frozen=True):

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from engine.base.duration import NEVER
 from engine.base.viewdata.passages import DROPPED, DeliveryFaults, Passage
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, MESSAGE_FAULTS, FaultKind
+from engine.views.messages.fault_words import active_causes, active_delays
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -29,6 +30,8 @@ def delivery_faults(sim: Simulation) -> DeliveryFaults:
         frozen=frozenset([span.target for span in spans.active(FaultKind.FREEZE)]),
         lossy_links=frozenset([pair for pair, link in network.links.items() if link.loss]),
         is_network_lossy=bool(network.default_link.loss),
+        causes=active_causes(sim),
+        delays=active_delays(sim),
     )
 
 

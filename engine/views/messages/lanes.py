@@ -21,6 +21,7 @@ from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.passages import LANE_EVENTS, DeliveryFaults, Lane, Passage
+from engine.declarations.message_words import short_words_of, words_of
 from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
 from engine.runtime.topology.topology import Star
 from engine.runtime.trace.value_text import Formatters
@@ -60,7 +61,8 @@ class LaneBuilder:
         self._last_kinds = {style.kind for style in trailing}
         self._histories: dict[tuple[str, str, str, str], deque[Passage]] = {}  # by lane, oldest first
         self._held: dict[int, Passage] = {}  # those of the histories that are still held, by number
-        self._nouns: Sequence[str] = ()
+        self.nouns: Sequence[str] = ()
+        """The role of each agent by id, as the lanes name it. Call `lanes` first."""
         self._route_ranks: dict[tuple[str, str, str], int] = {}
         self._last_index = 0
         self._fault_changes = -1  # `FaultSpans.changes` when the faults were read
@@ -100,7 +102,8 @@ class LaneBuilder:
         return Lane(
             kind=key.kind,
             label=key.label,
-            short_label=summary.short_label,
+            words=words_of(summary.message),
+            short_words=short_words_of(summary.message),
             senders=key.senders,
             receivers=key.receivers,
             meaning=summary.meaning,
@@ -113,7 +116,7 @@ class LaneBuilder:
 
     def _key_of(self, message: Passage) -> tuple[str, str, str, str]:
         """Return the fields of a `_LaneKey` as a plain tuple, which is faster to create."""
-        return message.kind, message.label or message.kind, self._nouns[message.source], self._nouns[message.target]
+        return message.kind, message.label or message.kind, self.nouns[message.source], self.nouns[message.target]
 
     def hubs(self, moving: Sequence[Passage]) -> tuple[int, ...]:
         """Return the centre of a star, or else the agents of a small role that takes part in nearly all messages.
@@ -143,14 +146,14 @@ class LaneBuilder:
         """Update the faults and the roles. A repair turns drops into past ones, so the events are then read again."""
         sim = self._sim
         if sim.restores != self._restores:
-            self._restores, self._fault_changes, self._nouns = sim.restores, -1, ()
+            self._restores, self._fault_changes, self.nouns = sim.restores, -1, ()
         if sim.fault_log.spans.changes != self._fault_changes:
             self._fault_changes, self.faults = sim.fault_log.spans.changes, delivery_faults(sim)
             self._forget_events()
-        if len(self._nouns) != len(sim.names):
-            previous, self._nouns = self._nouns, role_nouns(sim)
-            self._route_ranks = route_ranks(sim, self._nouns)
-            if self._nouns[: len(previous)] != previous:  # a role has its second agent, so its noun is a plural
+        if len(self.nouns) != len(sim.names):
+            previous, self.nouns = self.nouns, role_nouns(sim)
+            self._route_ranks = route_ranks(sim, self.nouns)
+            if self.nouns[: len(previous)] != previous:  # a role has its second agent, so its noun is a plural
                 self._forget_events()
 
     def _forget_events(self) -> None:

@@ -14,7 +14,14 @@ if TYPE_CHECKING:
 
 
 def role_nouns(sim: Simulation) -> tuple[str, ...]:
-    """Return each agent's role by id, as a plural if several agents have had it.
+    """Return each agent's role by id, as a plural if several agents have had it."""
+    roles = singular_roles(sim)
+    nouns = {role: _inflect(role, count) for role, count in Counter(roles).items()}
+    return tuple([nouns[role] for role in roles])
+
+
+def singular_roles(sim: Simulation) -> tuple[str, ...]:
+    """Return each agent's role by id.
 
     Roles that share a class and receive the same kinds, such as a manager and its standby, are named after that class.
     """
@@ -30,9 +37,7 @@ def role_nouns(sim: Simulation) -> tuple[str, ...]:
         for group in alike.values()
         for role, agent_class in group
     }
-    counts = Counter([nouns[agent] for agent in agents])
-    words = {noun: _inflect(noun.replace("-", " "), count) for noun, count in counts.items()}
-    return tuple([words[nouns[agent]] for agent in agents])
+    return tuple([nouns[agent].replace("-", " ") for agent in agents])
 
 
 def route_ranks(sim: Simulation, nouns: Sequence[str]) -> dict[tuple[str, str, str], int]:

@@ -1,18 +1,14 @@
-"""Choose the lanes that get a row of their own, and group them under headings such as `clients ⇄ replicas`."""
+"""Choose the lanes that get a row of their own in the table."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from enum import IntEnum
-from itertools import groupby
 from typing import NamedTuple
 
-from msgspec.structs import replace
-
 from engine.base.viewdata.passages import Lane
-from widgets.messages.traffic.readings import Reading, combine
+from widgets.messages.traffic.readings import Reading
 
-_MAIN_STEPS = 6  # the first lanes of a protocol, which never give their rows to headings
 _RARE_MESSAGES = 3  # a new minor type with so few messages displaces no other
 _LARGE_SHARE = 1 / 3
 
@@ -34,49 +30,15 @@ class _Rank(IntEnum):
     OLD = 4
 
 
-def under_headings(rows: Sequence[LaneRow]) -> list[list[LaneRow]]:
-    """Group the adjacent rows that are between the same roles, in either direction."""
-    return [list(group) for _, group in groupby(rows, key=lambda row: {row.lane.senders, row.lane.receivers})]
-
-
-def has_room_for_headings(rows: Sequence[LaneRow], height: int) -> bool:
-    """Return whether the main steps, their headings and a row for the other lanes fit in `height` rows."""
-    steps = [row for row in rows if not (row.lane.is_background or row.lane.is_minor)]
-    main_steps = (steps or rows)[:_MAIN_STEPS]
-    return _height_of(main_steps, has_headings=True) + 1 <= height
-
-
-def merge_routes(rows: Sequence[LaneRow]) -> list[LaneRow]:
-    """Return one row for each label, for a table that does not name the roles."""
-    by_label: dict[str, list[LaneRow]] = {}
-    for row in rows:
-        by_label.setdefault(row.lane.label, []).append(row)
-    merged = []
-    for alike in by_label.values():
-        moving = tuple([message for row in alike for message in row.lane.moving])
-        merged.append(LaneRow(replace(alike[0].lane, moving=moving), combine([row.reading for row in alike])))
-    return merged
-
-
-def choose_rows(rows: Sequence[LaneRow], height: int, *, has_headings: bool) -> tuple[list[LaneRow], list[LaneRow]]:
+def choose_rows(rows: Sequence[LaneRow], height: int) -> tuple[list[LaneRow], list[LaneRow]]:
     """Return the rows that fit in `height` in their given order, and the others, for which one row is left.
 
     The lanes give way from the last one on, so that the others stay in place.
     """
-    if _height_of(rows, has_headings=has_headings) <= height:
+    if len(rows) <= height:
         return list(rows), []
-    chosen: list[int] = []
-    for index in _ranked(rows, height):
-        extended = sorted([*chosen, index])
-        if len(extended) >= height:
-            break
-        if _height_of([rows[one] for one in extended], has_headings=has_headings) < height:
-            chosen = extended
+    chosen = sorted(_ranked(rows, height)[: max(0, height - 1)])
     return [rows[index] for index in chosen], [row for index, row in enumerate(rows) if index not in chosen]
-
-
-def _height_of(rows: Sequence[LaneRow], *, has_headings: bool) -> int:
-    return len(rows) + (len(under_headings(rows)) if has_headings else 0)
 
 
 def _ranked(rows: Sequence[LaneRow], height: int) -> list[int]:

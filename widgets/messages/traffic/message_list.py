@@ -1,58 +1,24 @@
-"""The list of single messages, such as `miner-5 → miner-7 inv block=00a3…d691`, or of the steps of a causal trace."""
+"""The list of the latest exchanges, or of the steps of a causal trace."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import islice
-from typing import NamedTuple
 
 from engine.base.viewdata.panes import NetworkView
-from engine.base.viewdata.passages import DROPPED, Cause, Lane, Passage
+from engine.base.viewdata.passages import Lane, Passage
 from widgets.kit.routing import Point
-from widgets.kit.text import Line, cells, clean, clip, clip_line, fit, fitting_fields, format_seconds, shorten
+from widgets.kit.text import Line, cells, clean, fit, fit_line, line_cells
 from widgets.kit.viewport import CAUSE_INK
-from widgets.messages.traffic.lanes import ARROW, label_ink
-from widgets.messages.traffic.window import between
+from widgets.messages.traffic.exchange_line import ExchangeLine, exchange_line, has_room_for_times, time_text
+from widgets.messages.traffic.lanes import ARROW
+from widgets.messages.traffic.latest import OLD_BARS, Exchange, latest_exchanges
+from widgets.messages.traffic.playback import Playback
+from widgets.messages.traffic.readings import RECENT_BARS
+from widgets.messages.traffic.window import RateWindow, between, two_digit_duration
 
-TIMES_MIN_WIDTH = 50
-"""Narrower rows have no time."""
-_MIN_NAME_WIDTH = 5
-_MIN_FIELD_WIDTH = 12  # of a first field that has to be clipped
-_NOTE_WIDTH = len(" lost")
-
-
-class ListedMessage(NamedTuple):
-    """A listed message, and its lane. One that `is_old` is dimmed."""
-
-    message: Passage
-    lane: Lane
-    is_old: bool = False
-
-
-class Row(NamedTuple):
-    """A drawn message, with the columns of its sender and its receiver."""
-
-    line: Line
-    message: Passage
-    source_columns: range
-    target_columns: range
-
-
-def latest_entries(
-    lanes: Sequence[Lane], period: range, agent: int | None, rows: int, *, old_before: int, prefers_steps: bool
-) -> list[ListedMessage]:
-    """Return the last `rows` messages that ended in `period` (µs), oldest first; only those of `agent`, if given.
-
-    If the list `prefers_steps`, background traffic such as heartbeats gets only the rows that other messages leave.
-    A message is old if it ended before `old_before` (µs).
-    """
-    entries = []
-    for lane in lanes:
-        newest = reversed(between(lane.ended, period.start, period.stop))
-        wanted = (one for one in newest if not one.is_past and agent in (None, one.source, one.target))
-        entries += [ListedMessage(message, lane, message.due < old_before) for message in islice(wanted, rows)]
-    entries.sort(key=lambda entry: (prefers_steps and entry.lane.is_background, -entry.message.index))
-    return sorted(entries[:rows], key=lambda entry: entry.message.index)
+NO_MESSAGES: Line = [("No messages to show", "dim")]  # none is recent, or a filter hides them
+_TITLED_ROWS = 4  # a shorter list has a title only if it is that of one agent
+_SELECTED_ROWS = 2
 
 
 class MessageList:
@@ -60,94 +26,118 @@ class MessageList:
 
     def __init__(self, width: int) -> None:
         self._width = width
-        self._rows: list[Row] = []
-        self._rows_key: object = None
+        self._rows: dict[int, ExchangeLine] = {}  # by line of the pane
+        self._cached: tuple[object, list[Line], dict[int, ExchangeLine]] = (None, [], {})
 
-    def lines(self, view: NetworkView, entries: Sequence[ListedMessage], selected: int | None) -> list[Line]:
-        """Return a row for each entry, with the agent `selected` highlighted."""
-        rows_key = [(entry.message, entry.is_old) for entry in entries], selected, view.colours_kinds
-        if rows_key != self._rows_key:
-            self._rows_key = rows_key
-            self._rows = _message_rows(view, entries, selected, self._width)
-        return [row.line for row in self._rows]
+    def clear(self) -> None:
+        """Forget the drawn rows, because the next frame may have no list."""
+        self._rows = {}
+
+    def lines(
+        self,
+        view: NetworkView,
+        lanes: Sequence[Lane],
+        window: RateWindow,
+        selected: int | None,
+        playback: Playback,
+        rows: range,
+    ) -> list[Line]:
+        """Return the lines for these `rows` of the pane. While the run plays, they change only at a tick."""
+        if not rows or (playback.is_playing and (playback.pace(view).is_too_fast or window.is_truncated)):
+            return []  # the list would change in every frame
+        last_ended = [between(lane.ended, window.tick - window.bar, window.tick)[-1:] for lane in lanes]
+        key = window.tick, [*filter(None, last_ended)], view.faults, view.colours_kinds, selected, playback, rows
+        if key != self._cached[0] or not playback.is_playing:
+            self._rows = {}
+            self._cached = key, self._draw(view, lanes, window, selected, playback, rows), self._rows
+        _, lines, self._rows = self._cached
+        return lines
+
+    def _draw(
+        self,
+        view: NetworkView,
+        lanes: Sequence[Lane],
+        window: RateWindow,
+        selected: int | None,
+        playback: Playback,
+        rows: range,
+    ) -> list[Line]:
+        """Draw the list. The message of a step is its last row, or is above the title if it is another agent's."""
+        agent = selected if playback.lists_selected and len(rows) >= _SELECTED_ROWS else None
+        step = stepped_message(view, lanes, playback)
+        is_foreign = step is not None and agent not in (None, step.last.source, step.last.target)
+        if is_foreign and len(rows) == _SELECTED_ROWS:
+            agent, is_foreign = None, False
+        has_title = agent is not None or len(rows) >= _TITLED_ROWS
+        count = len(rows) - has_title - is_foreign
+        old_before = window.tick - OLD_BARS * window.bar
+        exchanges = latest_exchanges(view, lanes, window, agent, count, window.tick - RECENT_BARS * window.bar)
+        if step is not None and not is_foreign:
+            exchanges = [*[one for one in exchanges if step.last not in one.messages], step][-count:]
+        lines: list[Line] = []
+
+        def add(exchange: Exchange) -> None:
+            drawn = self._rows[rows[len(lines)]] = exchange_line(view, exchange, agent, window.tick, self._width)
+            lines.append([(text, "dim") for text, _ in drawn.line] if exchange.last.due < old_before else drawn.line)
+
+        if step is not None and is_foreign:
+            add(step)
+        if has_title and exchanges:
+            age = window.tick - exchanges[-1].last.due if exchanges[-1].last.due < old_before else 0
+            lines.append(titled_rule([[(_title(view, agent, age, self._width - len("─ ")), "dim")]], self._width))
+        tells_age = has_title or has_room_for_times(view, self._width)
+        for exchange in exchanges:
+            if tells_age or exchange.last.due >= old_before:
+                add(exchange)
+        return lines
 
     def agent_at(self, point: Point) -> int | None:
-        """Return the sender or the receiver whose name is in a cell."""
+        """Return the sender or the receiver whose name is in a cell of the pane."""
         x, y = point
-        if not 0 <= y < len(self._rows):
-            return None
-        row = self._rows[y]
-        return (
-            row.message.source if x in row.source_columns else row.message.target if x in row.target_columns else None
-        )
+        return self._rows[y].agents.get(x) if y in self._rows else None
 
     def message_at(self, y: int) -> Passage | None:
-        """Return the message in row `y`."""
-        return self._rows[y].message if 0 <= y < len(self._rows) else None
+        """Return the last message of the exchange in line `y` of the pane."""
+        return self._rows[y].message if y in self._rows else None
 
 
-def _message_rows(view: NetworkView, entries: Sequence[ListedMessage], selected: int | None, width: int) -> list[Row]:
-    """Draw each message. The names are in columns if the labels leave the room."""
-    if not entries:
-        return []
-    time = len(_time_text(entries[-1].message.due)) if width >= TIMES_MIN_WIDTH else 0
-    names = max([cells(clean(view.names[end])) for one, _, _ in entries for end in (one.source, one.target)])
-    labels = max([cells(clean(lane.label)) for _, lane, _ in entries])
-    is_aligned = time + 2 * names + len(ARROW) + 1 + labels + _NOTE_WIDTH <= width
-    return [_message_row(view, entry, selected, time, names if is_aligned else 0, width) for entry in entries]
+def stepped_message(view: NetworkView, lanes: Sequence[Lane], playback: Playback) -> Exchange | None:
+    """Return the message that has ended at this very moment of a paused run, as after a step."""
+    if playback.is_playing:
+        return None
+    newest = max([lane for lane in lanes if lane.ended], key=lambda lane: lane.ended[-1].index, default=None)
+    if newest is None or newest.ended[-1].due != view.now or newest.ended[-1].is_past:
+        return None
+    return Exchange.of_one(newest, newest.ended[-1])
 
 
-def _message_row(
-    view: NetworkView, entry: ListedMessage, selected: int | None, time: int, names: int, width: int
-) -> Row:
-    """Draw the time in `time` cells, the names in at least `names` cells each, the label, the fate and the fields."""
-    message, lane, is_old = entry
-    note, note_ink = (" lost", "bad") if message.fate in DROPPED else (" held" * (message.fate == "held"), "warn")
-    room = width - time - len(ARROW) - 1 - len(note)
-    source, target = (clean(view.names[agent]) for agent in (message.source, message.target))
-    source, target = fit(source, max(names, cells(source)), "right"), fit(target, max(names, cells(target)))
-    label = clean(lane.label if cells(source + target + lane.label) <= room else lane.short_label)
-    if cells(source + target + label) > room:
-        source = shorten(source, max(_MIN_NAME_WIDTH, room - cells(target + label), (room - cells(label)) // 2))
-        target = shorten(target, max(_MIN_NAME_WIDTH, room - cells(source + label)))
-        label = clip(label, room - cells(source + target))
-    line: Line = [
-        (fit(_time_text(message.due), time, "right") if time else "", "dim"),
-        (source, "chosen!" if message.source == selected else "plain"),
-        (ARROW, "dim"),
-        (target, "chosen!" if message.target == selected else "plain"),
-        (f" {label}", label_ink(lane) if view.colours_kinds else "plain"),
-        (note, note_ink),
-        (_fields(message, room - cells(source + target + label)), "dim"),
-    ]
-    if is_old:
-        line = [(text, "dim") for text, _ in line]
-    target_start = time + cells(source) + len(ARROW)
-    source_columns, target_columns = (
-        range(time, time + cells(source)),
-        range(target_start, target_start + cells(target)),
-    )
-    return Row(clip_line(line, width), message, source_columns, target_columns)
+def _title(view: NetworkView, agent: int | None, age: int, width: int) -> str:
+    """Return whose messages are listed, with the `age` (µs) of the newest unless that is 0."""
+    title = "latest messages" if agent is None else f"messages of {clean(view.names[agent])}"
+    if not age:
+        return title
+    ago = f"{two_digit_duration(age)} ago"
+    return f"{title}, {ago}" if cells(title + ago) + 2 <= width else ago
 
 
-def _time_text(time: int) -> str:
-    return f"{format_seconds(time, 2)}s "
+def titled_rule(parts: list[Line], width: int) -> Line:
+    """Return a horizontal rule that contains the `parts` that fit."""
+    rule: Line = []
+    for part in parts:
+        lead = " ─ " if rule else "─ "
+        if line_cells(rule) + len(lead) + line_cells(part) <= width:
+            rule += [(lead, "faint"), *part]
+    rule += [(" ", "plain")] if 0 < line_cells(rule) < width else []
+    return fit_line([*rule, ("─" * (width - line_cells(rule)), "faint")], width)
 
 
-def _fields(message: Passage, width: int) -> str:
-    """Return the whole fields that fit in `width` cells, or else the first one clipped, if some of its value fits."""
-    fields = message.summary.fields if message.summary else ()
-    whole = fitting_fields(fields, width)
-    if whole or not fields or width <= _MIN_FIELD_WIDTH:
-        return whole
-    clipped = clip(clean(fields[0]), width - 1)
-    return f" {clipped}" if "=" not in fields[0] or len(clipped.partition("=")[2]) > 3 else ""
-
-
-def cause_line(view: NetworkView, number: int, cause: Cause, width: int) -> Line:
-    """Draw one numbered step of a causal trace."""
-    line: Line = [(str(number), CAUSE_INK), (" ", "plain")]
-    if width >= TIMES_MIN_WIDTH:
-        line.append((fit(_time_text(cause.sent), len(_time_text(view.now)), "right"), "dim"))
-    route = ARROW.join([clean(view.names[agent]) for agent in cause.way])
-    return [*line, (route, "chosen!"), (f" {clean(cause.label)}", "plain")]
+def trace_lines(view: NetworkView, width: int, height: int) -> list[Line]:
+    """Draw the last steps of the causal trace that fit, with their numbers."""
+    lines: list[Line] = []
+    has_times = has_room_for_times(view, width)
+    for number, cause in enumerate(view.causes, 1):
+        time = fit(time_text(view, cause.sent), len(time_text(view, view.now)), "right")
+        route = ARROW.join([clean(view.names[agent]) for agent in cause.way])
+        line: Line = [(str(number), CAUSE_INK), (" ", "plain"), (time if has_times else "", "dim")]
+        lines.append([*line, (route, "chosen!"), (f" {clean(cause.label)}", "plain")])
+    return lines[-height:]

@@ -45,7 +45,7 @@ def after_stops(lanes: Sequence[Lane], window: RateWindow) -> RateWindow:
 
     If no message would be left, keep the window, whose losses may explain the silence.
     """
-    stops = [lane.ended[-1].due for lane in lanes if _has_stopped(lane, window)]
+    stops = [lane.ended[-1].due for lane in lanes if has_stopped(lane, window)]
     if not stops:
         return window
     shortened = window.after(max(stops))
@@ -70,7 +70,7 @@ def read_lane(lane: Lane, window: RateWindow) -> Reading:
         lost=lost,
         is_recent=is_recent,
         is_silent=not lane.moving and lane.ended[-1].due <= window.tick - MIN_SILENT_BARS * bar,
-        has_stopped=_has_stopped(lane, window),
+        has_stopped=has_stopped(lane, window),
         is_new=is_recent and _is_new(lane, window),
     )
 
@@ -92,7 +92,7 @@ def combine(readings: Sequence[Reading]) -> Reading:
     )
 
 
-def _has_stopped(lane: Lane, window: RateWindow) -> bool:
+def has_stopped(lane: Lane, window: RateWindow) -> bool:
     """Return whether the lane fell silent during a fault, for longer than its earlier gaps explain.
 
     A minor type, such as a registration, is sent only when it is needed, so its silence is normal. So is that of a

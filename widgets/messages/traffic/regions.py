@@ -11,14 +11,14 @@ from msgspec.structs import replace
 from textual.geometry import Region
 
 from engine.base.viewdata.panes import NetworkView
-from widgets.messages.traffic.lanes import ROUTES_MIN_WIDTH
 from widgets.messages.traffic.orbit import place_in_orbit, rows_in_orbit
 from widgets.messages.traffic.placement import EMPTY_PLACEMENT, Placement, place
 
 PICTURE_MIN_WIDTH = 36
 PICTURE_MIN_HEIGHT = 14
+_TEXT_MIN_WIDTH = 64  # beside a picture
 GAP = 3  # columns between the lanes and the picture beside them
-_BESIDE_MIN_WIDTH = ROUTES_MIN_WIDTH + GAP + PICTURE_MIN_WIDTH  # a narrower pane has the picture below the lanes
+_BESIDE_MIN_WIDTH = _TEXT_MIN_WIDTH + GAP + PICTURE_MIN_WIDTH  # a narrower pane has the picture below the lanes
 _TEXT_WIDTH_SHARE = 0.48  # beside a picture
 _MIN_PICTURE_ROWS = 4
 _AMPLE_PICTURE_ROWS = 12
@@ -46,7 +46,7 @@ def divide(view: NetworkView, width: int, height: int) -> Regions:
     if width < PICTURE_MIN_WIDTH or height < PICTURE_MIN_HEIGHT or view.is_picture_in_main_view:
         return only_text
     if width >= _BESIDE_MIN_WIDTH:
-        text = Region(0, 0, max(ROUTES_MIN_WIDTH, round(_TEXT_WIDTH_SHARE * width)), height)
+        text = Region(0, 0, max(_TEXT_MIN_WIDTH, round(_TEXT_WIDTH_SHARE * width)), height)
         picture = Region(text.width + GAP, 0, width - text.width - GAP, height)
     else:
         is_orbit = rows_in_orbit(view) <= _MAX_PICTURE_SHARE * height

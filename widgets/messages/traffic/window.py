@@ -45,9 +45,7 @@ class RateWindow(NamedTuple):
         changed_at, retained_from = view.faults.changed_at, min(view.retained_from, view.now)
         is_truncated = retained_from > max(0, view.now - (MIN_BARS_FOR_RATE + 1) * bar)
         tick = view.now - (view.now - changed_at) % period if is_playing and not is_truncated else view.now + 1
-        first_whole_bar = tick - (tick - retained_from) // bar * bar  # which stays still, unlike `retained_from`
-        oldest = first_whole_bar if retained_from and not is_truncated else retained_from
-        start = max(changed_at, oldest, tick - BARS * bar)
+        start = max(changed_at, _oldest_time(tick, bar, retained_from, is_truncated=is_truncated))
         end = tick if tick > start else view.now + 1
         disturbed_at = NEVER if view.faults.has_recovered else view.faults.active_since
         return cls(start, end, tick, bar, changed_at, disturbed_at, retained_from, is_truncated)
@@ -67,6 +65,11 @@ class RateWindow(NamedTuple):
     def bar_starts(self) -> range:
         """The time at which each bar starts, oldest first."""
         return range(self.tick - BARS * self.bar, self.tick, self.bar)
+
+    def across_changes(self) -> RateWindow:
+        """Return the window of all bars, including those before the last fault or repair."""
+        start = _oldest_time(self.tick, self.bar, self.retained_from, is_truncated=self.is_truncated)
+        return self._replace(start=start, end=self.tick if self.tick > start else self.end, changed_at=0)
 
     def after(self, time: int) -> RateWindow:
         """Return the part of the window whose bars start after `time`."""
@@ -88,6 +91,12 @@ class RateWindow(NamedTuple):
             return str(messages)
         unit, seconds = ("h", 3600) if self.length >= _HOURLY_LENGTH else ("s", 1)
         return f"{_format_rate(messages * seconds * SECOND / self.length)}/{unit}"
+
+
+def _oldest_time(tick: int, bar: int, retained_from: int, *, is_truncated: bool) -> int:
+    """Return the time (µs) from which the bars before `tick` have all their messages."""
+    first_whole_bar = tick - (tick - retained_from) // bar * bar  # which stays still, unlike `retained_from`
+    return max(first_whole_bar if retained_from and not is_truncated else retained_from, tick - BARS * bar)
 
 
 def _format_rate(rate: float) -> str:

@@ -12,7 +12,8 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline, Item
 from engine.base.viewdata.passages import Fate
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.labels import label_of, note_display_of
+from engine.declarations.labels import note_display_of
+from engine.declarations.message_words import words_of
 from engine.declarations.notes import Note
 from engine.runtime.events import CAUSE, KIND, MESSAGE, TARGET, TIME, Kind
 from engine.runtime.execution.matching import timer_label
@@ -84,7 +85,7 @@ def _describe_event(sim: Simulation, event: TraceEvent) -> str:
             return f"start of {event.agent}"
         case "timer":
             return f"timer {format_event(sim, event).strip()} of {event.agent}"
-    words = f"{label_of(event.transmitted)} from {event.peer} to {event.agent}"
+    words = f"{words_of(event.transmitted)} from {event.peer} to {event.agent}"
     if reason := hold_reason(sim, event.kind, event.number):
         timer = sim.holds.held.get(event.number)
         if timer is not None and timer[KIND] == Kind.TIMER:
@@ -151,7 +152,7 @@ def _describe_effects(sim: Simulation, event: TraceEvent) -> list[str]:
     """Return descriptions of what `event` sent or which timer it set, longest first."""
     sent: dict[str, list[str]] = {}
     for one in messages_of_latest_event(sim):
-        sent.setdefault(label_of(one[MESSAGE]), []).append(sim.names[one[TARGET]])
+        sent.setdefault(words_of(one[MESSAGE]), []).append(sim.names[one[TARGET]])
     if sent:
         long = [f"{kind} to {abbreviate_list(names)}" for kind, names in sent.items()]
         short = [f"{kind} to {names[0] if len(names) == 1 else len(names)}" for kind, names in sent.items()]

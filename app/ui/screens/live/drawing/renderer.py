@@ -189,6 +189,7 @@ class FrameRenderer:
             throttle.play_time_s = play_time_s
         panes.messages.pending.is_playing = not driver.paused
         panes.messages.network.is_playing = not driver.paused
+        panes.messages.network.is_zoomed = self._layout.is_zoomed
         panes.messages.network.speed = driver.speed
         panes.messages.network.lists_selected = self._selection.has_chosen_agent and not self._layout.is_zoomed
 

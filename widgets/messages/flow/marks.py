@@ -1,0 +1,213 @@
+"""What a fault does to each arrow: its messages are lost, held or late, or they have stopped."""
+
+from __future__ import annotations
+
+import statistics
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
+
+from engine.base.agent_names import format_agents
+from engine.base.duration import NEVER
+from engine.base.viewdata.flow import FlowArrow
+from engine.base.viewdata.panes import NetworkView
+from engine.base.viewdata.passages import DROPPED, Lane, Obstacle, Passage
+from widgets.kit.text import clean
+from widgets.messages.flow.arrow_traffic import ArrowTraffic, active_since
+from widgets.messages.flow.headings import latest_senders
+from widgets.messages.traffic.causes import obstacle_of
+from widgets.messages.traffic.readings import MIN_FOR_SHARE, RECENT_BARS, format_share, has_stopped, outcome_ink
+from widgets.messages.traffic.window import RateWindow, between, two_digit_duration
+
+STOPPED_TEXT = "stopped"
+_SILENT_BARS = 2  # after which a step has stopped if an earlier one has
+_MAX_NAMES = 2
+_MIN_LOSSES_AMONG_PEERS = 3  # for each agent that a mark names
+_DELAY_SAMPLE = 100  # messages of one lane
+
+
+class Mark(NamedTuple):
+    """The `texts` on an arrow, the longest first, and the `obstacles` that they show."""
+
+    texts: tuple[str, ...] = ()
+    ink: str = "warn"
+    obstacles: frozenset[Obstacle] = frozenset()
+    has_missed: bool = False  # whether it reports lost or held messages
+
+
+NO_MARK = Mark()
+_SILENCING = frozenset(Obstacle) - {Obstacle.DROP_COMMAND, Obstacle.HOLD_COMMAND, Obstacle.DISCARDED}
+STOPPED = Mark((STOPPED_TEXT,), obstacles=_SILENCING)
+
+
+def marks_of(rows: Sequence[ArrowTraffic], view: NetworkView, window: RateWindow) -> list[Mark]:
+    """Return the mark of each of the drawn arrows."""
+    marks = [_flow_mark(row, view, window) for row in rows]
+    if window.disturbed_at == NEVER:
+        return marks
+    for index in _stopped_rows(rows, marks, view, window):
+        marks[index] = STOPPED
+    if stopped := view.faults.down | view.faults.frozen:
+        awaited = [index for index, row in enumerate(rows) if _is_awaited_from(row.arrow, stopped)]
+        for index in sorted(awaited, key=lambda index: not rows[index].arrow.is_awaited)[:1]:
+            if not marks[index].texts:
+                marks[index] = _absence_mark(rows[index], view, window, stopped)
+    return marks
+
+
+def missed_messages(lanes: Sequence[Lane], view: NetworkView, window: RateWindow) -> list[Passage]:
+    """Return the messages that an active fault has lost lately, and those that are still held."""
+    faults, since = view.faults, active_since(window)
+    missed = []
+    for lane in lanes:
+        missed += [one for one in between(lane.ended, since, window.end) if one.fate in DROPPED and not one.is_past]
+        if faults.changed_at or faults.frozen:
+            held = [one for one in lane.ended if one.fate == "held" and one.due < window.end]
+            missed += [one for one in held if one.target in faults.frozen or one.due >= faults.changed_at]
+    return missed
+
+
+def _flow_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> Mark:
+    """Return the mark for messages that are sent, but do not arrive in time."""
+    missed = missed_messages(row.lanes, view, window)
+    loss = _loss_mark(row, missed, view, window) if missed else NO_MARK
+    delay = _delay_mark(row, view, window) if view.faults.delays else NO_MARK
+    if not (loss.texts and delay.texts):
+        return loss if loss.texts else delay
+    both = f"{loss.texts[0]}, {delay.texts[0]}"
+    return loss._replace(texts=(both, *loss.texts), obstacles=loss.obstacles | delay.obstacles)
+
+
+def _loss_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, window: RateWindow) -> Mark:
+    """Name the agents that miss all of their messages, or else give the share since the last fault or repair."""
+    lost = [one for one in missed if one.fate != "held"]
+    outcome, failed = ("lost", lost) if lost else ("held", missed)
+    obstacles = frozenset([obstacle_of(one, view.faults) for one in failed])
+    if outcome == "held":
+        receivers = _names(view, {one.target for one in failed})
+        count = f"{len(failed):,} held"
+        texts = (f"{count} for {receivers}", f"held for {receivers}") if Obstacle.FROZEN in obstacles else ()
+        return Mark((*texts, count, "held"), outcome_ink(outcome), obstacles, has_missed=True)
+    first_sent = min([one.sent for one in lost])
+    since_first = [one for one in row.ended_between(first_sent, window.end) if one.sent >= first_sent]
+    counted = [one for lane in row.lanes for one in window.select(lane.ended)]
+    count_lost = _count_lost(counted)
+    if not count_lost:  # the last fault is newer than these losses
+        counted, count_lost = since_first, _count_lost(since_first)
+    amount = _amount(count_lost, len(counted))
+    is_random = view.faults.is_network_lossy and Obstacle.LOSS in obstacles
+    named = () if is_random else _named_losses(row.arrow, view, lost, since_first)
+    return Mark((*named, f"{amount} lost", "lost"), outcome_ink(outcome), obstacles, has_missed=True)
+
+
+def _count_lost(messages: Sequence[Passage]) -> int:
+    return sum([one.fate in DROPPED and not one.is_past for one in messages])
+
+
+def _amount(lost: int, total: int) -> str:
+    if total >= MIN_FOR_SHARE:
+        return format_share(lost, total)
+    return str(lost) if lost == total else f"{lost} of {total}"
+
+
+def _named_losses(
+    arrow: FlowArrow, view: NetworkView, lost: Sequence[Passage], ended: Sequence[Passage]
+) -> tuple[str, ...]:
+    """Name the receivers or the senders of the `lost` messages, if none of their `ended` messages has arrived.
+
+    Among peers, one or two losses do not show at which end the fault is.
+    """
+    arrived = [one for one in ended if one.fate == "arrived"]
+    reached, heard = {one.target for one in arrived}, {one.source for one in arrived}
+    receivers, senders = {one.target for one in lost}, {one.source for one in lost}
+    is_among_peers = arrow.left.roles == arrow.right.roles and not (_has_holder(arrow) or arrow.receivers.is_title)
+    min_losses = _MIN_LOSSES_AMONG_PEERS if is_among_peers else 1
+    if receivers.isdisjoint(reached):
+        are_few = len(receivers) <= _MAX_NAMES or (bool(arrived) and len(senders) == 1)
+        if receivers <= view.faults.down or (are_few and len(lost) >= min_losses * len(receivers)):
+            return (f"lost to {_names(view, receivers)}",)
+    if arrived and senders.isdisjoint(heard) and len(senders) <= min(_MAX_NAMES, len(lost) // min_losses):
+        return (f"lost from {_names(view, senders)}",)
+    shared = set.intersection(*[{one.source, one.target} for one in lost]) & senders & receivers
+    if len(shared) == 1 and shared.isdisjoint(reached | heard):
+        return (f"lost to and from {_names(view, shared)}",)
+    return ()
+
+
+def _delay_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> Mark:
+    """Give the median flight time of the recent messages that a fault delays, including those in flight."""
+    since, delays = active_since(window), view.faults.delays
+    recent = [
+        one
+        for lane in row.lanes
+        for one in (*between(lane.ended, since, NEVER)[-_DELAY_SAMPLE:], *lane.moving[:_DELAY_SAMPLE])
+        if one.sent < window.end and one.fate in ("arrived", "moving")
+    ]
+    late = [one for one in recent if any(delay.applies_to(one) for delay in delays)]
+    if not late:
+        return NO_MARK
+    time = two_digit_duration(statistics.median_low([one.due - one.sent for one in late]))
+    texts: tuple[str, ...] = (f"takes {time}",)
+    senders, receivers = {one.source for one in late}, {one.target for one in late}
+    if not any(delay.sender is None and delay.links is None for delay in delays):
+        if len(late) < len(recent):
+            texts = f"some take {time}", f"some {time}"
+        for word, agents, end in (("to", receivers, row.arrow.receivers), ("from", senders, row.arrow.senders)):
+            if len(agents) == 1 and len(end.agents) > 1:
+                texts = (f"takes {time} {word} {_names(view, agents)}", f"{time} {word} {_names(view, agents)}", *texts)
+    return Mark(texts, obstacles=frozenset([Obstacle.DELAY]))
+
+
+def _stopped_rows(
+    rows: Sequence[ArrowTraffic], marks: Sequence[Mark], view: NetworkView, window: RateWindow
+) -> list[int]:
+    """Return the arrows without a running sender or with an unusual silence, and those that fell silent with them."""
+    idle = {
+        index: row
+        for index, row in enumerate(rows)
+        if row.lanes and row.last_time != NEVER and not row.arrow.is_recovery
+    }
+    first = [
+        index
+        for index, row in idle.items()
+        if _has_no_sender(row, view, window)
+        or (not marks[index].texts and all(has_stopped(lane, window) for lane in row.lanes))
+    ]
+    if not first:
+        return []
+    halted_at = max([window.changed_at, *[rows[index].last_time for index in first]])
+    earliest = window.disturbed_at - RECENT_BARS * window.bar
+    latest = min(halted_at + window.bar, window.tick - _SILENT_BARS * window.bar)
+    return [index for index, row in idle.items() if index in first or earliest <= row.last_time <= latest]
+
+
+def _has_no_sender(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> bool:
+    """Return whether all agents that send on this arrow are down or frozen."""
+    arrow, stopped = row.arrow, view.faults.down | view.faults.frozen
+    if not stopped:
+        return False
+    senders = latest_senders([row], view, window) if _has_holder(arrow) else arrow.senders.agents
+    return bool(senders) and stopped.issuperset(senders)
+
+
+def _has_holder(arrow: FlowArrow) -> bool:
+    """Return whether only some agents of the senders' role send on `arrow`, as a leader does."""
+    return arrow.senders.is_title or arrow.has_one_sender
+
+
+def _is_awaited_from(arrow: FlowArrow, stopped: frozenset[int]) -> bool:
+    """Return whether a `stopped` agent would send on `arrow`. Within one role, only a reply is awaited."""
+    is_expected = arrow.is_awaited or arrow.is_leftward or arrow.left.roles != arrow.right.roles
+    is_usual = not (arrow.is_recovery or _has_holder(arrow))
+    return is_expected and is_usual and not stopped.isdisjoint(arrow.senders.agents)
+
+
+def _absence_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow, stopped: frozenset[int]) -> Mark:
+    """Name the `stopped` agents among the senders of an arrow that others still use, if that fits."""
+    absent = (stopped & row.arrow.senders.agents) - {one.source for one in row.moving}
+    if not absent or not row.is_in_use(window):
+        return NO_MARK
+    return Mark((f"none from {_names(view, absent)}", ""), obstacles=frozenset([Obstacle.DOWN, Obstacle.FROZEN]))
+
+
+def _names(view: NetworkView, agents: Collection[int]) -> str:
+    return clean(format_agents(agents, view.names.__getitem__))

@@ -1,0 +1,58 @@
+"""Say why messages do not arrive in time."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from engine.base.plural import plural
+from engine.base.viewdata.passages import ActiveCause, DeliveryFaults, Obstacle, Passage
+from widgets.kit.text import Line, clean, clip, first_fitting
+from widgets.messages.traffic.readings import MIN_FOR_SHARE, Reading, format_share, outcome_ink
+
+_CAUSES_WITHOUT_A_FAULT = (
+    ActiveCause(Obstacle.DROP_COMMAND, ("drop command",)),
+    ActiveCause(Obstacle.HOLD_COMMAND, ("hold command",)),
+    ActiveCause(Obstacle.DISCARDED, ("discarded on arrival", "discarded")),
+)
+
+
+def obstacle_of(message: Passage, faults: DeliveryFaults) -> Obstacle:
+    """Return why a message was lost or is held. Its fault has not ended."""
+    if message.fate == "cut":
+        return Obstacle.PARTITION
+    if message.fate == "held":
+        return Obstacle.FROZEN if message.target in faults.frozen else Obstacle.HOLD_COMMAND
+    if message.fate == "dropped":
+        return Obstacle.DOWN if message.target in faults.down else Obstacle.DISCARDED
+    is_lossy = faults.is_network_lossy or (message.source, message.target) in faults.lossy_links
+    return Obstacle.LOSS if is_lossy else Obstacle.DROP_COMMAND
+
+
+def cause_texts(faults: DeliveryFaults, hitting: Collection[Obstacle], others: Collection[Obstacle] = ()) -> list[str]:
+    """Return the ways to name the causes that are `hitting` messages, and then the `others`; the fullest first."""
+    known = (*faults.causes, *_CAUSES_WITHOUT_A_FAULT)
+    causes = [one.texts for one in known if one.obstacle in hitting]
+    causes += [one.texts for one in known if one.obstacle in others and one.obstacle not in hitting]
+    if len(causes) < 2:
+        return [clean(text) for texts in causes for text in texts]
+    levels = range(max(map(len, causes)))
+    joined = ["; ".join([texts[min(level, len(texts) - 1)] for texts in causes]) for level in levels]
+    counted = [f"{text} + {len(causes) - 1} more" for text in causes[0]]
+    return [*map(clean, dict.fromkeys([*joined, *counted])), plural(len(causes), "fault")]
+
+
+def loss_line(faults: DeliveryFaults, total: Reading, width: int) -> Line:
+    """Return the fullest sentence about the `total` that fits in `width` cells; nothing if all messages arrived."""
+    if not total.missed:
+        return []
+    outcome, missed = total.main_outcome()
+    amount = _amount(len(missed), len(total.counted))
+    causes = cause_texts(faults, {obstacle_of(message, faults) for message in missed})
+    options = [*[f"{amount} {outcome}: {cause}" for cause in causes], f"{amount} {outcome}"]
+    return [(first_fitting(options, width, clip(options[-1], width)), outcome_ink(outcome))]
+
+
+def _amount(missed: int, total: int) -> str:
+    if total < MIN_FOR_SHARE:
+        return f"{missed} of {plural(total, 'message')}"
+    return "all messages" if missed == total else f"{format_share(missed, total)} of messages"

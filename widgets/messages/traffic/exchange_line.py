@@ -1,0 +1,128 @@
+"""Draw one exchange of the list, such as `7.0s bid for t-07      c-01, c-05 → m-1`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from heapq import nlargest
+from typing import NamedTuple
+
+from engine.base.viewdata.panes import NetworkView
+from engine.base.viewdata.passages import DROPPED, Passage
+from widgets.kit.text import Line, cells, clean, clip, clip_line, fitting_fields, format_seconds, shorten
+from widgets.messages.traffic.lanes import ARROW, label_ink
+from widgets.messages.traffic.latest import Exchange
+from widgets.messages.traffic.readings import outcome_ink
+
+_MIN_WORDS_WITH_TIME = 24  # cells beside two names, below which rows have no time
+_MAX_NAMES = 4
+_MIN_NAME_WIDTH = 5
+_MIN_WORDS_WIDTH = 7
+_GAP = 1
+
+
+class _Piece(NamedTuple):
+    """A `text` of a route, and the `agent` that it names."""
+
+    text: str
+    ink: str = "dim"
+    agent: int | None = None
+
+
+class ExchangeLine(NamedTuple):
+    """A `line`, the `message` that a click on it opens, and the agent whose name is in each column."""
+
+    line: Line
+    message: Passage
+    agents: dict[int, int]
+
+
+def has_room_for_times(view: NetworkView, width: int) -> bool:
+    """Return whether rows of `width` cells start with their times."""
+    return width >= _MIN_WORDS_WITH_TIME + len(ARROW) + sum(nlargest(2, map(len, view.names)))
+
+
+def exchange_line(view: NetworkView, exchange: Exchange, selected: int | None, until: int, width: int) -> ExchangeLine:
+    """Draw the fullest form that fits, with the agent `selected` highlighted. Losses count before `until` (µs)."""
+    lane, last = exchange.lane, exchange.last
+    time = time_text(view, last.due) if has_room_for_times(view, width) else ""
+    room = width - len(time) - _GAP
+    routes = list(_routes(view, exchange, until, room))
+    again = " again" * exchange.is_repeated
+    item = f" {exchange.item}{again}" if exchange.item else ""
+    words, short = clean(lane.words), clean(lane.short_words)
+    forms = [(name, item, route) for route in routes[:-1] for name in (words, short)]
+    forms += [(name, rest, route) for rest in (again, "") for route in routes[:-1] for name in (words, short)]
+    fitting = (form for form in forms if cells(form[0] + form[1]) + _width(form[2]) <= room)
+    name, item, route = next(fitting, (clip(short, max(1, room - _width(routes[-1]))), "", routes[-1]))
+    room -= cells(name + item) + _width(route)
+    fields = "" if exchange.item else _fields(exchange, room - _GAP)
+    padding = " " * max(1, room - cells(fields) + _GAP)
+    ink = label_ink(lane) if view.colours_kinds else "plain"
+    line: Line = [(time, "dim"), (name, ink), (item, "plain"), (fields + padding, "dim")]
+    agents: dict[int, int] = {}
+    column = cells(time + name + item + fields + padding)
+    for text, piece_ink, agent in route:
+        line.append((text, "chosen!" if agent is not None and agent == selected else piece_ink))
+        if agent is not None:
+            agents.update(dict.fromkeys(range(column, column + cells(text)), agent))
+        column += cells(text)
+    return ExchangeLine(clip_line([piece for piece in line if piece[0]], width), last, agents)
+
+
+def time_text(view: NetworkView, time: int) -> str:
+    """Format `time` (µs) and a space. A scenario that plays slowly gets a second decimal."""
+    return f"{format_seconds(time, 1 if view.default_speed >= 1 else 2)}s "
+
+
+def _routes(view: NetworkView, exchange: Exchange, until: int, room: int) -> Iterator[list[_Piece]]:
+    """Yield the ways to say who sent to whom and what did not arrive, the longest first. The last one clips names."""
+    lane = exchange.lane
+    senders = _groups(view, exchange.senders, lane.senders)
+    receivers = [[_Piece("all", "plain")]] if exchange.is_to_all else _groups(view, exchange.receivers, lane.receivers)
+    outcomes = _outcomes(view, exchange, until)
+    for level in range(max(len(senders), len(receivers), len(outcomes))):
+        source, target, outcome = [forms[min(level, len(forms) - 1)] for forms in (senders, receivers, outcomes)]
+        yield [*source, _Piece(ARROW), *target, *outcome]
+    route = [*source, _Piece(ARROW), *target, *outcome]
+    left_for_names = room - min(_MIN_WORDS_WIDTH, cells(clean(lane.short_words))) - len(ARROW) - _width(outcome)
+    limit = max(_MIN_NAME_WIDTH, left_for_names // 2, left_for_names - min(_width(source), _width(target)))
+    yield [piece if piece.agent is None else piece._replace(text=shorten(piece.text, limit)) for piece in route]
+
+
+def _groups(view: NetworkView, agents: Sequence[int], role: str) -> list[list[_Piece]]:
+    """Return the names of `agents` if they are few, and their number if they are several."""
+    names: list[_Piece] = []
+    for agent in agents[:_MAX_NAMES]:
+        names += [_Piece(", ")] * bool(names) + [_Piece(clean(view.names[agent]), "plain", agent)]
+    if len(agents) == 1:
+        return [names]
+    counted = [[_Piece(f"{len(agents):,} {noun}", "plain")] for noun in (clean(role), "agents")]
+    return [names] * (len(agents) <= _MAX_NAMES) + counted[: 1 + (len(role) > len("agents"))]
+
+
+def _outcomes(view: NetworkView, exchange: Exchange, until: int) -> list[list[_Piece]]:
+    """Return the ways to say which messages were lost or held."""
+    failed = [one for one in exchange.messages if one.index and one.due < until and one.fate != "arrived"]
+    lost = [one for one in failed if one.fate in DROPPED]
+    if not failed:
+        return [[]]
+    outcome, missed = ("lost", lost) if lost else ("held", failed)
+    ink, receivers = outcome_ink(outcome), {one.target for one in missed}
+    if len(missed) == len(exchange.messages):
+        return [[_Piece(f" {outcome}", ink)]]
+    counted = [_Piece(f", {len(missed):,} {outcome}", ink)]
+    if len(receivers) > 1 or len(missed) < sum([one.target in receivers for one in exchange.messages]):
+        return [counted]
+    return [[_Piece(f", {outcome} {'to' if lost else 'for'} {clean(view.names[min(receivers)])}", ink)], counted]
+
+
+def _fields(exchange: Exchange, width: int) -> str:
+    """Return the leading fields that fit in `width` cells, and that the exchange's first and last messages share."""
+    first, last = exchange.messages[0].summary, exchange.last.summary
+    if first is None or last is None or len(exchange.senders) > 1:
+        return ""
+    return fitting_fields([field for field in last.fields if field in first.fields], width)
+
+
+def _width(route: Sequence[_Piece]) -> int:
+    return sum([cells(piece.text) for piece in route])

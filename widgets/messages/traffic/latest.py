@@ -1,0 +1,120 @@
+"""Group the latest messages into exchanges. One broadcast is one exchange, and so are the replies to one agent."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from engine.base.duration import NEVER
+from engine.base.viewdata.panes import NetworkView
+from engine.base.viewdata.passages import Lane, Passage
+from widgets.messages.traffic.readings import RECENT_BARS
+from widgets.messages.traffic.window import RateWindow, between
+
+OLD_BARS = 3
+"""An exchange is old, and dimmed, after this many bars."""
+_SENDINGS_PER_ROW = 8  # of one lane, that are examined
+_GAPS_PER_BAR = 10  # messages without an item are joined only if they are sent at about the same time
+_MIN_FOR_ALL = 3  # fewer receivers are named
+
+
+class Exchange(NamedTuple):
+    """Some `messages` of one `lane` that are about the same `item`, and the `last` of them that has ended.
+
+    `is_to_all` means that each sender has sent to all other agents of the receivers' role. An exchange `is_repeated` if
+    the same sender has sent the same item to one of its receivers before.
+    """
+
+    lane: Lane
+    item: str
+    messages: tuple[Passage, ...]
+    last: Passage
+    is_to_all: bool = False
+    is_repeated: bool = False
+
+    @classmethod
+    def of_one(cls, lane: Lane, message: Passage) -> Exchange:
+        return cls(lane, _item_of(message), (message,), message)
+
+    @property
+    def senders(self) -> list[int]:
+        return sorted({message.source for message in self.messages})
+
+    @property
+    def receivers(self) -> list[int]:
+        return sorted({message.target for message in self.messages})
+
+
+def latest_exchanges(
+    view: NetworkView, lanes: Sequence[Lane], window: RateWindow, agent: int | None, rows: int, since: int
+) -> list[Exchange]:
+    """Return the last `rows` exchanges that ended from `since` (µs) on, oldest first; only those of `agent`, if given.
+
+    Background traffic such as heartbeats gets only the rows that other recent messages leave.
+    """
+    old_before = window.tick - OLD_BARS * window.bar
+    exchanges = [
+        exchange
+        for lane in lanes
+        if lane.ended and lane.ended[-1].due >= since
+        for exchange in _merged(list(_sendings(view, lane, window, agent, rows)), window.bar)
+        if exchange.last.due >= since
+    ]
+    exchanges.sort(key=lambda one: (one.last.due < old_before, one.lane.is_background, -one.last.index))
+    return sorted(exchanges[:rows], key=lambda one: one.last.index)
+
+
+def _sendings(view: NetworkView, lane: Lane, window: RateWindow, agent: int | None, rows: int) -> Iterator[Exchange]:
+    """Yield the messages that one event sent about one item, for the last events of `lane`, in the order of sending."""
+    by_cause: dict[tuple[int, int], list[Passage]] = {}
+    for message in (*between(lane.ended, window.tick - RECENT_BARS * window.bar, NEVER), *lane.moving):
+        if not message.is_past and (agent is None or agent in (message.source, message.target)):
+            by_cause.setdefault((message.cause, message.source), []).append(message)
+    begun = [(cause, sent) for cause, sent in by_cause.items() if sent[0].index and sent[0].due < window.tick]
+    role = {one for one in view.layout.positions if one < len(view.roles) and view.roles[one] == lane.receivers}
+    told: set[tuple[str, int, int]] = set()
+    for (_, source), sent in sorted(begun[-_SENDINGS_PER_ROW * rows :], key=lambda pair: pair[0]):
+        by_item: dict[str, list[Passage]] = {}
+        for message in sent:
+            by_item.setdefault(_item_of(message), []).append(message)
+        for item, messages in by_item.items():
+            ended = [one for one in messages if one.index and one.due < window.tick]
+            receivers = {one.target for one in messages}
+            routes = {(item, source, receiver) for receiver in receivers if item}
+            if ended:
+                is_to_all = len(receivers) >= _MIN_FOR_ALL and receivers | {source} == role | {source}
+                yield Exchange(lane, item, tuple(messages), ended[-1], is_to_all, not told.isdisjoint(routes))
+            told |= routes
+
+
+def _merged(sendings: Sequence[Exchange], bar: int) -> list[Exchange]:
+    """Join the sendings about one item that began within a `bar` (µs), and have the same receivers or sender."""
+    merged: list[Exchange] = []
+    for sending in sendings:
+        gap = bar if sending.item else bar // _GAPS_PER_BAR
+        for position in reversed(range(len(merged))):
+            earlier = merged[position]
+            if sending.messages[0].sent - earlier.messages[0].sent >= gap:
+                merged.append(sending)
+                break
+            if _can_join(earlier, sending):
+                last = max(earlier.last, sending.last, key=lambda one: one.index)
+                merged[position] = earlier._replace(messages=earlier.messages + sending.messages, last=last)
+                break
+        else:
+            merged.append(sending)
+    return merged
+
+
+def _can_join(earlier: Exchange, sending: Exchange) -> bool:
+    """Return whether each sender of both exchanges has sent once to each of their receivers."""
+    if (earlier.item, earlier.is_repeated, earlier.is_to_all) != (sending.item, sending.is_repeated, sending.is_to_all):
+        return False
+    if earlier.senders == sending.senders:
+        return {*earlier.receivers}.isdisjoint(sending.receivers)
+    is_alike = sending.is_to_all or earlier.receivers == sending.receivers
+    return is_alike and sending.senders[0] not in earlier.senders
+
+
+def _item_of(message: Passage) -> str:
+    return message.summary.item if message.summary else ""
