@@ -131,7 +131,7 @@ def lines_of_event(sim: Simulation, index: int) -> list[tuple[Noted, NarrationLi
         if (note := notes[position]).index > index:
             break
         if line := event_line(sim, sim.trace.describe_note(note)):
-            described.append((note, replace(line, index=index)))
+            described.append((note, replace(line, index=index, note=note.serial)))
     return described
 
 

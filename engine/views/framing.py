@@ -439,7 +439,7 @@ class Framer:
         event = self.sim.trace.describe_note(note)
         try:
             line = event_line(self.sim, event)
-            indexed = None if line is None else replace(line, index=event.index)
+            indexed = None if line is None else replace(line, index=event.index, note=note.serial)
         except SCENARIO_ERRORS as error:
             indexed = None
             if event.kind not in self.raised:

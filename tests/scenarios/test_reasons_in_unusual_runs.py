@@ -93,7 +93,7 @@ CASES = {
     ),
     "heal without a measured harm": (
         "gossip", {}, "at 6.1s partition a-01,a-02,a-03,a-04 | *; at 7.1s heal", 7.2,
-        status, "at t=6s, and it has yet to reach 11 agents. The partition blocked messages from t=6.1s to t=7.1s.", "",
+        status, "The partition blocked messages from t=6.1s to t=7.1s.", "",
     ),
     "repair without a harm or a status line of the scenario": (
         "pbft", {}, "at 5s loss 5%; at 6s loss 0%", 6.05,

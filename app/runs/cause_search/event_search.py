@@ -6,7 +6,7 @@ withhold none. Such a fault is named if warnings of that kind are far more frequ
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 from functools import partial
 from statistics import fmean
 
@@ -100,6 +100,11 @@ class EventSearch:
         if self.replays.failure:
             paragraphs.append(self.replays.failure)
         return paragraphs or ([UNKNOWN_CAUSE] if self._is_warning and not self._is_routine else [])
+
+    def name_causes(self, known: Set[int]) -> list[str]:
+        """Return the sentence that names the causes, unless they all started in the `known` events."""
+        is_news = any(fault.start_event not in known for fault in self.causes)
+        return [describe_causes(self._sim, self.causes)] if is_news else []
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield periodically.

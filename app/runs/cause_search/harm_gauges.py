@@ -121,6 +121,19 @@ class Gauge(NamedTuple):
             lengths.append(int(is_forked) if work.fork_length is None else work.fork_length)
         return max(lengths, default=0)
 
+    def effect(self, work: Work) -> str:
+        """Return the name of this harm, with the scenario's nouns and verbs from `work`."""
+        units, (noun, verb) = plural_noun(work.noun), self.harm.kind
+        return {
+            Measure.VIOLATION: f"the violation of {self.harm.invariant}",
+            Measure.FAILURES: f"the {plural_noun(noun)} {verb}",
+            Measure.OUTAGE: "the outage",
+            Measure.FORK: "the long fork",
+            Measure.BACKLOG: "the backlog",
+            Measure.DELAY: "the slower spread" if work.spread_time else "the longer delay",
+            Measure.WORK: f"the drop in {units} {work.verb}",
+        }[self.harm.measure]
+
     def quantity(self, work: Work, *, starts_at_fault: bool) -> Quantity:
         """Return the words around a size of this harm, with the scenario's nouns and verbs from `work`.
 

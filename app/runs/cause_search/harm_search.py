@@ -10,7 +10,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 
 from app.runs.cause_search.harm_gauges import Gauge, ReplayReading, take_reading
 from app.runs.cause_search.replays import ReplayPlan, Replays, Steps, round_up
@@ -21,6 +21,7 @@ from engine.base.plural import plural
 from engine.tools.explanation.causes.sentences import (
     HarmEvidence,
     Quantity,
+    describe_cause_of_harm,
     describe_harm_evidence,
     describe_size_without,
 )
@@ -66,6 +67,11 @@ class HarmSearch:
             faults = plural(self._untested_count, "fault")
             paragraphs.append(f"Not tested: {faults}, whose replays are too long or failed.")
         return [*paragraphs, self.replays.failure] if self.replays.failure else paragraphs
+
+    def name_causes(self, known: Set[int]) -> list[str]:
+        """Return a sentence for each cause, except those whose faults all started in the `known` events."""
+        news = [one for one in self._evidence if any(fault.start_event not in known for fault in one.faults)]
+        return [describe_cause_of_harm(self._sim, evidence) for evidence in news]
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield periodically.
@@ -172,6 +178,7 @@ class HarmSearch:
             size_in_run=self._sizes_in_run[harm_index],
             size_without=sizes_without[harm_index],
             has_other_faults=len(faults) < len(self._faults),
+            effect=self._gauges[harm_index].effect(self._readings_in_run[-1].work),
         )
 
     def _quantity(self, harm_index: int, faults: Sequence[RecordedFault]) -> Quantity:

@@ -3,27 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import partial
-from typing import Any
+from functools import cached_property, partial
 
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import REPAIRED
+from app.runs.control_run.sentences import describe_beside_badges
 from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.questions.searches import gauges_of_recovery, is_about_command, reports_recovery, stall_gauge
 from app.runs.rewinding.history import History
+from engine.base.viewdata.countdown_text import has_bar
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import HONEST
-from engine.runtime.observers.fault_spans import FaultSpan
-from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.causes.suspects import faults_before
 from engine.tools.explanation.reasons.answers import NO_REASON, AnswerWriter, AnyReason, ReasonText
-from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages, describe_stop
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
-from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Points, Reasons
+from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reasons
+from engine.tools.explanation.shared.fault_names import name_fault
 from engine.tools.explanation.shared.faults import RecordedFault
-from engine.tools.explanation.shared.trace_queries import has_notes_since, line_of, notes_of_event
+from engine.tools.explanation.shared.trace_queries import has_notes_since, notes_of_event
 from engine.tools.explanation.violations.symptom import Symptom
+from engine.views.events import lines_of_event
 from engine.views.headline import ACTED, SPLIT, STALLED, WAITING, is_warning
 from scenarios.reasons import reasons_of
 
@@ -34,6 +34,11 @@ def questions_about(history: History, controls: ControlRuns | None) -> Questions
     return None if reasons is None else Questions(history, controls, reasons)
 
 
+def title_of(headline: Headline) -> str:
+    """Return the longest text of `headline` that has no countdown."""
+    return next((text for text in headline.texts if not has_bar(text)), headline.texts[-1]).removesuffix(".")
+
+
 class Questions:
     """Answers questions about the present of `history`, which stays where it is. An answer may have no points."""
 
@@ -42,24 +47,34 @@ class Questions:
         self._sim = history.sim
         self._controls = controls
         self._reasons = reasons
-        self._writer = AnswerWriter(history.sim, reasons, history.simulation_at)
+        self._answer = AnswerWriter(history.sim, reasons, history.simulation_at).answer
 
     def about_agent(self, agent: int) -> ReasonText:
         """Say what `agent` waits for. One that has stopped or is Byzantine starts with that."""
         if not self._sim.lifecycle.is_up(agent):
-            return self._writer.answer([partial(describe_stop, agent=agent), *self._agent_fault(agent)])
-        return self._writer.answer([*self._agent_fault(agent), self._running_agent(agent)])
+            return self._answer([partial(describe_stop, agent=agent), *self._agent_fault(agent)])
+        return self._answer([*self._agent_fault(agent), self._running_agent(agent)])
 
     def about_line(self, line: NarrationLine) -> ReasonText:
         """Give the rule behind a `line` of Events, or say how the faults did the harm that it sums up."""
-        if not line.is_summary:
-            return self.about_event(line.index, line.text)
-        snapshot = self._snapshot_of(line)
-        return self._writer.answer(self._harm(snapshot, is_over=True) if snapshot else [])
+        if line.is_summary:
+            return self._answer(self._harm(self._snapshot_of(line), is_over=True))
+        return self.about_event(line.index, line.note)
 
-    def about_event(self, index: int, text: str = "") -> ReasonText:
-        """Give the rule behind the sentence `text` of the event `index`, or the effects of the fault that it is."""
-        return self._writer.answer(self._event(index, text))
+    def about_event(self, index: int, note: int = 0) -> ReasonText:
+        """Give the rule behind the event `index`, or the effects of the fault that it starts or ends.
+
+        `note` is the serial number of one of its notes. By default, its key event counts, or else any note with a rule.
+        """
+        if parts := self._note(index, note):
+            return self._answer(parts)
+        for fault in reversed(faults_before(self._sim, index + 1)):  # a fault that starts comes before one that it ends
+            if index in [change.event for span in fault.spans for change in (span.start, span.end) if change]:
+                parts = self._affected_agent(fault)
+                if self._is_alone(fault):  # the harm of several faults together is left to the status line
+                    parts += self._harm(self._snapshot) or ([] if parts else self._no_harm())
+                return self._about_fault([*parts, partial(count_affected_messages, fault=fault)])
+        return self._answer(self._first_action(index))
 
     def about_violation(self, symptom: Symptom) -> ReasonText:
         """Say how the protocol came to violate the invariant of `symptom`."""
@@ -68,93 +83,132 @@ class Questions:
         harm = ReportedHarm(Measure.VIOLATION, invariant=symptom.invariant, is_past=True)
         faults = self._sim.fault_log.spans.between(0, symptom.time)
         start = min([span.start.time for span in faults], default=0)
-        return self._writer.answer([self._harm_in(HarmPeriod(harm, start, symptom.time, faults, is_over=True))])
+        return self._answer([self._harm_in(HarmPeriod(harm, start, symptom.time, faults, is_over=True))])
 
     def about_status(self, headline: Headline) -> ReasonText:
-        """Give the reason for the status line. If it joins a harm and a warning, each has a point."""
-        sim, snapshot = self._sim, self._latest_snapshot()
-        own = list(self._reasons.headlines(sim))
-        if is_about_command(sim, headline) and not any(one.headline == headline for one in own):
-            return self._writer.answer(self._after_command(headline.index, own, snapshot))
-        if headline.rank == STALLED:  # it names the highest warning as its cause
-            return self._writer.answer(_highest_warning(own) or self._stall())
-        is_recovery = snapshot is not None and reports_recovery(headline, snapshot)
-        parts: list[AnyReason] = [one.reason for one in own if one.headline == headline]
-        parts = parts[:1]
-        if snapshot is not None and is_recovery:
-            parts = [*self._harm(snapshot), *[one.reason for one in own if _is_same_line(one.headline, headline)][:1]]
-        if headline.rank in (ACTED, WAITING) and not parts:
-            parts = self._attack_in(headline)
-        if headline.index and not any(_is_same_line(one.headline, headline) for one in own):
-            parts = [*parts, *self._note(headline.index, headline.texts[0])]
-        if not parts and snapshot is not None and (is_recovery or headline.rank in (SPLIT, REPAIRED)):
-            parts = self._harm(snapshot) or self._no_harm(snapshot)
-        return self._writer.answer(parts)
+        """Return the first answer in this list that applies to the status line `headline`, and has a point."""
+        answers = (
+            self._stall,
+            self._measured_effect,
+            self._scenario_line,
+            self._repair,
+            self._new_fault,
+            self._waiting_attack,
+            self._event,
+            self._hidden_line,
+        )
+        return next((reason for answer in answers if (reason := answer(headline)).points), NO_REASON)
 
-    # Notes and faults
+    # The answers about the status line
 
-    def _event(self, index: int, text: str) -> list[AnyReason]:
-        if note := self._note(index, text):
-            return note
-        for fault in reversed(faults_before(self._sim, index + 1)):  # a fault that starts comes before one that it ends
-            if index in [change.event for span in fault.spans for change in (span.start, span.end) if change]:
-                return self._fault(fault)
-        return self._first_action(index)
+    def _stall(self, headline: Headline) -> ReasonText:
+        """Explain the highest warning, which the line names as the cause of the stall, or else the outage."""
+        if headline.rank != STALLED:
+            return NO_REASON
+        parts = [warning.reason for warning in self._warnings[:1]]
+        if not parts and (gauge := stall_gauge(self._sim)):
+            faults = self._sim.fault_log.spans.between(gauge.start, self._sim.now)
+            parts = [self._harm_in(HarmPeriod(gauge.harm, gauge.start, gauge.end, faults, is_over=False))]
+        return self._answer(parts)
 
-    def _note(self, index: int, text: str) -> list[AnyReason]:
-        """Return the note of the event `index` whose line is `text`, or without such a line any note with a rule."""
+    def _measured_effect(self, headline: Headline) -> ReasonText:
+        """Explain the comparison with the control run, and then any warning that follows it in the line."""
+        if self._snapshot is None or not (reports_recovery(headline, self._snapshot) or headline.rank == REPAIRED):
+            return NO_REASON
+        warning = [one.reason for one in self._own_lines if _is_same_line(one.headline, headline)][:1]
+        parts = [*self._harm(self._snapshot), *(warning or self._note(headline.index))]
+        return self._answer(parts or self._no_harm())
+
+    def _scenario_line(self, headline: Headline) -> ReasonText:
+        """Give the reason that the scenario has attached to its own line."""
+        return self._answer([one.reason for one in self._own_lines if one.headline == headline][:1])
+
+    def _repair(self, headline: Headline) -> ReasonText:
+        """Say what the repaired agent does now, and what is left of the harm unless another fault is active."""
+        spans = self._sim.fault_log.spans.between(0, self._sim.now) if is_about_command(self._sim, headline) else []
+        repaired = [span for span in spans if span.end is not None and span.end.event == headline.index]
+        if not repaired or any(span.start.event == headline.index for span in spans):
+            return NO_REASON
+        agents = [span.target for span in repaired if span.agent in self._sim.present()]
+        parts = [self._running_agent(agent) for agent in agents if self._sim.lifecycle.is_up(agent)][:1]
+        if all(span.end is not None or span.is_setup for span in spans):
+            parts += [warning.reason for warning in self._warnings[:1]] or self._measured_harm()
+        return self._about_fault(parts)
+
+    def _new_fault(self, headline: Headline) -> ReasonText:
+        """Say what the command's fault does, or the fault that came with it, as with `N`, which also adds work."""
+        sim = self._sim
+        times = [given.time for given in sim.series.latest_commands if given.index == headline.index]
+        faults = [
+            one for one in faults_before(sim, sim.events + 1) if one.start_time in times and one.end_time > sim.now
+        ]
+        if not faults:
+            return NO_REASON
+        fault = next((one for one in faults if one.start_event == headline.index), faults[-1])
+        harm = self._measured_harm() if self._is_alone(fault) else []
+        effects = [*self._affected_agent(fault), *(self._warning_since(fault) or harm)]
+        rules: list[AnyReason] = [lambda evidence: self._reasons.no_harm(evidence._replace(fault=fault.start_event))]
+        count: list[AnyReason] = [partial(count_affected_messages, fault=fault)]
+        reason = next((one for one in map(self._about_fault, (effects, rules, count)) if one.points), NO_REASON)
+        lines = [line.text.removesuffix(".") for _, line in lines_of_event(sim, fault.start_event)]
+        title = lines[0] if len(lines) == 1 else name_fault(sim, fault)
+        return reason if fault.start_event == headline.index else reason._replace(title=title)
+
+    def _waiting_attack(self, headline: Headline) -> ReasonText:
+        """Explain the first attack that has yet to act."""
+        waiting = sorted(self._sim.lifecycle.yet_to_act - self._sim.lifecycle.left)
+        return self._answer(self._agent_fault(waiting[0])) if waiting and headline.rank == WAITING else NO_REASON
+
+    def _event(self, headline: Headline) -> ReasonText:
+        """Explain the line's event, as `w` does in Events. An attack's first action gets the attack before its note."""
+        attack = self._first_action(headline.index) if headline.rank == ACTED else []
+        return self._answer([*attack, *self._note(headline.index)]) if attack else self.about_event(headline.index)
+
+    def _hidden_line(self, headline: Headline) -> ReasonText:
+        """Explain the harm behind a split by crashes. One that a command's line hides gets a title of its own."""
+        if headline.rank == SPLIT:
+            return self._answer(self._harm(self._snapshot) or self._no_harm())
+        if not (is_about_command(self._sim, headline) and self._snapshot and self._snapshot.is_harmed):
+            return NO_REASON
+        for warning in self._warnings[:1]:
+            return self._answer([warning.reason])._replace(title=title_of(warning.headline))
+        return self._answer(self._harm(self._snapshot))._replace(title=describe_beside_badges(self._snapshot)[0])
+
+    # The scenario's lines, notes and faults
+
+    @cached_property
+    def _own_lines(self) -> list[ExplainedHeadline]:
+        return sorted(self._reasons.headlines(self._sim), key=lambda one: -one.headline.rank)
+
+    @property
+    def _warnings(self) -> list[ExplainedHeadline]:
+        return [one for one in self._own_lines if is_warning(one.headline)]
+
+    def _warning_since(self, fault: RecordedFault) -> list[AnyReason]:
+        """Return the reason for the highest warning of a kind that the scenario did not give just before `fault`."""
+        if not self._warnings:
+            return []
+        earlier = self._reasons.headlines(self._history.simulation_at(fault.start_event - 1))
+        ranks = {one.headline.rank for one in earlier}
+        return [one.reason for one in self._warnings if one.headline.rank not in ranks][:1]
+
+    def _note(self, index: int, serial: int = 0) -> list[AnyReason]:
+        """Return the note `serial` of the event `index`, if it has a rule. See `about_event`."""
         if index <= 0:
             return []
         sim = self._sim if has_notes_since(self._sim, index) else self._history.simulation_at(index)
-        lines = [(note, line) for note in notes_of_event(sim.trace.notes, index) if (line := line_of(sim, note))]
-        named = [note for note, line in lines if line.text.removesuffix(".") == text.removesuffix(".")]
-        notes: list[Noted[Any]] = [
-            note for note in named or [note for note, _ in lines] if type(note.data) in self._reasons.rules
-        ]
-        return [lambda _: notes[:1]] if notes else []
+        notes = [note for note, _ in lines_of_event(sim, index) if serial in (0, note.serial)]
+        notes = [note for note in notes if sim.declared.key_event(sim, note)][-1:] or notes
+        ruled = [note for note in notes if type(note.data) in self._reasons.rules]
+        return [lambda _: ruled[:1]] if ruled else []
 
-    def _fault(self, fault: RecordedFault) -> list[AnyReason]:
-        """Return what `fault` has done. The harm of several faults together is left to the status line."""
-        snapshot, start = self._latest_snapshot(), fault.start_event
-        parts = self._changed_agent([span for span in fault.spans if span.end is None], ())
-        if snapshot is not None and {span.start.event for span in snapshot.spans} == {start}:
-            parts += self._harm(snapshot) or ([] if parts else self._no_harm(snapshot))
-        return [*parts, partial(count_affected_messages, fault=fault)]
+    def _about_fault(self, parts: Sequence[AnyReason]) -> ReasonText:
+        return self._answer(parts)._replace(is_about_fault=True)
 
-    def _after_command(
-        self, index: int, own: Sequence[ExplainedHeadline], snapshot: RecoverySnapshot | None
-    ) -> list[AnyReason]:
-        """Return what the command `index` has led to, and the reason for the line that its answer hides for a moment.
-
-        A fault that was injected at the same time counts as part of the command, as a suggested fault adds work.
-        A repair without a harm or a warning gets the reason for the scenario's own line, and the effects of its fault.
-        """
-        sim = self._sim
-        time = next((given.time for given in sim.series.latest_commands if given.index == index), sim.now)
-        spans = [span for span in sim.fault_log.spans.between(time, time) if not span.is_setup]
-        started = [span for span in spans if span.start.time == time and span.end is None]
-        repaired = [span for span in spans if span.end is not None and span.end.event == index]
-        parts = self._changed_agent(started, repaired) or self._note(index, "")
-        has_effect = snapshot is not None and snapshot.has_had_effect
-        if not (started or repaired or (snapshot is not None and snapshot.is_harmed)):
-            return parts
-        hidden = _highest_warning(own) or (self._harm(snapshot) if snapshot and has_effect else [])
-        if parts or hidden:
-            return [*parts, *hidden]
-        if started:
-            return self._no_harm(snapshot) if snapshot else []
-        return [*_highest_reason(own), *self._event(index, "")] if repaired else []
-
-    def _changed_agent(self, started: Sequence[FaultSpan], repaired: Sequence[FaultSpan]) -> list[AnyReason]:
-        """Return the reason for the first agent that has one of the `started` faults, or had a `repaired` one."""
-        present = self._sim.present()
-        for span in started:
-            if span.agent in present and (reason := self._agent_fault(span.target)):
-                return reason
-        for span in repaired:
-            if span.agent in present and self._sim.lifecycle.is_up(span.target):
-                return [self._running_agent(span.target)]
-        return []
+    def _affected_agent(self, fault: RecordedFault) -> list[AnyReason]:
+        """Return the reason for the first agent that `fault` keeps stopped or Byzantine."""
+        agents = [span.target for span in fault.spans if span.end is None and span.agent in self._sim.present()]
+        return [reason for agent in agents for reason in self._agent_fault(agent)][:1]
 
     def _running_agent(self, agent: int) -> AnyReason:
         return lambda evidence: self._reasons.agent(evidence, self._sim.agents[agent])
@@ -166,13 +220,6 @@ class Questions:
             return [lambda evidence: self._reasons.stopped_agent(evidence, subject)]
         return [] if subject.mode == HONEST else [lambda evidence: self._reasons.attack(evidence, subject)]
 
-    def _attack_in(self, headline: Headline) -> list[AnyReason]:
-        """Return the attack whose first action `headline` reports, or else the first one that has yet to act."""
-        if headline.index:
-            return self._first_action(headline.index)
-        waiting = sorted(self._sim.lifecycle.yet_to_act - self._sim.lifecycle.left)
-        return self._agent_fault(waiting[0]) if waiting else []
-
     def _first_action(self, index: int) -> list[AnyReason]:
         """Return the attack that first acted in the event `index`, if its agent still has that mode."""
         for note in notes_of_event(self._sim.trace.notes, index):
@@ -182,7 +229,8 @@ class Questions:
 
     # Harms
 
-    def _latest_snapshot(self) -> RecoverySnapshot | None:
+    @cached_property
+    def _snapshot(self) -> RecoverySnapshot | None:
         controls = self._controls
         snapshot = controls.snapshot(controls.compared[-1]) if controls and self._sim.fault_log.periods else None
         return None if snapshot is None or snapshot.is_outdated else snapshot
@@ -196,37 +244,27 @@ class Questions:
                 return reported[-1] if reported else controls.snapshot(faults)
         return None
 
-    def _harm(self, snapshot: RecoverySnapshot, *, is_over: bool = False) -> list[AnyReason]:
-        """Return the reason for the worst harm that `snapshot` reports, if it reports any."""
-        for harm, start, end in gauges_of_recovery(snapshot)[:1]:
-            has_ended = is_over or harm.is_past or snapshot.recovery.is_final or snapshot.has_recovered
-            return [self._harm_in(HarmPeriod(harm, start, end, snapshot.spans, has_ended))]
-        return []
+    def _is_alone(self, fault: RecordedFault) -> bool:
+        """Return whether the latest comparison with the control run has no other fault than `fault`."""
+        return self._snapshot is not None and {span.start.event for span in self._snapshot.spans} == {fault.start_event}
 
-    def _stall(self) -> list[AnyReason]:
-        sim, gauge = self._sim, stall_gauge(self._sim)
-        if gauge is None:
+    def _measured_harm(self) -> list[AnyReason]:
+        return self._harm(self._snapshot) if self._snapshot and self._snapshot.has_had_effect else []
+
+    def _harm(self, snapshot: RecoverySnapshot | None, *, is_over: bool = False) -> list[AnyReason]:
+        """Return the reason for the worst harm that `snapshot` reports, if it reports any."""
+        if snapshot is None or not (gauges := gauges_of_recovery(snapshot)):
             return []
-        faults = sim.fault_log.spans.between(gauge.start, sim.now)
-        return [self._harm_in(HarmPeriod(gauge.harm, gauge.start, gauge.end, faults, is_over=False))]
+        harm, start, end = gauges[0]
+        has_ended = is_over or harm.is_past or snapshot.recovery.is_final or snapshot.has_recovered
+        return [self._harm_in(HarmPeriod(harm, start, end, snapshot.spans, has_ended))]
 
     def _harm_in(self, period: HarmPeriod) -> AnyReason:
-        def reason(evidence: RunEvidence) -> Points:
-            return self._reasons.harm(evidence, period)
+        return lambda evidence: self._reasons.harm(evidence, period)
 
-        return reason
-
-    def _no_harm(self, snapshot: RecoverySnapshot) -> list[AnyReason]:
-        is_tolerated = not snapshot.has_had_effect and bool(self._sim.fault_log.spans.active())
-        return [self._reasons.no_harm] if is_tolerated else []
-
-
-def _highest_warning(own: Sequence[ExplainedHeadline]) -> list[AnyReason]:
-    return _highest_reason([one for one in own if is_warning(one.headline)])
-
-
-def _highest_reason(own: Sequence[ExplainedHeadline]) -> list[AnyReason]:
-    return [max(own, key=lambda one: one.headline.rank).reason] if own else []
+    def _no_harm(self) -> list[AnyReason]:
+        is_harmless = self._snapshot is not None and not self._snapshot.has_had_effect
+        return [self._reasons.no_harm] if is_harmless and self._sim.fault_log.spans.active() else []
 
 
 def _is_same_line(own: Headline, shown: Headline) -> bool:

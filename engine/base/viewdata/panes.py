@@ -317,6 +317,7 @@ class NarrationLine(Struct, frozen=True):
         index: The index of the event that it describes; 0 for the run's setup.
         is_summary: Whether it sums up many events, and is highlighted.
         role: Its part in the story of the latest fault, which keeps it in view. The engine sets it.
+        note: The serial number of the note that it describes, or 0. The engine sets it.
     """
 
     time: int
@@ -325,6 +326,7 @@ class NarrationLine(Struct, frozen=True):
     index: int = 0
     is_summary: bool = False
     role: StoryRole = ""
+    note: int = 0
 
 
 class ControlHeading(Struct, frozen=True):

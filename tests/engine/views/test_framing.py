@@ -252,7 +252,8 @@ def test_engine_notes_have_event_lines(command: str, event_text: str, tone: str)
     framer = Framer(sim)
     before = len(framer.event_lines())
     sim.apply(command)
-    assert framer.event_lines()[before:] == (NarrationLine(0, event_text, tone, sim.events),)  # type: ignore[arg-type]
+    line = NarrationLine(0, event_text, tone, sim.events, note=sim.trace.notes[-1].serial)  # type: ignore[arg-type]
+    assert framer.event_lines()[before:] == (line,)
 
 
 @pytest.mark.parametrize(

@@ -62,6 +62,7 @@ class HarmEvidence(NamedTuple):
         size_in_run: The size in the user's run.
         size_without: The size in the replay.
         has_other_faults: Whether the replay kept other faults. It then differs from the control run, which has none.
+        effect: The name of the harm, such as `the backlog`.
     """
 
     faults: Sequence[RecordedFault]
@@ -69,6 +70,7 @@ class HarmEvidence(NamedTuple):
     size_in_run: float
     size_without: float
     has_other_faults: bool
+    effect: str
 
 
 def describe_repair_evidence(sim: Simulation, evidence: RepairEvidence) -> str:
@@ -83,6 +85,17 @@ def describe_repair_evidence(sim: Simulation, evidence: RepairEvidence) -> str:
 def describe_causes(sim: Simulation, faults: Sequence[RecordedFault]) -> str:
     """Return the sentence that only names the `faults`, such as `Cause: the crash of r0, since t=3s.`"""
     return f"Cause: {'; '.join(dict.fromkeys([name_with_period(sim, fault) for fault in faults]))}."
+
+
+def describe_cause_of_harm(sim: Simulation, evidence: HarmEvidence) -> str:
+    """Return a sentence such as `Cause of the backlog: the crash of w-1, since t=3s.`
+
+    If most of a count remains without the faults, a second sentence gives that rest.
+    """
+    names = "; or ".join([name_with_period(sim, fault) for fault in evidence.faults])
+    if evidence.quantity.noun and 0 < evidence.size_in_run < 2 * evidence.size_without:
+        return f"Cause of a part of {evidence.effect}: {names}. {describe_size_without(evidence)}"
+    return f"Cause of {evidence.effect}: {names}."
 
 
 def describe_harm_evidence(sim: Simulation, evidence: HarmEvidence) -> str:

@@ -171,5 +171,5 @@ def _latest_warnings(sim: Simulation, agent: int, since: int) -> list[HistorySte
             continue
         is_named = agent == note.agent or agent in named_agents(sim, note)
         if is_named and (line := line_of(sim, note)) and line.tone in ("warn", "bad"):
-            steps[note.kind] = HistoryStep(note.index, note.time, line.tone, line.text)
+            steps[note.kind] = HistoryStep(note.index, note.time, line.tone, line.text, note.serial)
     return list(reversed(steps.values()))

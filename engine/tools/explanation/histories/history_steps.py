@@ -25,6 +25,7 @@ class HistoryStep(NamedTuple):
     time: int
     tone: Tone
     text: str
+    note: int = 0  # the serial number of the note that it describes
 
 
 def describe_fault(sim: Simulation, fault: RecordedFault) -> str:

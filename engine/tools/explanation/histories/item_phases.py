@@ -199,7 +199,7 @@ def _describe_entries(
         remarks.insert(0, f"{times:,} times")
     if remarks:
         text = f"{text.removesuffix('.')} ({', '.join(remarks)})."
-    return HistoryStep(first.index, first.time, "plain" if first.tone == "dim" else first.tone, text)
+    return HistoryStep(first.index, first.time, "plain" if first.tone == "dim" else first.tone, text, first.note.serial)
 
 
 def _describe_messages(

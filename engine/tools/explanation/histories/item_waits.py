@@ -69,7 +69,7 @@ def awaited_events(
             visited.add(index)
             for note in notes_of_event(notes, index):
                 if _is_turning_point(sim, note) and (line := line_of(sim, note)):
-                    steps.append(HistoryStep(index, note.time, line.tone, line.text))
+                    steps.append(HistoryStep(index, note.time, line.tone, line.text, note.serial))
             index = event[CAUSE]
     return steps
 

@@ -26,14 +26,18 @@ class ReasonText(NamedTuple):
     """The `points` of a reason.
 
     If a reason has raised an exception, the last point says so, and `has_failed` is True.
+    A `title` replaces the question, if the points are about something else. A reason that `is_about_fault` needs no
+    search for a cause.
     """
 
     points: Sequence[Statement] = ()
     has_failed: bool = False
+    title: str = ""
+    is_about_fault: bool = False
 
     @property
     def faults(self) -> set[int]:
-        """The events that started the faults which the points name."""
+        """The events that started the faults which the points tell of."""
         return {fault for point in self.points for fault in point.faults}
 
 

@@ -8,6 +8,8 @@ from typing import Any, NamedTuple, TypeAlias
 from engine.base.plural import abbreviate_list, join_with_and
 from engine.declarations.message_words import message_words
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TARGET, Event
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import Fates, fates_of
@@ -23,10 +25,16 @@ class RunEvidence(NamedTuple):
     """The run `sim`, which a reason only reads. It `is_past` if it stands just after an earlier note.
 
     The trace has only the latest events and notes. What it lacks may still have happened.
+    `fault` is the event that started the one fault which the question is about, or 0.
     """
 
     sim: Simulation
     is_past: bool = False
+    fault: int = 0
+
+    def active_faults(self, *kinds: FaultKind) -> list[FaultSpan]:
+        """Return the active faults that the question is about, or only those of `kinds`."""
+        return [span for span in self.sim.fault_log.spans.active(*kinds) if self.fault in (0, span.start.event)]
 
     def fates(
         self,

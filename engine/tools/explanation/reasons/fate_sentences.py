@@ -30,7 +30,8 @@ DISTURBANCES = (
 def describe_fates(evidence: RunEvidence, fates: Fates) -> Statement:
     """Return the sentences about `fates`. The text is empty if no sender has stopped and all messages came on time."""
     telling = _most_telling(fates)
-    statements = [Statement(_describe_messages(evidence, fates, telling))] if telling else []
+    faults = frozenset([message.fault.start.event for message in telling if message.fault])
+    statements = [Statement(_describe_messages(evidence, fates, telling), faults)] if telling else []
     stopped = [sender for sender in fates.senders if not evidence.sim.lifecycle.is_up(sender)]
     statements += _describe_senders(evidence, fates, sorted({*stopped, *fates.silent}))
     shown = statements[:MAX_SENTENCES]

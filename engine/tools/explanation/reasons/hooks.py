@@ -55,4 +55,4 @@ class Reasons(NamedTuple):
     harm: Callable[[RunEvidence, HarmPeriod], Points]
     """Says how the faults do a harm. For a past harm, it yields the notes that led to it, oldest first."""
     no_harm: Reason
-    """The rule by which the run tolerates the active faults, if they have done no measured harm."""
+    """The rule that meets each of `RunEvidence.active_faults`, which are new or have done no measured harm."""

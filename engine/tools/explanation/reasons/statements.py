@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 
 class Statement(NamedTuple):
-    """The `facts` of a run, and the events that started the `faults` which they name with their times.
+    """The `facts` of a run, and the events that started the `faults` which they tell of.
 
     The `rule` of the protocol that the facts illustrate comes before them, and the dialog emphasises it.
     """

@@ -13,7 +13,7 @@ from textual.widgets import Static
 from app.runs.cause_search.explainer import Explainer
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.live.why.cause_list import event_step
-from app.ui.screens.live.why.why import INTERNAL_ERROR, PADDING_CELLS, REPLAYING, EventListScreen
+from app.ui.screens.live.why.why import INTERNAL_ERROR, MIN_PART_ROWS, PADDING_CELLS, REPLAYING, EventListScreen
 from engine.base.duration import seconds
 from engine.tools.explanation.reasons.answers import NO_REASON, ReasonText
 from engine.tools.explanation.violations.builder import ExplainedEvent, ViolationReport
@@ -36,7 +36,8 @@ class ViolationScreen(EventListScreen):
         reason: ReasonText = NO_REASON,
     ) -> None:
         title = f"Why: {explainer.symptom.title}: {explainer.symptom.detail}"
-        super().__init__(explainer.sim, [], title, export, reason)
+        super().__init__(explainer.sim, [], title, export, reason, folds=False)
+        self.remove_class("-reason")
         self._explainer = explainer
         self._explanation = ViolationReport((), (), "")
         self._shows_details = False
@@ -48,7 +49,7 @@ class ViolationScreen(EventListScreen):
         with Vertical(id="why-box"):
             yield Static(f"Why: {clean(self._explainer.symptom.title)}", id="why-title", markup=False)
             yield self._detail
-            yield Static(id="why-reason", markup=False)
+            yield self._reason
             yield self._scope
             yield self._diagram
             yield self._causes
@@ -133,12 +134,14 @@ class ViolationScreen(EventListScreen):
         self._detail.update("\n".join(detail))
         self._remark.update("\n".join(remark))
         self._remark.display = bool(remark)
-        heading_rows = FIXED_ROWS + len(detail) + self._show_reason(width, ends_with_gap=bool(scope)) + len(scope)
-        rows = heading_rows + self._causes.height_for(self.size.width - 2) + len(remark)
+        rows = FIXED_ROWS + len(detail) + len(scope) + len(remark)
+        list_rows = self._causes.height_for(self.size.width - 2)
+        room = self._max_height - rows
+        rows += self._show_reason(room - list_rows, room - MIN_PART_ROWS) + list_rows
         with_diagram = rows + len(self._events) + 2  # its header and margin
         self._diagram.display = bool(self._events) and with_diagram < self.size.height
         height = with_diagram if self._diagram.display else rows
-        self.query_one("#why-box").styles.height = min(height, self.size.height - 1)
+        self.query_one("#why-box").styles.height = min(height, self._max_height)
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
         if action == "toggle_details":

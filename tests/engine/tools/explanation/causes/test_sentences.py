@@ -103,5 +103,5 @@ def test_the_size_without_the_fault_precedes_that_in_the_run(
     quantity, size_in_run, size_without, has_other_faults, sentence
 ):
     sim, faults = faults_of("at 3s crash p1")
-    evidence = HarmEvidence(faults, quantity, size_in_run, size_without, has_other_faults)
+    evidence = HarmEvidence(faults, quantity, size_in_run, size_without, has_other_faults, "the harm")
     assert describe_harm_evidence(sim, evidence) == f"Cause: the crash of p1, since t=3s. {sentence}"

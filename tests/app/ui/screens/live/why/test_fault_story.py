@@ -27,11 +27,11 @@ async def explain_sentence(screen, pilot, is_wanted, key="w"):
 
 
 async def test_the_story_has_the_fault_its_detection_and_the_recovery():
-    async with demo_at("pbft", 1, "at 3s crash r0", 8, NARROW) as (screen, pilot):
-        await press(pilot, "W")
+    async with demo_at("pbft", 1, "at 3s crash r0", 8) as (screen, pilot):
+        await press(pilot, "W", "down")
         text = await answer(pilot)
         assert "Active fault" not in text
-        parts = ["A replica asks for a new view", "Cause: the crash of r0, since t=3s", "Main events since the fault"]
+        parts = ["A replica asks for a new view", "Main events since the fault"]
         parts += ["3.000s", "timed out waiting for r0", "View 1 started"]
         assert [text.index(part) for part in parts] == sorted(map(text.index, parts))
         await press(pilot, "enter")
@@ -41,7 +41,7 @@ async def test_the_story_has_the_fault_its_detection_and_the_recovery():
 async def test_the_story_says_which_faults_cost_the_quorum():
     script = "at 0.93s crash r1; at 0.93s crash r2; at 4.54s restart r2; at 8.77s crash r2; at 10.77s restart r2"
     async with demo_at("pbft", 255404, script, 12.94) as (_, pilot):
-        await press(pilot, "W")
+        await press(pilot, "W", "down")
         steps = pilot.app.screen.query_one(CauseList).steps
         losses = [(step.time, step.text[:10]) for step in steps if "2 of 4 replicas up, 3 needed" in step.detail]
         assert losses == [(930_000, "r2 crashed"), (8_770_000, "r2 crashed")]
@@ -64,7 +64,7 @@ async def test_during_a_skip_the_title_is_about_the_moment_that_the_run_has_reac
 
 async def test_a_fork_long_after_the_recovery_is_not_part_of_the_story():
     async with demo_at("pow", 169290, HEALED_PARTITION, 600) as (_, pilot):
-        await press(pilot, "W")
+        await press(pilot, "W", "down")
         assert isinstance(pilot.app.screen, WhyScreen)
         assert pilot.app.screen.events[-1].time > 570 * SECOND
         assert "Cause" not in await answer(pilot) and "competing with" in dialog_text(pilot)
@@ -73,6 +73,7 @@ async def test_a_fork_long_after_the_recovery_is_not_part_of_the_story():
 async def test_the_summary_of_a_fault_opens_its_story():
     async with demo_at("pbft", 1, "at 1s partition r0,r1 | *; at 2s heal", 9) as (screen, pilot):
         await explain_sentence(screen, pilot, lambda line: line.is_summary)
+        await press(pilot, "down")
         assert isinstance(pilot.app.screen, StoryScreen)
         assert "Network partitioned" in dialog_text(pilot) and "Partition healed" in dialog_text(pilot)
 
@@ -83,7 +84,7 @@ async def test_a_reason_that_names_the_cause_replaces_the_other_faults():
         line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
         text = await answer(pilot)
         assert f"Why: {line.text.removesuffix('.')} After 6s without a heartbeat" in text
-        assert "w-1 had been down since t=8s. ─" in text
+        assert "w-1 had been down since t=8s." in text and "Cause" not in text
         assert "duplicate" not in text and "w-2" not in text
 
 
@@ -126,16 +127,16 @@ async def test_the_dialog_opens_before_the_answer_and_escape_ends_the_search(mon
 
 async def test_w_in_the_list_explains_that_line_and_escape_returns_to_the_list():
     async with demo_at("auction", 23, "at 4s latency 600ms", 10, NARROW) as (screen, pilot):
-        await press(pilot, "W", "down")
+        await press(pilot, "W", "down", "down")
         story = pilot.app.screen
         step = story.query_one(CauseList).steps[1]
         await press(pilot, "w")
         text = await answer(pilot)
-        assert f"Why: {step.text.removesuffix('.')} A manager" in text and "Cause: latency 600ms on all links" in text
+        assert f"Why: {step.text.removesuffix('.')} A manager" in text and "600ms" in text
         assert "Main events since the fault" not in screen_text(pilot.app)
         await press(pilot, "escape")
         assert pilot.app.screen is story and "Main events since the fault" in screen_text(pilot.app)
-        await press(pilot, "w", "enter")
+        await press(pilot, "w", "down", "enter")
         await until(pilot, lambda: pilot.app.screen is screen and screen.sim.events == step.event)
 
 
@@ -143,7 +144,7 @@ async def test_a_fork_in_the_status_line_is_explained_instead_of_an_earlier_atta
     script = "at 30s hashpower miner-1 0.51; at 30s double-spend miner-1 miner-2 2"
     async with demo_at("pow", 31, script, 120) as (screen, pilot):
         assert screen.renderer.headline.texts[0].startswith("Fork: 2 branches since height 23")
-        await press(pilot, "W")
+        await press(pilot, "W", "down")
         assert "at height 24, competing with" in dialog_text(pilot)
         assert pilot.app.screen.events[-1].time > 110 * SECOND
 
@@ -161,7 +162,7 @@ async def test_a_violation_opens_on_the_fault_that_was_needed():
 async def test_each_step_of_a_chain_has_its_sentence():
     async with demo_at("pbft", 1, "at 3s crash r0", 5.2) as (screen, pilot):
         await explain_sentence(screen, pilot, lambda line: "View 1 started" in line.text)
-        await press(pilot, "w")
+        await press(pilot, "w", "w")
         *earlier, last = pilot.app.screen.query_one(CauseList).steps
         assert any("timed out" in step.text for step in earlier) and "View 1 started" in last.text
 
@@ -216,12 +217,13 @@ async def test_the_dialog_shows_the_control_runs_result_and_the_progress_until_t
         assert "During the crash: 8 commands behind; earlier outage of 2.9 s" in dialog_text(pilot)
 
 
-async def test_just_after_a_repair_the_answer_is_about_the_harm_and_not_the_command():
+async def test_just_after_a_repair_the_answer_is_about_the_repaired_agent_and_needs_no_cause():
     async with demo_at("pbft", 1, "at 3s crash r0; at 5s restart r0", 5, NARROW) as (screen, pilot):
         assert screen.sim.trace.is_command(screen.renderer.headline.index)
         await press(pilot, "W")
-        text = await answer(pilot)
-        assert "no request answered for" in text and "Cause: the crash of r0, from t=3s to t=5s" in text
+        text = dialog_text(pilot)
+        assert "r0 restarted" in text and pilot.app.screen.reason.points
+        assert REPLAYING not in text and "Cause" not in text
 
 
 def planted_bug(*_):

@@ -90,6 +90,6 @@ async def test_the_text_of_an_update_stays_text():
 async def test_an_agent_has_a_history_only_if_a_fault_has_touched_it(agent, dialog):
     async with demo_at("pbft", 5, "at 1s loss 100% r0 > r3", 4, NARROW) as (screen, pilot):
         screen.selection.select_agent(screen.run.sim.ids[agent])
-        await press(pilot, "2", "w")
+        await press(pilot, "2", "w", "down")
         assert isinstance(pilot.app.screen, dialog)
         assert ("messages from r0 to r3 were lost" in dialog_text(pilot)) == (agent == "r3")

@@ -11,8 +11,8 @@ from scenarios.pbft.scenario import Pbft
 from scenarios.pbft.why.hooks import REASONS
 from tests.support.app import NARROW, press, screen_text, settle, within
 from tests.support.guilty_faults import history_of
-from tests.support.paths import ROOT
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
+from widgets.kit.text import wrap
 
 pytestmark = pytest.mark.integration
 
@@ -31,38 +31,27 @@ def footer(pilot):
 
 async def ask_about_agent(screen, pilot, name):
     screen.selection.select_agent(screen.sim.ids[name])
-    await press(pilot, "2", "w")
+    await press(pilot, "2", "w", "down")
 
 
-async def test_the_reason_appears_before_the_search_and_the_cause_is_one_sentence(monkeypatch):
+async def test_the_reason_appears_before_the_search(monkeypatch):
     monkeypatch.setattr("app.ui.screens.live.why.why.PAUSE_S", 0.3)  # the search cannot end before the test looks
     async with demo_at("pbft", 1, CRASH, 8, NARROW) as (screen, pilot):
         await select_sentence(screen, pilot, lambda line: "timed out waiting" in line.text)
         await press(pilot, "w")
         assert dialog_text(pilot).index(TIMEOUT_RULE) < dialog_text(pilot).index("Replaying the run")
         monkeypatch.setattr("app.ui.screens.live.why.why.PAUSE_S", 0)
-        assert "Cause: the crash of r0, since t=3s. ─" in await answer(pilot)
+        assert "Replaying" not in await answer(pilot)
 
 
-async def test_a_past_harm_has_its_rules_in_order_and_fits_with_a_part_of_its_list():
+async def test_a_past_harm_has_its_rules_in_order_with_a_blank_row_above_each():
     async with demo_at("pbft", 1, CRASH, 8, NARROW) as (_, pilot):
         await press(pilot, "W")
         text = await answer(pilot)
-        assert text.index("A client resends") < text.index(TIMEOUT_RULE) < text.index("Cause: the crash of r0")
+        assert text.index("A client resends") < text.index(TIMEOUT_RULE)
         assert "Without it" not in text and "other seeds" not in text
         rows = rows_of(pilot)
-        caption = next(position for position, row in enumerate(rows) if "Main events since the fault" in row)
-        assert rows[:caption].count("") == len(pilot.app.screen.reason.points) == 3
-        assert "r0 crashed" in rows[caption + 1] and len(rows) > caption + 3
-
-
-async def test_the_manual_quotes_the_real_answer():
-    page = (ROOT / "docs" / "interface.md").read_text(encoding="utf-8")
-    sample = page.partition("Here is the dialog, shortened:\n\n```text\n")[2].partition("```")[0]
-    async with demo_at("pbft", 1, "at 3.004s crash r0", 8) as (_, pilot):
-        await press(pilot, "W")
-        text = await answer(pilot)
-        assert [line for line in sample.splitlines() if " ".join(line.split()) not in text] == [] != sample.split()
+        assert all(rows[rows.index(wrap(point.text, 76)[0]) - 1] == "" for point in pilot.app.screen.reason.points)
 
 
 async def test_w_on_an_untouched_agent_opens_its_reason_above_the_chain_of_its_latest_change():

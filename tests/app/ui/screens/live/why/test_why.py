@@ -181,7 +181,7 @@ def why_screen(pilot: Pilot[Any]) -> WhyScreen:
 async def test_the_cursor_moves_in_both_the_diagram_and_the_list() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "2", "w")
+        await press(pilot, "2", "w", "down")
         why = why_screen(pilot)
         assert why.events[-1].index == last_change_of_agent(screen.sim.trace, screen.selection.agent)
         assert len(why.events) > 1
@@ -219,7 +219,7 @@ async def test_w_traces_the_item_selected_in_the_main_view(scenario: str, second
 async def test_w_goes_further_back_from_the_timer() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "2", "w")
+        await press(pilot, "2", "w", "down")
         why = why_screen(pilot)
         first = why.events[0]
         assert first.kind == "timer"
@@ -240,7 +240,7 @@ async def test_enter_goes_to_the_selected_event(monkeypatch: pytest.MonkeyPatch)
         forward(screen, 60)
         await press(pilot, "2")
         for key in ("enter", "g"):
-            await press(pilot, "w")
+            await press(pilot, "w", "down")
             why = why_screen(pilot)
             await press(pilot, "up", key)
             assert live(pilot.app) is screen
@@ -316,7 +316,7 @@ async def test_an_event_dropped_from_the_trace_is_read_from_the_history() -> Non
 async def test_the_causal_trace_fits_a_small_terminal() -> None:
     async with open_live_screen(size=NARROW) as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "w")
+        await press(pilot, "w", "down")
         box = why_screen(pilot).query_one("#why-box").region
         assert box.contains_region(why_screen(pilot).query_one(CauseList).region)
         assert why_screen(pilot).query_one(CauseList).size.height >= 4
