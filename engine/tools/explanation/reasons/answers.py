@@ -69,18 +69,21 @@ class AnswerWriter:
         errors: list[str] = []
         for part in parts:
             try:
-                ranked += self._expand(part, RunEvidence(self._sim), MAX_DEPTH)
+                ranked += self._expand(part, RunEvidence(self._sim), MAX_DEPTH, MAX_POINTS)
             except SCENARIO_ERRORS as error:
                 errors = [f"Cannot give the reason: its code raised {format_error(error)}{error_location(error)}."]
         points = _without_repeated_rules(_best(ranked, MAX_POINTS - len(errors)))
         return ReasonText([*points, *map(Statement, errors)], has_failed=bool(errors))
 
-    def _expand(self, reason: AnyReason, evidence: RunEvidence, depth: int) -> list[_RankedStatement]:
-        """Return the first points of `reason`, with the points of its rule in place of each note."""
-        points = list(islice(self._points(reason, evidence), MAX_POINTS))  # before a seek moves the run of `evidence`
-        ranked = []
+    def _expand(self, reason: AnyReason, evidence: RunEvidence, depth: int, count: int) -> list[_RankedStatement]:
+        """Return the first `count` points of `reason`, with the points of its rule in place of each note.
+
+        A rule gives only as many points as the others leave room for, because each note takes a seek.
+        """
+        points = list(islice(self._points(reason, evidence), count))  # before a seek moves the run of `evidence`
+        ranked, room = [], count - len(points) + 1
         for position, point in enumerate(points):
-            statements = [point] if isinstance(point, Statement) else self._rule_of(point, depth)
+            statements = [point] if isinstance(point, Statement) else self._rule_of(point, depth, room)
             ranked += [_RankedStatement(one, (detail, position)) for detail, one in enumerate(statements)]
         return ranked
 
@@ -96,14 +99,14 @@ class AnswerWriter:
             if statement.text:
                 yield statement
 
-    def _rule_of(self, note: Noted[Any], depth: int) -> list[Statement]:
+    def _rule_of(self, note: Noted[Any], depth: int, count: int) -> list[Statement]:
         if not depth:
             return []
         is_present = (note.index, note.time) == (self._sim.events, self._sim.now)
         sim = self._sim if is_present else self._simulation_at(note.index)
         rule = self._reasons.rules[type(note.data)]
-        ranked = self._expand(lambda evidence: rule(evidence, note), RunEvidence(sim, is_past=True), depth - 1)
-        return _best(ranked, MAX_POINTS)
+        ranked = self._expand(lambda evidence: rule(evidence, note), RunEvidence(sim, is_past=True), depth - 1, count)
+        return _best(ranked, count)
 
 
 def _best(ranked: Sequence[_RankedStatement], count: int) -> list[Statement]:

@@ -65,7 +65,7 @@ class RunEvidence(NamedTuple):
             )
 
         label = " or ".join([message_words(kind) for kind in (kinds if isinstance(kinds, tuple) else (kinds,))])
-        messages = fates_of(self.sim, sent_messages(self.sim, is_wanted))
+        messages = fates_of(self.sim, sent_messages(self.sim, is_wanted, start))
         return Fates(label, about, start, start == since, sorted(senders or ()), sorted(receivers or ()), messages)
 
     def notes(self, kinds: Kinds, since: int = 0, until: int | None = None) -> list[Noted[Any]]:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.plural import plural
-from engine.runtime.events import TIME
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
@@ -34,7 +33,7 @@ def describe_stop(evidence: RunEvidence, agent: int) -> Iterator[Statement]:
 def count_affected_messages(evidence: RunEvidence, fault: RecordedFault) -> Iterator[Statement]:
     """Yield a sentence such as `Because of the crash of r0, 9 messages have been lost.`"""
     sim, start = evidence.sim, trace_start(evidence.sim)
-    messages = sent_messages(sim, lambda event: event[TIME] >= fault.start_time)
+    messages = sent_messages(sim, lambda _: True, fault.start_time)
     fates = ["delayed" if one.fate == "in flight" else one.fate for one in messages if one.fault == fault.start_event]
     name, named = name_fault(sim, fault), frozenset([fault.start_event])
     if fates:

@@ -68,11 +68,14 @@ class SentMessage(Struct):
         return self.fate not in ("delivered", "in flight")
 
 
-def sent_messages(sim: Simulation, is_wanted: Callable[[Event], bool]) -> list[SentMessage]:
-    """Return the messages in the trace or in flight for which `is_wanted` is true, in the order of sending."""
+def sent_messages(sim: Simulation, is_wanted: Callable[[Event], bool], since: int = 0) -> list[SentMessage]:
+    """Return the messages in the trace or in flight for which `is_wanted` is true, in the order of sending.
+
+    Events before the time `since` (µs) are skipped.
+    """
     reader = _FateReader(sim)
     for index, event in enumerate(sim.trace.ring, first_traced_event(sim)):
-        if is_between_agents(event) and is_wanted(event):
+        if event[TIME] >= since and is_between_agents(event) and is_wanted(event):
             reader.add_past(index, event)
     for event in filter(is_wanted, messages_in_flight(sim)):
         reader.add_in_flight(event)
