@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
-from engine.base.plural import join_with_and, plural
+from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.tools.explanation.reasons.fates import Fates
+from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, messages, notes, waiting
 from scenarios.auction.contractor import Contractor, Job
@@ -36,7 +37,7 @@ if TYPE_CHECKING:
 def running_agent(evidence: RunEvidence, agent: Agent) -> Points:
     """Yield what `agent` waits for, or why its row reads as it does."""
     if isinstance(agent, Manager):
-        yield from _acting_manager(evidence, agent) if agent.acting else leadership.standby(evidence, agent)
+        yield from _manager(evidence, agent)
     elif isinstance(agent, Witness):
         yield from _witness(evidence, agent)
     elif isinstance(agent, Contractor):
@@ -60,53 +61,41 @@ def stopped_agent(evidence: RunEvidence, agent: Agent) -> Points:
 # Managers and the witness
 
 
-def _acting_manager(evidence: RunEvidence, manager: Manager) -> Points:
-    if not manager.is_leader or not waiting.working_leader(evidence.sim, [manager]):
+def _manager(evidence: RunEvidence, manager: Manager) -> Points:
+    if manager.acting and not waiting.working_leader(evidence.sim, [manager]):
         yield from leadership.unrenewed_leadership(evidence, manager)
+        return
+    yield from leadership.latest_decision(evidence, manager)
+    if not manager.acting:
+        yield from leadership.standby(evidence, manager)
         return
     yield from status.obstacles(evidence, manager)
     yield from status.unassigned_task(evidence, manager)
     for record in [one for one in manager.open if one.state == "bidding"][:1]:
         yield from rounds.open_round(evidence, manager, record)
-    unpaid = [name for name in manager.replicator.unreplicated if _awaits_replication(manager, name)]
-    if unpaid and not can_exchange(evidence.sim, manager.id, manager.partner):
-        yield f"{_payment_rule(manager)} {manager.name} holds back {plural(len(unpaid), 'payment')}."
-    counts = Counter([record.state for record in manager.open])
-    states = join_with_and([f"{count:,} {state}" for state, count in counts.items()])
-    if counts:
-        yield (
-            "A task stays open until its result arrives. "
-            f"{manager.name} has {plural(counts.total(), 'open task')}: {states}."
-        )
-    else:
-        yield f"{manager.name} announces each task when it arrives, and has no open task now."
-    yield from leadership.healthy_leader(evidence, manager)
+    yield from _held_payments(evidence, manager)
+    yield leadership.leadership_lease(evidence, manager)
 
 
-def _awaits_replication(manager: Manager, task: str) -> bool:
-    return manager.tasks[task].state == "done" and not manager.tasks[task].paid
-
-
-def _payment_rule(leader: Manager) -> str:
-    timeout = brief_duration(PARTNER_TIMEOUT_LEASES * leader.leadership_lease)
-    return f"A leader pays once its standby has a copy of the result, or has been silent for {timeout}."
+def _held_payments(evidence: RunEvidence, leader: Manager) -> Points:
+    """Yield why `leader` holds back payments, if it cannot reach its standby."""
+    records = [leader.tasks[name] for name in leader.replicator.unreplicated]
+    unpaid = [record for record in records if record.state == "done" and not record.paid]
+    if unpaid and not can_exchange(evidence.sim, leader.id, leader.partner):
+        timeout = brief_duration(PARTNER_TIMEOUT_LEASES * leader.leadership_lease)
+        rule = f"A leader pays once its standby has a copy of the result, or has been silent for {timeout}."
+        yield by_rule(rule, f"{leader.name} holds back {plural(len(unpaid), 'payment')}.")
 
 
 def _witness(evidence: RunEvidence, witness: Witness) -> Points:
     markets = [managers[0].market for managers in waiting.managers_by_market(evidence.sim) if len(managers) > 1]
     market = max(markets, key=witness.time_since_heartbeat, default=0)
+    yield leadership.witness_vote(evidence, witness, market)
+    leaders = [one.id for one in cluster.acting_managers(evidence.sim) if one.market == market]
     since = leadership.silence_start(evidence, witness, market)
-    yield (
-        f"The witness votes for a standby only after {brief_duration(witness.leadership_lease)} without a heartbeat. "
-        f"{witness.name} follows term {witness.promised_term(market)}, and "
-        f"{leadership.describe_silence(evidence, witness, market)}."
-    )
-    beats = evidence.fates(messages.Heartbeat, since=since, to=witness.id, where=lambda beat: beat.market == market)
-    if is_disturbed(beats):
+    beats = evidence.fates(messages.Heartbeat, since=since, senders=leaders, to=witness.id)
+    if is_disturbed(beats) or not any(map(evidence.sim.lifecycle.is_up, leaders)):
         yield beats
-    for manager in cluster.acting_managers(evidence.sim):
-        if manager.market == market and not evidence.sim.lifecycle.is_up(manager.id):
-            yield evidence.fates(messages.Heartbeat, since=since, senders=[manager.id], to=witness.id)
 
 
 def _stopped_voter(evidence: RunEvidence, voter: Agent, since: int) -> Points:
@@ -115,22 +104,15 @@ def _stopped_voter(evidence: RunEvidence, voter: Agent, since: int) -> Points:
     markets = [one for one in waiting.managers_by_market(sim) if voter in one or not isinstance(voter, Manager)]
     for managers in markets[:1]:
         leader = waiting.working_leader(sim, managers)
+        takeovers = [one for one in evidence.notes(notes.TookOver, since) if leader and one.agent == leader.id]
         if leader is None:
             yield from [point for point in leadership.no_leader(evidence, managers) if not _only_names(point, voter)]
-            continue
-        takeovers = [one for one in evidence.notes(notes.TookOver, since) if one.agent == leader.id]
-        if takeovers and isinstance(voter, Manager):
-            yield (
-                f"A standby takes over when it and the witness have had no heartbeat for "
-                f"{brief_duration(leader.leadership_lease)}. "
-                f"{leader.name} did so at {format_moment(takeovers[-1].time)}, "
-                f"and leads in term {leader.term}."
-            )
+        elif takeovers and isinstance(voter, Manager):
+            yield takeovers[-1]
             yield from leadership.held_back(evidence, leader)
-            continue
-        yield f"A leader needs the acks of only one voter. {leader.name} renews its lease without {voter.name}."
-        if isinstance(voter, Manager):
-            yield _payment_rule(leader)
+        else:
+            yield by_rule(leadership.ACK_RULE, f"{leader.name} can renew its lease without {voter.name}.")
+            yield from _held_payments(evidence, leader)
 
 
 def _only_names(point: object, stopped: Agent) -> bool:
@@ -143,19 +125,16 @@ def _only_names(point: object, stopped: Agent) -> bool:
 
 def _stopped_contractor(evidence: RunEvidence, contractor: Contractor, since: int) -> Points:
     """Yield what became of the tasks of a `contractor` that stopped at `since` (µs), and how rounds wait for it."""
-    leaders = [
-        one for one in cluster.acting_managers(evidence.sim) if one.is_leader and evidence.sim.lifecycle.is_up(one.id)
-    ]
+    sim = evidence.sim
+    leaders = [one for one in cluster.acting_managers(sim) if one.is_leader and sim.lifecycle.is_up(one.id)]
     held = [(one, task) for one in leaders for task, lease in one.leases.held.items() if lease.holder == contractor.id]
     for leader, task in held[:1]:
-        yield next(iter(leases.late_lease(evidence, leader, leader.tasks[task])))
+        yield from islice(leases.late_lease(evidence, leader, leader.tasks[task]), 1)
     if not held:
         yield from [note for note in leases.failures_of(evidence, contractor.id) if note.time >= since][-1:]
     for leader in leaders[:1]:
-        yield (
-            f"{rounds.window_rule(leader.bid_window)} {leader.name} still asks {contractor.name}, so each round waits "
-            "that long."
-        )
+        facts = f"{leader.name} still asks {contractor.name}, so each round takes that long."
+        yield by_rule(rounds.window_rule(leader.bid_window), facts)
 
 
 def _contractor(evidence: RunEvidence, contractor: Contractor) -> Points:
@@ -177,12 +156,12 @@ def _contractor(evidence: RunEvidence, contractor: Contractor) -> Points:
 def _running_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Points:
     name = job.task.id
     end = "lasts until" if contractor.holds(name) else "ended at"
-    yield (
-        f"A contractor works while its reports renew its lease. {contractor.name} started {name}, "
-        f"{brief_duration(job.lasts)} of work, at {format_moment(job.started)}, and its lease {end} "
-        f"{clock_moment(evidence, contractor, job.until)}."
+    yield by_rule(
+        leases.WORK_RULE,
+        f"{contractor.name} started {name} at {format_moment(job.started)}, and its lease {end} "
+        f"{clock_moment(evidence, contractor, job.until)}.",
     )
-    if slow := leases.slow_reports(evidence, contractor.id, evidence.sim.now):
+    if slow := leadership.slowdown(evidence, contractor.id, evidence.sim.now, "progress reports"):
         yield slow
     elif job.unanswered:
         award = leases.TaskAward(name, contractor.id, job.round)
@@ -191,99 +170,68 @@ def _running_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Poi
 
 
 def _unpaid_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Points:
-    name = job.task.id
-    award = leases.TaskAward(name, contractor.id, job.round)
+    award = leases.TaskAward(job.task.id, contractor.id, job.round)
+    rule = "A contractor resends a result until it is paid."
+    yield by_rule(rule, f"{contractor.name} has no payment for {award.task} yet.")
     results = award.fates(evidence, messages.Result, senders=[contractor.id])
-    sent = (
-        f" first sent the result of {name} at {format_moment(results.messages[0].sent)}"
-        if results.messages and results.is_complete
-        else f" has no payment for {name} yet"
-    )
-    yield f"A contractor resends a result until it is paid. {contractor.name}{sent}."
     yield from filter(is_disturbed, (results, award.fates(evidence, messages.Payment, to=contractor.id)))
     for leader in cluster.acting_managers(evidence.sim):
-        if name in leader.tasks and _awaits_replication(leader, name):
-            yield _payment_rule(leader)
+        if award.task in leader.replicator.unreplicated:
+            yield from _held_payments(evidence, leader)
 
 
 def _trust(evidence: RunEvidence, contractor: Contractor) -> Points:
     """Yield why a manager ignores or weights the bids of `contractor`, if one does."""
     for manager in cluster.acting_managers(evidence.sim):
         failures = leases.latest_failures(evidence, manager.id, contractor.id)
-        counts = Counter([one.data.task for one in failures])
-        tasks = join_with_and([task if count == 1 else f"{count} awards of {task}" for task, count in counts.items()])
-        failed = f" {manager.name} counts {tasks} as failed." if failures else ""
+        trust = cluster.next_trust(manager, contractor.id)
         if manager.ctx.steady < manager.barred.get(contractor.id, 0):
             end = clock_moment(evidence, manager, manager.barred[contractor.id])
-            yield f"{leases.bar_rule(manager.params)} {contractor.name} is barred until {end}.{failed}"
+            yield by_rule(leases.bar_rule(manager.params), f"{manager.name} bars {contractor.name} until {end}.")
             yield from failures[-1:]
             return
-        trust = cluster.next_trust(manager, contractor.id)
         if trust < 1 and evidence.sim.current_params.rule != "english":
-            verb = "multiplies" if manager.params.is_sale else "divides"
-            yield (
-                f"{manager.name} {verb} the bids of {contractor.name} by a trust of {round(100 * trust, 1):g}%, so it "
-                f"wins less often.{failed}"
-            )
+            failed = f", after the failed award of {failures[-1].data.task}" if failures else ""
+            facts = f"{manager.name} has a trust of {round(100 * trust, 1):g}% in {contractor.name}{failed}."
+            yield by_rule(rounds.trust_rule(manager.params), facts)
             return
 
 
 def _open_bid(evidence: RunEvidence, contractor: Contractor, name: str) -> Points:
     bid = contractor.open_bids[name]
     effect = "is binding" if contractor.params.is_sale else "holds a slot"
-    yield (
-        f"A bid {effect} until the award or the rejection arrives. {contractor.name}'s bid for {name} expires at "
-        f"{clock_moment(evidence, contractor, bid.until)}."
+    yield by_rule(
+        f"A bid {effect} until the award or the rejection arrives.",
+        f"{contractor.name}'s bid for {name} expires at {clock_moment(evidence, contractor, bid.until)}.",
     )
     award = leases.TaskAward(name, contractor.id, bid.round)
     bids = award.fates(evidence, messages.Bid, senders=[contractor.id])
-    yield from filter(
-        is_disturbed, (bids, award.fates(evidence, (messages.Award, messages.Rejection), to=contractor.id))
-    )
+    answers = award.fates(evidence, (messages.Award, messages.Rejection), to=contractor.id)
+    yield from filter(is_disturbed, (bids, answers))
     for manager in cluster.acting_managers(evidence.sim):
         record = manager.tasks.get(name)
-        if (
-            record
-            and (record.state, record.round) == ("bidding", bid.round)
-            and evidence.sim.lifecycle.is_up(manager.id)
-        ):
+        is_open = record and (record.state, record.round) == ("bidding", bid.round)
+        if record and is_open and evidence.sim.lifecycle.is_up(manager.id):
             yield from rounds.open_round(evidence, manager, record)
 
 
 def _idle(evidence: RunEvidence, contractor: Contractor) -> Points:
-    """Yield why the latest announcements have brought `contractor` no task."""
+    """Yield why the latest calls for proposals have brought `contractor` no task."""
     sim, name = evidence.sim, contractor.name
-    calls = evidence.fates(messages.Call, since=0, to=contractor.id)
-    replies = evidence.fates(rounds.REPLIES, since=0, senders=[contractor.id])
-    if not replies.messages:
-        yield (
-            f"A contractor bids only in reply to an announcement, and {name} has answered none since "
-            f"{format_moment(replies.since)}."
-        )
-        yield calls
+    step = latest_note(evidence, (notes.GaveUp, notes.Began), lambda one: one.agent == contractor.id)
+    if step and isinstance(step.data, notes.GaveUp) and step.time > sim.now - sim.meters.window:
+        yield step
+    if fault := own_fault(evidence, contractor.id, sim.now - leases.lease_length(sim.params), *DOWN_KINDS):
+        yield f"{fault}, and a crash loses the running tasks and open bids."
+    if not any(waiting.working_leader(sim, managers) for managers in waiting.managers_by_market(sim)):
+        yield by_rule("Only a leader announces tasks.", "No manager can renew its leadership lease now.")
         return
-    last = replies.messages[-1]
-    yield f"A contractor gets a task only by winning a round. {name} {_last_reply(evidence, contractor, last)}."
-    missed = sent_from(calls, last.sent)
-    if is_disturbed(missed):
-        yield missed
-    elif is_disturbed(latest := sent_from(replies, last.sent)):
-        yield latest
-    restarts = faults_of(evidence, contractor.id, sim.now - leases.lease_length(sim.params), *DOWN_KINDS)
-    if restarts:
-        yield (
-            f"{own_fault(evidence, contractor.id, 0, *DOWN_KINDS)}, and a crash loses the running tasks and open bids."
-        )
-    gave_up = latest_note(evidence, (notes.GaveUp, notes.Began), lambda one: one.agent == contractor.id)
-    if gave_up and isinstance(gave_up.data, notes.GaveUp) and gave_up.time > sim.now - sim.meters.window:
-        yield gave_up
-    for managers in waiting.managers_by_market(sim):
-        if not waiting.working_leader(sim, managers):
-            yield (
-                f"Only a leader announces tasks, and the market of {managers[0].name} has none that can renew its "
-                "lease."
-            )
-            return
+    replies = evidence.fates(rounds.REPLIES, since=0, senders=[contractor.id])
+    since = replies.messages[-1].sent if replies.messages else 0
+    facts = f"{name} {_last_reply(evidence, contractor, replies.messages[-1])}." if replies.messages else ""
+    yield by_rule("A contractor gets a task only by winning a round.", facts)
+    calls = evidence.fates(messages.Call, since=since, to=contractor.id)
+    yield from islice(filter(is_disturbed, (calls, sent_from(replies, since))), 1)
 
 
 def _last_reply(evidence: RunEvidence, contractor: Contractor, last: MessageFate) -> str:

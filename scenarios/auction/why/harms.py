@@ -2,33 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from itertools import islice
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
-from engine.runtime.observers.fault_kinds import HONEST, FaultKind
-from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MessageOutcome
 from engine.tools.explanation.reasons.harms import Measure
+from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, messages, notes, waiting
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.invariants import EXPIRED_TASKS, LOST_LEASES, REFUSED_TASKS, SHILLED_MONEY
-from scenarios.auction.manager import Manager
-from scenarios.auction.why import attacks, leadership, leases, rounds, status, trading
+from scenarios.auction.why import agents, attacks, leadership, rounds, status, trading
 from scenarios.common.reason_facts import (
     arrival,
     faults_of,
-    from_disturbed_senders,
-    is_disturbed,
     own_fault,
-    to_disturbed_receivers,
     true_time,
 )
 
 if TYPE_CHECKING:
+    from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
     from engine.tools.explanation.reasons.fates import Fates, MessageFate
@@ -38,6 +35,9 @@ if TYPE_CHECKING:
 MAX_FAILED_AWARDS = 2  # that one answer explains
 AGENT_FAULTS = (*STOP_KINDS, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
 DELAYED = (MessageOutcome.LATE, MessageOutcome.SLOW)
+DRIFT_RULE = "Each side times a lease on its own clock, so the holder stops first only if both run at the same rate."
+SPEED_RULE = "A manager chooses by price and not by speed, so a slow contractor still wins tasks."
+DELAY_RULE = "A task starts only after its call for proposals, the replies and the award have crossed the network."
 FAILURE_NOTES = {EXPIRED_TASKS: notes.Expired, REFUSED_TASKS: notes.Untaken}
 
 
@@ -49,19 +49,19 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     elif kind == SHILLED_MONEY:
         shills = [span.target for span in period.faults if span.value == "shill"]
         for manager in [one for one in cluster.managers(evidence.sim) if one.id in shills][:1]:
-            yield from attacks.shill(evidence, manager)
+            yield rounds.fake_bid(manager)
     elif kind in FAILURE_NOTES and (ends := evidence.notes(FAILURE_NOTES[kind], period.start, period.end)):
         yield ends[-1]
-        yield from _failed_awards(evidence, period, rounds.FAILED_AWARDS)[-1:]
     elif kind == LOST_LEASES and (failures := _failed_awards(evidence, period, notes.LeaseLost)):
-        takeovers = _takeovers(evidence, period) if len(failures) == 1 else []
-        yield from sorted([*takeovers, *failures], key=attrgetter("serial"))
+        yield from failures
     elif evidence.sim.params.is_peer_trading:
         yield from _cheats(evidence, period)
         yield from () if period.is_over else trading.obstacles(evidence)
         yield from trading.faulty_traders(evidence, period.start)
     else:
         present = [] if period.is_over else list(_present_obstacles(evidence))
+        if present and period.harm.measure is Measure.OUTAGE:
+            yield from _takeovers(evidence, period) or islice(_lapsed_leadership(evidence, period), 1)
         yield from present or _past_obstacles(evidence, period)
 
 
@@ -72,20 +72,16 @@ def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
     for span in period.faults:
         if span.kind is FaultKind.BYZANTINE and span.value == modes.get(period.harm.invariant):
             yield attacks.describe_mode(sim.agents[span.target], span.value)
-            yield f"{describe_own_fault(evidence, [span.target], span)}."
             return
     drifts = [span.target for span in period.faults if span.kind is FaultKind.DRIFT]
     if drifts and period.harm.invariant in ("one-award", "one-manager"):
-        yield (
-            "Each side times a lease on its own clock, so the holder stops first only if both clocks run at the same "
-            f"rate. The rate differed at {evidence.names(set(drifts))}."
-        )
+        yield by_rule(DRIFT_RULE, f"The rate differed at {evidence.names(set(drifts))}.")
         yield from evidence.notes(
             notes.LeaseLost if period.harm.invariant == "one-award" else notes.TookOver, period.start, period.end
         )[-1:]
 
 
-def _cheats(evidence: RunEvidence, period: HarmPeriod) -> Iterator[str]:
+def _cheats(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield how each Byzantine mode of a contractor or trader in `period` works."""
     cheats = {span.value: span.target for span in period.faults if span.kind is FaultKind.BYZANTINE}
     for mode, agent in cheats.items():
@@ -95,9 +91,9 @@ def _cheats(evidence: RunEvidence, period: HarmPeriod) -> Iterator[str]:
 def _present_obstacles(evidence: RunEvidence) -> Points:
     for managers in waiting.managers_by_market(evidence.sim):
         if leader := waiting.working_leader(evidence.sim, managers):
-            yield from status.obstacles(evidence, leader)
             if waiting.held_back_tasks(leader):
                 yield from [note for note in evidence.notes(notes.TookOver) if note.agent == leader.id][-1:]
+            yield from status.obstacles(evidence, leader)
         else:
             yield from leadership.no_leader(evidence, managers)
 
@@ -114,7 +110,7 @@ def _past_obstacles(evidence: RunEvidence, period: HarmPeriod) -> Points:
     if not takeovers or any(
         isinstance(evidence.sim.agents[span.agent], Contractor) for span in period.faults if span.agent is not None
     ):
-        yield from _slow_rounds(evidence, period, with_details=not (takeovers or failures))
+        yield from _slow_rounds(evidence, period)
 
 
 def _takeovers(evidence: RunEvidence, period: HarmPeriod) -> list[Noted[Any]]:
@@ -125,7 +121,7 @@ def _failed_awards(evidence: RunEvidence, period: HarmPeriod, kinds: Kinds) -> l
     """Return the latest failed awards of `period`, one for each combination of faults of their winners."""
     by_faults: dict[frozenset[FaultKind], Noted[Any]] = {}
     for note in evidence.notes(kinds, period.start, period.end):
-        spans = faults_of(evidence, leases.failed_winner(note), period.start, *AGENT_FAULTS)
+        spans = faults_of(evidence, rounds.failed_winner(note), period.start, *AGENT_FAULTS)
         faults = frozenset([span.kind for span in spans if span.start.time <= note.time])
         by_faults.pop(faults, None)
         by_faults[faults] = note
@@ -150,7 +146,7 @@ def _lapsed_leadership(evidence: RunEvidence, period: HarmPeriod) -> Points:
     for manager in cluster.managers(sim):
         own = sorted([one for one in acks.with_outcome(*DELIVERED) if one.receiver == manager.id], key=arrival)
         if own and (stop := own_fault(evidence, manager.id, period.start, FaultKind.FREEZE)):
-            yield f"Only the leader announces tasks and accepts results. {stop}, and no standby took over."
+            yield by_rule("Only the leader announces tasks and accepts results.", f"{stop}, and no standby took over.")
             return
         expiry = 0
         for ack in own:
@@ -160,9 +156,10 @@ def _lapsed_leadership(evidence: RunEvidence, period: HarmPeriod) -> Points:
             expiry = max(expiry, end) if arrival(ack) < end else expiry
     if lapses:
         duration, start, lapsed = max(lapses)
-        yield (
-            f"{leadership.lease_rule(lease)} {sim.names[lapsed]} had no lease from {format_moment(start)} to "
-            f"{format_moment(start + duration)}, so it could announce and award nothing."
+        yield by_rule(
+            leadership.lease_rule(lease),
+            f"{sim.names[lapsed]} had no lease from {format_moment(start)} to {format_moment(start + duration)}, so it "
+            "could announce and award nothing.",
         )
         beats = evidence.fates((messages.Heartbeat, messages.HeartbeatAck), since=max(0, start - lease))
         yield _during(beats, period._replace(end=start + duration), sim.now)
@@ -178,13 +175,11 @@ def _slow_work(evidence: RunEvidence, period: HarmPeriod) -> Points:
             delays.append((delay, began.data.lasts, done.agent, done.data.task))
     if delays:
         delay, promised, agent, task = max(delays)
-        yield (
-            f"A manager chooses by price and not by speed. {evidence.names([agent])} took "
-            f"{brief_duration(promised + delay)} for {task}, instead of the promised {brief_duration(promised)}."
-        )
+        took = f"{brief_duration(promised + delay)} for {task}, instead of the promised {brief_duration(promised)}"
+        yield by_rule(SPEED_RULE, f"{evidence.names([agent])} took {took}.")
 
 
-def _slow_rounds(evidence: RunEvidence, period: HarmPeriod, *, with_details: bool) -> Points:
+def _slow_rounds(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield how missing or late replies have lengthened the rounds of `period`."""
     sim, window = evidence.sim, evidence.sim.params.reply_timeout
     calls = _during(evidence.fates(messages.Call, since=period.start), period, sim.now)
@@ -198,19 +193,13 @@ def _slow_rounds(evidence: RunEvidence, period: HarmPeriod, *, with_details: boo
     if short := {(task, round) for task, round, _ in absent} & all_rounds:
         silent = {contractor for _, _, contractor in absent}
         who = f" from {evidence.names(silent)}" if len(silent) == 1 else ""
-        yield (
-            f"{rounds.window_rule(max([one.bid_window for one in cluster.acting_managers(sim)]))} "
-            f"{len(short):,} of {plural(len(all_rounds), 'round')} since {since} waited for a missing reply{who}."
+        yield by_rule(
+            _window_rule(evidence),
+            f"{len(short):,} of {plural(len(all_rounds), 'round')} since {since} waited for a missing reply{who}.",
         )
     elif late := [*calls.with_outcome(*DELAYED), *replies.with_outcome(*DELAYED)]:
-        yield (
-            "A task starts only after its announcement, the replies and the award have crossed the network. Since "
-            f"{since}, one such message has taken up to {brief_duration(max([one.delay for one in late]))}."
-        )
-    if with_details:
-        if short:
-            yield to_disturbed_receivers(calls) if is_disturbed(calls) else from_disturbed_senders(replies)
-        yield from evidence.notes(notes.Nobody, period.start, period.end)[-1:]
+        longest = brief_duration(max([one.delay for one in late]))
+        yield by_rule(DELAY_RULE, f"Since {since}, one such message has taken up to {longest}.")
 
 
 def _is_absent(message: MessageFate, window: int) -> bool:
@@ -220,45 +209,55 @@ def _is_absent(message: MessageFate, window: int) -> bool:
     return message.outcome not in (*DELIVERED, MessageOutcome.IN_FLIGHT, MessageOutcome.SLOW)
 
 
+def _window_rule(evidence: RunEvidence) -> str:
+    windows = [manager.bid_window for manager in cluster.acting_managers(evidence.sim)]
+    return rounds.window_rule(max(windows, default=evidence.sim.params.reply_timeout))
+
+
 def no_harm(evidence: RunEvidence) -> Points:
-    """Yield the rule that tolerates each kind of active fault."""
-    for span in evidence.sim.fault_log.spans.active():
-        agent = None if span.agent is None else evidence.sim.agents[span.agent]
-        if agent is not None and span.kind is FaultKind.BYZANTINE and agent.mode != HONEST:
-            yield from list(attacks.attack(evidence, agent))[:1]
-        else:
-            yield _tolerance(evidence, span.kind, agent)
+    """Yield the rule that meets each kind of the latest active faults."""
+    spans = evidence.sim.fault_log.spans.active()
+    latest = max([span.start.time for span in spans], default=0)
+    for span in {span.kind: span for span in spans if span.start.time == latest}.values():
+        yield from _effect(evidence, span)
 
 
-def _tolerance(evidence: RunEvidence, kind: FaultKind, agent: Any) -> str:
-    """State the rule that tolerates a fault of this `kind`, which `agent` or the network has, or return ""."""
-    sim, params = evidence.sim, evidence.sim.params
-    window = brief_duration(params.reply_timeout)
-    if kind is FaultKind.SKEW:
-        return "Agents time leases and timeouts on monotonic clocks, and never compare the readings of two clocks."
-    if kind is FaultKind.DUPLICATE and sim.current_params.rule != "english":
-        return "Each message names its task and round, so a second copy changes no award and no payment."
-    if params.is_peer_trading:
-        return trading.quote_rule(evidence) if kind in (*STOP_KINDS, FaultKind.PARTITION, FaultKind.LOSS) else ""
-    if not all(waiting.working_leader(sim, managers) for managers in waiting.managers_by_market(sim)):
-        return ""
-    if kind is FaultKind.LATENCY and not params.window:
-        return f"A round waits {window} for bids, and a manager doubles that time if all replies of a round are late."
-    if kind is FaultKind.LOSS:
-        return (
-            f"A round closes after {window} without the missing bids. Awards and results are resent, and a lease of "
-            f"{brief_duration(leases.lease_length(params))} outlasts a lost report."
-        )
-    if kind in STOP_KINDS and isinstance(agent, Contractor):
-        return f"{rounds.window_rule(params.reply_timeout)} The other contractors then win the tasks."
-    if kind in STOP_KINDS:
-        return "A market needs only one manager and a second voter, which can be its standby or the witness."
-    if kind is FaultKind.PARTITION:
-        return (
-            f"A leader needs the acks of only one voter, and closes a round after {window} with the bids that it has."
-        )
-    if kind is FaultKind.SLOWDOWN and not (isinstance(agent, Manager) and agent.acting):
-        if not isinstance(agent, Contractor):
-            return "A leader needs the acks of only one voter, so one slow voter does not delay its lease."
-        return f"A slow contractor delays a round by at most {window}, and otherwise only the tasks that it wins."
-    return ""
+def _effect(evidence: RunEvidence, span: FaultSpan) -> Points:
+    """Yield the rule that meets the fault `span`, whichever other faults the run has."""
+    sim, kind = evidence.sim, span.kind
+    if kind is FaultKind.BYZANTINE:
+        yield from attacks.attack(evidence, sim.agents[span.target])
+    elif kind in STOP_KINDS:
+        yield from agents.stopped_agent(evidence, sim.agents[span.target])
+    elif kind is FaultKind.SKEW:
+        yield by_rule("Agents time leases and timeouts on monotonic clocks, which a skew does not move.")
+    elif kind is FaultKind.DUPLICATE:
+        yield by_rule("Each message names its task and round, so a second copy changes no award and no payment.")
+    elif sim.params.is_peer_trading:
+        yield by_rule(trading.SPEED_RULE if kind is FaultKind.SLOWDOWN else trading.quote_rule(sim.params))
+    elif kind is FaultKind.DRIFT:
+        yield by_rule(DRIFT_RULE)
+    elif kind is FaultKind.SLOWDOWN and isinstance(sim.agents[span.target], Contractor):
+        yield by_rule(SPEED_RULE, leadership.slowdown(evidence, span.target, sim.now, "progress reports"))
+    elif kind is FaultKind.SLOWDOWN:
+        yield by_rule(leadership.lease_rule(sim.params.leadership_lease), "A slowdown delays heartbeats and acks.")
+    elif kind is FaultKind.PARTITION:
+        yield from _partition(evidence)
+    elif kind is FaultKind.LOSS:
+        yield by_rule(_window_rule(evidence), "Lost awards and results are resent.")
+    elif kind in (FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
+        yield by_rule(DELAY_RULE)
+        yield by_rule(_window_rule(evidence), "" if sim.params.window else "That time doubles if all replies are late.")
+
+
+def _partition(evidence: RunEvidence) -> Points:
+    """Yield which contractors a partition separates from a leader, or why the market has none."""
+    sim = evidence.sim
+    for managers in waiting.managers_by_market(sim):
+        if (leader := waiting.working_leader(sim, managers)) is None:
+            yield from leadership.no_leader(evidence, managers)
+            continue
+        blocks = sim.network.blocks
+        if cut := [one.id for one in cluster.workers(sim) if blocks(leader.id, one.id) or blocks(one.id, leader.id)]:
+            yield by_rule(_window_rule(evidence), f"{leader.name} can get no reply from {evidence.names(cut)}.")
+        yield by_rule(leadership.ACK_RULE, f"{leader.name} can still renew its lease.")

@@ -4,19 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from engine.base.duration import NEVER, SECOND, brief_duration, format_moment
+from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.runtime.events import MESSAGE, SOURCE
-from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
+from engine.runtime.events import MESSAGE
+from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
-from scenarios.auction import messages, notes, waiting
+from scenarios.auction import cluster, messages, notes, waiting
 from scenarios.auction.manager import RENEW_DEADLINE_LEASES, Manager
 from scenarios.auction.witness import HEARTBEATS_PER_LEASE, Witness
 from scenarios.common.reason_facts import (
-    arrival,
     clock_moment,
+    describe_spans,
     faults_of,
     is_disturbed,
     latest_note,
@@ -24,11 +25,14 @@ from scenarios.common.reason_facts import (
     to_disturbed_receivers,
     true_time,
 )
+from scenarios.common.silence import can_exchange
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+
+ACK_RULE = "A leader needs the acks of only its standby or the witness."
 
 
 def lease_rule(lease: int) -> str:
@@ -42,13 +46,22 @@ def silence_start(evidence: RunEvidence, voter: Witness, market: int) -> int:
 
 
 def describe_silence(evidence: RunEvidence, voter: Witness, market: int) -> str:
-    """Return a predicate such as `got its last heartbeat at t=5s`, about `voter` and the leader of `market`."""
-    since = silence_start(evidence, voter, market)
-    if market not in voter.last_heartbeat:
-        return f"has had none since its start at {format_moment(since)}"
-    beats = evidence.fates(messages.Heartbeat, since=0, to=voter.id, where=lambda beat: beat.market == market)
-    is_heartbeat = any(arrival(beat) == since for beat in beats.with_outcome(*DELIVERED))  # a vote also counts as one
-    return f"{'got its last heartbeat at' if is_heartbeat else 'has had none since'} {format_moment(since)}"
+    """Say since when `voter` has had no heartbeat from the leader of `market`."""
+    start = format_moment(silence_start(evidence, voter, market))
+    event = "last heard from the other manager" if isinstance(voter, Manager) else "last heard from a manager"
+    return f"{voter.name} {event if market in voter.last_heartbeat else 'has had none since its start'} at {start}."
+
+
+def witness_vote(evidence: RunEvidence, witness: Witness, market: int) -> Statement:
+    """State when `witness` votes for the standby of `market`."""
+    rule = f"The witness votes for a standby only after {brief_duration(witness.leadership_lease)} without a heartbeat."
+    return by_rule(rule, describe_silence(evidence, witness, market))
+
+
+def slowdown(evidence: RunEvidence, sender: int, since: int, delayed: str) -> str:
+    """Say that a slowdown of the running `sender` since the time `since` (µs) delays some messages, or return ""."""
+    fault = own_fault(evidence, sender, since, FaultKind.SLOWDOWN)
+    return f"{fault}, which also delays its {delayed}." if fault and evidence.sim.lifecycle.is_up(sender) else ""
 
 
 def no_leader(evidence: RunEvidence, managers: list[Manager]) -> Points:
@@ -56,15 +69,28 @@ def no_leader(evidence: RunEvidence, managers: list[Manager]) -> Points:
     sim = evidence.sim
     running = [one for one in managers if sim.lifecycle.is_up(one.id)]
     if not running:
-        yield "Only a manager announces tasks and accepts results, and the witness cannot take over."
-        stops = [own_fault(evidence, one.id, sim.now, *STOP_KINDS) for one in managers]
-        yield " ".join([f"{stop}." for stop in stops if stop])
+        stops = [span for one in managers for span in faults_of(evidence, one.id, sim.now, *STOP_KINDS)]
+        rule = "Only a manager announces tasks and accepts results, and the witness cannot take over."
+        yield by_rule(rule, describe_spans(evidence, [span for span in stops if span.end is None]))
     elif renewing := waiting.renewing_manager(sim, managers) or _deaf_leader(evidence, running):
         yield from unrenewed_leadership(evidence, renewing)
     else:
         running.sort(key=lambda one: (not waiting.has_majority(sim, one), not one.acting))
         first = running[0]
+        yield from _earlier_stops(evidence, first)
         yield from unrenewed_leadership(evidence, first) if first.acting else standby(evidence, first)
+
+
+def _earlier_stops(evidence: RunEvidence, manager: Manager) -> Points:
+    """Yield the stops of the voters of `manager`, if one that has ended makes up most of the time without a leader."""
+    now = evidence.sim.now
+    since = _lease_start(evidence, manager) if manager.acting else silence_start(evidence, manager, manager.market)
+    stops = [span for one in (manager.id, *manager.voters) for span in faults_of(evidence, one, since, *STOP_KINDS)]
+    ended = [span for span in stops if span.end and span.end_time - span.start.time > now - span.end_time]
+    if ended and len(stops) > 1:
+        yield by_rule(
+            "A leader needs 2 of the 3 votes of the managers and the witness.", describe_spans(evidence, stops)
+        )
 
 
 def _deaf_leader(evidence: RunEvidence, running: list[Manager]) -> Manager | None:
@@ -82,24 +108,17 @@ def _deaf_leader(evidence: RunEvidence, running: list[Manager]) -> Manager | Non
 
 def _renew_deadline_rule(manager: Manager) -> str:
     deadline = brief_duration(RENEW_DEADLINE_LEASES * manager.leadership_lease)
-    return f"Heartbeats prevent an election, so a leader sends only probes after {deadline} without an ack."
+    return f"Heartbeats prevent an election, so a leader stops renewing its lease after {deadline} without an ack."
 
 
 def unrenewed_leadership(evidence: RunEvidence, manager: Manager) -> Points:
     """Yield when the lease of the acting `manager` ends, and why no ack has renewed it."""
-    lease = manager.params.leadership_lease + manager.granted_extension
-    end = "lasts until" if manager.is_leader else "expired at"
-    yield (
-        f"{lease_rule(lease)} The lease of {manager.name} from {format_moment(_lease_start(evidence, manager))} {end} "
-        f"{clock_moment(evidence, manager, manager.lease_expiry)}."
-    )
+    yield leadership_lease(evidence, manager)
     yield from missing_acks(evidence, manager)
-    is_deaf = manager.unacked_heartbeats > HEARTBEATS_PER_LEASE and _deaf_leader(evidence, [manager])
-    if manager.is_past_renew_deadline or is_deaf:
-        yield (
-            f"{_renew_deadline_rule(manager)} {manager.name} has had none for {manager.unacked_heartbeats:,} "
-            "heartbeats."
-        )
+    if manager.is_past_renew_deadline:
+        yield by_rule(_renew_deadline_rule(manager), f"{manager.name} has passed that limit.")
+    elif manager.unacked_heartbeats > HEARTBEATS_PER_LEASE and _deaf_leader(evidence, [manager]):
+        yield by_rule(_renew_deadline_rule(manager))
 
 
 def _lease_start(evidence: RunEvidence, manager: Manager) -> int:
@@ -111,79 +130,38 @@ def _lease_start(evidence: RunEvidence, manager: Manager) -> int:
 def missing_acks(evidence: RunEvidence, manager: Manager) -> Points:
     """Yield what became of the heartbeats that `manager` has sent since the start of its lease, and of their acks."""
     since = _lease_start(evidence, manager) + 1
-    if slow := _slow_heartbeats(evidence, manager, since):
-        yield slow
-    beats = evidence.fates(messages.Heartbeat, since=since, senders=[manager.id])
-    yield to_disturbed_receivers(beats)
-    acks = evidence.fates(
-        messages.HeartbeatAck, since=beats.messages[0].sent if beats.messages else since, to=manager.id
-    )
-    if is_disturbed(acks):
-        yield acks
-
-
-def _slow_heartbeats(evidence: RunEvidence, manager: Manager, since: int) -> str:
-    """Say how a slowdown has stretched the heartbeats of `manager` since the time `since` (µs), or return ""."""
-    spans = faults_of(evidence, manager.id, since, FaultKind.SLOWDOWN)
-    if not spans or not evidence.sim.lifecycle.is_up(manager.id):
-        return ""
-    interval = manager.params.leadership_lease // HEARTBEATS_PER_LEASE
-    return (
-        f"A leader sends a heartbeat every {brief_duration(interval)}. "
-        f"{own_fault(evidence, manager.id, since, FaultKind.SLOWDOWN)}, which stretches that to "
-        f"{brief_duration(interval * spans[-1].value // NORMAL_SLOWNESS)}."
-    )
+    yield slowdown(evidence, manager.id, since, "heartbeats")
+    yield to_disturbed_receivers(evidence.fates(messages.Heartbeat, since=since, senders=[manager.id]))
+    acks = evidence.fates(messages.HeartbeatAck, since=since, to=manager.id)
+    yield from filter(is_disturbed, [acks])
 
 
 def _missing_heartbeats(evidence: RunEvidence, standby: Manager, since: int) -> Points:
     """Yield why no heartbeat has reached `standby` after the time `since` (µs)."""
     partner = one_of(Manager, evidence.sim, standby.partner)
-    stops = [note for note in evidence.notes(notes.StoppedRenewing) if note.agent == partner.id]
-    if (
-        stops
-        and partner.acting
-        and partner.is_past_renew_deadline
-        and not evidence.sim.network.blocks(partner.id, standby.id)
-    ):
-        yield stops[-1]
-        return
-    yield _slow_heartbeats(evidence, partner, since) or evidence.fates(
-        messages.Heartbeat, since=since, senders=[partner.id], to=standby.id
-    )
+    stop = latest_note(evidence, notes.StoppedRenewing, lambda one: one.agent == partner.id)
+    is_probing = partner.acting and partner.is_past_renew_deadline
+    if stop and is_probing and not evidence.sim.network.blocks(partner.id, standby.id):
+        yield stop
+    else:
+        beats = evidence.fates(messages.Heartbeat, since=since, senders=[partner.id], to=standby.id)
+        missed = [one for one in beats.messages if one.is_disturbed or evidence.sim.lifecycle.is_up(partner.id)]
+        yield slowdown(evidence, partner.id, since, "heartbeats") or beats._replace(messages=missed)
 
 
 def standby(evidence: RunEvidence, manager: Manager) -> Points:
     """Yield how long the standby `manager` waits for a heartbeat, and why its claims have not won."""
     since = silence_start(evidence, manager, manager.market)
-    has_heard = manager.market in manager.last_heartbeat
-    facts = describe_silence(evidence, manager, manager.market)
-    interval = manager.params.leadership_lease // HEARTBEATS_PER_LEASE
-    is_missed = evidence.sim.now - since > interval + 2 * round(manager.params.latency * SECOND)
-    if has_heard and not is_missed:
-        yield from _succession(evidence, manager)
-    yield (
-        "A standby needs a second vote to lead, and asks for it after its own timeout of "
-        f"{brief_duration(manager.election_timeout)} without a heartbeat. {manager.name} {facts}."
+    yield by_rule(
+        f"A standby needs one more vote to lead, and requests it after {brief_duration(manager.election_timeout)} "
+        "without a heartbeat.",
+        describe_silence(evidence, manager, manager.market),
     )
     if manager.claimed_term and true_time(evidence, manager, manager.claimed_at) > since:
         yield from _failed_claims(evidence, manager, since)
-    if is_missed or not evidence.sim.lifecycle.is_up(manager.partner):
+    is_missed = evidence.sim.now - since > 2 * manager.params.leadership_lease // HEARTBEATS_PER_LEASE
+    if is_missed or not can_exchange(evidence.sim, manager.id, manager.partner):
         yield from _missing_heartbeats(evidence, manager, since)
-    if not has_heard and faults_of(evidence, manager.id, since, *DOWN_KINDS):
-        yield "A manager restarts as a standby, because its partner may have taken over."
-    elif manager.stale:
-        yield f"The records of {manager.name} may be outdated, so its acks ask the leader for a full copy."
-
-
-def _succession(evidence: RunEvidence, manager: Manager) -> Points:
-    """Yield when the partner of the standby `manager` took over, if it has and still leads."""
-    partner = one_of(Manager, evidence.sim, manager.partner)
-    takeover = latest_note(evidence, notes.TookOver, lambda one: one.agent == partner.id)
-    if takeover and partner.is_leader and evidence.sim.lifecycle.is_up(partner.id):
-        yield (
-            "A manager that restarts or sees a later term becomes the standby, and stays one while heartbeats arrive. "
-            f"{partner.name} took over at {format_moment(takeover.time)}, and leads in term {partner.term}."
-        )
 
 
 def _failed_claims(evidence: RunEvidence, manager: Manager, since: int) -> Points:
@@ -197,10 +175,7 @@ def _failed_claims(evidence: RunEvidence, manager: Manager, since: int) -> Point
     for witness in {one.receiver for one in claims.with_outcome(*DELIVERED)} - {manager.partner}:
         voter = one_of(Witness, sim, witness)
         if not votes.messages and voter.time_since_heartbeat(manager.market) < voter.leadership_lease:
-            yield (
-                f"The witness votes only after {brief_duration(voter.leadership_lease)} without a heartbeat. "
-                f"{voter.name} counts from {format_moment(silence_start(evidence, voter, manager.market))}."
-            )
+            yield witness_vote(evidence, voter, manager.market)
             return
     yield to_disturbed_receivers(claims)
 
@@ -208,28 +183,36 @@ def _failed_claims(evidence: RunEvidence, manager: Manager, since: int) -> Point
 def held_back(evidence: RunEvidence, leader: Manager) -> Points:
     """Yield why a new `leader` does not announce its old tasks yet, if it has any."""
     if held := waiting.held_back_tasks(leader):
-        start = clock_moment(evidence, leader, leader.old_leases_expiry - leader.takeover_delay)
-        yield (
-            f"{_hold_rule(leader)} {leader.name} took over at {start}, and holds back {plural(len(held), 'task')} "
-            f"until {clock_moment(evidence, leader, leader.old_leases_expiry)}."
+        yield by_rule(
+            f"A new leader announces no old task for {brief_duration(leader.takeover_delay)}, in case its predecessor "
+            "has awarded it.",
+            f"{leader.name} {'held' if evidence.is_past else 'holds'} back {plural(len(held), 'task')} until "
+            f"{clock_moment(evidence, leader, leader.old_leases_expiry)}.",
         )
 
 
-def _hold_rule(leader: Manager) -> str:
-    delay = brief_duration(leader.takeover_delay)
-    return f"A new leader announces no old task for {delay}, in case its predecessor has awarded it."
+def leadership_lease(evidence: RunEvidence, manager: Manager) -> Statement:
+    """State until when the acting `manager` may lead."""
+    if manager.lease_expiry >= NEVER:
+        return by_rule("A manager without a standby leads without a lease.")
+    end = "lasts until" if manager.is_leader else "expired at"
+    return by_rule(
+        lease_rule(manager.params.leadership_lease + manager.granted_extension),
+        f"The lease of {manager.name} {end} {clock_moment(evidence, manager, manager.lease_expiry)}.",
+    )
 
 
-def healthy_leader(evidence: RunEvidence, leader: Manager) -> Points:
-    """Yield why `leader` may lead."""
-    if leader.lease_expiry >= NEVER:
-        yield f"{leader.name} has no standby, so it leads without a lease."
-    else:
-        lease = leader.params.leadership_lease + leader.granted_extension
-        yield (
-            f"{lease_rule(lease)} The lease of {leader.name} lasts until "
-            f"{clock_moment(evidence, leader, leader.lease_expiry)}."
-        )
+def latest_decision(evidence: RunEvidence, manager: Manager) -> Points:
+    """Yield how `manager` got its present role, unless it has had that role from the start."""
+    note = latest_note(evidence, (notes.TookOver, notes.SteppedDown), lambda one: one.agent == manager.id)
+    crashes = faults_of(evidence, manager.id, note.time if note else 0, *DOWN_KINDS)
+    if note and not crashes:
+        yield note
+    elif crashes and not manager.acting:
+        partner = one_of(Manager, evidence.sim, manager.partner)
+        leads = f"{partner.name} leads in term {partner.term}." if cluster.is_leader(evidence.sim, partner) else ""
+        rule = "A manager restarts as a standby, because the other manager may have taken over."
+        yield by_rule(rule, f"{manager.name} restarted at {format_moment(crashes[-1].end_time)}.", leads)
 
 
 # Rules
@@ -240,25 +223,22 @@ def takeover(evidence: RunEvidence, note: Noted[notes.TookOver]) -> Points:
     manager = one_of(Manager, evidence.sim, note.agent)
     since = silence_start(evidence, manager, manager.market)
     start = "" if manager.market in manager.last_heartbeat else "its start at "
-    yield (
-        f"A standby can take over when it and a second voter have had no heartbeat for "
-        f"{brief_duration(manager.leadership_lease)}. {manager.name} had none from {start}{format_moment(since)}, and "
-        f"won the vote at {format_moment(note.time)}."
+    yield by_rule(
+        f"A standby can take over after {brief_duration(manager.leadership_lease)} without a heartbeat, with the vote "
+        "of the witness or the other manager.",
+        f"{manager.name} had none from {start}{format_moment(since)}, and won the vote at {format_moment(note.time)}.",
     )
     yield from _missing_heartbeats(evidence, manager, since)
-    if held := waiting.held_back_tasks(manager):
-        yield (
-            f"{_hold_rule(manager)} That held back {plural(len(held), 'task')} until "
-            f"{clock_moment(evidence, manager, manager.old_leases_expiry)}."
-        )
+    yield from held_back(evidence, manager)
 
 
 def stopped_renewing(evidence: RunEvidence, note: Noted[notes.StoppedRenewing]) -> Points:
     """Give the rule of the renew deadline, and why the acks were missing."""
     manager = one_of(Manager, evidence.sim, note.agent)
-    yield (
-        f"{_renew_deadline_rule(manager)} The last lease of {manager.name} began at "
-        f"{format_moment(_lease_start(evidence, manager))}, and it gave way at {format_moment(note.time)}."
+    yield by_rule(
+        _renew_deadline_rule(manager),
+        f"{manager.name} had no ack for its heartbeats after {format_moment(_lease_start(evidence, manager))}, and "
+        f"stopped them at {format_moment(note.time)}.",
     )
     yield from missing_acks(evidence, manager)
 
@@ -268,16 +248,14 @@ def step_down(evidence: RunEvidence, note: Noted[notes.SteppedDown]) -> Points:
     manager, event = one_of(Manager, evidence.sim, note.agent), evidence.event(note.index)
     term, time = note.data.term, format_moment(note.time)
     if event is not None and isinstance(event[MESSAGE], messages.Claim):
-        yield (
-            f"A leader whose lease has expired votes for its standby. The lease of {manager.name} expired at "
-            f"{clock_moment(evidence, manager, manager.lease_expiry)}, and it read the claim at {time}."
+        yield by_rule(
+            "A leader whose lease has expired votes for its standby, and steps down.",
+            f"The lease of {manager.name} expired at {clock_moment(evidence, manager, manager.lease_expiry)}, and it "
+            f"read the vote request at {time}.",
         )
     else:
-        source = f" from {evidence.names([event[SOURCE]])}" if event else ""
-        yield (
-            "A leader steps down when it learns of a higher term. "
-            f"{manager.name} heard of term {term}{source} at {time}."
-        )
+        rule = "A leader steps down when it learns of a higher term."
+        yield by_rule(rule, f"{manager.name} heard of term {term} at {time}.")
     if won := latest_note(evidence, notes.TookOver, lambda one: (one.agent, one.data.term) == (manager.partner, term)):
         yield won
     else:

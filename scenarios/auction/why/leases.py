@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
+from itertools import islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import join_with_and
 from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SOURCE
-from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
+from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, contractor, messages, notes
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR, Manager
 from scenarios.auction.why import leadership
-from scenarios.auction.why.rounds import FAILED_AWARDS
+from scenarios.auction.why.rounds import FAILED_AWARDS, failed_winner
 from scenarios.common.reason_facts import (
     arrival,
     clock_moment,
@@ -38,6 +41,8 @@ if TYPE_CHECKING:
 
 MAX_LISTED_FAILURES = 2
 REPORTS = (messages.Progress, messages.Result)
+RENEWAL_RULE = "Only a leader renews the lease on a task."
+WORK_RULE = "A contractor works on a task only while its progress reports renew its lease."
 
 
 class TaskAward(NamedTuple):
@@ -90,9 +95,10 @@ def unrenewed_lease(evidence: RunEvidence, manager: Manager, record: TaskRecord,
     start = max(true_time(evidence, manager, record.awarded), takeover.time if takeover else 0)
     renewals = award.fates(evidence, messages.Renewed, senders=[manager.id]).messages
     if renewals and renewals[-1].sent >= start + manager.first_lease_margin:
-        yield (
-            f"A lease ends {brief_duration(length)} after the last progress report. {manager.name} last renewed "
-            f"{award.task} for {holder.name} at {format_moment(renewals[-1].sent)}, and {end}."
+        yield by_rule(
+            f"A lease ends {brief_duration(length)} after the last progress report.",
+            f"{manager.name} last renewed {award.task} for {holder.name} at {format_moment(renewals[-1].sent)}, and "
+            f"{end}.",
         )
     else:
         reply = "confirms the purchase" if manager.params.is_sale else "keeps reporting progress"
@@ -101,11 +107,9 @@ def unrenewed_lease(evidence: RunEvidence, manager: Manager, record: TaskRecord,
             if is_inherited
             else f"awarded {award.task} to {holder.name}"
         )
-        yield (
-            f"A first lease ends after {brief_duration(length + manager.first_lease_margin)} unless the winner "
-            f"{reply}. "
-            f"{manager.name} {action} at {format_moment(start)}, and {end}."
-        )
+        limit = brief_duration(length + manager.first_lease_margin)
+        rule = f"A lease ends {limit} after the award unless the winner {reply}."
+        yield by_rule(rule, f"{manager.name} {action} at {format_moment(start)}, and {end}.")
     if not record.accepted:
         awards = award.fates(evidence, messages.Award, to=holder.id)
         if not awards.with_outcome(*DELIVERED):
@@ -124,7 +128,7 @@ def _overdue_work(evidence: RunEvidence, manager: Manager, record: TaskRecord, a
         facts = f"{holder.name} won {award.task} at {format_moment(start)} with a promise of {promised}"
     else:
         facts = f"{manager.name} inherited {award.task} and counted that time from {format_moment(start)}"
-    yield f"{overdue_rule()} {facts}, and {end}."
+    yield by_rule(overdue_rule(), f"{facts}, and {end}.")
     yield from delayed_work(evidence, award.holder, start)
 
 
@@ -139,32 +143,23 @@ def delayed_work(evidence: RunEvidence, holder: int, since: int) -> Points:
 
 def _missing_reports(evidence: RunEvidence, manager: Manager, award: TaskAward, since: int) -> Points:
     """Yield why no report from the time `since` (µs) on has renewed the lease of `award`."""
-    holder = award.holder
-    reports = sent_from(award.fates(evidence, REPORTS, senders=[holder]), since)
-    step = _latest_step(evidence, award)
-    if not reports.messages and (slow := slow_reports(evidence, holder, since)):
-        yield slow
-    elif fault := own_fault(evidence, holder, step.time if step else since, *DOWN_KINDS):
+    holder, step = award.holder, _latest_step(evidence, award)
+    if fault := own_fault(evidence, holder, step.time if step else since, *DOWN_KINDS):
         yield f"{fault}, and a crash loses the running tasks."
-    elif not reports.messages and step and isinstance(step.data, notes.GaveUp):
-        yield step
-    else:
+        return
+    all_reports = award.fates(evidence, REPORTS, senders=[holder])
+    reports = sent_from(all_reports, since)
+    if reports.messages:
         if reports.with_outcome(*DELIVERED) and not manager.is_leader:
-            yield f"Only a leader renews leases, and the leadership lease of {manager.name} had expired."
+            yield by_rule(RENEWAL_RULE, f"The leadership lease of {manager.name} had expired.")
         yield reports
-
-
-def slow_reports(evidence: RunEvidence, holder: int, since: int) -> str:
-    """Say how a slowdown of `holder` has stretched its reports since the time `since` (µs), or return ""."""
-    spans = faults_of(evidence, holder, since, FaultKind.SLOWDOWN)
-    if not spans or not evidence.sim.lifecycle.is_up(holder):
-        return ""
-    interval = lease_length(evidence.sim.params) // contractor.REPORTS_PER_LEASE
-    return (
-        f"A contractor reports every {brief_duration(interval)}. "
-        f"{own_fault(evidence, holder, since, FaultKind.SLOWDOWN)}, "
-        f"which stretches that to {brief_duration(interval * spans[-1].value // NORMAL_SLOWNESS)}."
-    )
+    elif slow := leadership.slowdown(evidence, holder, since, "progress reports"):
+        yield slow
+    elif step and isinstance(step.data, notes.GaveUp):
+        abandoned = f"{evidence.names([holder])} had abandoned {award.task} at {format_moment(step.time)}."
+        yield f"{abandoned} {describe_fates(evidence, all_reports).text}".rstrip()
+    else:
+        yield reports
 
 
 def late_lease(evidence: RunEvidence, leader: Manager, record: TaskRecord) -> Points:
@@ -182,48 +177,39 @@ def _failed_award(record: TaskRecord) -> TaskAward:
     return TaskAward(record.task.id, holder, round)
 
 
-def _lease_without_leader(evidence: RunEvidence, manager: Manager, award: TaskAward) -> Points:
-    """Yield why `manager`, whose leadership lease has expired, could not renew the lease of `award`."""
-    yield (
-        f"Only a leader renews a task's lease of {brief_duration(manager.leases.length)}. The leadership of "
-        f"{manager.name} expired at {clock_moment(evidence, manager, manager.lease_expiry)}, and the lease of "
-        f"{evidence.names([award.holder])} on {award.task} at {format_moment(evidence.sim.now)}."
-    )
-    yield from leadership.missing_acks(evidence, manager)
-
-
 def lost_lease(evidence: RunEvidence, note: Noted[notes.LeaseLost]) -> Points:
     """Give the rule by which a manager ended a lease, and why no report had renewed it."""
     manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
-    record = manager.tasks[name]
-    award = _failed_award(record)
+    partner, record = one_of(Manager, evidence.sim, manager.partner), manager.tasks[name]
+    award, time = _failed_award(record), format_moment(note.time)
     freezes = faults_of(evidence, manager.id, note.time, FaultKind.FREEZE)
     if freezes and freezes[-1].start.time < note.time:
         frozen = own_fault(evidence, manager.id, note.time, FaultKind.FREEZE)
         rule = f"A manager ends a lease that it has not renewed for {brief_duration(manager.leases.length)}."
-        points: Points = [f"{rule} {frozen}, and its timer for {name} fired at the thaw."]
+        yield by_rule(rule, f"{frozen}, and its timer for {name} fired at the thaw.")
     elif not manager.is_leader and not record.overdue and not faults_of(evidence, award.holder, note.time, *STOP_KINDS):
-        points = _lease_without_leader(evidence, manager, award)
+        yield by_rule(
+            RENEWAL_RULE,
+            f"The leadership of {manager.name} expired at {clock_moment(evidence, manager, manager.lease_expiry)}, and "
+            f"the lease of {evidence.names([award.holder])} on {name} at {time}.",
+        )
+        yield from islice(leadership.missing_acks(evidence, manager), 2)
     else:
-        end = f"the lease ended at {format_moment(note.time)}{_circumstance(evidence, manager, award)}"
-        points = unrenewed_lease(evidence, manager, record, award, end)
-    first, *details = points
-    yield from (first, *_outcome_elsewhere(evidence, manager, name), *details)
+        end = f"the lease ended at {time}{_circumstance(evidence, manager, award)}"
+        yield from unrenewed_lease(evidence, manager, record, award, end)
+    if partner.acting and partner.term > manager.term:
+        yield f"Only the stale record of {manager.name} changed, because {partner.name} had taken over."
 
 
 def _circumstance(evidence: RunEvidence, manager: Manager, award: TaskAward) -> str:
     """Return a suffix with what happened to the holder of `award` during its last lease, if anything did."""
     sim, holder = evidence.sim, award.holder
     since = sim.now - manager.leases.length
-    if faults := faults_of(evidence, holder, since, *STOP_KINDS) or faults_of(
-        evidence, holder, since, FaultKind.SLOWDOWN
-    ):
-        return f", after {sim.names[holder]}'s {faults[0].noun}"
-    if sim.network.blocks(holder, manager.id) or sim.network.blocks(manager.id, holder):
-        return ", in a partition"
-    step = _latest_step(evidence, award)
-    has_given_up = step is not None and isinstance(step.data, notes.GaveUp) and step.time < since
-    return f", after {sim.names[holder]} had given up" if has_given_up else ""
+    if faults := faults_of(evidence, holder, since, *STOP_KINDS, FaultKind.SLOWDOWN):
+        return f", after {sim.names[holder]}'s {faults[-1].noun}"
+    return (
+        ", in a partition" if sim.network.blocks(holder, manager.id) or sim.network.blocks(manager.id, holder) else ""
+    )
 
 
 def _latest_step(evidence: RunEvidence, award: TaskAward) -> Noted[Any] | None:
@@ -232,72 +218,57 @@ def _latest_step(evidence: RunEvidence, award: TaskAward) -> Noted[Any] | None:
     return latest_note(evidence, steps, lambda one: (one.agent, one.data.task) == (award.holder, award.task))
 
 
-def _outcome_elsewhere(evidence: RunEvidence, manager: Manager, task: str) -> Points:
-    """Say that the record of `manager` is stale, if its partner has taken over."""
-    partner = one_of(Manager, evidence.sim, manager.partner)
-    if partner.term <= manager.term or not partner.acting:
-        return
-    paid = latest_note(evidence, notes.Paid, lambda one: (one.agent, one.data.task) == (partner.id, task))
-    outcome = f", and paid {evidence.names([paid.data.to])} for {task} at {format_moment(paid.time)}" if paid else ""
-    yield (
-        f"Only the stale record of {manager.name} changed. "
-        f"{partner.name} had taken over in term {partner.term}{outcome}."
-    )
-
-
 def returned_task(evidence: RunEvidence, note: Noted[notes.GivenBack]) -> Points:
     """Give the rule by which a winner returned its award."""
     manager, winner = one_of(Manager, evidence.sim, note.agent), one_of(Contractor, evidence.sim, note.data.by)
-    record, params = manager.tasks[note.data.task], manager.params
-    award = _failed_award(record)
-    awarded = true_time(evidence, manager, record.awarded)
-    if note.data.why == contractor.NO_SLOT_REASON:
-        yield (
-            f"A winner returns an award if it already runs as many tasks as its capacity of {params.capacity}. "
-            f"{winner.name} was full when it got {award.task}, which was awarded at {format_moment(awarded)}."
-        )
-    elif note.data.why != contractor.EXPIRED_BID_REASON:
-        yield _missing_skill(winner.name, award.task)
-    else:
+    record = manager.tasks[note.data.task]
+    award, awarded = _failed_award(record), true_time(evidence, manager, record.awarded)
+    if note.data.why == contractor.EXPIRED_BID_REASON:
         yield from _expired_bid(evidence, manager, award)
         return
+    if note.data.why == contractor.NO_SLOT_REASON:
+        yield by_rule(
+            f"A winner returns an award if it already runs as many tasks as its capacity of {manager.params.capacity}.",
+            f"{winner.name} was full when it got {award.task}, which was awarded at {format_moment(awarded)}.",
+        )
+    else:
+        yield _missing_skill(winner.name, award.task)
     if any(span.value == "overbidder" for span in faults_of(evidence, winner.id, awarded, FaultKind.BYZANTINE)):
         yield f"As an overbidder, {winner.name} underbids for every task, even without a free slot or the skill."
 
 
 def _expired_bid(evidence: RunEvidence, manager: Manager, award: TaskAward) -> Points:
     """Yield why the winner had no open bid when it got `award`."""
-    winner = evidence.names([award.holder])
     bids = award.fates(evidence, messages.Bid, senders=[award.holder]).messages
     awards = award.fates(evidence, messages.Award, to=award.holder)
-    rejections = award.fates(evidence, messages.Rejection, to=award.holder).with_outcome(*DELIVERED)
-    delivered, validity = last_delivered(awards), manager.leases.length + manager.params.reply_timeout
+    delivered = last_delivered(awards)
     rule = "A contractor returns an award for which it has no open bid."
     if not bids or delivered is None:
-        yield rule
+        yield by_rule(rule)
     elif fault := own_fault(evidence, award.holder, bids[-1].sent, *DOWN_KINDS):
-        yield f"{rule} {fault}, and a crash loses the open bids."
-    elif closed := [arrival(one) for one in rejections if arrival(one) >= bids[-1].sent]:
-        yield f"{rule} A rejection had closed {winner}'s bid for {award.task} at {format_moment(min(closed))}."
-    elif arrival(delivered) - bids[-1].sent >= validity:
-        yield (
-            f"A bid is binding for {brief_duration(validity)}, and a later award is returned. {winner} bid for "
-            f"{award.task} at {format_moment(bids[-1].sent)}, and got the award at {format_moment(arrival(delivered))}."
+        yield by_rule(rule, f"{fault}, and a crash loses the open bids.")
+    elif rejection := last_delivered(award.fates(evidence, messages.Rejection, to=award.holder)):
+        yield by_rule(
+            rule, f"A bid rejection had closed its bid for {award.task} at {format_moment(arrival(rejection))}."
         )
-        yield awards
     else:
-        yield rule
+        validity = brief_duration(manager.leases.length + manager.params.reply_timeout + delivered.message.extension)
+        yield by_rule(
+            f"A bid is binding for {validity}, and a later award is returned.",
+            f"{evidence.names([award.holder])} bid for {award.task} at {format_moment(bids[-1].sent)}, and got the "
+            f"award at {format_moment(arrival(delivered))}.",
+        )
+        yield from filter(is_disturbed, [awards])
 
 
-def _missing_skill(winner: str, task: str) -> str:
-    return (
-        f"A manager cannot check a bidder's skills. {winner} bid for {task} without its skill, and failed at the end."
-    )
+def _missing_skill(winner: str, task: str) -> Statement:
+    rule = "A manager cannot check a bidder's skills."
+    return by_rule(rule, f"{winner} bid for {task} without its skill, and failed at the end.")
 
 
 def lowered_trust(evidence: RunEvidence, note: Noted[notes.TrustLowered]) -> Points:
     """Give the rule of trust, and the failure that led to it."""
-    yield bar_rule(evidence.sim.params)
+    yield by_rule(bar_rule(evidence.sim.params))
     if failure := latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == note.data.task):
         yield failure
 
@@ -307,8 +278,8 @@ def bar(evidence: RunEvidence, note: Noted[notes.Barred]) -> Points:
     barred = note.data.contractor
     failures = latest_failures(evidence, note.agent, barred)
     listed = join_with_and([f"{one.data.task} at {format_moment(one.time)}" for one in failures])
-    facts = f" {evidence.names([barred])} failed {listed}, which left {note.data.trust:.0%}." if failures else ""
-    yield bar_rule(evidence.sim.params) + facts
+    facts = f"{evidence.names([barred])} failed {listed}, which left {note.data.trust:.0%}." if failures else ""
+    yield by_rule(bar_rule(evidence.sim.params), facts)
     yield from failures[-1:]
 
 
@@ -322,28 +293,24 @@ def latest_failures(evidence: RunEvidence, manager: int, winner: int) -> list[No
     return [note for note in failures_of(evidence, winner) if note.agent == manager][-MAX_LISTED_FAILURES:]
 
 
-def failed_winner(note: Noted[notes.LeaseLost | notes.GivenBack]) -> int:
-    """Return the contractor whose award has failed."""
-    return note.data.holder if isinstance(note.data, notes.LeaseLost) else note.data.by
-
-
 # At the contractor
 
 
 def abandoned_task(evidence: RunEvidence, note: Noted[notes.GaveUp]) -> Points:
     """Give the rule by which a contractor stopped working on a task."""
     name, why, worker = note.data.task, note.data.why, evidence.names([note.agent])
-    starts = [one for one in evidence.notes(notes.Began) if (one.agent, one.data.task) == (note.agent, name)]
+    began = latest_note(evidence, notes.Began, lambda one: (one.agent, one.data.task) == (note.agent, name))
     if why == contractor.LATER_AWARD_REASON:
-        yield f"A contractor runs a task only under its latest award. {worker} won {name} again while it still ran it."
+        rule = "A contractor runs a task only under its latest award."
+        yield by_rule(rule, f"{worker} won {name} again while it still ran it.")
     elif why not in (contractor.CANCEL_REASON, contractor.EXPIRED_LEASE_REASON):
         yield _missing_skill(worker, name)
-    elif not starts:
-        yield "A contractor works on a task only while the manager renews its lease."
+    elif began is None:
+        yield by_rule(WORK_RULE)
     elif why == contractor.CANCEL_REASON:
-        yield from _cancelled_award(evidence, note, starts[-1])
+        yield from _cancelled_award(evidence, note, began)
     else:
-        yield from _expired_at_contractor(evidence, note, starts[-1])
+        yield from _expired_at_contractor(evidence, note, began)
 
 
 def _cancelled_award(evidence: RunEvidence, note: Noted[notes.GaveUp], began: Noted[notes.Began]) -> Points:
@@ -359,8 +326,7 @@ def _cancelled_award(evidence: RunEvidence, note: Noted[notes.GaveUp], began: No
         )
         return
     failures = [one for one in failures_of(evidence, note.agent) if one.data.task == name and one.time >= began.time]
-    facts = f" {manager.name} had taken {name} back at {format_moment(failures[-1].time)}." if failures else ""
-    yield f"A manager cancels the work if a report comes from a contractor that no longer holds the lease.{facts}"
+    yield by_rule("A manager cancels the work if a report comes from a contractor that no longer holds the lease.")
     yield from failures[-1:]
 
 
@@ -369,14 +335,17 @@ def _expired_at_contractor(evidence: RunEvidence, note: Noted[notes.GaveUp], beg
     worker, name = one_of(Contractor, evidence.sim, note.agent), note.data.task
     award, length = TaskAward(name, worker.id, began.data.round), lease_length(worker.params)
     confirmed = last_confirmed_report(evidence, award)
-    since = began.time if confirmed is None else confirmed
-    start = f"started {name}" if confirmed is None else f"sent its last confirmed report on {name}"
-    yield (
-        f"A contractor stops when its lease ends, which each renewal extends to {brief_duration(length)}. "
-        f"{worker.name} {start} at "
-        f"{format_moment(since)}, and stopped at {format_moment(note.time)}."
-    )
-    yield from missing_renewals(evidence, award, since if confirmed is None else since + 1)
+    steps = [f"sent that report on {name} at {format_moment(confirmed)}"] if confirmed else []
+    rule = f"A contractor stops {brief_duration(length)} after its last confirmed progress report"
+    if delivered := last_delivered(award.fates(evidence, messages.Award, to=worker.id)):
+        bid = true_time(evidence, worker, delivered.message.sent)
+        validity = length + worker.params.reply_timeout + delivered.message.extension
+        if confirmed is None or confirmed + length < bid + validity:
+            rule = f"A contractor stops {brief_duration(validity)} after its bid, unless a renewal extends its lease"
+            steps = [f"bid for {name} at {format_moment(bid)}"]
+    steps.append(f"stopped at {format_moment(note.time)}")
+    yield by_rule(f"{rule}.", f"{worker.name} {', and '.join(steps)}.")
+    yield from missing_renewals(evidence, award, began.time if confirmed is None else confirmed + 1)
 
 
 def last_confirmed_report(evidence: RunEvidence, award: TaskAward) -> int | None:
@@ -390,23 +359,15 @@ def missing_renewals(evidence: RunEvidence, award: TaskAward, since: int) -> Poi
     """Yield why the reports that the holder of `award` has sent from the time `since` (µs) on brought no renewal."""
     reports = sent_from(award.fates(evidence, messages.Progress, senders=[award.holder]), since)
     if not reports.messages:
-        yield slow_reports(evidence, award.holder, since) or reports
+        yield leadership.slowdown(evidence, award.holder, since, "progress reports") or reports
         return
     renewals = award.fates(evidence, messages.Renewed, to=award.holder)
-    answered = [
-        one for one in renewals.messages if any(one.message.sent == report.message.sent for report in reports.messages)
-    ]
+    answered = [one for one in renewals.messages if one.message.sent >= reports.messages[0].message.sent]
     yield from filter(is_disturbed, (reports, sent_from(renewals._replace(messages=answered), since)))
     receivers = {report.receiver for report in reports.with_outcome(*DELIVERED)}
-    if (
-        receivers
-        and not answered
-        and not any(cluster.is_leader(evidence.sim, evidence.sim.agents[one]) for one in receivers)
-    ):
-        yield (
-            "Only a leader renews leases. "
-            f"The reports reached only {evidence.names(receivers)}, which had no leadership lease."
-        )
+    has_leader = any(cluster.is_leader(evidence.sim, evidence.sim.agents[one]) for one in receivers)
+    if receivers and not answered and not has_leader:
+        yield by_rule(RENEWAL_RULE, f"The reports reached only {evidence.names(receivers)}, which did not lead.")
 
 
 def completed_task(evidence: RunEvidence, note: Noted[notes.Delivered]) -> Points:
@@ -414,9 +375,7 @@ def completed_task(evidence: RunEvidence, note: Noted[notes.Delivered]) -> Point
     name, worker = note.data.task, evidence.names([note.agent])
     if began := latest_note(evidence, notes.Began, lambda one: (one.agent, one.data.task) == (note.agent, name)):
         yield (
-            f"At its normal speed, {worker} needs {brief_duration(began.data.lasts)} for {name}. It started at "
-            f"{format_moment(began.time)}, {brief_duration(max(0, note.data.waited))} after the task had arrived, and "
-            f"finished at {format_moment(note.time)}."
+            f"{worker} started {name} at {format_moment(began.time)}, {brief_duration(max(0, note.data.waited))} after "
+            f"the task had arrived, and took {brief_duration(note.time - began.time)}."
         )
-        if fault := own_fault(evidence, note.agent, began.time, FaultKind.SLOWDOWN, FaultKind.FREEZE):
-            yield f"{fault}."
+        yield from delayed_work(evidence, note.agent, began.time)

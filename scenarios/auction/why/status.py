@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from engine.base.duration import format_moment
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import messages, waiting
 from scenarios.auction.why import leadership, leases, rounds
@@ -22,14 +24,10 @@ def no_contractor(evidence: RunEvidence, leader: Manager) -> Points:
     """Yield why a `leader` that reaches no contractor keeps its role, and what becomes of its rounds."""
     spans = evidence.sim.fault_log.spans.active(FaultKind.PARTITION, *STOP_KINDS)
     since = max([span.start.time for span in spans], default=0)
-    yield (
-        f"A task needs a bid, but leadership needs only the acks of a voter. So {leader.name} keeps leading, and "
-        "its tasks stay open until their deadlines."
-    )
+    rule = "A task needs a bid, but a leader needs only the acks of its standby or the witness."
+    yield by_rule(rule, f"So {leader.name} keeps leading, and its tasks stay open.")
     calls = evidence.fates(messages.Call, since=since, senders=[leader.id])
     yield calls if is_disturbed(calls) else evidence.fates(rounds.REPLIES, since=since, to=leader.id)
-    for task, _ in list(waiting.late_leases(evidence.sim, leader))[:1]:
-        yield from leases.late_lease(evidence, leader, leader.tasks[task])
 
 
 def failed_award(evidence: RunEvidence, leader: Manager, record: TaskRecord) -> Points:
@@ -37,11 +35,11 @@ def failed_award(evidence: RunEvidence, leader: Manager, record: TaskRecord) -> 
     if failure := latest_note(evidence, rounds.FAILED_AWARDS, lambda one: one.data.task == record.task.id):
         yield failure
     else:
-        yield "A manager announces a task again when its lease expires, or when its winner returns it."
+        yield by_rule("A manager announces a task again when its lease expires, or when its winner returns it.")
     if record in waiting.held_back_tasks(leader):
         yield from leadership.held_back(evidence, leader)
     elif record.state != "awarded" and record.failed_award and record.round > record.failed_award[1] + 1:
-        yield from list(rounds.unawarded_task(evidence, leader, record))[:1]
+        yield from islice(rounds.unawarded_task(evidence, leader, record), 1)
 
 
 def obstacles(evidence: RunEvidence, leader: Manager) -> Points:
@@ -51,10 +49,8 @@ def obstacles(evidence: RunEvidence, leader: Manager) -> Points:
         yield from leases.late_lease(evidence, leader, leader.tasks[task])
     if record := _slowest_award(evidence, leader):
         start = true_time(evidence, leader, record.awarded)
-        yield (
-            f"{leases.overdue_rule()} {evidence.names([record.winner])} has held {record.task.id} since "
-            f"{format_moment(start)}, and its reports still renew the lease."
-        )
+        holder = evidence.names([record.winner])
+        yield by_rule(leases.overdue_rule(), f"{holder} has held {record.task.id} since {format_moment(start)}.")
         yield from leases.delayed_work(evidence, record.winner, start)
 
 

@@ -9,11 +9,11 @@ from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import MessageOutcome
+from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import messages, notes
 from scenarios.auction.trader import MAX_FAILURES, OVERDUE_FACTOR, Trader
 from scenarios.common.reason_facts import (
-    from_disturbed_senders,
     is_disturbed,
     latest_note,
     own_fault,
@@ -25,15 +25,19 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import MessageFate
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.auction.params import AuctionParams
     from scenarios.auction.trader import HeldTask
 
 TRADE_RULE = "A trader passes a task to the neighbour with the lowest quote, if that is below its own cost."
+DISTRUST_RULE = f"An owner stops trading with a neighbour that has failed {MAX_FAILURES} of its tasks."
+STOP_RULE = "No other trader takes over the tasks that a trader holds, or those that arrive at it."
+SPEED_RULE = "Quotes state costs and not speed, so a slow trader still wins tasks."
 HOLDER_FAULTS = (*STOP_KINDS, FaultKind.BYZANTINE, FaultKind.SLOWDOWN)
 
 
-def quote_rule(evidence: RunEvidence) -> str:
+def quote_rule(params: AuctionParams) -> str:
     """State how long a trader waits for quotes."""
-    window = brief_duration(evidence.sim.params.reply_timeout)
+    window = brief_duration(params.reply_timeout)
     return f"A trader waits up to {window} for the quotes of its neighbours, and then decides without the rest."
 
 
@@ -45,25 +49,19 @@ def running_trader(evidence: RunEvidence, trader: Trader) -> Points:
     if "asking" in by_state:
         held = by_state["asking"]
         silent = evidence.names(set(held.asked) - set(held.quotes))
-        yield f"{quote_rule(evidence)} For {held.task.id}, {trader.name} waits for {silent}."
+        yield by_rule(quote_rule(trader.params), f"For {held.task.id}, {trader.name} waits for {silent}.")
     if running := list(trader.running_tasks()):
         queued = sum([held.state == "settled" for held in trader.held.values()])
         rest = f", with {queued:,} more queued" if queued else ""
-        yield (
-            f"A trader runs the tasks for which it got no lower quote, {trader.params.capacity} at a time. "
-            f"{trader.name} runs {abbreviate_list(running)}{rest}."
-        )
+        rule = f"A trader runs the tasks for which it got no lower quote, {trader.params.capacity} at a time."
+        yield by_rule(rule, f"{trader.name} runs {abbreviate_list(running)}{rest}.")
         if fault := own_fault(evidence, trader.id, evidence.sim.now, FaultKind.SLOWDOWN):
-            yield f"{fault}, but its quotes state only its cost."
+            yield by_rule(SPEED_RULE, f"{fault}.")
     elif "settled" in by_state:
         name = by_state["settled"].task.id
         yield f"{trader.name} lacks the skill for {name}, so it asks its neighbours again until the deadline."
-    for delivery, tries in trader.closed.values():
-        if tries > 1:
-            yield from _unconfirmed_outcome(evidence, trader, delivery, tries)
-            break
     if not trader.held:
-        yield f"{TRADE_RULE} {trader.name} holds no task now."
+        yield by_rule(TRADE_RULE, f"{trader.name} holds no task now.")
         offers = evidence.fates(messages.Offer, since=0, to=trader.id)
         if offers.messages and _is_missed(evidence, offers.messages[-1]):
             delivered = [offer.sent + 1 for offer in offers.messages if not _is_missed(evidence, offer)]
@@ -77,24 +75,11 @@ def _is_missed(evidence: RunEvidence, message: MessageFate) -> bool:
     return message.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT, MessageOutcome.INTERCEPTED)
 
 
-def _unconfirmed_outcome(evidence: RunEvidence, trader: Trader, delivery: messages.Delivery, tries: int) -> Points:
-    task = delivery.task
-    yield (
-        f"A trader resends an outcome until the owner confirms it. {trader.name} has reported {task.id} to "
-        f"{evidence.names([task.market])} {tries:,} times."
-    )
-    yield evidence.fates(
-        messages.Delivery, since=task.released, senders=[trader.id], where=delivery.__eq__, about=f"for {task.id}"
-    )
-
-
 def unanswered_transfer(evidence: RunEvidence, trader: Trader, held: HeldTask) -> Points:
     """Yield why the transfer of the task `held` has not ended."""
     name, since = held.task.id, held.task.released
-    yield (
-        f"A trader cannot use a task until the receiver answers its transfer. {trader.name} has sent {name} to "
-        f"{evidence.names([held.to])}{f' {held.tries:,} times' if held.tries > 1 else ''}."
-    )
+    rule = "A trader cannot use a task until the receiver answers its handover."
+    yield by_rule(rule, f"{trader.name} has sent {name} to {evidence.names([held.to])}.")
     about = f"for {name}"
     transfers = evidence.fates(
         messages.Transfer,
@@ -112,9 +97,8 @@ def unanswered_transfer(evidence: RunEvidence, trader: Trader, held: HeldTask) -
 
 def stopped_trader(evidence: RunEvidence, trader: Trader) -> Points:
     """Yield what happens to the tasks of a `trader` that is down or frozen."""
-    held = f" It holds {abbreviate_list(list(trader.held))}." if trader.held else ""
-    yield f"No other trader takes over the tasks that {trader.name} holds, or those that arrive at it.{held}"
-    yield quote_rule(evidence)
+    yield by_rule(STOP_RULE, f"{trader.name} holds {abbreviate_list(list(trader.held))}." if trader.held else "")
+    yield by_rule(quote_rule(trader.params))
 
 
 def obstacles(evidence: RunEvidence) -> Points:
@@ -131,17 +115,13 @@ def obstacles(evidence: RunEvidence) -> Points:
 
 def faulty_traders(evidence: RunEvidence, since: int) -> Points:
     """Yield how each kind of fault of a trader, and then the network, has delayed tasks since `since` (µs)."""
-    effects = {
-        STOP_KINDS: "No other trader takes over the tasks that a trader holds, or those that arrive at it.",
-        (FaultKind.SLOWDOWN,): "Quotes state costs and not speed, so a slow trader still wins tasks.",
-    }
-    for kinds, rule in effects.items():
+    for kinds, rule in ((STOP_KINDS, STOP_RULE), ((FaultKind.SLOWDOWN,), SPEED_RULE)):
         if spans := evidence.sim.fault_log.spans.between(since, evidence.sim.now, *kinds):
-            yield f"{rule} {own_fault(evidence, spans[0].target, since, *kinds)}."
+            yield by_rule(rule, f"{own_fault(evidence, spans[0].target, since, *kinds)}.")
     for kind in (messages.Offer, messages.Quote):
         fates = evidence.fates(kind, since=since)
         if any(_is_missed(evidence, message) for message in fates.messages):
-            yield f"{quote_rule(evidence)} Without a lower quote, it keeps the task in its own queue."
+            yield by_rule(quote_rule(evidence.sim.params), "Without a lower quote, it keeps the task in its own queue.")
             yield fates
             return
 
@@ -150,51 +130,37 @@ def faulty_traders(evidence: RunEvidence, since: int) -> Points:
 
 
 def trade(evidence: RunEvidence, note: Noted[notes.Traded]) -> Points:
-    """Give the rule of a trade, and the quotes that the previous holder had."""
-    giver = one_of(Trader, evidence.sim, note.data.by)
-    held = giver.held.get(note.data.task)
-    if held is None:
-        yield TRADE_RULE
-        return
-    quotes = sum([quote.cost is not None for quote in held.quotes.values()])
-    yield f"{TRADE_RULE} {giver.name} asked {plural(len(held.asked), 'neighbour')}, and got {plural(quotes, 'quote')}."
-    if fault := own_fault(evidence, note.data.to, note.time, FaultKind.BYZANTINE):
-        yield f"{fault}."
+    """Give the rule of a trade, and the attack that may have won it."""
+    fault = own_fault(evidence, note.data.to, note.time, FaultKind.BYZANTINE)
+    yield by_rule(TRADE_RULE, fault and f"{fault}.")
 
 
 def distrust(evidence: RunEvidence, note: Noted[notes.Distrusts]) -> Points:
     """Give the rule by which an owner stops trading with a neighbour."""
-    yield (
-        f"An owner offers no task to a neighbour that has failed {MAX_FAILURES} of its tasks. Each completed task "
-        "cancels one failure."
-    )
+    yield by_rule(f"{DISTRUST_RULE} Each completed task cancels one failure.")
     if end := latest_note(evidence, (notes.Expired, notes.Untaken), lambda one: one.data.task == note.data.task):
         yield end
 
 
 def late_quote(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
     """Give the rule by which a quote came too late."""
-    name = note.data.task
-    yield quote_rule(evidence)
-    yield from_disturbed_senders(
-        evidence.fates(
-            messages.Quote,
-            since=0,
-            senders=[note.data.bidder],
-            to=note.agent,
-            where=lambda one: one.task == name,
-            about=f"for {name}",
-        )
+    name, bidder = note.data.task, note.data.bidder
+    yield by_rule(quote_rule(evidence.sim.params))
+    yield evidence.fates(
+        messages.Quote,
+        since=0,
+        senders=[bidder],
+        to=note.agent,
+        where=lambda one: one.task == name,
+        about=f"for {name}",
     )
 
 
 def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
     """Give the rule by which the last holder of a task refused it."""
     order = one_of(Trader, evidence.sim, note.agent).tasks[note.data.task]
-    yield (
-        "A trader that lacks a task's skill refuses the task if no neighbour takes it. "
-        f"{evidence.names([order.by])} found none to {order.task.needs} for {order.task.id}."
-    )
+    rule = "A trader that lacks a task's skill refuses the task if no neighbour takes it."
+    yield by_rule(rule, f"{evidence.names([order.by])} found none to {order.task.needs} for {order.task.id}.")
 
 
 def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
@@ -204,15 +170,13 @@ def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
     task, holder = order.task, order.by if order.by >= 0 else order.holder
     deadline = format_moment(task.deadline)
     if order.by >= 0:
-        yield (
-            f"A trader runs {plural(owner.params.capacity, 'task')} at a time, and queues the rest until their "
-            f"deadlines. {evidence.names([holder])} had not started {task.id} by its deadline at {deadline}."
-        )
+        rule = f"A trader runs {plural(owner.params.capacity, 'task')} at a time, and queues the rest."
+        yield by_rule(rule, f"{evidence.names([holder])} had not started {task.id} by its deadline at {deadline}.")
     else:
-        yield (
+        yield by_rule(
             f"After the deadline, an owner waits {OVERDUE_FACTOR} times the longest work, plus "
-            f"{brief_duration(owner.params.reply_timeout)}, for a result. {task.id} was due at {deadline}, and "
-            f"{owner.name} gave up at {format_moment(note.time)}."
+            f"{brief_duration(owner.params.reply_timeout)}, for a result.",
+            f"{task.id} was due at {deadline}, and {owner.name} gave up at {format_moment(note.time)}.",
         )
     if holder >= 0 and (fault := own_fault(evidence, holder, task.released, *HOLDER_FAULTS)):
         yield f"Its last holder {fault}."

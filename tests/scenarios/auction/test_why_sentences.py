@@ -2,7 +2,7 @@
 
 Every message takes 50ms, so most times follow from the script. A task that arrives at t=1s has its bids sent at
 t=1.05s, and is awarded at t=1.1s. Its winner, c-01, starts at t=1.15s, and reports then and once a second. A round
-stays open for 850ms, a lease lasts 3s, and a first lease lasts for their sum. The leader sends a heartbeat every 500ms
+stays open for 850ms, a lease lasts 3s, and that of a new award their sum. The leader sends a heartbeat every 500ms
 from t=0s, and leads for 2s from each.
 """
 
@@ -14,8 +14,7 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.auction import messages, notes
 from scenarios.auction.why.harms import harm, no_harm
-from tests.support.guilty_faults import history_of
-from tests.support.questions import Moment
+from tests.support.note_moments import After, moment_when, notes_of
 
 pytestmark = pytest.mark.integration
 
@@ -25,20 +24,17 @@ LONG = "at 1s announce m-1 8 weld"  # 9.48s
 
 WINDOW = "A round stays open until all contractors have replied, or for 850ms."
 LEADERSHIP = "A manager leads for 2s from each heartbeat that its standby or the witness acks."
-PROBES = "Heartbeats prevent an election, so a leader sends only probes after 6s without an ack."
+PROBES = "Heartbeats prevent an election, so a leader stops renewing its lease after 6s without an ack."
 HOLD = "A new leader announces no old task for 3.85s, in case its predecessor has awarded it."
 OVERDUE = "A manager stops renewing a lease after 3 times the promised time, plus one lease."
 BAR = "Each failed award multiplies trust by 0.5, and below 30% a manager ignores the bids for 30s."
 NO_OPEN_BID = "A contractor returns an award for which it has no open bid."
+TRUST = "A manager divides each bid by its trust in the bidder. A failed award lowers that trust."
 QUOTES = "A trader waits up to 850ms for the quotes of its neighbours, and then decides without the rest."
 
 
-def moment_at(until, *script, **params):
-    return Moment(history_of("auction", 1, list(script), until, {**MARKET, **params}))
-
-
-def notes_of(moment, kind):
-    return [note for note in moment.sim.trace.notes if isinstance(note.data, kind)]
+def moment_at(when, *script, **params):
+    return moment_when("auction", 1, list(script), when, {**MARKET, **params})
 
 
 def takeover_time(moment):
@@ -51,7 +47,7 @@ def delay_of(moment, start, end):
     """Return the points about a past delay between `start` and `end` seconds."""
     faults = moment.sim.fault_log.spans.between(0, moment.sim.now)
     period = HarmPeriod(ReportedHarm(Measure.DELAY), round(start * SECOND), round(end * SECOND), faults, is_over=True)
-    return list(harm(RunEvidence(moment.sim), period))
+    return [getattr(point, "text", point) for point in harm(RunEvidence(moment.sim), period)]
 
 
 # A healthy market
@@ -60,35 +56,27 @@ def delay_of(moment, start, end):
 def test_each_agent_has_its_latest_time_and_its_next_deadline():
     moment = moment_at(2.8, LONG)
     timeout = brief_duration(moment.sim.agents[moment.sim.ids["s-1"]].election_timeout)
-    assert [note.data.lasts for note in notes_of(moment, notes.Began)] == [9_481_627]
     assert {name: moment.agent(name).points[-1] for name in ("c-01", "c-02", "m-1", "s-1", "w-1")} == {
-        "c-01": "A contractor works while its reports renew its lease. c-01 started t-01, 9.48s of work, at t=1.15s, "
-        "and its lease lasts until t=5.15s.",
+        "c-01": "A contractor works on a task only while its progress reports renew its lease. c-01 started t-01 at "
+        "t=1.15s, and its lease lasts until t=5.15s.",
         "c-02": "A contractor gets a task only by winning a round. c-02 last bid 4.00 for t-01 at t=1.05s, and c-01 "
         "won.",
         "m-1": f"{LEADERSHIP} The lease of m-1 lasts until t=4.5s.",
-        "s-1": "A standby needs a second vote to lead, and asks for it after its own timeout of "
-        f"{timeout} without a heartbeat. s-1 got its last heartbeat at t=2.55s.",
-        "w-1": "The witness votes for a standby only after 2s without a heartbeat. w-1 follows term 1, and got its "
-        "last heartbeat at t=2.55s.",
+        "s-1": f"A standby needs one more vote to lead, and requests it after {timeout} without a heartbeat. s-1 last "
+        "heard from the other manager at t=2.55s.",
+        "w-1": "The witness votes for a standby only after 2s without a heartbeat. w-1 last heard from a "
+        "manager at t=2.55s.",
     }
 
 
-def test_a_manager_counts_its_open_tasks_by_state():
-    moment = moment_at(2.02, LONG, LONG, "at 2s announce m-1 1 weld", capacity=2)
-    assert "A task stays open until its result arrives. m-1 has 3 open tasks: 2 awarded and 1 bidding." in (
-        moment.agent("m-1").points
-    )
-
-
 def test_a_completed_task_has_its_work_and_its_wait():
-    moment = moment_at(3, SHORT)
+    moment = moment_at(After(notes.Delivered), SHORT)
     assert moment.line("awarded to").points == [
-        "The lowest bid wins. The price is the runner-up's bid, or else the ceiling. Of 3 contractors, all bid."
+        "The lowest bid wins, and the price is the highest bid with which it would still have won. Here that is "
+        "c-02's bid 4.00."
     ]
     assert moment.line("completes").points == [
-        "At its normal speed, c-01 needs 1.19s for t-01. It started at t=1.15s, 150ms after the task had arrived, and "
-        "finished at t=2.34s."
+        "c-01 started t-01 at t=1.15s, 150ms after the task had arrived, and took 1.19s."
     ]
 
 
@@ -96,22 +84,22 @@ def test_a_completed_task_has_its_work_and_its_wait():
 
 
 def test_a_round_waits_for_a_crashed_contractor():
-    during, after = (moment_at(time, SHORT, "at 0.5s crash c-03") for time in (1.5, 2))
+    during, after = (
+        moment_at(when, SHORT, "at 0.5s crash c-03")
+        for when in (After(notes.Announced, plus=0.5), After(notes.Awarded))
+    )
     assert during.agent("c-01").points[:2] == [
         "A bid holds a slot until the award or the rejection arrives. c-01's bid for t-01 expires at t=4.9s.",
         f"{WINDOW} m-1 announced t-01 at t=1s, and waits for c-03.",
     ]
-    price, wait, _ = after.line("awarded to").points
-    assert price.endswith("Of 3 contractors, 2 bid and c-03 did not reply in time.")
-    assert wait.endswith("This one was open from t=1s to t=1.85s.")
+    assert after.line("awarded to").points[1] == f"{WINDOW} Of 3 contractors, c-03 did not reply in time."
+    assert after.sim.now == 1_850_000
 
 
 def test_a_past_delay_counts_the_rounds_that_waited():
     later = [f"at {time}s announce m-1 1 weld" for time in (3, 4)]
-    moment = moment_at(6, SHORT, *later, "at 0.5s crash c-03", "at 3.5s restart c-03")
-    rule, calls = delay_of(moment, 0.5, 5)
-    assert rule == f"{WINDOW} 2 of 3 rounds since t=0.5s waited for a missing reply from c-03."
-    assert calls.about == "between t=0.5s and t=5s"
+    moment = moment_at(After(notes.Delivered, count=3), SHORT, *later, "at 0.5s crash c-03", "at 3.5s restart c-03")
+    assert delay_of(moment, 0.5, 5) == [f"{WINDOW} 2 of 3 rounds since t=0.5s waited for a missing reply from c-03."]
 
 
 def test_a_past_delay_has_the_slowest_message():
@@ -121,23 +109,22 @@ def test_a_past_delay_has_the_slowest_message():
 
 
 def test_a_past_delay_has_the_promise_of_a_slow_contractor():
-    assert delay_of(moment_at(4, SHORT, "at 0.5s slow c-01 2x"), 0.5, 4)[0] == (
-        "A manager chooses by price and not by speed. c-01 took 2.37s for t-01, instead of the promised 1.19s."
+    assert delay_of(moment_at(After(notes.Delivered), SHORT, "at 0.5s slow c-01 2x"), 0.5, 4)[0] == (
+        "A manager chooses by price and not by speed, so a slow contractor still wins tasks. c-01 took 2.37s for "
+        "t-01, instead of the promised 1.19s."
     )
 
 
-def test_loss_is_tolerated_by_the_window_and_the_lease():
-    assert list(no_harm(RunEvidence(moment_at(1, "at 0.5s loss 1%").sim))) == [
-        "A round closes after 850ms without the missing bids. Awards and results are resent, and a lease of 3s "
-        "outlasts a lost report."
-    ]
+def test_loss_is_tolerated_by_the_window_and_by_resending():
+    points = no_harm(RunEvidence(moment_at(0.5, "at 0.5s loss 1%").sim))
+    assert [point.text for point in points] == [f"{WINDOW} Lost awards and results are resent."]
 
 
 def test_a_late_bid_has_its_announcement_and_its_arrival():
-    moment = moment_at(2.5, SHORT, "at 0.5s latency 1.2s c-03 > m-1")
-    assert moment.line("late bid").points[0] == (
-        "A manager rejects a bid that arrives after its round has closed. c-03 was asked at t=1s, and its bid for "
-        "t-01 arrived at t=2.25s."
+    moment = moment_at(After(notes.Late), SHORT, "at 0.5s latency 1.2s c-03 > m-1")
+    assert (
+        moment.line("late bid").points[0]
+        == f"{WINDOW} c-03 was asked at t=1s, and its bid for t-01 arrived at t=2.25s."
     )
 
 
@@ -189,29 +176,31 @@ def test_a_refused_task_has_the_missing_skill():
 
 
 def test_a_lease_ends_after_its_last_renewal():
-    during, after = (moment_at(time, LONG, "at 3s partition c-01 | *") for time in (4, 5.5))
+    during, after = (moment_at(when, LONG, "at 3s partition c-01 | *") for when in (4, After(notes.LeaseLost)))
     renewal = "A lease ends 3s after the last progress report. m-1 last renewed t-01 for c-01 at t=2.2s"
-    assert during.agent("m-1").points[0] == f"{renewal}, and the lease ends at t=5.2s."
+    assert during.agent("m-1").points[0] == f"{renewal}, and the lease ends at {format_moment(after.sim.now)}."
     assert after.line("Lease on t-01").points[0] == f"{renewal}, and the lease ended at t=5.2s, in a partition."
+    [stop] = notes_of(after, notes.GaveUp)
+    assert during.agent("c-01").points[0].endswith(f"its lease lasts until {format_moment(stop.time)}.")
     assert after.line("abandons").points[0] == (
-        "A contractor stops when its lease ends, which each renewal extends to 3s. c-01 sent its last confirmed "
-        "report on t-01 at t=2.15s, and stopped at t=5.15s."
+        "A contractor stops 3s after its last confirmed progress report. c-01 sent that report on t-01 at t=2.15s, "
+        "and stopped at t=5.15s."
     )
 
 
 def test_a_first_lease_ends_after_its_award():
-    assert moment_at(5, LONG, "at 1.5s crash c-01").line("Lease on t-01").points[0] == (
-        "A first lease ends after 3.85s unless the winner keeps reporting progress. m-1 awarded t-01 to c-01 at "
+    assert moment_at(After(notes.LeaseLost), LONG, "at 1.5s crash c-01").line("Lease on t-01").points[0] == (
+        "A lease ends 3.85s after the award unless the winner keeps reporting progress. m-1 awarded t-01 to c-01 at "
         "t=1.1s, and the lease ended at t=4.95s, after c-01's crash."
     )
 
 
-def test_a_slowdown_stretches_reports_and_heartbeats():
+def test_a_slowdown_delays_reports_and_heartbeats():
     assert moment_at(3, LONG, "at 2s slow c-01 4x").agent("c-01").points[1] == (
-        "A contractor reports every 1s. c-01 has been 4× slower since t=2s, which stretches that to 4s."
+        "c-01 has been 4× slower since t=2s, which also delays its progress reports."
     )
     assert moment_at(5, "at 3s slow m-1 7x").agent("m-1").points[1] == (
-        "A leader sends a heartbeat every 500ms. m-1 has been 7× slower since t=3s, which stretches that to 3.5s."
+        "m-1 has been 7× slower since t=3s, which also delays its heartbeats."
     )
 
 
@@ -225,22 +214,22 @@ def test_an_award_is_returned_if_the_bid_has_expired():
 
 
 def test_an_award_is_returned_if_a_crash_has_lost_the_bid():
-    moment = moment_at(2.5, SHORT, "at 1.12s crash c-01", "at 1.5s restart c-01")
+    moment = moment_at(After(notes.GivenBack), SHORT, "at 1.12s crash c-01", "at 1.5s restart c-01")
     assert moment.line("re-announces").points == [
         f"{NO_OPEN_BID} c-01 was down from t=1.12s to t=1.5s, and a crash loses the open bids."
     ]
-    assert moment.agent("c-01").points[0] == (
-        "m-1 divides the bids of c-01 by a trust of 50%, so it wins less often. m-1 counts t-01 as failed."
-    )
+    assert moment.agent("c-01").points[0] == f"{TRUST} m-1 has a trust of 50% in c-01, after the failed award of t-01."
 
 
 def test_an_award_is_returned_if_a_rejection_has_closed_the_bid():
     # The manager accepts one copy of the bid, and rejects the other, which has a wrong step.
-    moment = moment_at(3, SHORT, "at 1.07s duplicate bid c-01 > m-1", "at 1.08s edit bid c-01 > m-1 step=9")
+    moment = moment_at(
+        After(notes.GivenBack), SHORT, "at 1.07s duplicate bid c-01 > m-1", "at 1.08s edit bid c-01 > m-1 step=9"
+    )
     rejections = [one for one in moment.sim.trace.ring if isinstance(one[MESSAGE], messages.Rejection)]
     closed = [one[TIME] for one in rejections if (one[KIND], one[TARGET]) == (Kind.DELIVER, moment.sim.ids["c-01"])]
     assert moment.line("re-announces").points == [
-        f"{NO_OPEN_BID} A rejection had closed c-01's bid for t-01 at {format_moment(closed[0])}."
+        f"{NO_OPEN_BID} A bid rejection had closed its bid for t-01 at {format_moment(closed[0])}."
     ]
 
 
@@ -255,44 +244,43 @@ def test_a_payment_waits_for_the_standby():
 
 def test_a_takeover_has_the_silence_and_the_tasks_that_it_holds_back():
     script = "at 1.2s crash m-1", *3 * ["at 2s announce s-1 1 weld"]
-    moment = moment_at(4.5, *script)
-    won, free = (format_moment(takeover_time(moment) + wait) for wait in (0, 3_850_000))
-    assert moment.line("takes over").points[::2] == [
-        "A standby can take over when it and a second voter have had no heartbeat for 2s. s-1 had none from t=1.05s, "
-        f"and won the vote at {won}.",
-        f"{HOLD} That held back 3 tasks until {free}.",
-    ]
-    assert moment.agent("m-1").points[1:] == [
-        f"A standby takes over when it and the witness have had no heartbeat for 2s. s-1 did so at {won}, and leads "
-        "in term 2.",
-        f"{HOLD} s-1 took over at {won}, and holds back 3 tasks until {free}.",
-    ]
+    moment, later = (moment_at(After(kind), *script) for kind in (notes.TookOver, notes.Announced))
+    assert later.sim.now - moment.sim.now == 3_850_000
+    election = (
+        "A standby can take over after 2s without a heartbeat, with the vote of the witness or the other manager. "
+        f"s-1 had none from t=1.05s, and won the vote at {format_moment(moment.sim.now)}."
+    )
+    held = f"back 3 tasks until {format_moment(later.sim.now)}."
+    assert moment.line("takes over").points[::2] == [election, f"{HOLD} s-1 held {held}"]
+    assert moment.agent("m-1").points[1:] == [election, f"{HOLD} s-1 holds {held}"]
 
 
 def test_a_new_leader_repeats_an_announcement_after_its_wait():
-    moment = moment_at(8, SHORT, "at 1.02s crash m-1", "at 5s restart m-1")
-    won = format_moment(takeover_time(moment))
-    assert moment.line("s-1 re-announces").points[0].endswith(f"s-1 took over at {won}, and waited 3.85s.")
-    assert moment.agent("m-1").points[0].endswith(f"s-1 took over at {won}, and leads in term 2.")
+    moment = moment_at(After(notes.Announced, count=2), SHORT, "at 1.02s crash m-1", "at 5s restart m-1")
+    won = takeover_time(moment)
+    wait = brief_duration(moment.sim.now - won)
+    assert (
+        moment.line("s-1 re-announces").points[0].endswith(f"s-1 took over at {format_moment(won)}, and waited {wait}.")
+    )
 
 
 def test_a_leader_that_receives_nothing_loses_its_leases_and_gives_way():
-    during, after = (moment_at(time, LONG, "at 3s partition * > m-1") for time in (7.2, 12))
-    lease, _, probes = during.agent("m-1").points
-    assert lease == f"{LEADERSHIP} The lease of m-1 from t=2.5s expired at t=4.5s."
-    assert probes == f"{PROBES} m-1 has had none for 9 heartbeats."  # from t=3s to t=7s
+    during, after = (
+        moment_at(After(kind), LONG, "at 3s partition * > m-1") for kind in (notes.LeaseLost, notes.TookOver)
+    )
+    assert during.agent("m-1").points[::2] == [f"{LEADERSHIP} The lease of m-1 expired at t=4.5s.", PROBES]
     assert during.line("Lease on t-01").points[0] == (
-        "Only a leader renews a task's lease of 3s. The leadership of m-1 expired at t=4.5s, and the lease of c-01 on "
+        "Only a leader renews the lease on a task. The leadership of m-1 expired at t=4.5s, and the lease of c-01 on "
         "t-01 at t=5.2s."
     )
     assert after.line("takes over").points[1] == (
-        f"{PROBES} The last lease of m-1 began at t=2.5s, and it gave way at t=8.5s."
+        f"{PROBES} m-1 had no ack for its heartbeats after t=2.5s, and stopped them at t=8.5s."
     )
 
 
 def test_a_witness_that_hears_the_leader_does_not_vote():
     assert moment_at(5.8, "at 3s partition m-1 | s-1").agent("s-1").points[1] == (
-        "The witness votes only after 2s without a heartbeat. w-1 counts from t=5.55s."
+        "The witness votes for a standby only after 2s without a heartbeat. w-1 last heard from a manager at t=5.55s."
     )
 
 
@@ -304,35 +292,29 @@ def test_a_lapse_of_leadership_lasts_until_the_next_ack():
 
 
 def test_a_leader_steps_down_after_a_heal():
-    # After the heal, the first heartbeat of s-1 or the answer to that of m-1 brings the new term.
-    moment = moment_at(6.5, "at 2s partition m-1 | *", "at 6s heal")
-    [step] = notes_of(moment, notes.SteppedDown)
-    rule = moment.line("steps down").points[0]
-    assert rule.startswith("A leader steps down when it learns of a higher term. m-1 heard of term 2 from ")
-    assert rule.endswith(f" at {format_moment(step.time)}.")
+    moment = moment_at(After(notes.SteppedDown), "at 2s partition m-1 | *", "at 6s heal")
+    assert moment.line("steps down").points[0] == (
+        f"A leader steps down when it learns of a higher term. m-1 heard of term 2 at {format_moment(moment.sim.now)}."
+    )
 
 
 def test_a_thawed_leader_ends_a_stale_lease_and_steps_down():
-    moment = moment_at(11.5, SHORT, "at 1.3s freeze m-1", "at 11s thaw m-1", lease=1)
-    [paid] = notes_of(moment, notes.Paid)
+    moment = moment_at(After(notes.SteppedDown), SHORT, "at 1.3s freeze m-1", "at 11s thaw m-1", lease=1)
     assert moment.line("expired at m-1").points == [
         "A manager ends a lease that it has not renewed for 1s. m-1 was frozen from t=1.3s to t=11s, and its timer "
         "for t-01 fired at the thaw.",
-        "Only the stale record of m-1 changed. s-1 had taken over in term 2, and paid c-01 for t-01 at "
-        f"{format_moment(paid.time)}.",
+        "Only the stale record of m-1 changed, because s-1 had taken over.",
     ]
     assert moment.line("steps down").points[0] == (
-        "A leader whose lease has expired votes for its standby. The lease of m-1 expired at t=3s, and it read the "
-        "claim at t=11s."
+        "A leader whose lease has expired votes for its standby, and steps down. The lease of m-1 expired at t=3s, "
+        "and it read the vote request at t=11s."
     )
 
 
 def test_a_manager_counts_only_the_failures_that_it_has_seen():
-    moment = moment_at(11, LONG, "at 3s freeze m-1", "at 10s thaw m-1")
+    moment = moment_at(After(notes.LeaseLost, count=2, plus=1), LONG, "at 3s freeze m-1", "at 10s thaw m-1")
     assert [moment.sim.names[note.agent] for note in notes_of(moment, notes.LeaseLost)] == ["s-1", "m-1"]
-    assert moment.agent("c-01").points[0] == (
-        "s-1 divides the bids of c-01 by a trust of 50%, so it wins less often. s-1 counts t-01 as failed."
-    )
+    assert moment.agent("c-01").points[0] == f"{TRUST} s-1 has a trust of 50% in c-01, after the failed award of t-01."
 
 
 def test_a_bar_lists_only_the_failures_in_its_own_market():
@@ -346,18 +328,18 @@ def test_a_bar_lists_only_the_failures_in_its_own_market():
 
 
 def test_a_defaulter_keeps_its_lease_until_its_work_is_overdue():
-    during, after = (moment_at(time, SHORT, "at 0s byzantine c-01 defaulter") for time in (4, 10.5))
+    during, after = (
+        moment_at(when, SHORT, "at 0s byzantine c-01 defaulter")
+        for when in (After(notes.Began, plus=3), After(notes.LeaseLost))
+    )
     assert during.agent("c-01").points[0] == (
-        f"c-01 bids 50% of its cost to win, and reports progress without finishing. {OVERDUE}"
+        f"{OVERDUE} In the mode defaulter, c-01 bids 50% of its cost to win, and reports progress without finishing."
     )
-    assert during.agent("m-1").points[0] == (
-        f"{OVERDUE} c-01 has held t-01 since t=1.1s, and its reports still renew the lease."
-    )
+    assert during.agent("m-1").points[0] == (f"{OVERDUE} c-01 has held t-01 since t=1.1s.")
     # The work is overdue from t=7.66s, so the report that arrives at t=7.2s is the last to renew the lease.
     promise = f"{OVERDUE} c-01 won t-01 at t=1.1s with a promise of 1.19s"
     assert after.line("abandons").points[0] == f"{promise}, and the cancellation arrived at t=8.25s."
     assert after.line("Lease on t-01").points[0] == f"{promise}, and the lease ended at t=10.2s."
-    assert after.agent("c-01").points[1] == f"{BAR} In this mode, c-01 has failed 1 award."
 
 
 def test_a_new_leader_counts_the_time_of_a_defaulter_from_its_takeover():
@@ -371,13 +353,13 @@ def test_a_new_leader_counts_the_time_of_a_defaulter_from_its_takeover():
 
 def test_an_overbidder_returns_its_awards_until_it_is_barred():
     # From t=2s, each round takes 200ms: the announcement, the bid, the award and its return.
-    moment = moment_at(3, "at 0s byzantine c-01 overbidder", LONG, "at 2s announce m-1 1 weld")
+    moment = moment_at(After(notes.Barred), "at 0s byzantine c-01 overbidder", LONG, "at 2s announce m-1 1 weld")
     assert moment.line("bars c-01").points[:2] == [
         f"{BAR} c-01 failed t-02 at t=2.2s and t-02 at t=2.4s, which left 25%.",
         "A winner returns an award if it already runs as many tasks as its capacity of 1. c-01 was full when it got "
         "t-02, which was awarded at t=2.3s.",
     ]
-    assert f"{BAR} c-01 is barred until t=32.4s. m-1 counts 2 awards of t-02 as failed." in moment.agent("c-01").points
+    assert f"{BAR} m-1 bars c-01 until t=32.4s." in moment.agent("c-01").points
 
 
 def test_an_overbidder_fails_a_task_without_its_skill():
@@ -387,10 +369,10 @@ def test_an_overbidder_fails_a_task_without_its_skill():
 
 
 def test_a_buyer_that_defaults_gets_the_award_until_its_first_lease_expires():
-    moment = moment_at(1, "at 0s byzantine c-01 defaulter", mode="single-item", stated_costs="")
+    moment = moment_at(0, "at 0s byzantine c-01 defaulter", mode="single-item", stated_costs="")
     assert moment.agent("c-01").points[0] == (
-        "c-01 bids the highest price to win, and then ignores the award. The manager resends the award until its "
-        "first lease of 3.85s expires."
+        "A manager resends an award until the winner confirms it, or its lease expires. In the mode defaulter, c-01 "
+        "bids the highest price to win, and then ignores the award."
     )
 
 
@@ -399,31 +381,33 @@ def test_a_buyer_that_defaults_gets_the_award_until_its_first_lease_expires():
 
 def test_a_trader_waits_for_a_quote_and_trades_without_it():
     script = "at 0.5s crash c-02", "at 1s announce c-03 8 weld"
-    during, after = (moment_at(time, *script, mode="neighbours") for time in (1.5, 2))
+    during, after = (moment_at(when, *script, mode="neighbours") for when in (1.5, After(notes.Traded)))
     assert during.agent("c-03").points == [f"{QUOTES} For t-01, c-03 waits for c-02."]
     assert delay_of(during, 0.5, 1.5)[0].endswith("or those that arrive at it. c-02 has been down since t=0.5s.")
-    assert after.line("trades").points[0].endswith("c-03 asked 2 neighbours, and got 1 quote.")
+    assert after.line("trades").points[0].startswith("A trader passes a task to the neighbour with the lowest quote")
 
 
 def test_a_trader_queues_tasks_until_their_deadline():
     script = 5 * ["at 1s announce c-01 8 weld"]
-    during, after = (moment_at(time, *script, mode="neighbours", deadline=4, capacity=2) for time in (2, 5.5))
+    during, after = (
+        moment_at(when, *script, mode="neighbours", deadline=4, capacity=2)
+        for when in (2, After(notes.Expired, task="t-05"))
+    )
     assert during.agent("c-01").points == [
         "A trader runs the tasks for which it got no lower quote, 2 at a time. c-01 runs t-01, t-02, with 3 more "
         "queued."
     ]
     assert after.line("t-05 expired").points[0] == (
-        "A trader runs 2 tasks at a time, and queues the rest until their deadlines. c-01 had not started t-05 by its "
-        "deadline at t=5s."
+        "A trader runs 2 tasks at a time, and queues the rest. c-01 had not started t-05 by its deadline at t=5s."
     )
 
 
 def test_an_owner_stops_waiting_for_a_defaulter():
     script = "at 0s byzantine c-01 defaulter", "at 1s announce c-03 1 weld"
-    moment = moment_at(10, *script, mode="neighbours", deadline=2.5)
+    moment = moment_at(After(notes.Expired), *script, mode="neighbours", deadline=2.5)
     assert moment.agent("c-01").points[0] == (
-        "c-01 quotes at most 50% of the holder's cost, and never finishes a task. An owner stops trading with it only "
-        "after 2 failed tasks."
+        "An owner stops trading with a neighbour that has failed 2 of its tasks. In the mode defaulter, c-01 quotes "
+        "at most 50% of the holder's cost, and never finishes a task."
     )
     # The slowest possible trader needs 1.67s, and 3 times that is 5s.
     assert moment.line("timed out waiting").points[0] == (

@@ -29,12 +29,13 @@ NEEDS_NO_RULE = {
 
 
 def compare_counts(moment):
-    """Compare the open tasks of each manager, and the trust in each contractor, with their rows in Agents."""
+    """Compare the trust in each contractor, and the task that it runs, with its row in Agents."""
     sim, compared = moment.sim, 0
-    for agent in [*cluster.managers(sim), *cluster.workers(sim)]:
+    for agent in cluster.workers(sim):
         cells, text = agent_row(sim, agent).cells, moment.agent(agent.name).text
-        for column, pattern in (("open", r"has (\d+) open task"), ("trust", r"by a trust of ([\d.]+%)")):
-            if (found := re.search(pattern, text)) and (column == "open" or sim.params.managers == 1):
-                assert found[1] in map(str, cells), (text, cells)
-                compared += 1
+        trusts = re.findall(r"has a trust of ([\d.]+%)", text) if sim.params.managers == 1 else []
+        tasks = re.findall(rf"{agent.name} started (\S+) at", text) if sim.params.capacity == 1 else []
+        for figure in trusts + (tasks if agent.mode == "honest" and len(agent.running_tasks()) == 1 else []):
+            assert figure in map(str, cells), (text, cells)
+            compared += 1
     return compared
