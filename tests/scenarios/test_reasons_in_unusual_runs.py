@@ -40,7 +40,7 @@ CASES = {
     ),
     "market without a standby": (
         "auction", {}, "at 2s join manager", 8,
-        agent("w-1"), "follows term 1", "none since its start",
+        agent("w-1"), "last heard from a manager", "none since its start",
     ),
     "switch to an English auction": (
         "auction", {}, "at 0.1s switch rule english; at 0.2s byzantine c-01 doubler", 3,
@@ -109,11 +109,11 @@ CASES = {
     ),
     "shedding without a central queue": (
         "scaling", OVERLOAD | {"routing": "round-robin"}, "", 14,
-        agent("coordinator"), "sheds low priorities.", "normal ones",
+        agent("coordinator"), "queued tasks per worker. It stops", "normal ones",
     ),
     "one saturated team": (
         "scaling", OVERLOAD | {"teams": 2}, "at 0.1s partition coordinator > lead-2", 7,
-        agent("lead-1"), "only while every team is saturated", "A saturated pool sheds",
+        agent("lead-1"), "only while every team is saturated", "sheds low priorities",
     ),
     "timeout of a dead letter": (
         "scaling", {"client_timeout": 9, "retries": 0}, "at 1s crash w-1", 11,

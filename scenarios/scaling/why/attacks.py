@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.decorators import one_of
-from scenarios.scaling.faults import RESULT_COPIES, SLOWDOWN
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.scaling.faults import RESULT_COPIES
 from scenarios.scaling.manager import Manager
-from scenarios.scaling.why import autoscaler, health
+from scenarios.scaling.why import autoscaler, health, tasks
 from scenarios.scaling.worker import Worker
 
 if TYPE_CHECKING:
@@ -23,35 +23,25 @@ def attack(evidence: RunEvidence, agent: Agent) -> Points:
         return
     manager, name = one_of(Manager, evidence.sim, agent.manager), agent.name
     if agent.mode == "slow":
-        yield (
-            f"{name} takes {SLOWDOWN}× as long for a task. "
-            "Its heartbeats stay on time, so only its results can reveal that."
-        )
-        record = manager.records.get(agent.id)
-        if record and record.state == "ready" and record.pace < health.NOTABLE_PACE and manager.params.eject:
-            yield f"{health.ejection_rule(manager, 'slow')} {name} is at {format_decimal(record.pace / 1000)}× so far."
+        yield by_rule(health.ejection_rule(manager, "slow"), tasks.delayed_work(evidence, agent.id, evidence.sim.now))
     elif agent.mode == "hoarder":
-        yield f"{name} finishes no task, but its heartbeats renew its lease. {health.ejection_rule(manager, 'hoards')}"
+        yield by_rule(health.ejection_rule(manager, "hoards"), f"{name} sends heartbeats, but finishes no task.")
     elif agent.mode == "liar":
         yield from _liar(evidence, manager, agent)
     elif agent.mode == "duplicator":
-        yield (
-            f"{name} sends each result {RESULT_COPIES} times. "
-            "The first one closes the task, so its manager ignores the others."
-        )
+        rule = "The first result closes a task, and later ones are ignored."
+        yield by_rule(rule, f"{name} sends each result {RESULT_COPIES} times.")
 
 
 def _liar(evidence: RunEvidence, manager: Manager, liar: Worker) -> Points:
-    policy = manager.sizer.policy
+    policy, lie = manager.sizer.policy, f"{liar.name} always reports 100%."
     if policy not in autoscaler.UTILIZATION_POLICIES:
-        yield f"{liar.name} reports 100% utilization, but the {policy} policy does not use those reports."
+        yield by_rule(f"The {policy} policy does not use the reported utilization.", lie)
         return
     busy = {one.id: one.busy for one in manager.records.values() if one.state == "ready" and one.busy is not None}
     honest = [value for worker, value in busy.items() if evidence.sim.agents[worker].mode != "liar"]
-    yield f"A manager cannot check the utilization in a heartbeat, and {liar.name} always reports 100%."
+    yield by_rule(autoscaler.REPORT_RULE, lie)
     if honest and liar.id in busy:
-        mean = sum(busy.values()) / (1000 * len(busy))
-        yield (
-            f"{autoscaler.policy_rule(manager)} The mean is {mean:.0%} with the false reports, and "
-            f"{sum(honest) / (1000 * len(honest)):.0%} without them."
-        )
+        mean, true_mean = sum(busy.values()) / (1000 * len(busy)), sum(honest) / (1000 * len(honest))
+        facts = f"The mean is {mean:.0%} with the false reports, and {true_mean:.0%} without them."
+        yield by_rule(autoscaler.policy_rule(manager), facts)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from itertools import islice
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
@@ -13,13 +12,14 @@ from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import MISSED
 from engine.tools.explanation.reasons.harms import Measure
+from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import faults_of, own_fault
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.invariants import DEAD_LETTERS, SHED_TASKS, TIMEOUTS
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR
-from scenarios.scaling.why import attacks, autoscaler, health, load, obstacles, status, tasks
+from scenarios.scaling.why import agents, attacks, autoscaler, health, load, obstacles, status, tasks
 from scenarios.scaling.why.names import manager_name
 from scenarios.scaling.worker import Worker
 
@@ -44,11 +44,11 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     failures = evidence.notes(kind, until=period.end)[-1:] if kind else []
     yield from failures
     if kind is notes.Degraded and not failures:
-        yield load.shedding_rule(evidence)
+        yield by_rule(load.shedding_rule(evidence))
     stops = list(_stopped_managers(evidence, period))
     yield from stops
     if stops and not period.is_over:
-        yield autoscaler.recent_scale_down(evidence)
+        yield from autoscaler.recent_scale_down(evidence)
     if any(span.kind is FaultKind.SCENARIO for span in period.faults) and kind is not notes.Degraded:
         yield from _spike(evidence, period)
     records = [] if period.is_over else status.watched_records(evidence)
@@ -81,15 +81,10 @@ def _stopped_managers(evidence: RunEvidence, period: HarmPeriod) -> Points:
     managers = [one for one in (cluster.coordinator(sim), *cluster.managers(sim)) if one.id in stops]
     for manager in managers[:1]:
         scope = "" if manager.id == COORDINATOR else " of its team"
-        yield (
-            f"Only {manager_name(manager)} assigns the tasks{scope} and accepts their results. "
-            f"Its {_describe_stop(stops[manager.id])}."
-        )
+        rule = f"Only {manager_name(manager)} assigns the tasks{scope} and accepts their results."
+        yield by_rule(rule, f"Its {_describe_stop(stops[manager.id])}.")
     if span := stops.get(cluster.clients(sim).id):
-        yield (
-            "The clients submit the tasks that they have missed all at once when they resume. "
-            f"Their {_describe_stop(span)}."
-        )
+        yield by_rule(agents.RESUME_RULE, f"Their {_describe_stop(span)}.")
 
 
 def _describe_stop(span: FaultSpan) -> str:
@@ -104,15 +99,11 @@ def _describe_stop(span: FaultSpan) -> str:
 def _spike(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield the arrivals against the completions of a spike in `period`, and how slowly the pool grew."""
     for spike in evidence.notes(notes.Spike, until=period.end)[-1:]:
-        end = min(period.end, spike.time + spike.data.length)
-        params = evidence.sim.params
-        counts = load.count_flow(evidence, spike.time, end)
+        counts = load.count_flow(evidence, spike.time, min(period.end, spike.time + spike.data.length))
         yield f"The spike multiplied the load by {spike.data.factor / 1000:g}. {counts}".rstrip()
-        if growth := evidence.notes(notes.Grows, spike.time, period.end):
-            yield (
-                f"The autoscaler decides every {params.interval:g}s, and a new worker needs {params.startup:g}s to "
-                f"start. It asked for {plural(growth[-1].data.wanted, 'worker')} at {format_moment(growth[-1].time)}."
-            )
+        for growth in evidence.notes(notes.Grows, spike.time, period.end)[-1:]:
+            facts = f"The autoscaler asked for {plural(growth.data.wanted, 'worker')} at {format_moment(growth.time)}."
+            yield by_rule(autoscaler.start_up_rule(evidence), facts)
 
 
 def _verdicts(evidence: RunEvidence, period: HarmPeriod, skipped: Collection[str]) -> list[Noted[Any]]:
@@ -122,30 +113,25 @@ def _verdicts(evidence: RunEvidence, period: HarmPeriod, skipped: Collection[str
     for note in [*removals, *evidence.notes(notes.Suspected, period.start, period.end)]:
         spans = faults_of(evidence, evidence.sim.ids[note.data.worker], period.start, *WORKER_FAULTS)
         if note.data.worker not in skipped:
-            by_faults.setdefault(frozenset([span.kind for span in spans]), note)
+            by_faults.setdefault(frozenset([span.kind for span in spans if span.start.time <= note.time]), note)
     return sorted(list(by_faults.values())[:MAX_VERDICTS], key=attrgetter("serial"))
 
 
 def _replacement(evidence: RunEvidence, verdict: Noted[Any], period: HarmPeriod) -> Points:
     """Yield how long the pool took to replace the worker of `verdict`."""
-    params, name = evidence.sim.params, verdict.data.worker
+    sim, name = evidence.sim, verdict.data.worker
     losses = [one for one in evidence.notes(notes.Reconciled, verdict.time, period.end) if name in one.data.lost]
     if not losses and isinstance(verdict.data, notes.Suspected):
-        rule = "A suspected worker still counts towards the size of the pool, so it gets no replacement."
-        yield f"{rule} {load.count_flow(evidence, period.start, period.end)}".rstrip()
+        yield by_rule("A suspected worker still counts towards the size of the pool, so it gets no replacement.")
     if not losses or losses[0].data.desired <= losses[0].data.workers:
         return
     start = losses[0].time
     ready = [
-        one
-        for one in evidence.notes(notes.Ready, start)
-        if evidence.sim.lifecycle.joined.get(evidence.sim.ids[one.data.worker]) == start
+        one for one in evidence.notes(notes.Ready, start) if sim.lifecycle.joined.get(sim.ids[one.data.worker]) == start
     ]
     outcome = f", and {ready[0].data.worker} was ready at {format_moment(ready[0].time)}" if ready else ""
-    yield (
-        f"A replacement waits for the next scaling decision, and needs {params.startup:g}s to start. That decision was "
-        f"at {format_moment(start)}{outcome}."
-    )
+    rule = "A replacement waits for the next scaling decision, and then for its start-up."
+    yield by_rule(rule, f"That decision was at {format_moment(start)}{outcome}.")
 
 
 def _lost_submissions(evidence: RunEvidence, period: HarmPeriod) -> Points:
@@ -157,28 +143,23 @@ def _lost_submissions(evidence: RunEvidence, period: HarmPeriod) -> Points:
         if one.sent <= period.end and not (one.fault and one.fault.kind in STOP_KINDS)
     ]
     if lost:
-        yield (
-            f"{tasks.client_resend_rule(evidence)} The network lost {plural(len(lost), 'submission')} from "
-            f"{format_moment(lost[0].sent)} on."
-        )
+        facts = f"The network lost {plural(len(lost), 'new task message')} from {format_moment(lost[0].sent)} on."
+        yield by_rule(tasks.client_resend_rule(evidence), facts)
 
 
 def _slow_tasks(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield how a worker that was neither suspected nor ejected in `period` has delayed its tasks."""
     sim = evidence.sim
-    for span in period.faults:
+    for span in reversed(period.faults):
         if span.kind not in WORKER_FAULTS or not isinstance(worker := sim.agents[span.target], Worker):
             continue
         manager = one_of(Manager, sim, worker.manager)
         if span.kind in STOP_KINDS:
-            yield f"{health.lease_rule(manager)} {own_fault(evidence, worker.id, period.start, span.kind)}."
+            yield by_rule(health.lease_rule(manager), f"{own_fault(evidence, worker.id, period.start, span.kind)}.")
         elif delay := tasks.delayed_work(evidence, worker.id, period.start):
-            why = "hoards" if span.value == "hoarder" else "slow"
-            yield f"{delay} {health.ejection_rule(manager, why)}" if why == "hoards" or sim.params.eject else delay
+            yield by_rule(health.ejection_rule(manager, "hoards" if span.value == "hoarder" else "slow"), delay)
         else:
             yield from attacks.attack(evidence, worker)
-        retries = evidence.notes(notes.Retry, period.start, period.end)
-        yield from [note for note in retries if note.data.worker == worker.name][:1]
         return
 
 
@@ -194,32 +175,36 @@ def _present_limit(evidence: RunEvidence) -> Points:
 
 
 def no_harm(evidence: RunEvidence) -> Points:
-    """Yield the rule that tolerates each kind of active fault."""
-    for span in evidence.sim.fault_log.spans.active():
-        if span.kind is FaultKind.BYZANTINE:
-            yield from islice(attacks.attack(evidence, evidence.sim.agents[span.target]), 1)
-        else:
-            yield from _tolerance(evidence, span)
+    """Yield the rule that meets each kind of the latest active faults."""
+    spans = evidence.sim.fault_log.spans.active()
+    latest = max([span.start.time for span in spans], default=0)
+    for span in {span.kind: span for span in spans if span.start.time == latest}.values():
+        yield from _effect(evidence, span)
 
 
-def _tolerance(evidence: RunEvidence, span: FaultSpan) -> Points:
-    sim = evidence.sim
-    if span.kind is FaultKind.SKEW:
-        yield "A manager times heartbeats and leases on its own monotonic clock, which a skew does not move."
-    elif span.kind is FaultKind.DUPLICATE:
-        yield (
-            "The coordinator admits each task once and accepts one result for it. A worker ignores a second assignment."
+def _effect(evidence: RunEvidence, span: FaultSpan) -> Points:
+    """Yield the rule that meets the fault `span`, whichever other faults the run has."""
+    sim, kind, manager = evidence.sim, span.kind, cluster.busiest_manager(evidence.sim)
+    if kind is FaultKind.BYZANTINE:
+        yield from attacks.attack(evidence, sim.agents[span.target])
+    elif kind in STOP_KINDS:
+        yield from agents.stopped_agent(evidence, sim.agents[span.target])
+    elif kind is FaultKind.SKEW:
+        yield by_rule("Heartbeats and leases are timed on monotonic clocks, which a skew does not move.")
+    elif kind is FaultKind.DUPLICATE:
+        yield by_rule(
+            "The coordinator accepts each task and its result once, and a worker ignores a second assignment."
         )
-    elif span.kind is FaultKind.LOSS:
-        yield tasks.resend_rule(cluster.managers(sim)[0])
-        yield tasks.client_resend_rule(evidence)
-    elif span.kind is FaultKind.SCENARIO:
-        yield load.recent_flow(evidence)
-    elif troubles := list(status.troubled_workers(evidence, with_details=False)):
-        yield from troubles
-    elif (
-        span.kind in WORKER_FAULTS
-        and isinstance(worker := sim.agents[span.target], Worker)
-        and not cluster.find_record(sim, worker.id)
-    ):
-        yield f"{worker.name} is no longer in the pool. {load.recent_flow(evidence)}"
+    elif kind is FaultKind.LOSS:
+        yield by_rule(tasks.resend_rule(manager))
+        yield by_rule(tasks.client_resend_rule(evidence))
+    elif kind in (FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
+        yield by_rule(status.delay_rule(manager))
+    elif kind is FaultKind.SCENARIO:
+        yield by_rule(autoscaler.policy_rule(manager))
+        yield by_rule(autoscaler.start_up_rule(evidence) if manager.sizer.policy != "fixed" else "")
+    elif kind is FaultKind.PARTITION or (kind is FaultKind.SLOWDOWN and isinstance(sim.agents[span.target], Worker)):
+        yield by_rule(
+            health.ejection_rule(manager, "slow") if kind is FaultKind.SLOWDOWN else health.lease_rule(manager)
+        )
+        yield by_rule(health.suspicion_rule(manager))

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING
 from engine.base.duration import SECOND, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.common.reason_facts import latest_note
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.coordinator import SHED_NORMAL_FACTOR
 from scenarios.scaling.manager import RECOVERY_SHARE, Manager
@@ -18,7 +20,6 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
 
-RECENT_TASK_TIMES = 5  # mean run times over which the present arrivals and completions are counted
 TEAM_RULE = "The coordinator sheds tasks only while every team is saturated."
 
 
@@ -47,73 +48,64 @@ def count_flow(evidence: RunEvidence, start: int, end: int) -> str:
     return f"{span}, the clients submitted {plural(len(arrived), 'task')}, and the pool completed {done:,}."
 
 
-def recent_flow(evidence: RunEvidence) -> str:
-    """Compare the load with the ready workers, and count the latest arrivals and completions."""
-    sim, params = evidence.sim, evidence.sim.params
-    start = max(0, sim.now - round(RECENT_TASK_TIMES * SECOND / params.service_rate))
-    ready = plural(len(cluster.ready_workers(sim)), "ready worker")
-    pace = "" if params.arrivals == "trace" else f", and a normal worker runs {params.service_rate:g}/s"
-    is_, has = ("was", "had") if evidence.is_past else ("is", "has")
-    oldest = min([task.since for task in cluster.coordinator(sim).open.values() if not task.attempts], default=sim.now)
+def describe_spike(evidence: RunEvidence) -> str:
+    """Say that the load is a spike, or was one when the oldest waiting task arrived. Otherwise return ""."""
+    sim, oldest = evidence.sim, _oldest_arrival(evidence.sim)
     if factor := spike_factor(sim, sim.now):
-        rate = round(factor * params.arrival_rate, 1)
-        demand = f"The load {is_} {round(factor, 1):g}× the usual one, at {rate:g} tasks/s for {ready}{pace}."
-    elif not evidence.notes(notes.Spike, oldest + 1) and (factor := spike_factor(sim, oldest)):
-        demand = f"The oldest waiting task arrived at {round(factor, 1):g}× the usual load, and the pool {has} {ready}."
-        start = min(start, oldest)
-    else:
-        demand = f"The pool {has} {ready}{pace}."
-    return f"{demand} {count_flow(evidence, start - start % (SECOND // 10), sim.now)}".rstrip()
+        return f"The load {'was' if evidence.is_past else 'is'} {round(factor, 1):g}× the usual one."
+    if not evidence.notes(notes.Spike, oldest + 1) and (factor := spike_factor(sim, oldest)):
+        return f"The oldest waiting task arrived at {round(factor, 1):g}× the usual load."
+    return ""
+
+
+def _oldest_arrival(sim: Simulation) -> int:
+    """Return when the oldest task that has never been assigned arrived (µs), or the present time."""
+    return min([task.since for task in cluster.coordinator(sim).open.values() if not task.attempts], default=sim.now)
+
+
+def recent_flow(evidence: RunEvidence) -> str:
+    """Name a load spike, and count the arrivals and completions since a task last found a free worker."""
+    sim, slack = evidence.sim, cluster.coordinator(evidence.sim).slack
+    start = max([note.data.since for note in evidence.notes(notes.Done) if note.data.wait <= slack], default=0)
+    start = min(start, _oldest_arrival(sim))
+    return f"{describe_spike(evidence)} {count_flow(evidence, start - start % (SECOND // 10), sim.now)}".strip()
 
 
 def shedding_rule(evidence: RunEvidence) -> str:
-    """State when the pool sheds tasks."""
-    shed = evidence.sim.params.shed
-    normal = f", and normal ones above {SHED_NORMAL_FACTOR * shed:g}" if _sheds_normal_tasks(evidence) else ""
+    """State when the pool sheds tasks. Only the length of a central queue can make it shed normal ones."""
+    shed, is_central = evidence.sim.params.shed, cluster.coordinator(evidence.sim).has_central_queue
+    normal = f", and normal ones above {SHED_NORMAL_FACTOR * shed:g}" if is_central else ""
     return f"A pool that may not grow sheds low priorities above {shed:g} queued tasks per worker{normal}."
 
 
-def _sheds_normal_tasks(evidence: RunEvidence) -> bool:
-    """Return whether tasks of normal priority can be shed. Only the length of the central queue decides that."""
-    return cluster.coordinator(evidence.sim).has_central_queue
-
-
 def shedding(evidence: RunEvidence, manager: Manager) -> Points:
-    """Yield what the saturated `manager` does, and when a coordinator stops shedding."""
+    """Yield why `manager` is saturated, and when it stops shedding."""
     if manager.id != messages.COORDINATOR:
-        yield f"{manager.name} reports that its team is saturated. {TEAM_RULE}"
-        return
-    shed = evidence.sim.params.shed
-    normal = f", and normal ones above {SHED_NORMAL_FACTOR * shed:g} queued per worker"
-    yield (
-        f"A saturated pool sheds low priorities{normal if _sheds_normal_tasks(evidence) else ''}. "
-        f"It stops at {RECOVERY_SHARE * shed:g} per worker."
-    )
+        yield by_rule(TEAM_RULE, f"{manager.name} reports that its team is.")
+    else:
+        start = latest_note(evidence, notes.Degraded, lambda one: one.agent == manager.id)
+        facts = f"It began at {format_moment(start.time)}, with {start.data.waiting:,} queued." if start else ""
+        stop = f"It stops at {RECOVERY_SHARE * manager.params.shed:g} per worker."
+        yield by_rule(f"{shedding_rule(evidence)} {stop}", facts)
 
 
 def saturation(evidence: RunEvidence, note: Noted[notes.Degraded]) -> Points:
     """Give the rule by which a manager started to shed tasks, and the load that led to it."""
-    manager = one_of(Manager, evidence.sim, note.agent)
-    if manager.has_leads:
-        yield f"{shedding_rule(evidence)} Every team had reported that state by {format_moment(note.time)}."
-    else:
-        threshold = manager.params.shed * max(1, note.data.workers)
-        yield (
-            f"{shedding_rule(evidence)} At {format_moment(note.time)}, it was at its limit of "
-            f"{plural(note.data.workers, 'worker')}, and the queue of {note.data.waiting:,} exceeded {threshold:g}."
-        )
+    manager, time = one_of(Manager, evidence.sim, note.agent), format_moment(note.time)
+    limit = (
+        f"At {time}, it was at its limit of {plural(note.data.workers, 'worker')}, with {note.data.waiting:,} queued."
+    )
+    yield by_rule(
+        shedding_rule(evidence), f"Every team had reported that state by {time}." if manager.has_leads else limit
+    )
     if manager.id != messages.COORDINATOR:
-        yield TEAM_RULE
+        yield by_rule(TEAM_RULE)
     yield recent_flow(evidence)
 
 
 def relief(evidence: RunEvidence, note: Noted[notes.Relieved]) -> Points:
     """Give the rule by which a manager stopped shedding tasks."""
-    manager = one_of(Manager, evidence.sim, note.agent)
+    manager, time = one_of(Manager, evidence.sim, note.agent), format_moment(note.time)
     rule = f"A pool stops shedding at {RECOVERY_SHARE * manager.params.shed:g} queued per worker."
-    if manager.has_leads:
-        yield f"{rule} A team had reported that by {format_moment(note.time)}."
-    else:
-        workers = plural(manager.pool_size(), "worker")
-        yield f"{rule} At {format_moment(note.time)}, its queue was {note.data.waiting:,} for {workers}."
-    yield recent_flow(evidence)
+    queue = f"At {time}, its queue was {note.data.waiting:,} for {plural(manager.pool_size(), 'worker')}."
+    yield by_rule(rule, f"A team had reported that by {time}." if manager.has_leads else queue)

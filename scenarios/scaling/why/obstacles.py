@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.scaling import cluster
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.policies import TOLERANCE
 from scenarios.scaling.reasons import rate_limit_reason
-from scenarios.scaling.why.names import manager_name
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -25,7 +25,7 @@ class ScaleUpObstacle(NamedTuple):
     """The `texts` for the status line, longest first, and a function that states the `rule` with this run's numbers."""
 
     texts: tuple[str, ...]
-    rule: Callable[[], str]
+    rule: Callable[[], Statement]
 
 
 def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
@@ -38,7 +38,7 @@ def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
     if sizer.policy == "fixed":
         return ScaleUpObstacle(
             (f"the policy is fixed at {workers}", "fixed policy"),
-            lambda: f"The fixed policy ignores the load. It only replaces lost workers, to keep {size:,}.",
+            lambda: by_rule(f"The fixed policy ignores the load. It only replaces lost workers, to keep {size:,}."),
         )
     if size >= sizer.max_size:
         group, limit = "pool" if manager.id == COORDINATOR else "team", plural(sizer.max_size, "worker")
@@ -50,7 +50,7 @@ def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
         if sim.seconds >= params.horizon:
             return ScaleUpObstacle(
                 (f"the budget expired at {params.horizon:g}s (the horizon)", "budget expired"),
-                lambda: f"The budget covers only the first {params.horizon:g}s. The pool then keeps its minimum size.",
+                lambda: by_rule(f"After {params.horizon:g}s, the budget ends and the pool keeps its minimum size."),
             )
         return ScaleUpObstacle(
             (f"the budget allows only {workers}", "budget limit"), partial(_budget_rule, sim, manager)
@@ -69,29 +69,21 @@ def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
         tasks, needed = f"{plural(len(manager.open), 'task')} in the system", plural(recommendation, "worker")
         return ScaleUpObstacle(
             (f"{tasks} need only {needed}", f"{needed} recommended"),
-            lambda: (
-                f"The autoscaler allows {params.target:g} open tasks per worker, and {manager_name(manager)} has "
-                f"{workers}."
-            ),
+            lambda: by_rule(f"The autoscaler allows {params.target:g} open tasks per worker."),
         )
     return _utilization_obstacle(manager)
-
-
-def scale_up_threshold(manager: Manager) -> float:
-    """Return the utilization above which the autoscaler of `manager` adds workers."""
-    return float(manager.params.target * (1 + TOLERANCE))
 
 
 def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
     """Say that the reported utilization is too low, or else which workers lower it by counting as idle."""
     pool = manager.active_workers()
     reports = {one.name: one.busy for one in pool if one.state == "ready" and one.busy is not None}
-    threshold = scale_up_threshold(manager)
+    threshold = float(manager.params.target * (1 + TOLERANCE))
     rule = f"The autoscaler ignores the queue, and scales up only above {threshold:.0%} utilization."
     if not reports:
         return ScaleUpObstacle(
             ("no worker reports its utilization", "no reports"),
-            lambda: f"{rule} Without a report from a ready worker, it keeps the size.",
+            lambda: by_rule(rule, "Without a report from a ready worker, it keeps the size."),
         )
     mean = sum(reports.values()) / (1000 * len(reports))
     unknown = [worker for worker in pool if worker.name not in reports]
@@ -99,39 +91,37 @@ def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
         brief = f"utilization {mean:.0%} is not above {threshold:.0%}"
         return ScaleUpObstacle(
             (f"reported {brief} (target {manager.params.target:.0%} plus tolerance)", brief),
-            lambda: f"{rule} The heartbeats of {plural(len(reports), 'ready worker')} report a mean of {mean:.0%}.",
+            lambda: by_rule(rule, f"The heartbeats of the ready workers report a mean of {mean:.0%}."),
         )
     states = {"silent " if worker.state == "suspected" else "new " for worker in unknown}
     state = states.pop() if len(states) == 1 else ""
     names = abbreviate_list([worker.name for worker in unknown], MAX_IDLE_NAMES)
     idle = f"{names} {'counts' if len(unknown) == 1 else 'count'} as idle"
+    damped = mean * len(reports) / len(pool)
     return ScaleUpObstacle(
         (f"{state}{idle}", idle),
-        lambda: (
-            f"{rule} Without a report, {idle}, which lowers the mean from {mean:.0%} to "
-            f"{mean * len(reports) / len(pool):.0%}."
-        ),
+        lambda: by_rule(rule, f"Without a report, {idle}, which lowers the mean from {mean:.0%} to {damped:.0%}."),
     )
 
 
-def _size_limit_rule(manager: Manager, group: str) -> str:
-    idle = sum([worker.state != "ready" for worker in manager.active_workers()])
-    rest = f" That includes {idle:,} starting or suspected." if idle else ""
-    return (
-        f"The {group} never grows beyond {plural(manager.sizer.max_size, 'worker')}, however long the queue is.{rest}"
+def _size_limit_rule(manager: Manager, group: str) -> Statement:
+    unready = sum([worker.state != "ready" for worker in manager.active_workers()])
+    return by_rule(
+        f"The {group} never grows beyond its maximum of {plural(manager.sizer.max_size, 'worker')}.",
+        f"It has that many{f', including {unready:,} starting or suspected' if unready else ''}.",
     )
 
 
-def _budget_rule(sim: Simulation, manager: Manager) -> str:
-    used = cluster.total_worker_time(sim) / SECOND
-    return (
-        f"The budget policy saves enough for the minimum pool until t={manager.params.horizon:g}s, and spends only the "
-        f"rest. The pool has used {used:,.0f} of {manager.params.budget:,g} worker-seconds."
+def _budget_rule(sim: Simulation, manager: Manager) -> Statement:
+    used, params = cluster.total_worker_time(sim) / SECOND, manager.params
+    return by_rule(
+        f"The budget policy saves enough for the minimum pool until t={params.horizon:g}s, and spends only the rest.",
+        f"The pool has used {used:,.0f} of {params.budget:,g} worker-seconds.",
     )
 
 
-def _rate_limit_rule(manager: Manager) -> str:
+def _rate_limit_rule(manager: Manager) -> Statement:
     limiter, size = manager.sizer.scaler.limiter, manager.sizer.desired
     earlier = limiter.size_at(manager.ctx.steady - limiter.behaviour.up[0].period, size)
     limit = rate_limit_reason(size, earlier, manager.params.scale_period)
-    return f"The autoscaler limits how fast the pool grows. Now {limit}."
+    return by_rule("The autoscaler limits how fast the pool grows.", f"Now {limit}.")

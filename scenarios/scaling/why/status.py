@@ -10,6 +10,7 @@ from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import MessageOutcome
+from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import is_disturbed
 from scenarios.common.silence import is_silent
 from scenarios.scaling import cluster, messages, notes
@@ -28,21 +29,16 @@ WorkerReason: TypeAlias = Callable[["RunEvidence", "Manager", "WorkerRecord"], "
 
 def stopped_manager(evidence: RunEvidence, manager: Manager) -> Points:
     """Yield what waits for a `manager` that is down or frozen."""
-    sim = evidence.sim
+    sim, coordinator = evidence.sim, cluster.coordinator(evidence.sim)
     if manager.id == COORDINATOR:
-        yield (
-            "Only the coordinator assigns tasks and accepts results, and it has no standby. It holds "
-            f"{plural(len(manager.open), 'open task')}."
-        )
+        rule = "Only the coordinator assigns tasks and accepts results, and it has no standby."
+        yield by_rule(rule, f"It holds {plural(len(manager.open), 'open task')}.")
         if unaccepted := cluster.count_unaccepted(sim):
-            yield f"{tasks.client_resend_rule(evidence)} It has yet to accept {plural(unaccepted, 'task')}."
+            yield by_rule(tasks.client_resend_rule(evidence), f"It has yet to accept {plural(unaccepted, 'task')}.")
         return
-    yield (
-        f"A team lead has no standby, so the {plural(manager.pool_size(), 'worker')} of {manager.name} can get no task."
-    )
-    coordinator = cluster.coordinator(sim)
+    yield by_rule("A team lead has no standby.", f"The workers of {manager.name} can get no task.")
     if sim.lifecycle.is_up(COORDINATOR):
-        yield from islice(health.silent_worker(evidence, coordinator, coordinator.records[manager.id]), 1)
+        yield from health.silent_worker(evidence, coordinator, coordinator.records[manager.id])
 
 
 def cut_off_coordinator(evidence: RunEvidence) -> Points:
@@ -54,12 +50,8 @@ def cut_off_coordinator(evidence: RunEvidence) -> Points:
         return
     yield from troubled_workers(evidence, with_details=True)
     if not any(record.state != "starting" for record in records):
-        yield "The autoscaler replaces the lost workers, but a new one gets tasks only once its registration arrives."
-    since = min([span.start.time for span in evidence.sim.fault_log.spans.active(FaultKind.PARTITION)], default=0)
-    for kind in (messages.Hello, messages.Assign, messages.Heartbeat):
-        if is_disturbed(fates := evidence.fates(kind, since=since)):
-            yield fates
-            return
+        yield by_rule("The autoscaler replaces lost workers, but a new one gets tasks only once it has registered.")
+        yield from filter(is_disturbed, [evidence.fates(messages.Hello, since=0)])
 
 
 def overdue_results(evidence: RunEvidence, records: Sequence[WorkerRecord]) -> Points:
@@ -101,10 +93,8 @@ def _demand_and_losses(evidence: RunEvidence) -> Points:
         yield from troubles
     elif removals := evidence.notes((notes.Dead, notes.Ejected), recent):
         yield removals[-1]
-    elif scale_down := autoscaler.recent_scale_down(evidence):
-        yield scale_down
     else:
-        yield from network_delays(evidence, recent, evidence.sim.now)
+        yield from list(autoscaler.recent_scale_down(evidence)) or network_delays(evidence, recent, evidence.sim.now)
 
 
 def troubled_workers(evidence: RunEvidence, *, with_details: bool) -> Points:
@@ -142,17 +132,17 @@ def network_delays(evidence: RunEvidence, start: int, end: int) -> Points:
     if resends := evidence.notes(notes.Resent, start, end):
         first = format_moment(resends[0].time)
         when = f"at {first}" if len(resends) == 1 else f"{len(resends):,} times from {first} on"
-        yield f"{tasks.resend_rule(manager)} That happened {when}."
+        yield by_rule(tasks.resend_rule(manager), f"That happened {when}.")
     messages_of_tasks = evidence.fates((messages.Assign, messages.Result), since=start)
     delays = [
         one.delay for one in messages_of_tasks.with_outcome(MessageOutcome.LATE, MessageOutcome.SLOW) if one.sent <= end
     ]
     if delays and sim.fault_log.spans.between(start, end, FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
-        longest = f"Assignments and results took up to {brief_duration(max(delays))}."
-        if manager.has_central_queue and 2 * max(delays) > manager.slack:
-            yield (
-                f"A worker gets no new task while its result is over {brief_duration(manager.slack)} late, so it idles "
-                f"for a round trip. {longest}"
-            )
-        else:
-            yield f"Each task crosses the network as a submission, an assignment and a result. {longest}"
+        yield by_rule(delay_rule(manager), f"Assignments and results took up to {brief_duration(max(delays))}.")
+
+
+def delay_rule(manager: Manager) -> str:
+    """State what a slow network does to the tasks of `manager`."""
+    if manager.has_central_queue:
+        return f"A worker gets no new task while its result is over {brief_duration(manager.slack)} late."
+    return "Each task crosses the network to the coordinator, then as an assignment and as a result."

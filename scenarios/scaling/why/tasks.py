@@ -10,6 +10,7 @@ from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import faults_of, is_disturbed, latest_note, own_fault
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.client import resend_timeout
@@ -77,12 +78,12 @@ def overdue_result(evidence: RunEvidence, manager: Manager, record: WorkerRecord
     task = min(overdue, key=lambda one: one.is_missing)  # a missing task does not stall its worker
     limit = brief_duration(overdue_limit(manager))
     if task.is_missing:
-        rule = "A lost assignment or result is resent once repeated heartbeats omit the task."
+        rule = resend_rule(manager)
     elif manager.has_central_queue:
         rule = f"A worker gets no new task while a result is overdue, and loses that task after {limit}."
     else:
         rule = f"A task waits at its worker until its result is {limit} overdue."
-    yield f"{rule} Task {task.id} was due from {record.name} at {format_moment(task.end)}."
+    yield by_rule(rule, f"Task {task.id} was due from {record.name} at {format_moment(task.end)}.")
     yield from missing_result(evidence, manager, record.id, task.id)
 
 
@@ -104,35 +105,23 @@ def client_resend_rule(evidence: RunEvidence) -> str:
 def resend(evidence: RunEvidence, note: Noted[notes.Resent]) -> Points:
     """Give the rule by which an assignment was sent again, and which message had been lost."""
     manager, worker = one_of(Manager, evidence.sim, note.agent), evidence.sim.ids[note.data.worker]
-    task = manager.records[worker].tasks.get(note.data.task) if worker in manager.records else None
-    facts = (
-        f" Task {task.id} was assigned at {format_moment(task.sent)}, and resent at {format_moment(note.time)}."
-        if task
-        else ""
-    )
-    yield resend_rule(manager) + facts
+    task, time = manager.open.get(note.data.task), format_moment(note.time)
+    facts = f"Task {task.id} was assigned at {format_moment(task.sent)}, and resent at {time}." if task else ""
+    yield by_rule(resend_rule(manager), facts)
     assignments = _task_fates(evidence, messages.Assign, note.data.task, manager.id, worker)
     results = _task_fates(evidence, messages.Result, note.data.task, worker, manager.id)
     yield from filter(is_disturbed, (assignments, results))
 
 
 def retry(evidence: RunEvidence, note: Noted[notes.Retry]) -> Points:
-    """Give the rule by which an attempt failed, and the limit of retries."""
-    params = evidence.sim.params
+    """Give the rule by which an attempt failed."""
     yield from _failed_attempt(evidence, note, evidence.sim.ids[note.data.worker])
-    yield (
-        f"A task gets {plural(params.retries, 'retry')}, after a backoff that starts at {params.backoff:g}s and "
-        "doubles."
-    )
 
 
 def dead_letter(evidence: RunEvidence, note: Noted[notes.DeadLetter]) -> Points:
     """Give the limit of retries, and the rule by which the last attempt failed."""
     task = note.data.task
-    yield (
-        f"A task becomes a dead letter after {plural(evidence.sim.params.retries, 'retry')}. Task {task} arrived at "
-        f"{format_moment(note.data.since)}, and its last attempt failed at {format_moment(note.time)}."
-    )
+    yield by_rule(f"A task becomes a dead letter after {plural(evidence.sim.params.retries, 'retry')}.")
     assignments = evidence.fates(
         messages.Assign, since=note.data.since, senders=[note.agent], where=lambda one: one.task == task
     )
@@ -149,28 +138,23 @@ def _failed_attempt(evidence: RunEvidence, note: Noted[notes.Retry | notes.DeadL
         if verdict := latest_note(evidence, (notes.Dead, notes.Ejected), lambda one: one.data.worker == name):
             yield verdict
     elif isinstance(trigger, messages.Hello):
-        yield f"A crash loses the tasks of a worker. {name} registered after a restart at {time}, without task {task}."
+        yield by_rule("A crash loses the tasks of a worker.", f"{name} registered after a restart at {time}.")
     elif isinstance(trigger, messages.Gone):
-        yield f"A manager takes back the tasks of a worker that leaves. That of {name} was noticed at {time}."
+        yield by_rule("The tasks of a terminated worker are retried.", f"{name} confirmed its termination at {time}.")
     elif isinstance(trigger, messages.Refused):
-        yield (
-            "A team lead returns a task that has used up its retries in the team. "
-            f"{name} returned task {task} at {time}."
-        )
+        rule = "A team lead returns a task that has used up its retries in the team."
+        yield by_rule(rule, f"{name} returned task {task} at {time}.")
     elif isinstance(trigger, messages.Heartbeat):
-        yield (
-            f"The coordinator takes a task back after {brief_duration(manager.leases.length)} if the heartbeats of "
-            f"its team omit it. Those of {name} omitted task {task} until {time}."
-        )
+        lease = brief_duration(manager.leases.length)
+        rule = f"The coordinator takes a task back after {lease} if the heartbeats of its team omit it."
+        yield by_rule(rule, f"Those of {name} omitted task {task} until {time}.")
         yield from missing_result(evidence, manager, worker, task)
     else:
         assignments = _task_fates(evidence, messages.Assign, task, manager.id, worker).messages
         first = [one.sent for one in assignments if one.message.turn]  # a resend has no turn
         start = f"sent to {name} at {format_moment(first[-1])}, and " if first else ""
-        yield (
-            f"A manager takes a task back {brief_duration(overdue_limit(manager))} after its planned end. "
-            f"Task {task} was {start}reclaimed at {time}."
-        )
+        rule = f"A task is reclaimed once its result is {brief_duration(overdue_limit(manager))} overdue."
+        yield by_rule(rule, f"Task {task} was {start}reclaimed at {time}.")
         yield from missing_result(evidence, manager, worker, task)
 
 
@@ -187,12 +171,7 @@ def client_timeout(evidence: RunEvidence, note: Noted[notes.TimedOut]) -> Points
         place = "had ended at the coordinator, but no result had reached the client"
     else:
         place = f"was at {sim.names[task.worker]}" if task.worker >= 0 else "was still queued"
-    yield (
-        f"A client waits {brief_duration(round(params.client_timeout * SECOND))} for a result. At "
-        f"{format_moment(note.time)}, task {number} {place}."
-    )
-    if params.client_retries:
-        yield (
-            f"A client submits the work again up to {plural(params.client_retries, 'time')}. "
-            "The pool cannot tell, so each retry adds load."
-        )
+    rule = f"A client waits {brief_duration(round(params.client_timeout * SECOND))} for a result."
+    yield by_rule(rule, f"At {format_moment(note.time)}, task {number} {place}.")
+    if note.data.will_retry:
+        yield by_rule("The pool cannot tell a client's retry from a new task, so each retry adds load.")

@@ -4,23 +4,18 @@ import re
 
 import pytest
 
-from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.duration import SECOND, format_moment
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
 from scenarios.scaling import cluster, messages, notes
-from tests.support.guilty_faults import history_of
-from tests.support.questions import Moment
+from tests.support.note_moments import After, moment_when, notes_of
 
 pytestmark = pytest.mark.integration
 
 IGNORES_QUEUE = "The autoscaler ignores the queue, and scales up only above 77% utilization."
 
 
-def moment_at(until, *script, seed=1, **params):
-    return Moment(history_of("scaling", seed, list(script), until, params))
-
-
-def notes_of(moment, kind):
-    return [note for note in moment.sim.trace.notes if isinstance(note.data, kind)]
+def moment_at(when, *script, seed=1, **params):
+    return moment_when("scaling", seed, list(script), when, params)
 
 
 def deliveries(moment, kind, source):
@@ -35,11 +30,14 @@ def deliveries(moment, kind, source):
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_a_crashed_worker_keeps_its_tasks_until_its_lease_expires(seed):
-    moment = moment_at(5.5, "at 2s crash w-1", seed=seed)
+    moment, later = (moment_at(After(kind), "at 2s crash w-1", seed=seed) for kind in (notes.Suspected, notes.Dead))
     heard = deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME]
     answer = moment.agent("w-1").points[1]
-    assert answer.startswith("A suspected worker gets no tasks") and f"arrived since {format_moment(heard)}" in answer
-    assert answer.endswith(f"Its lease ends at {format_moment(heard + 6 * SECOND)}.")
+    assert answer == (
+        "A suspected worker gets no new task, but keeps its tasks until its lease of 6s expires. No heartbeat of w-1 "
+        f"has arrived since {format_moment(heard)}, because of its crash."
+    )
+    assert 0 <= later.sim.now - (heard + 6 * SECOND) <= SECOND // 2  # the next health check
 
 
 def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
@@ -75,39 +73,60 @@ def test_the_harm_of_a_crash_passes_through_the_lease_and_the_start_of_a_replace
 
 
 @pytest.mark.parametrize(
-    ("fault", "cause", "detail"),
+    ("fault", "cause"),
     [
-        ("partition w-1 > *", "of a partition", "lost in the partition"),
-        ("freeze w-1", "of its freeze", "frozen since t=2s"),
-        ("slow w-1 10x", "of its slowdown", "stretches that to 10s"),
-        ("latency 5s w-1 > *", "its heartbeats were delayed", "with a delay of 5s"),
+        ("partition w-1 > *", "of a partition"),
+        ("freeze w-1", "of its freeze"),
+        ("slow w-1 10x", "of its slowdown"),
+        ("latency 5s w-1 > *", "its heartbeats were delayed"),
     ],
 )
-def test_a_suspicion_names_what_kept_the_heartbeats_away(fault, cause, detail):
-    rule, heartbeats = moment_at(8, f"at 2s {fault}", detector="timeout").line("suspects w-1, silent", 0).points
-    assert rule.startswith("A manager suspects a worker after 3s without a heartbeat.")
-    assert rule.endswith(f"because {cause}.") and detail in heartbeats
+def test_a_suspicion_names_what_kept_the_heartbeats_away(fault, cause):
+    moment = moment_at(After(notes.Suspected), f"at 2s {fault}", detector="timeout")
+    [rule] = moment.line("suspects w-1, silent").points
+    assert rule.startswith("The coordinator suspects a worker after 3s without a heartbeat.")
+    assert rule.endswith(f"because {cause}.")
+    assert 0 <= notes_of(moment, notes.Suspected)[0].data.silence - 3 * SECOND <= SECOND // 2
 
 
-def test_a_restarted_worker_repeats_its_start_up():
-    answer = moment_at(5, "at 2s crash w-1", "at 4s restart w-1").agent("w-1")
-    assert "start-up of 3s. That of w-1 ends at t=7s." in answer.points[0]
-    assert "was down from t=2s to t=4s" in answer.points[1]
+def test_a_worker_that_has_just_crashed_has_missed_no_heartbeat():
+    moment = moment_at(2, "at 2s crash w-1")
+    heard = format_moment(deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME])
+    assert moment.agent("w-1").points[1].endswith(f"The last heartbeat of w-1 arrived at {heard}.")
+
+
+def test_a_lease_that_a_restart_has_renewed_explains_the_longer_silence():
+    script = "at 2s crash w-1", "at 5s crash coordinator", "at 6s restart coordinator"
+    moment = moment_at(After(notes.Dead), *script)
+    assert moment.sim.now >= 12 * SECOND
+    assert (
+        moment.line("declares w-1 dead").points[1] == "The restart of the coordinator at t=6s had renewed every lease."
+    )
+
+
+def test_a_start_up_names_the_slowdown_that_lengthens_it():
+    script = "at 2s crash w-1", "at 3s restart w-1", "at 3s slow w-1 5x"
+    assert moment_at(After(notes.Suspected, plus=2), *script, seed=16378).agent("w-1").points == [
+        "A worker takes no task during its start-up of 3s. w-1 restarted at t=3s. w-1 has been 5× slower since t=3s, "
+        "which delays its start-up."
+    ]
 
 
 def test_an_ejection_for_a_slow_link_compares_the_heartbeats():
-    moment = moment_at(18, "at 5s latency 2s w-2 - coordinator", "at 5s slow w-1 10x", seed=15742)
+    moment = moment_at(
+        After(notes.Ejected, worker="w-2"), "at 5s latency 2s w-2 - coordinator", "at 5s slow w-1 10x", seed=15742
+    )
     rule = moment.line("ejects w-2").points[0]
     assert "5 heartbeats in a row take 4× as long" in rule
-    assert re.search(r"Those of w-2 took at least 2s, and those of w-3 at most \d\dms", rule)
+    assert re.search(r"Those of w-2 took at least 2s, and another's at most \d\dms", rule)
 
 
-def test_an_ejection_for_slow_tasks_has_the_task_that_decided_it():
-    moment = moment_at(12, "at 4.08s byzantine w-1 slow", seed=3)
+def test_an_ejection_for_slow_tasks_has_the_average_that_decided_it():
+    moment = moment_at(After(notes.Ejected), "at 4.08s byzantine w-1 slow", seed=3)
     [ejected] = notes_of(moment, notes.Ejected)
-    [result] = [event[MESSAGE] for event in deliveries(moment, messages.Result, "w-1") if event[TIME] == ejected.time]
     rule, mode = moment.line("ejects w-1").points
-    assert rule.endswith(f"when task {result.task} had taken {brief_duration(result.worked)}.")
+    limit, pace = map(float, re.findall(r"([\d.]+)×", rule))
+    assert limit == 4 <= pace == pytest.approx(ejected.data.pace / 1000, abs=0.05)
     assert "w-1 takes 8× as long" in mode
 
 
@@ -126,13 +145,13 @@ def test_the_rule_of_the_autoscaler_comes_first_if_it_does_not_scale_up():
 
 
 def test_a_queue_under_a_load_spike_has_the_measured_arrivals_and_completions():
-    moment, earlier = (moment_at(time, "at 2s crash w-1") for time in (12, 7))
+    moment = moment_at(After(notes.Grows, plus=2.5), "at 2s crash w-1")
+    [flow] = [point for point in moment.agent("coordinator").points if "the clients submitted" in point]
+    earlier = moment_at(float(re.search(r"Since t=([\d.]+)s", flow)[1]), "at 2s crash w-1")
     arrived = cluster.clients(moment.sim).arrived - cluster.clients(earlier.sim).arrived
     done = len(notes_of(moment, notes.Done)) - len(notes_of(earlier, notes.Done))
-    rule, flow, _ = moment.status().points
-    assert "w-4 counts as idle" in rule
-    assert flow.startswith("The load is 3× the usual one, at 6 tasks/s for 2 ready workers")
-    assert flow.endswith(f"Since t=7s, the clients submitted {arrived} tasks, and the pool completed {done}.")
+    assert "3× the usual" in flow and flow.endswith(f"submitted {arrived} tasks, and the pool completed {done}.")
+    assert abs(arrived - done - cluster.count_queued(moment.sim)) <= cluster.pool_size(moment.sim)
 
 
 @pytest.mark.parametrize(
@@ -148,11 +167,12 @@ def test_loss_does_its_harm_by_blocking_workers_until_a_resend(seed, until, scri
 
 
 def test_an_overload_is_explained_by_the_threshold_of_shedding_and_the_limit_of_the_pool():
-    moment = moment_at(19, "at 2s spike x10 for 15s")
+    moment = moment_at(After(notes.Degraded, plus=4), "at 2s spike x10 for 15s")
     [saturated] = notes_of(moment, notes.Degraded)
     answer = moment.status()
-    assert answer.points[0].endswith(f"limit of 8 workers, and the queue of {saturated.data.waiting} exceeded 16.")
-    assert "The pool never grows beyond 8 workers" in answer.text
+    assert "above 2 queued tasks per worker" in answer.points[0] and saturated.data.waiting > 2 * saturated.data.workers
+    assert answer.points[0].endswith(f"limit of 8 workers, with {saturated.data.waiting} queued.")
+    assert "The pool never grows beyond its maximum of 8 workers" in answer.text
 
 
 def test_a_stopped_coordinator_is_explained_while_it_is_down_and_afterwards():
@@ -163,10 +183,52 @@ def test_a_stopped_coordinator_is_explained_while_it_is_down_and_afterwards():
 
 
 def test_a_dead_letter_has_the_failure_of_its_last_attempt():
-    moment = moment_at(11, "at 3s crash w-1,w-2", retries=0)
+    moment = moment_at(After(notes.DeadLetter), "at 3s crash w-1,w-2", retries=0)
     rule, failure = moment.line("dead-letters").points[:2]
-    assert f"arrived at {format_moment(notes_of(moment, notes.DeadLetter)[-1].data.since)}" in rule
+    assert rule == "A task becomes a dead letter after 0 retries."
     assert failure.startswith("After 6s without a heartbeat")
+
+
+# The size of the pool
+
+
+def test_the_coordinator_says_that_the_pool_is_at_its_maximum():
+    moment = moment_at(After(notes.Degraded, plus=3), seed=16156)
+    assert cluster.pool_size(moment.sim) == 8
+    assert "The pool never grows beyond its maximum of 8 workers. It has that many" in moment.agent("coordinator").text
+
+
+def test_the_coordinator_names_the_recommendation_that_keeps_the_pool_from_shrinking():
+    moment, later = (moment_at(when) for when in (After(notes.Held, plus=5, at=8), After(notes.Shrinks, before=8)))
+    policy, window = moment.agent("coordinator").points
+    size = cluster.pool_size(moment.sim)
+    assert int(re.search(r"rounds up to (\d+)", policy)[1]) < size
+    length, recommended, time = map(float, re.findall(r"\d[\d.]*(?=s| at)", window))
+    assert window.startswith("The stabilization window") and recommended >= size
+    assert later.sim.seconds == time + length
+
+
+def test_the_coordinator_says_that_rounding_keeps_the_pool_from_shrinking():
+    params = {"arrivals": "steady", "service": "deterministic", "workers": 2, "min_workers": 1, "arrival_rate": 0.9}
+    moment = moment_at(After(notes.Done, count=35), **params)
+    [point] = moment.agent("coordinator").points
+    mean = sum([record.busy for record in cluster.records_in_state(moment.sim, "ready")]) / 2000
+    assert mean < 0.63 and point.endswith(f"reported utilization {mean:.0%} × 2 workers ÷ target 70% rounds up to 2.")
+
+
+def test_the_coordinator_says_that_the_pool_is_at_its_minimum():
+    moment = moment_at(After(notes.Shrinks, plus=1), arrivals="steady", arrival_rate=0.2)
+    assert (
+        moment.agent("coordinator").points[1]
+        == f"The pool never shrinks below its minimum of {cluster.pool_size(moment.sim)} workers."
+    )
+
+
+@pytest.mark.parametrize("faults", [[], ["at 1s slow coordinator 2x"], ["at 1s skew coordinator -30%"]])
+def test_the_next_decision_comes_when_it_was_due(faults):
+    script = *faults, "at 2s crash w-1"
+    moment, later = (moment_at(After(kind), *script, policy="fixed") for kind in (notes.Dead, notes.Reconciled))
+    assert f"Its next decision is at {format_moment(later.sim.now)}. The pool has 2 of 3" in moment.agent("w-1").text
 
 
 # Attacks
@@ -175,10 +237,10 @@ def test_a_dead_letter_has_the_failure_of_its_last_attempt():
 @pytest.mark.parametrize(
     ("mode", "params", "words"),
     [
-        ("slow", {}, "only its results can reveal that"),
+        ("slow", {}, "while its heartbeats stay on time"),
         ("hoarder", {}, "after 2 tasks in a row that are 6.42s overdue"),
         ("liar", {}, "cannot check the utilization"),
-        ("liar", {"policy": "fixed"}, "the fixed policy does not use those reports"),
+        ("liar", {"policy": "fixed"}, "The fixed policy does not use the reported utilization"),
         ("duplicator", {}, "sends each result 3 times"),
     ],
 )

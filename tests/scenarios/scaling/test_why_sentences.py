@@ -6,18 +6,16 @@ checks run every 500ms, and the autoscaler decides every 4s. Only the phase of e
 last tests compare the numbers that depend on it with the run.
 """
 
-from functools import lru_cache
-
 import pytest
 
-from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.duration import SECOND, format_moment
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.headlines import headlines
 from scenarios.scaling.why.hooks import REASONS
-from tests.support.guilty_faults import history_of
+from tests.support.note_moments import After, history_when
 from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
@@ -95,17 +93,17 @@ RUNS = {
     "budget": run("at 1s submit 40", policy="budget", budget=85.0, horizon=40.0),
 }
 
-# Each case has a run, a time in seconds, a question and a part of its answer. A question is STATUS, the name of an
+# Each case has a run, a moment, a question and a part of its answer. A question is STATUS, the name of an
 # agent, or words from a line of Events.
 STATUS_LINES = [
     (
-        "crash", 5, STATUS,
-        "A suspected worker gets no tasks, but stays until a health check finds its lease of 5s expired. No heartbeat "
-        "of w-1, which has 2 tasks, has arrived since t=0.74s. Its lease ends at t=5.74s.",
+        "crash", After(notes.Suspected, plus=1), STATUS,
+        "A suspected worker gets no new task, but keeps its tasks until its lease of 5s expires. No heartbeat of w-1 "
+        "has arrived since t=0.74s, because of its crash.",
     ),
     (
-        "crash under load", 11, STATUS,
-        "A replacement waits for the next scaling decision, and needs 2.5s to start. That decision was at t=8s, and "
+        "crash under load", After(notes.Ready, plus=0.5), STATUS,
+        "A replacement waits for the next scaling decision, and then for its start-up. That decision was at t=8s, and "
         "w-4 was ready at t=10.51s.",
     ),
     (
@@ -116,20 +114,18 @@ STATUS_LINES = [
     ("lost assignments", 6, STATUS, "That happened 3 times from t=3.29s on."),
     (
         "lost submissions", 7, STATUS,
-        "The clients resend a task after 1s, until the coordinator acks it. The network lost 12 submissions from t=1s "
-        "on.",
+        "The clients resend a task after 1s, until the coordinator acks it. The network lost 12 new task "
+        "messages from t=1s on.",
     ),
     (
-        "slow network", 8, STATUS,
-        "A worker gets no new task while its result is over 100ms late, so it idles for a round trip. Assignments and "
-        "results took up to 300ms.",
+        "slow network", After(notes.Done, count=7), STATUS,
+        "A worker gets no new task while its result is over 100ms late. Assignments and results took up to 300ms.",
     ),
     (
-        "overload", 5, STATUS,
-        "The pool never grows beyond 5 workers, however long the queue is. That includes 2 starting or suspected. The "
-        "pool has 3 ready workers, and a normal worker runs 0.5/s. Since t=0s, the clients submitted 30 tasks, and "
-        "the pool completed 3. A new worker takes no task during its start-up of 2.5s. w-4 and w-5 were started at "
-        "t=4s.",
+        "overload", After(notes.Grows, plus=1), STATUS,
+        "The pool never grows beyond its maximum of 5 workers. It has that many, including 2 starting or suspected. "
+        "Since t=1s, the clients submitted 30 tasks, and the pool completed 3. A worker takes no task during its "
+        "start-up of 2.5s. w-4 and w-5 were started at t=4s.",
     ),
     (
         "spike", 4.9, STATUS,  # 3 of the 5 workers report
@@ -137,10 +133,9 @@ STATUS_LINES = [
         "as idle, which lowers the mean from 90% to 54%.",
     ),
     (
-        "spike", 7, STATUS,  # 7.5 tasks/s for 5s
+        "spike", After(notes.Ready, plus=0.5), STATUS,
         "The spike multiplied the load by 6. From t=1s to t=6s, the clients submitted 38 tasks, and the pool "
-        "completed 6. The autoscaler decides every 4s, and a new worker needs 2.5s to start. It asked for 5 workers "
-        "at t=4s. The oldest waiting task arrived at 6× the usual load, and the pool has 5 ready workers.",
+        "completed 6. A worker takes no task during its start-up of 2.5s. The autoscaler asked for 5 workers at t=4s.",
     ),
     ("rate limit", 5, STATUS, "Now the rate limit is 7 (4 more than the 3 workers of 9s ago)."),
     (
@@ -150,46 +145,51 @@ STATUS_LINES = [
     ),
 ]  # fmt: skip
 AGENTS = [
-    ("busy", 5, "coordinator", "Every 4s, the autoscaler restores the fixed size of 3. Its next decision is at t=8s."),
-    ("round robin", 1.5, "w-1", "w-1 started task 3, normally 2s of work, at t=1.02s, with 4 more queued."),
-    ("closed loop", 1, "clients", "Of 7 users, 3 wait now."),
-    ("crash", 3.5, "coordinator", "is free. The coordinator has 2 open tasks for 3 workers."),
     (
-        "crash", 7, "w-1",
-        "After 5s without a heartbeat, the next health check declares a worker dead and retries its tasks. The "
-        "coordinator declared w-1 dead at t=6s, and took back 2 tasks. Every 4s, the autoscaler restores the fixed "
-        "size of 3. The pool has 2 of 3 desired workers.",
+        "busy", After(notes.Done), "coordinator",
+        "The fixed policy ignores the load. It only replaces lost workers, to keep 3.",
     ),
-    ("restart", 5, "w-1", "A worker takes no task during its start-up of 2.5s. That of w-1 ends at t=5.3s."),
+    (
+        "round robin", After(notes.Submitted, plus=0.5), "w-1",
+        "w-1 started task 3 at t=1.02s, and has 4 more queued.",
+    ),
+    ("closed loop", 1, "clients", "Of 7 users, 3 wait now."),
+    (
+        "crash", After(notes.Dead), "w-1",
+        "No heartbeat of w-1 arrived from t=0.74s to t=6s, because of its crash. Every 4s, the autoscaler restores "
+        "the fixed size of 3. Its next decision is at t=8s. The pool has 2 of 3 desired workers.",
+    ),
+    (
+        "restart", After(notes.Suspected), "w-1",
+        "A worker takes no task during its start-up of 2.5s. w-1 restarted at t=2.8s.",
+    ),
     (
         "frozen coordinator", 3.2, "coordinator",
         "It holds 0 open tasks. The clients resend a task after 1s, until the coordinator acks it. It has yet to "
         "accept 4 tasks.",
     ),
     (
-        "frozen coordinator", 3.2, "clients",
-        "The clients resend a task after 1s, until the coordinator acks it. They wait for 4 tasks, among them task 1 "
-        "from t=2s.",
+        "frozen coordinator", After(notes.Submitted, plus=1.2), "clients",
+        "The clients resend a task after 1s, until the coordinator acks it. They wait for 4 tasks.",
     ),
     (
-        "slow worker", 5.5, "w-2",
-        "A worker is replaced only when its tasks take 3.5× the expected time. Those of w-2 average 1.5×.",
+        "slow worker", After(notes.Done, task=2), "w-2",
+        "A worker is ejected when a result brings its average to 3.5× the expected time. The tasks of w-2 take 1.5× "
+        "the expected time. w-2 has been 2× slower since t=0.5s.",
     ),
     (
-        "overload", 1.1, "coordinator",  # all heartbeats so far were sent before the tasks arrived
-        "The autoscaler ignores the queue, and scales up only above 66% utilization. The heartbeats of 3 ready "
-        "workers report a mean of 0%. Every 4s, the autoscaler resizes the pool if the reported utilization is "
-        "outside 54% to 66%.",
+        "overload", After(notes.Submitted, plus=0.1), "coordinator",
+        "The autoscaler ignores the queue, and scales up only above 66% utilization. The heartbeats of the ready "
+        "workers report a mean of 0%.",
     ),
     (
-        "overload", 9, "coordinator",  # three times and half of the parameter shed
-        "A saturated pool sheds low priorities, and normal ones above 4.5 queued per worker. It stops at 0.75 per "
-        "worker.",
+        "overload", After(notes.Degraded), "coordinator",
+        "above 1.5 queued tasks per worker, and normal ones above 4.5. It stops at 0.75 per worker. It began at t=8s, "
+        "with 16 queued.",
     ),
     (
-        "spike", 4.9, "clients",
-        "The load is 6× the usual one, at 7.5 tasks/s for 3 ready workers, and a normal worker runs 0.5/s. Since "
-        "t=0s, the clients submitted 30 tasks, and the pool completed 4.",
+        "spike", After(notes.Spike), "clients",
+        "The load is 6× the usual one.",
     ),
     (
         "idle pool", 9, "coordinator",
@@ -197,9 +197,8 @@ AGENTS = [
         "target 60% rounds up to 0).",
     ),
     (
-        "queue length", 1.5, "coordinator",
-        "The autoscaler allows 6 open tasks per worker, and the coordinator has 3 workers. Every 4s, the autoscaler "
-        "sizes the pool for 6 open tasks per worker.",
+        "queue length", After(notes.Submitted, plus=0.5), "coordinator",
+        "The autoscaler allows 6 open tasks per worker.",
     ),
     (
         "predictive", 1, "coordinator",
@@ -209,9 +208,9 @@ AGENTS = [
 LINES = [
     ("impatient clients", 4.6, "times out", "A client waits 3.5s for a result. At t=4.5s, task 4 was at w-1."),
     (
-        "crash", 7, "suspects w-1",
-        "A manager suspects a worker after 3s without a heartbeat. No heartbeat of w-1 arrived from t=0.74s to t=4s, "
-        "because of its crash.",
+        "crash", After(notes.Suspected), "suspects w-1",
+        "The coordinator suspects a worker after 3s without a heartbeat. No heartbeat of w-1 arrived from t=0.74s to "
+        "t=4s, because of its crash.",
     ),
     (
         "crash", 7, "declares w-1 dead",
@@ -219,27 +218,21 @@ LINES = [
         "heartbeat of w-1 arrived from t=0.74s to t=6s, because of its crash.",
     ),
     (
-        "crash under load", 11, "after losing w-1",
-        "A manager restores the desired size only at a scaling decision, every 4s. A new worker then needs 2.5s to "
-        "start.",
+        "crash under load", After(notes.Reconciled), "after losing w-1",
+        "The autoscaler restores the desired size only when it decides, every 4s.",
     ),
     (
         "crash under load", 11, "registers w-4",
         "A worker takes no task during its start-up of 2.5s. w-4 was started at t=8s, and registered at t=10.51s.",
     ),
-    (
-        "crash without retries", 6.1, "dead-letters task 4",
-        "A task becomes a dead letter after 0 retries. Task 4 arrived at t=1s, and its last attempt failed at t=6s.",
-    ),
     ("crash in a team", 6.1, "dead-letters", "lead-1 returned task 1 at t=6.01s."),
     (
-        "restart", 6, "suspects w-1",
-        "w-1 was down from t=1.5s to t=2.8s, and sends no heartbeat until its start-up of 2.5s is over.",
+        "restart", After(notes.Suspected), "suspects w-1",
+        "from t=0.74s to t=4s, because of its crash and the start-up after it.",
     ),
     (
-        "restart", 6, "retries task 4",
-        "w-1 registered after a restart at t=5.31s, without task 4. A task gets 6 retries, after a backoff that "
-        "starts at 0.75s and doubles.",
+        "restart", After(notes.Retry), "retries task 4",
+        "A crash loses the tasks of a worker. w-1 registered after a restart at t=5.31s.",
     ),
     ("restart", 6, "registers w-1", "start-up of 2.5s. w-1 restarted at t=2.8s, and registered at t=5.31s."),
     (
@@ -252,18 +245,17 @@ LINES = [
     ),
     ("frozen coordinator", 6, "is frozen", "Its freeze lasted from t=1.5s to t=5.5s."),
     (
-        "frozen coordinator", 6, "suspects w-1, silent",
-        "After its own freeze, the coordinator had read no heartbeat of w-1 from t=0.74s to t=5.5s.",
+        "frozen coordinator", After(notes.Suspected), "suspects w-1, silent",
+        "At its thaw, the coordinator had yet to read the heartbeats of w-1 since t=0.74s.",
     ),
     (
         "rare heartbeats", 25.6, "ejects w-1",  # it registers again at 5.47s, and its next heartbeat is 20s later
         "A worker may not register again after 2 leases in a row have expired unrenewed. w-1 was declared dead at "
         "t=5s and t=10.5s.",
     ),
-    ("phi", 4.1, "suspects w-1", "its usual heartbeat interval of 684ms (φ ≥ 7)."),
     (
-        "phi", 4.1, "suspects w-1",
-        "A worker sends a heartbeat every 900ms. w-1 had been 8× slower since t=1.5s, which stretches that to 7.2s.",
+        "phi", After(notes.Suspected), "suspects w-1",
+        "once its heartbeat is far later than usual (φ ≥ 7).",
     ),
     ("lost assignment", 3.5, "resends task 2", "Task 2 was assigned at t=1.01s, and resent at t=3.42s."),
     (
@@ -272,15 +264,18 @@ LINES = [
         "task 1 until t=6.48s.",
     ),
     (
-        "slow link", 6, "ejects w-2",
-        "While tasks wait, a worker is replaced if 5 heartbeats in a row take 3.5× as long as another worker's. Those "
-        "of w-2 took at least 400ms, and those of w-1 at most 10ms.",
+        "slow link", After(notes.Ejected), "ejects w-2",
+        "While tasks wait, a worker is ejected if 5 heartbeats in a row take 3.5× as long as another worker's. Those "
+        "of w-2 took at least 400ms, and another's at most 10ms.",
     ),
-    ("overload", 9, "scales up", "Its workers had reported 78% to 84%."),
     (
-        "overload", 9, "is saturated",
+        "overload", After(notes.Grows), "scales up",
+        "Every 4s, the autoscaler sizes the pool for 60% utilization. It tolerates 54% to 66%.",
+    ),
+    (
+        "overload", After(notes.Degraded), "is saturated",
         "A pool that may not grow sheds low priorities above 1.5 queued tasks per worker, and normal ones above 4.5. "
-        "At t=8s, it was at its limit of 5 workers, and the queue of 16 exceeded 7.5.",
+        "At t=8s, it was at its limit of 5 workers, with 16 queued.",
     ),
     (
         "overload", 16.1, "stops shedding",
@@ -296,65 +291,53 @@ LINES = [
         "A pool stops shedding at 0.75 queued per worker. A team had reported that by t=16.5s.",
     ),
     (
-        "idle pool", 9, "holds at",
-        "The pool shrinks only to the highest recommendation of the last 7s. The autoscaler recommended 5 or more at "
-        "t=0s, and 0 at t=4s.",
+        "idle pool", After(notes.Held), "holds at",
+        "The stabilization window keeps the highest recommendation of the last 7s. The autoscaler recommended 5 or "
+        "more at t=0s, and 0 at t=4s.",
     ),
 ]  # fmt: skip
 ATTACKS = [
     (
-        "slow mode", 1.1, "w-2",
-        "A worker is replaced when its tasks take 3.5× the expected time, on a moving average. w-2 is at 1× so far.",
+        "slow mode", After(notes.Done, task=2), "w-2",
+        "The tasks of w-2 take 4.5× the expected time.",
     ),
     (
-        "slow mode", 3.3, "w-2",
-        "A worker is replaced at its next result if its tasks then take 3.5× the expected time. Those of w-2 average "
-        "4.5×.",
+        "slow mode", After(notes.Ejected, plus=0.2), "w-2",
+        "The coordinator replaces at most 1 slow worker at a time. The tasks of w-2 take 6.2× the expected time. An "
+        "earlier replacement is not ready yet.",
     ),
     (
-        "slow mode", 5.2, "w-2",
-        "A manager replaces at most 1 slow worker at a time. The tasks of w-2 take 6.2× the expected time, but a "
-        "replacement is not ready yet.",
+        "slow mode", After(notes.Ejected), "ejects w-1",
+        "A worker is ejected when a result brings its average to 3.5× the expected time. w-1 reached 6.2× at t=5.03s.",
     ),
     (
-        "slow mode", 5.2, "ejects w-1",
-        "A worker is replaced when its tasks take 3.5× the expected time, on a moving average. w-1 reached 6.2× at "
-        "t=5.03s, when task 4 had taken 2s.",
-    ),
-    (
-        "hoarder", 10.6, "retries task 2",
-        "A manager takes a task back 5.1s after its planned end. Task 2 was sent to w-2 at t=1.01s, and reclaimed at "
+        "hoarder", After(notes.Retry), "retries task 2",
+        "A task is reclaimed once its result is 5.1s overdue. Task 2 was sent to w-2 at t=1.01s, and reclaimed at "
         "t=8.5s.",
     ),
     (
-        "hoarder", 10.6, "ejects w-2",
-        "A worker that sends heartbeats is replaced after 2 tasks in a row that are 5.1s overdue. w-2 reached that at "
+        "hoarder", After(notes.Ejected), "ejects w-2",
+        "A worker that sends heartbeats is ejected after 2 tasks in a row that are 5.1s overdue. w-2 reached that at "
         "t=10.5s.",
     ),
     (
-        "liar", 3, "w-1",  # the other two workers are idle
-        "Every 4s, the autoscaler resizes the pool if the reported utilization is outside 54% to 66%. The mean is 33% "
-        "with the false reports, and 0% without them.",
+        "liar", 3, "w-1",
+        "The mean is 33% with the false reports, and 0% without them.",
     ),
 ]  # fmt: skip
-CASES = sorted([*STATUS_LINES, *AGENTS, *LINES, *ATTACKS])  # the questions about one moment are neighbours
+CASES = [*STATUS_LINES, *AGENTS, *LINES, *ATTACKS]
 
 
-def history_at(name, until):
+def history_at(name, when):
     script, params = RUNS[name]
-    return history_of("scaling", 1, script, until, params)
-
-
-@lru_cache(maxsize=1)
-def moment_at(name, until):
-    return Moment(history_at(name, until))
+    return history_when("scaling", 1, script, when, params)
 
 
 @pytest.mark.parametrize(
-    ("name", "until", "question", "expected"), CASES, ids=[f"{case[0]}-{case[1]}-{case[2]}" for case in CASES]
+    ("name", "when", "question", "expected"), CASES, ids=[f"{case[0]}-{case[2]}" for case in CASES]
 )
-def test_an_answer_has_the_numbers_of_its_run(name, until, question, expected):
-    moment = moment_at(name, until)
+def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
+    moment = Moment(history_at(name, when))
     if question == STATUS:
         answer = moment.status()
     else:
@@ -379,8 +362,8 @@ def test_the_status_line_has_the_numbers_that_keep_the_pool_at_its_size(name, ex
     [
         (
             "briefly slow worker",
-            "w-2 was 2× slower from t=0.5s to t=2s. A worker is replaced when its tasks take 3.5× the expected time, "
-            "on a moving average.",
+            "A worker is ejected when a result brings its average to 3.5× the expected time. w-2 was 2× slower from "
+            "t=0.5s to t=2s.",
         ),
         (
             "short freeze",
@@ -393,7 +376,7 @@ def test_a_delay_without_a_verdict_has_the_fault_and_the_threshold_that_it_staye
     sim = history_at(name, 5).sim
     faults = sim.fault_log.spans.between(0, sim.now)
     period = HarmPeriod(ReportedHarm(Measure.DELAY), 0, sim.now, faults, is_over=True)
-    assert list(REASONS.harm(RunEvidence(sim), period)) == [expected]
+    assert [point.text for point in REASONS.harm(RunEvidence(sim), period)] == [expected]
 
 
 # The numbers in the cases that depend on random times
@@ -420,19 +403,12 @@ def test_a_time_is_that_of_the_next_heartbeat(name, sender, after, expected):
 
 
 def test_a_utilization_is_that_in_the_records_of_the_coordinator():
-    def reports(name, until):
-        return [record.busy / 1000 for record in cluster.records_in_state(history_at(name, until).sim, "ready")]
-
-    overload, spike = reports("overload", 4), reports("spike", 4.9)
-    assert [f"{share:.0%}" for share in (min(overload), max(overload), sum(spike) / 3)] == ["78%", "84%", "90%"]
+    records = cluster.records_in_state(history_at("spike", After(notes.Grows, plus=0.9)).sim, "ready")
+    assert f"{sum([record.busy for record in records]) / 3000:.0%}" == "90%"
 
 
 def test_a_count_is_that_of_the_clients_and_the_results():
-    sim = history_at("spike", 4.9).sim
-    assert (cluster.clients(sim).arrived, len(RunEvidence(sim).notes(notes.Done))) == (30, 4)
+    sim = history_at("spike", After(notes.Spike, plus=5)).sim
+    done = RunEvidence(sim).notes(notes.Done, since=SECOND)
+    assert (cluster.clients(sim).arrived - cluster.clients(history_at("spike", 0.99).sim).arrived, len(done)) == (38, 6)
     assert len(cluster.clients(history_at("closed loop", 1).sim).pending) == 3
-
-
-def test_the_usual_interval_is_the_mean_of_the_detector():
-    sim = history_at("phi", 4.1).sim
-    assert brief_duration(round(cluster.coordinator(sim).records[sim.ids["w-1"]].detector.mean)) == "684ms"

@@ -1,6 +1,7 @@
 """The data of a scaling run for `tests/scenarios/test_reasons.py`."""
 
 import re
+from statistics import fmean
 
 from scenarios.scaling import cluster, notes
 from scenarios.scaling.views import agent_row
@@ -27,10 +28,16 @@ NEEDS_NO_RULE = {
 
 
 def compare_counts(moment):
-    """Compare the open tasks of each manager with its row in Agents."""
+    """Compare the open tasks of each manager with its row in Agents, and the reported utilization with the rows."""
     sim, compared = moment.sim, 0
     for manager in {cluster.coordinator(sim), *cluster.managers(sim)}:
-        if found := re.search(r"(?:has|holds) (\d+) open task", moment.agent(manager.name).text):
+        text = moment.agent(manager.name).text
+        if found := re.search(r"It holds (\d+) open task", text):
             assert found[1] in agent_row(sim, manager).cells
+            compared += 1
+        if found := re.search(r"(?:Now, \(?reported utilization|the mean from|a mean of) ([\d.]+)%", text):
+            ready = [one for one in manager.records.values() if one.state == "ready" and one.busy is not None]
+            loads = [agent_row(sim, sim.agents[one.id]).load for one in ready]
+            assert abs(float(found[1]) - 100 * fmean(loads)) <= 1, text
             compared += 1
     return compared
