@@ -15,10 +15,10 @@ from engine.base.viewdata.countdown_text import has_bar
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import HONEST
 from engine.tools.explanation.causes.suspects import faults_before
-from engine.tools.explanation.reasons.answers import NO_REASON, AnswerWriter, AnyReason, ReasonText
+from engine.tools.explanation.reasons.answers import NO_REASON, AnswerWriter, ReasonText
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages, describe_stop
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
-from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reasons
+from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reason, Reasons
 from engine.tools.explanation.shared.fault_names import name_fault
 from engine.tools.explanation.shared.faults import RecordedFault
 from engine.tools.explanation.shared.trace_queries import has_notes_since, notes_of_event
@@ -147,8 +147,8 @@ class Questions:
         fault = next((one for one in faults if one.start_event == headline.index), faults[-1])
         harm = self._measured_harm() if self._is_alone(fault) else []
         effects = [*self._affected_agent(fault), *(self._warning_since(fault) or harm)]
-        rules: list[AnyReason] = [lambda evidence: self._reasons.no_harm(evidence._replace(fault=fault.start_event))]
-        count: list[AnyReason] = [partial(count_affected_messages, fault=fault)]
+        rules: list[Reason] = [lambda evidence: self._reasons.no_harm(evidence._replace(fault=fault.start_event))]
+        count: list[Reason] = [partial(count_affected_messages, fault=fault)]
         reason = next((one for one in map(self._about_fault, (effects, rules, count)) if one.points), NO_REASON)
         lines = [line.text.removesuffix(".") for _, line in lines_of_event(sim, fault.start_event)]
         title = lines[0] if len(lines) == 1 else name_fault(sim, fault)
@@ -184,7 +184,7 @@ class Questions:
     def _warnings(self) -> list[ExplainedHeadline]:
         return [one for one in self._own_lines if is_warning(one.headline)]
 
-    def _warning_since(self, fault: RecordedFault) -> list[AnyReason]:
+    def _warning_since(self, fault: RecordedFault) -> list[Reason]:
         """Return the reason for the highest warning of a kind that the scenario did not give just before `fault`."""
         if not self._warnings:
             return []
@@ -192,7 +192,7 @@ class Questions:
         ranks = {one.headline.rank for one in earlier}
         return [one.reason for one in self._warnings if one.headline.rank not in ranks][:1]
 
-    def _note(self, index: int, serial: int = 0) -> list[AnyReason]:
+    def _note(self, index: int, serial: int = 0) -> list[Reason]:
         """Return the note `serial` of the event `index`, if it has a rule. See `about_event`."""
         if index <= 0:
             return []
@@ -202,25 +202,25 @@ class Questions:
         ruled = [note for note in notes if type(note.data) in self._reasons.rules]
         return [lambda _: ruled[:1]] if ruled else []
 
-    def _about_fault(self, parts: Sequence[AnyReason]) -> ReasonText:
+    def _about_fault(self, parts: Sequence[Reason]) -> ReasonText:
         return self._answer(parts)._replace(is_about_fault=True)
 
-    def _affected_agent(self, fault: RecordedFault) -> list[AnyReason]:
+    def _affected_agent(self, fault: RecordedFault) -> list[Reason]:
         """Return the reason for the first agent that `fault` keeps stopped or Byzantine."""
         agents = [span.target for span in fault.spans if span.end is None and span.agent in self._sim.present()]
         return [reason for agent in agents for reason in self._agent_fault(agent)][:1]
 
-    def _running_agent(self, agent: int) -> AnyReason:
+    def _running_agent(self, agent: int) -> Reason:
         return lambda evidence: self._reasons.agent(evidence, self._sim.agents[agent])
 
-    def _agent_fault(self, agent: int) -> list[AnyReason]:
+    def _agent_fault(self, agent: int) -> list[Reason]:
         """Return the reason for `agent` if it has stopped or is Byzantine."""
         subject = self._sim.agents[agent]
         if not self._sim.lifecycle.is_up(agent):
             return [lambda evidence: self._reasons.stopped_agent(evidence, subject)]
         return [] if subject.mode == HONEST else [lambda evidence: self._reasons.attack(evidence, subject)]
 
-    def _first_action(self, index: int) -> list[AnyReason]:
+    def _first_action(self, index: int) -> list[Reason]:
         """Return the attack that first acted in the event `index`, if its agent still has that mode."""
         for note in notes_of_event(self._sim.trace.notes, index):
             if note.kind == "byzantine-first-action" and self._sim.agents[note.agent].mode == note.data.get("mode"):
@@ -248,10 +248,10 @@ class Questions:
         """Return whether the latest comparison with the control run has no other fault than `fault`."""
         return self._snapshot is not None and {span.start.event for span in self._snapshot.spans} == {fault.start_event}
 
-    def _measured_harm(self) -> list[AnyReason]:
+    def _measured_harm(self) -> list[Reason]:
         return self._harm(self._snapshot) if self._snapshot and self._snapshot.has_had_effect else []
 
-    def _harm(self, snapshot: RecoverySnapshot | None, *, is_over: bool = False) -> list[AnyReason]:
+    def _harm(self, snapshot: RecoverySnapshot | None, *, is_over: bool = False) -> list[Reason]:
         """Return the reason for the worst harm that `snapshot` reports, if it reports any."""
         if snapshot is None or not (gauges := gauges_of_recovery(snapshot)):
             return []
@@ -259,10 +259,10 @@ class Questions:
         has_ended = is_over or harm.is_past or snapshot.recovery.is_final or snapshot.has_recovered
         return [self._harm_in(HarmPeriod(harm, start, end, snapshot.spans, has_ended))]
 
-    def _harm_in(self, period: HarmPeriod) -> AnyReason:
+    def _harm_in(self, period: HarmPeriod) -> Reason:
         return lambda evidence: self._reasons.harm(evidence, period)
 
-    def _no_harm(self) -> list[AnyReason]:
+    def _no_harm(self) -> list[Reason]:
         is_harmless = self._snapshot is not None and not self._snapshot.has_had_effect
         return [self._reasons.no_harm] if is_harmless and self._sim.fault_log.spans.active() else []
 

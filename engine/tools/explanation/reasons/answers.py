@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
-from operator import attrgetter
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple, TypeAlias, TypeVar
 
 from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
 from engine.runtime.trace.trace import Noted
@@ -13,19 +12,19 @@ from engine.simulation import Simulation
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.fates import Fates
-from engine.tools.explanation.reasons.hooks import Reasons
+from engine.tools.explanation.reasons.hooks import Reason, Reasons
 from engine.tools.explanation.reasons.statements import Statement
 
 MAX_POINTS = 3
 MAX_DEPTH = 2  # of notes that stand for their rules
 
-AnyReason: TypeAlias = Callable[[RunEvidence], Iterable["str | Statement | Fates | Noted[Any]"]]
+PointT = TypeVar("PointT")
 
 
 class ReasonText(NamedTuple):
     """The `points` of a reason.
 
-    If a reason has raised an exception, the last point says so, and `has_failed` is True.
+    If a reason has raised an exception, the only point says so, and `has_failed` is True.
     A `title` replaces the question, if the points are about something else. A reason that `is_about_fault` needs no
     search for a cause.
     """
@@ -44,17 +43,6 @@ class ReasonText(NamedTuple):
 NO_REASON = ReasonText()
 
 
-class _RankedStatement(NamedTuple):
-    """A `statement`, and its `rank`. An answer with too many points keeps those with the lowest ranks.
-
-    The rank is the position within a note's rule, and then the position within the reason. So the first point of each
-    note comes before the details of any.
-    """
-
-    statement: Statement
-    rank: tuple[int, int]
-
-
 class AnswerWriter:
     """Writes answers about `sim`. `simulation_at` returns the run just after an event, valid until its next call."""
 
@@ -63,31 +51,26 @@ class AnswerWriter:
         self._reasons = reasons
         self._simulation_at = simulation_at
 
-    def answer(self, parts: Sequence[AnyReason]) -> ReasonText:
+    def answer(self, parts: Sequence[Reason]) -> ReasonText:
         """Return the points of all `parts`, in their order. Each part keeps its first point."""
-        ranked: list[_RankedStatement] = []
-        errors: list[str] = []
-        for part in parts:
-            try:
-                ranked += self._expand(part, RunEvidence(self._sim), MAX_DEPTH, MAX_POINTS)
-            except SCENARIO_ERRORS as error:
-                errors = [f"Cannot give the reason: its code raised {format_error(error)}{error_location(error)}."]
-        points = _without_repeated_rules(_best(ranked, MAX_POINTS - len(errors)))
-        return ReasonText([*points, *map(Statement, errors)], has_failed=bool(errors))
+        try:
+            points = self._expand(parts, RunEvidence(self._sim), MAX_DEPTH, MAX_POINTS)
+        except SCENARIO_ERRORS as error:
+            failure = f"Cannot give the reason: its code raised {format_error(error)}{error_location(error)}."
+            return ReasonText([Statement(failure)], has_failed=True)
+        return ReasonText(_without_repeated_rules(points))
 
-    def _expand(self, reason: AnyReason, evidence: RunEvidence, depth: int, count: int) -> list[_RankedStatement]:
-        """Return the first `count` points of `reason`, with the points of its rule in place of each note.
+    def _expand(self, reasons: Sequence[Reason], evidence: RunEvidence, depth: int, count: int) -> list[Statement]:
+        """Return `count` points of the `reasons`, with the points of its rule in place of each note.
 
-        A rule gives only as many points as the others leave room for, because each note takes a seek.
+        Each note takes a seek, so the points are chosen first. That also reads `evidence` before a seek moves its run.
         """
-        points = list(islice(self._points(reason, evidence), count))  # before a seek moves the run of `evidence`
-        ranked, room = [], count - len(points) + 1
-        for position, point in enumerate(points):
-            statements = [point] if isinstance(point, Statement) else self._rule_of(point, depth, room)
-            ranked += [_RankedStatement(one, (detail, position)) for detail, one in enumerate(statements)]
-        return ranked
+        points = _first_of_each([list(islice(self._points(reason, evidence), count)) for reason in reasons], count)
+        room = count - len(points) + 1
+        rules = [[point] if isinstance(point, Statement) else self._rule_of(point, depth, room) for point in points]
+        return _first_of_each(rules, count)
 
-    def _points(self, reason: AnyReason, evidence: RunEvidence) -> Iterator[Statement | Noted[Any]]:
+    def _points(self, reason: Reason, evidence: RunEvidence) -> Iterator[Statement | Noted[Any]]:
         """Yield those points of `reason` that have something to say."""
         for point in reason(evidence):
             if isinstance(point, Noted):
@@ -105,14 +88,15 @@ class AnswerWriter:
         is_present = (note.index, note.time) == (self._sim.events, self._sim.now)
         sim = self._sim if is_present else self._simulation_at(note.index)
         rule = self._reasons.rules[type(note.data)]
-        ranked = self._expand(lambda evidence: rule(evidence, note), RunEvidence(sim, is_past=True), depth - 1, count)
-        return _best(ranked, count)
+        return self._expand([lambda evidence: rule(evidence, note)], RunEvidence(sim, is_past=True), depth - 1, count)
 
 
-def _best(ranked: Sequence[_RankedStatement], count: int) -> list[Statement]:
-    """Return the `count` different statements with the lowest ranks, in their original order."""
-    kept = list(dict.fromkeys([one.statement for one in sorted(ranked, key=attrgetter("rank"))]))[:count]
-    return [statement for statement in dict.fromkeys([one.statement for one in ranked]) if statement in kept]
+def _first_of_each(groups: Sequence[Sequence[PointT]], count: int) -> list[PointT]:
+    """Return `count` different points in their order. The first of each group is chosen before the second of any."""
+    ranked = [(rank, point) for group in groups for rank, point in enumerate(group)]
+    points = [point for _, point in ranked]
+    new = [position for position, point in enumerate(points) if point not in points[:position]]
+    return [points[position] for position in sorted(sorted(new, key=lambda position: ranked[position][0])[:count])]
 
 
 def _without_repeated_rules(statements: Sequence[Statement]) -> list[Statement]:
