@@ -75,13 +75,13 @@ def test_a_command_stays_for_three_seconds_at_the_speed_of_the_run():
     demo = Demo("raft", 11)
     demo.play(6)
     demo.give("put c-1 tea 5")
-    assert demo.events()[-1] == "c-1 asks to write 5 to tea (request 2)."
+    assert demo.events()[-1] == "c-1 is busy: request 2 (write 5 to tea) is queued."
     demo.play(2.9)
-    assert demo.status().startswith("c-1 asks to write")
+    assert demo.status().startswith("c-1 is busy")
     demo.play(0.2)
     assert "leads term" in demo.status()
     demo.inputs = FrameInputs(is_playing=True, speed=4 * demo.driver.speed)
-    assert demo.status().startswith("c-1 asks to write")
+    assert demo.status().startswith("c-1 is busy")
 
 
 def test_a_step_away_from_a_command_ends_its_headline_while_paused():
