@@ -78,7 +78,7 @@ SETTINGS = {
         {"crash": "ctrl+right_square_bracket", "restart": "delete", "pause": "f5", "inspect.hold": "escape"},
         "swarmscope-light",
     ),
-    "9ac7d869/settings/keys.toml": ({"crash": "XX", "restart": "f8"}, "swarmscope-light"),
+    "9ac7d869/settings/keys.toml": ({"crash": "ctrl+underscore,ctrl+shift+minus", "restart": "f8"}, "swarmscope-light"),
     "ce7a2ccf/settings/keys.toml": (
         {"crash": "f8", "links": "f7", "face": "ctrl+l", "next-fault": "ctrl+n"},
         "swarmscope-light",

@@ -5,8 +5,10 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Sequence
+from typing import Any
 
 from engine.base.tone import Health, Tone
+from engine.base.viewdata.flow import FlowArrow, FlowEnd
 from engine.base.viewdata.main_view import Curve, Matrix, MatrixCell, Plot, StageView, Words
 from engine.base.viewdata.panes import (
     AgentRow,
@@ -149,7 +151,7 @@ def network_view(
         fate = "moving" if (number + trips) % 17 else "lost"
         messages.append(Passage(now - since, now - since + span, a, b, kind, fate, number=number + trips * moving))
     names = [node.name for node in nodes]
-    return NetworkView(lay, tuple(nodes), names, now, tuple(messages), lanes=lanes_of(messages), founders=agents)
+    return NetworkView(lay, tuple(nodes), names, now, tuple(messages), founders=agents, **traffic_of(messages, agents))
 
 
 def lanes_of(messages: Sequence[Passage]) -> tuple[Lane, ...]:
@@ -158,8 +160,16 @@ def lanes_of(messages: Sequence[Passage]) -> tuple[Lane, ...]:
     for kind in sorted({message.kind for message in messages}):
         ordered = sorted([message for message in messages if message.kind == kind], key=lambda message: message.due)
         ended, moving = [one for one in ordered if one.index], [one for one in ordered if not one.index]
-        lanes.append(Lane(kind, kind, kind, "miners", "miners", ended=tuple(ended), moving=tuple(moving)))
+        lanes.append(Lane(kind, kind, kind, kind, "miners", "miners", ended=tuple(ended), moving=tuple(moving)))
     return tuple(lanes)
+
+
+def traffic_of(messages: Sequence[Passage], agents: int) -> dict[str, Any]:
+    """Return the lanes, arrows and roles of a network view in which miners send these messages."""
+    lanes = lanes_of(messages)
+    ends = [FlowEnd(name, frozenset(["miners"]), frozenset(range(agents))) for name in ("a miner", "its peers")]
+    arrows = [FlowArrow(frozenset([lane.label]), lane.words, lane.short_words, *ends) for lane in lanes]
+    return {"lanes": lanes, "arrows": tuple(arrows), "roles": ("miners",) * agents}
 
 
 def summary(label: str, *fields: str) -> Summary:

@@ -26,6 +26,7 @@ from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
 from engine.runtime.topology.topology import Star
 from engine.runtime.trace.value_text import Formatters
 from engine.views.messages.drops import delivery_faults, mark_past_drops
+from engine.views.messages.fault_words import active_causes
 from engine.views.messages.roles import role_nouns, route_ranks
 from engine.views.messages.traffic import ends_message, in_flight, kinds_of, latest_messages, to_passage
 from engine.views.summaries import Summary
@@ -66,6 +67,7 @@ class LaneBuilder:
         self._route_ranks: dict[tuple[str, str, str], int] = {}
         self._last_index = 0
         self._fault_changes = -1  # `FaultSpans.changes` when the faults were read
+        self._membership = (0, 0)  # the numbers of agents that have joined and left
         self.faults = DeliveryFaults()
         """The active faults. A hold or a release counts as a change too. Call `lanes` first."""
         self._restores = sim.restores
@@ -150,6 +152,8 @@ class LaneBuilder:
         if sim.fault_log.spans.changes != self._fault_changes:
             self._fault_changes, self.faults = sim.fault_log.spans.changes, delivery_faults(sim)
             self._forget_events()
+        if (membership := (len(sim.names), len(sim.lifecycle.left))) != self._membership:  # a partition names its sides
+            self._membership, self.faults = membership, replace(self.faults, causes=active_causes(sim))
         if len(self.nouns) != len(sim.names):
             previous, self.nouns = self.nouns, role_nouns(sim)
             self._route_ranks = route_ranks(sim, self.nouns)

@@ -20,17 +20,22 @@ async def test_only_the_lines_that_change_are_repainted(monkeypatch):
         pane.show(view)
         assert refreshed == []
         pane.show(replace(view, now=80 * MS))
-        assert refreshed == [y for y, line in enumerate(screen(pane)) if "▶" in line] == [9]
+        assert refreshed == [y for y, line in enumerate(screen(pane)) if "●" in line] == [1]
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("size", "clicks"),
-    [(MEDIUM, [("▶", 9), ("▶", 11), ("miner-7", 11)]), (SMALL, [("inv", 1), ("block", 0), ("miner-7", 3)])],
-    ids=["picture", "lanes"],
+    [
+        (MEDIUM, [("▶", 9), ("▶", 11), ("miner-7", 11)]),
+        (SMALL, [("inv", 2), ("block", 1), ("miner-7", 3)]),
+        (SMALL, [("●", 2), ("▶", 1), ("miner-7", 3)]),
+    ],
+    ids=["picture", "labels", "dot"],
 )
-async def test_a_click_on_a_trail_or_a_lane_reports_a_message_in_flight_or_a_link(size, clicks):
+async def test_a_click_on_a_trail_or_an_arrow_reports_a_message_in_flight_or_a_link(size, clicks):
     pane = NetworkPane()
+    pane.is_zoomed = size == MEDIUM
     async with bench(pane, size=size) as (app, pilot):
         pane.show(network(message(1, 2, 6, "block"), message(77, 0, 4, took=100, fate="moving"), now=90))
         await pilot.pause()
@@ -42,15 +47,17 @@ async def test_a_click_on_a_trail_or_a_lane_reports_a_message_in_flight_or_a_lin
 
 
 @pytest.mark.integration
-async def test_without_animations_the_view_has_no_trails_and_its_list_is_clickable():
+@pytest.mark.parametrize(("is_zoomed", "row"), [(False, 3), (True, 4)])
+async def test_without_animations_nothing_moves_and_the_list_is_clickable(is_zoomed, row):
     pane = NetworkPane()
+    pane.is_zoomed, pane.is_playing = is_zoomed, True
     async with bench(pane, size=MEDIUM) as (app, pilot):
         app.animation_level = "none"
         pane.show(network(message(1, 6, 2), message(77, 0, 4, at=990, took=100, fate="moving")))
         await pilot.pause()
-        assert "▶" not in "".join(screen(pane)) and not pane.positions
+        assert "●" not in "".join(screen(pane)) and not pane.positions
         for text in ("miner-3", "→", "inv"):
-            await pilot.click(NetworkPane, offset=(screen(pane)[4].index(text), 4))
+            await pilot.click(NetworkPane, offset=(screen(pane)[row].index(text), row))
         assert [event.agent_id for event in posted(app, NetworkPane.AgentClicked)] == [2]
         assert [event.index for event in posted(app, NetworkPane.MessageOpened)] == [101, 101]
 
@@ -59,6 +66,7 @@ async def test_without_animations_the_view_has_no_trails_and_its_list_is_clickab
 @pytest.mark.parametrize(("size", "second"), [(SMALL, 1), (MEDIUM, 4)])
 async def test_arrow_keys_select_agents_and_enter_inspects(size, second):
     pane = NetworkPane()
+    pane.is_zoomed = size == MEDIUM
     async with bench(pane, size=size) as (app, pilot):
         pane.show(network())
         pane.focus()

@@ -152,7 +152,7 @@ def _delay_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> Mar
         if len(late) < len(recent):
             texts = f"some take {time}", f"some {time}"
         for word, agents, end in (("to", receivers, row.arrow.receivers), ("from", senders, row.arrow.senders)):
-            if len(agents) == 1 and len(end.agents) > 1:
+            if len(agents) == 1 and len(end.agents) > 1 and not end.is_title:
                 texts = (f"takes {time} {word} {_names(view, agents)}", f"{time} {word} {_names(view, agents)}", *texts)
     return Mark(texts, obstacles=frozenset([Obstacle.DELAY]))
 

@@ -18,7 +18,7 @@ from engine.views.messages.traffic import to_passage
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
 from tests.support.demos import demo, partition_command, watch
-from tests.support.traffic import PANE_SIZES, drawn_lines, ended_messages
+from tests.support.traffic import PANE_SIZES, diagram_lines, drawn_lines, ended_messages
 from widgets.kit.viewport import Viewport
 from widgets.main_view.registry import draw
 
@@ -86,8 +86,8 @@ class FaultyRun:
 
 def check_network(run, view, seen):
     current = run.current_drops([*ended_messages(view), *view.moving])
-    for size in (*PANE_SIZES.values(), (71, 17)):
-        text = "".join(drawn_lines(view, size))
+    for lines in (*[diagram_lines(view, size) for size in PANE_SIZES.values()], drawn_lines(view, (71, 17))):
+        text = "".join(lines)
         seen["lost"] += " lost" in text
         if not current and all(node.health == Health.UP for node in view.nodes):
             assert "✕" not in text and " lost" not in text
@@ -146,9 +146,9 @@ def test_gossip_shows_no_loss_after_a_heal(seconds):
     sim.schedule("at 5s partition a-0[1-8] | *")
     sim.schedule("at 10s heal")
     sim.run(until=9.9)
-    assert "% lost" in "".join(drawn_lines(Framer(sim).network(), PANE_SIZES[120, 40]))
+    assert "% lost" in "".join(diagram_lines(Framer(sim).network(), PANE_SIZES[120, 40]))
     sim.run(until=seconds)
-    text = "".join(drawn_lines(Framer(sim).network(), PANE_SIZES[120, 40]))
+    text = "".join(diagram_lines(Framer(sim).network(), PANE_SIZES[120, 40]))
     assert "✕" not in text and "lost" not in text
 
 
@@ -160,6 +160,6 @@ def test_a_message_to_an_agent_that_has_shut_down_is_not_lost():
     assert sim.network.dropped
     for _ in range(3):
         text = "".join(drawn_lines(framer.network(), (118, 30), is_paused=True))
-        assert "Terminate" in text and "✕" not in text and "lost" not in text
+        assert "terminate" in text and "✕" not in text and "lost" not in text
         assert not any(dropped for *_, dropped in exchange_matrix(sim, framer.layout()).calls)
         watch(sim, 1)

@@ -6,50 +6,49 @@ from itertools import groupby
 import pytest
 from msgspec.structs import replace
 
+from engine.declarations.message_words import short_words_of, words_of
 from engine.views.framing import Framer
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
 from tests.support.demos import demo, partition_command, watch
 from tests.support.traffic import broadcast, drawn_lines, ended_messages, lane_rows, message, network, table_rows
 from widgets.kit.text import cells
-from widgets.messages.traffic.composition import Composition, Playback
+from widgets.messages.traffic.composition import Composition
 from widgets.messages.traffic.lane_choice import LaneRow, choose_rows
+from widgets.messages.traffic.playback import Playback
 from widgets.messages.traffic.readings import read_lane
 from widgets.messages.traffic.window import RateWindow
 
-SMALL = (28, 6)
+SMALL = (58, 8)  # the narrowest terminal
 
 
 def labels(framer, size):
     return [row.label for row in lane_rows(drawn_lines(framer.network(), size))]
 
 
-def test_two_roles_share_a_heading_above_the_steps_of_the_protocol():
+def test_the_steps_of_the_protocol_come_first_with_their_roles_and_both_names():
     sim = demo("auction")
     watch(sim, 8)
-    lines = drawn_lines(Framer(sim).network(), (39, 9))
-    assert lines[1] == "managers ⇄ contractors"
-    assert [line[:9].strip() for line in lines[2:7]] == [
-        "→ cfp",
-        "← propose",
-        "→ accept",
-        "← result",
-        "→ payment",
+    rows = table_rows(drawn_lines(Framer(sim).network(), (78, 9)))
+    assert [(*row.roles, row.label) for row in rows[1:4]] == [
+        ("managers", "contractors", "call for proposals (cfp)"),
+        ("contractors", "managers", "bid (propose)"),
+        ("managers", "contractors", "award (accept-proposal)"),
     ]
-    assert lines[7].startswith("8 other types")
+    assert rows[-1].label == "8 other types"
 
 
 def test_a_lane_is_lit_while_a_message_travels():
     def bar_ink(now, **options):
         view = network(message(1, 0, 1), now=now)
-        return Composition(view, 41, 9, **options).lines(view, None, Playback())[1][-2][1]
+        return Composition(view, 58, 9, **options).lines(view, None, Playback())[2][-2][1]
 
     assert [bar_ink(20), bar_ink(900), bar_ink(20, is_still=True)] == ["accent", "accent~30", "accent~30"]
 
 
 def test_the_columns_stay_when_losses_start():
     healthy, lossy = [
-        drawn_lines(network(*broadcast(1, 0, range(1, 5)), message(5, 0, 1, fate=fate)), (41, 9))[1]
+        drawn_lines(network(*broadcast(1, 0, range(1, 5)), message(5, 0, 1, fate=fate)), SMALL)[2]
         for fate in ("arrived", "lost")
     ]
     assert lossy == f"{healthy} 20% lost"
@@ -59,16 +58,7 @@ def test_the_columns_stay_when_losses_start():
 @pytest.mark.parametrize(("colours_kinds", "ink"), [(True, "accent"), (False, "plain")])
 def test_a_label_has_a_colour_only_as_the_key_to_a_diagram(now, colours_kinds, ink):
     view = network(message(1, 0, 1), now=now, colours_kinds=colours_kinds)
-    assert Composition(view, *SMALL).lines(view, None, Playback())[0][0] == ("inv".ljust(11), ink)
-
-
-def test_a_low_table_has_one_row_for_the_other_lanes_and_its_total_in_the_title():
-    view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(("ask", "bid", "pay"))], now=2_000)
-    rows = table_rows(drawn_lines(view, (28, 3)))
-    assert [(row.label, row.amount) for row in rows] == [("ask", "0.5/s"), ("2 other types", "1.0/s")]
-    composition = Composition(view, 28, 3)
-    composition.lines(view, None, Playback())
-    assert composition.captions == ("total 1.5/s, last 2s", "1.5/s last 2s", "1.5/s sent")
+    assert Composition(view, *SMALL).lines(view, None, Playback())[2][0] == ("inv".ljust(32), ink)
 
 
 def test_a_filter_keeps_the_lanes_of_the_matching_agents():
@@ -78,14 +68,7 @@ def test_a_filter_keeps_the_lanes_of_the_matching_agents():
 
 def test_wide_characters_keep_the_columns_straight():
     view = network(message(1, 0, 1, "投票"), message(2, 2, 3), now=20)
-    assert len({cells(line) for line in drawn_lines(view, SMALL)[:2]}) == 1
-
-
-@pytest.mark.parametrize(("name", "text"), [("auction", "cfp (call for bids)"), ("pow", "inv (announcement)")])
-def test_a_wide_pane_says_what_an_abbreviation_means(name, text):
-    sim = demo(name)
-    watch(sim, 1.5)
-    assert [labels(Framer(sim), size)[0] for size in ((50, 9), SMALL)] == [text, text.split()[0]]
+    assert len({cells(line) for line in drawn_lines(view, SMALL)[2:4]}) == 1
 
 
 @pytest.mark.integration
@@ -98,27 +81,30 @@ def test_a_view_change_gets_a_row_and_does_not_move_the_first_lanes(fault):
     sim.apply(fault)
     for _ in range(18):
         watch(sim, 0.5)
-        assert labels(framer, (28, 9))[:4] == ["REQUEST", "PRE-PREPARE", "PREPARE", "COMMIT"]
+        assert labels(framer, (58, 11))[:4] == ["REQUEST", "PRE-PREPARE", "PREPARE", "COMMIT"]
     assert "VIEW-CHANGE" in labels(framer, SMALL)
 
 
 def test_the_busiest_type_gets_a_row_and_the_others_share_one():
     kinds = ["ask", "bid", "call", "decline", "expire", "ping", "ping", *["vote"] * 6]
     view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(kinds)], now=2_000)
-    rows = table_rows(drawn_lines(view, (40, 6)))
-    assert [(row.label, row.amount) for row in rows[-2:]] == [("vote", "3.0/s"), ("3 other types", "2.0/s")]
+    rows = table_rows(drawn_lines(view, (58, 8)))
+    assert [(row.label, row.amount) for row in rows[-2:]] == [
+        ("vote", "3.0/s"),
+        ("3 other types: decline, expire, ping", "2.0/s"),
+    ]
 
 
 def test_a_lane_that_loses_messages_gets_a_row_if_no_other_shows_the_loss():
     sim = demo("auction")
     sim.apply("crash w-1")
     watch(sim, 8)
-    assert labels(Framer(sim), SMALL) == ["cfp", "propose", "accept", "heartbeat"]
+    assert labels(Framer(sim), (78, 8))[-1] == "heartbeat (leader-heartbeat)"
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("name", names())
-def test_headings_are_true_and_words_are_whole_in_every_demo(name):
+def test_roles_are_true_and_words_are_whole_in_every_demo(name):
     kind = find(name)
     sim = launch_side(kind, kind.presets["demo"], 1, 0)
     framer = Framer(sim)
@@ -128,7 +114,7 @@ def test_headings_are_true_and_words_are_whole_in_every_demo(name):
             sim.apply(command)
         watch(sim, 2.07)
         view = framer.network()
-        for size in SMALL, (41, 9), (71, 17):
+        for size in (78, 12), (100, 13):
             lines = drawn_lines(view, size)
             texts = lane_rows(lines)
             assert texts and max(map(cells, lines)) <= size[0] and not re.search("✕[^ ]", " ".join(lines))
@@ -137,7 +123,8 @@ def test_headings_are_true_and_words_are_whole_in_every_demo(name):
                 routes = {
                     (one.source, one.target)
                     for one in (*ended_messages(view), *view.moving)
-                    if text.label.partition(" (")[0] in (one.summary.label, one.summary.short_label)
+                    if text.label.partition(" (")[0]
+                    in (words_of(one.summary.message), short_words_of(one.summary.message))
                 }
                 assert routes, lines
                 if text.roles:
@@ -159,8 +146,7 @@ def test_a_lane_without_messages_does_not_hide_the_busiest():
     window = RateWindow.of(view, None, is_playing=False)
     shown, _ = choose_rows(
         [LaneRow(lane, read_lane(lane, window)) for lane in sorted(view.lanes, key=lambda lane: lane.label)],
-        4,
-        has_headings=True,
+        3,
     )
     assert [row.lane.label for row in shown] == ["ask", "vote"]
 
@@ -169,8 +155,8 @@ def test_a_lane_without_messages_does_not_hide_the_busiest():
 def test_the_busiest_type_has_a_row_however_small_its_lead(height):
     kinds = [*["ask"] * 9, "bid", "call", "decline", "expire", *["vote"] * 10]
     view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(kinds)], now=2_000)
-    rows = table_rows(drawn_lines(view, (28, height)))
-    assert [row.label for row in rows[-2:]] == ["vote", f"{8 - height} other types"]
+    rows = table_rows(drawn_lines(view, (58, height + 2)))
+    assert [row.label.partition(":")[0] for row in rows[-2:]] == ["vote", f"{8 - height} other types"]
 
 
 @pytest.mark.integration
@@ -181,5 +167,5 @@ def test_the_light_of_a_busy_lane_changes_several_times_a_second():
     for _ in range(40):
         watch(sim, 0.05)
         view = framer.network()
-        frames.append(Composition(view, 41, 9).lines(view, None, Playback(is_playing=True)))
+        frames.append(Composition(view, 58, 9).lines(view, None, Playback(is_playing=True)))
     assert len(list(groupby(frames))) >= 6

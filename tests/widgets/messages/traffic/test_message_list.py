@@ -1,4 +1,4 @@
-"""The list of single messages, in the rows that the lanes leave."""
+"""The list of the latest exchanges, in the rows that the diagram or the table leaves."""
 
 from __future__ import annotations
 
@@ -10,61 +10,102 @@ from msgspec.structs import replace
 from engine.declarations.compliance.derivation import protocol_of
 from engine.declarations.labels import display_of
 from engine.views.framing import Framer
+from scenarios.auction.messages import Bid
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
 from tests.support.app import play_to, press, screen_text
 from tests.support.demos import demo, watch
 from tests.support.random_faults import demo_screen
-from tests.support.traffic import message, network, still_lines, texts
+from tests.support.traffic import broadcast, diagram_lines, message, network, texts
 from tests.support.views import summary
-from widgets.messages.traffic.composition import Composition, Playback
+from widgets.messages.flow.diagram import FlowDiagram
+from widgets.messages.traffic.composition import Composition
+from widgets.messages.traffic.playback import Playback
 
 MAX_SHORT_LABEL_LENGTH = 11
-SIZE = (41, 9)
+SIZE = (41, 11)
 
 
 def listed(view, size=SIZE, **options):
-    lines = still_lines(view, size, **options)
+    lines = diagram_lines(view, size, **options)
     rule = next(y for y, line in enumerate(lines) if line.startswith("─"))
-    return [line.strip("─ ") for line in lines[rule:] if line]
+    return [" ".join(line.strip("─ ").split()) for line in lines[rule:] if line]
 
 
 def test_the_list_says_who_sent_what_to_whom_and_what_became_of_it():
-    view = network(message(1, 4, 6), message(2, 4, 2, at=20, fate="lost"), message(3, 0, 4, at=40, fate="held"))
-    assert listed(view) == [
-        "latest messages",
-        "miner-5 → miner-7 inv",
-        "miner-5 → miner-3 inv lost",
-        "miner-1 → miner-5 inv held",
+    view = network(message(1, 4, 6), message(2, 3, 2, at=200, fate="lost"), message(3, 0, 4, at=400, fate="held"))
+    assert listed(view)[-3:] == [
+        "0.0s inv miner-5 → miner-7",
+        "0.2s inv miner-4 → miner-3 lost",
+        "0.4s inv miner-1 → miner-5 held",
     ]
-    assert listed(view, selected=2) == ["messages of miner-3", "miner-5 → miner-3 inv lost"]
+    assert listed(view, selected=2) == ["messages of miner-3", "0.2s inv miner-4 → miner-3 lost"]
+
+
+@pytest.mark.parametrize(
+    ("targets", "lost", "text"),
+    [
+        (range(1, 8), (), "miner-1 → all"),
+        (range(1, 8), (3,), "miner-1 → all, lost to miner-4"),
+        (range(1, 8), (3, 4), "miner-1 → all, 2 lost"),
+        (range(1, 8), range(1, 8), "miner-1 → all lost"),
+        (range(1, 7), (), "miner-1 → 6 miners"),
+        ((1, 2), (), "miner-1 → miner-2, miner-3"),
+    ],
+)
+def test_a_broadcast_takes_one_row(targets, lost, text):
+    sent = [message(to, 0, to, cause=1, fate="lost" if to in lost else "arrived") for to in targets]
+    assert listed(network(*sent))[1:] == [f"0.0s inv {text}"]
+
+
+def test_a_broadcast_is_whole_while_some_of_it_is_in_flight():
+    view = network(message(1, 0, 1), *broadcast(2, 0, range(2, 8), took=2_000, fate="moving", cause=1))
+    assert listed(view)[1:] == ["0.0s inv miner-1 → all"]
+
+
+def test_the_bids_for_one_task_share_a_row_that_names_their_senders():
+    sim = demo("auction")
+    sim.run(until=6)
+    bids = [one for one in sim.trace.events() if one.kind == "deliver" and isinstance(one.message, Bid)]
+    task = bids[-1].message.task
+    bidders = sorted(one.peer for one in bids if one.message.task == task)
+    rows = [row for row in listed(Framer(sim).network(), (68, 24)) if f"bid for {task}" in row]
+    assert 1 < len(bidders) <= 4 and [row.partition(" ")[2] for row in rows] == [
+        f"bid for {task} {', '.join(bidders)} → m-1"
+    ]
+
+
+def test_a_retry_says_so():
+    sim = demo("pbft")
+    sim.apply("crash r0")
+    watch(sim, 5)
+    rows = [row.partition(" ")[2] for row in listed(Framer(sim).network(), (68, 24), selected=sim.ids["c-1"])]
+    assert rows[1:3] == ["REQUEST 1 c-1 → r0 lost", "REQUEST 1 again c-1 → all, lost to r0"]
 
 
 def test_old_messages_are_dim_and_the_title_gives_their_age():
     def draw(now):
         view = network(message(1, 4, 6), now=now)
-        title, row = Composition(view, *SIZE, is_still=True).lines(view, 4, Playback(lists_selected=True))[2:4]
+        title, row = FlowDiagram(*SIZE).lines(view, 4, Playback(lists_selected=True))[2:4]
         return texts([title])[0].strip("─ "), {ink for text, ink in row if text}
 
     assert draw(1_000) == ("messages of miner-5", {"plain", "dim", "chosen!"})
     assert draw(13_000) == ("messages of miner-5, 13s ago", {"dim"})
 
 
-def test_only_a_list_without_a_title_prefers_other_messages_to_heartbeats():
-    view = network(message(1, 0, 1, "vote"), *[message(at, at, 0, "beat", at=20 * at) for at in range(2, 8)])
+def test_the_list_prefers_other_recent_messages_to_heartbeats():
+    view = network(message(1, 0, 1, "vote"), *[message(at, at, 0, "beat", at=120 * at) for at in range(2, 8)])
     view = replace(view, lanes=(replace(view.lanes[0], is_background=True), view.lanes[1]))
-    assert still_lines(view, (41, 4))[-2:] == ["miner-1 → miner-2 vote", "miner-8 → miner-1 beat"]
-    assert listed(view, (41, 5))[1:] == ["miner-7 → miner-1 beat", "miner-8 → miner-1 beat"]
+    assert [row.split()[1:3] for row in diagram_lines(view, (41, 5))[-2:]] == [["vote", "miner-1"], ["beat", "miner-8"]]
 
 
 @pytest.mark.parametrize(
     ("width", "text"),
     [
-        (60, "0.01s miner-1 → miner-2 bid items=[hammer, anvil] cost=5"),
-        (44, "miner-1 → miner-2 bid items=[hammer, anvil]"),
-        (38, "miner-1 → miner-2 bid items=[hammer,…"),
-        (28, "miner-1 → miner-2 bid"),
-        (19, "mine…1 → mine…2 bid"),
+        (60, "0.0s bid items=[hammer, anvil] cost=5 miner-1 → miner-2"),
+        (50, "0.0s bid items=[hammer, anvil] miner-1 → miner-2"),
+        (28, "bid miner-1 → miner-2"),
+        (19, "bid mine…1 → mine…2"),
     ],
 )
 def test_a_narrow_row_drops_its_fields_before_it_shortens_a_name(width, text):
@@ -87,12 +128,15 @@ def test_a_very_busy_run_has_a_list_only_while_it_is_paused():
     sim = demo("gossip", agents=500)
     sim.run(until=4.1)
     view = Framer(sim).network()
-    assert listed(view) and not any(line.startswith("─") for line in still_lines(view, SIZE, is_paused=False))
+    assert listed(view) and not any(line.startswith("─") for line in diagram_lines(view, SIZE, is_paused=False))
 
 
 def test_a_filter_keeps_the_messages_of_the_matching_agents():
     view = network(message(1, 0, 1), message(2, 2, 3, at=20), message(3, 4, 0, at=40))
-    assert listed(replace(view, nodes=view.nodes[:1]))[1:] == ["miner-1 → miner-2 inv", "miner-5 → miner-1 inv"]
+    assert listed(replace(view, nodes=view.nodes[:1]))[1:] == [
+        "0.0s inv miner-1 → miner-2",
+        "0.0s inv miner-5 → miner-1",
+    ]
 
 
 @pytest.mark.integration
@@ -105,9 +149,11 @@ def test_a_step_names_its_message_at_every_size(name):
     for _ in range(40):
         sim.step()
         event = sim.trace.event(sim.events)
-        for size, selected in product([(28, 4), (28, 6), SIZE, (71, 17)], (None, 1)) if event.is_message else ():
-            view = framer.network()
-            composition = Composition(view, *size)
+        view = framer.network()
+        panes = [(FlowDiagram(*size), size) for size in [(28, 4), (28, 6), SIZE]] + [
+            (Composition(view, 71, 17), (71, 17))
+        ]
+        for (composition, size), selected in product(panes, (None, 1)) if event.is_message else ():
             lines = texts(composition.lines(view, selected, Playback(view.default_speed, lists_selected=True)))
             rows = {one.index: y for y in range(size[1]) if (one := composition.listed_message_at((0, y)))}
             assert f"{event.peer} → {event.agent}" in lines[rows[event.index]]
@@ -119,7 +165,7 @@ def test_a_step_names_its_message_at_every_size(name):
 async def test_the_list_has_all_agents_until_the_user_selects_one():
     async with demo_screen("gossip", 1, (120, 40)) as (screen, pilot):
         await play_to(screen, pilot, 4, everything=True)
-        assert "latest messages" in screen_text(pilot.app) and "─ last 4s" in screen_text(pilot.app)
+        assert "latest messages" in screen_text(pilot.app) and "32/s" in screen_text(pilot.app)
         await press(pilot, "down")
         assert f"messages of {screen.selection.agent_name}" in screen_text(pilot.app)
 

@@ -17,8 +17,9 @@ from tests.support import views as make
 from tests.support.demos import demo, watch
 from tests.support.traffic import broadcast, drawn_lines, lane_rows, message, network
 from widgets.kit.text import line_cells
-from widgets.messages.traffic.composition import Composition, Playback
+from widgets.messages.traffic.composition import Composition
 from widgets.messages.traffic.placement import nearest_towards
+from widgets.messages.traffic.playback import Playback
 from widgets.messages.traffic.regions import divide
 
 SMALL, MEDIUM, LARGE = (30, 6), (46, 14), (118, 36)

@@ -10,14 +10,15 @@ from app.base.reports.glyphs import to_ascii
 from engine.base.duration import NEVER, SECOND
 from engine.base.streams import Stream
 from engine.base.viewdata.passages import DeliveryFaults
-from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.views.framing import Framer
 from tests.support.demos import demo, partition_command, watch
 from tests.support.traffic import MS, drawn_lines, loss_sentence, message, network, table_rows, texts
-from widgets.messages.traffic.composition import Composition, Playback
+from widgets.messages.traffic.composition import Composition
+from widgets.messages.traffic.playback import Playback
 
-SMALL, MEDIUM, TALL = (28, 6), (41, 9), (90, 40)
-CAUSES = {"cut": "partition", "lost": "packet loss", "dropped": "down"}
+MEDIUM, TALL = (58, 9), (102, 40)
+CAUSES = {"cut": "cut off", "lost": "loss", "dropped": "down"}
 
 
 def rows(*messages, size=MEDIUM, **fields):
@@ -68,10 +69,9 @@ def test_a_short_window_gives_counts():
     assert amounts == ["0", "4", "4.0/s"]
 
 
-@pytest.mark.parametrize("size", [SMALL, MEDIUM])
-def test_a_lane_is_seen_to_stop_or_appear_after_a_fault(size):
+def test_a_lane_is_seen_to_stop_or_appear_after_a_fault():
     messages = [*steady(range(12), "commit"), *steady(range(12, 16), "retry")]
-    *total, stopped, new = rows(*messages, now=16_000, changed_at=10_000, size=size)
+    *total, stopped, new = rows(*messages, now=16_000, changed_at=10_000)
     assert stopped.amount == "stopped" and (new.history, new.amount) == ("new···▇▇▇▇", "4.0/s")
     assert all(row.amount == new.amount for row in total)
 
@@ -103,7 +103,7 @@ def check_against_trace(sim, view, changed_at):
     for row in drawn:
         if sum(other.label == row.label for other in drawn) > 1 or drawn[0].amount == "stopped":
             continue
-        own = [one for one in events if row.label.partition(" (")[0] in ("total", label_of(one.message))]
+        own = [one for one in events if row.label.partition(" (")[0] in ("total", words_of(one.message))]
         rate = 0 if row.amount == "stopped" else float(row.amount[:-2]) / (3600 if "h" in row.amount else 1)
         assert rate == pytest.approx(len(own) / seconds, abs=0.501 if rate >= 10 else 0.051), "\n".join(lines)
         percent = int(row.share.replace("all", "100").strip("<% lost") or 0)
@@ -112,8 +112,7 @@ def check_against_trace(sim, view, changed_at):
     assert bool(sentence) == bool(causes)
     if causes:
         assert sentence.startswith(drawn[0].share.removesuffix("lost"))
-        assert [count for cause, count in causes.items() if cause in sentence.split(";")[0]] == [max(causes.values())]
-        assert all(cause in sentence for cause in causes) or f"+ {len(causes) - 1} other" in sentence
+        assert {cause for cause in CAUSES.values() if cause in sentence} == set(causes)
     return len(causes)
 
 

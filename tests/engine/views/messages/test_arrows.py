@@ -1,0 +1,110 @@
+"""The arrows of a run come from its protocol, or else from its messages."""
+
+import pytest
+
+from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.message_words import declared_words
+from engine.views.framing import Framer
+from scenarios.launch import launch
+from scenarios.registry import names
+from swarmscope import Agent, Message, Role, Scenario
+from tests.support.demos import recorded_demo
+from widgets.messages.flow.arrow_traffic import traffic_of
+
+
+class Ping(Message):
+    pass
+
+
+class Pong(Message):
+    pass
+
+
+class Thanks(Message):
+    pass
+
+
+class Report(Message):
+    pass
+
+
+class Peer(Agent):
+    def on_start(self):
+        self.ctx.send((self.id + 1) % 3, Ping())
+
+    def on_thanks(self, sender, message):
+        self.ctx.send(3, Report())
+
+    def on_pong(self, sender, message):
+        self.ctx.send(sender, Thanks())
+
+    def on_ping(self, sender, message):
+        self.ctx.send(sender, Pong())
+
+
+class Monitor(Agent):
+    def on_report(self, sender, message):
+        pass
+
+
+class Pings(Scenario):
+    """Peers greet each other, and tell a monitor."""
+
+    name, title = "pings", "Pings"
+    roles = (Role("p{}", Peer, 3), Role("watcher", Monitor, 1))
+
+
+class DeclaredPings(Pings):
+    """The same with a protocol."""
+
+    protocol_spec = ProtocolSpec(
+        "Pings",
+        Sends("peer", "peer", Ping),
+        Sends("peer", "monitor", Report),
+        Reply(Pong, to=Ping),
+        Reply(Thanks, to=Pong),
+    )
+
+
+ARROWS = [
+    ("a peer", "Ping", "its peers"),
+    ("its peers", "Pong", "a peer"),
+    ("a peer", "Thanks", "its peers"),
+    ("peers", "Report", "monitor"),
+]
+
+
+def routes(view):
+    return [(one.senders.name, one.words, one.receivers.name) for one in view.arrows]
+
+
+def test_a_protocol_gives_the_arrows_before_any_message_and_replies_point_back():
+    assert routes(Framer(launch(DeclaredPings, {}, 1)).network()) == ARROWS
+
+
+def test_without_a_protocol_the_arrows_are_added_in_the_order_of_sending():
+    sim = launch(Pings, {}, 1)
+    framer, seen = Framer(sim), []
+    while sim.step():
+        seen.append(routes(framer.network()))
+    assert seen[-1] == ARROWS and all(earlier == ARROWS[: len(earlier)] for earlier in seen)
+    assert routes(Framer(sim).network()) == ARROWS
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", names())
+def test_the_arrows_of_a_demo_stay_and_carry_its_messages(name):
+    for sim in recorded_demo(name):
+        framer = Framer(sim)
+        before = [(one.words, one.is_leftward) for one in framer.network().arrows]
+        sim.run(until=10 * (5 if name == "finality" else sim.scenario.default_speed))
+        view = framer.network()
+        assert [(one.words, one.is_leftward) for one in view.arrows] == before
+        assert any(row.lanes for row in traffic_of(view.arrows, view.lanes))
+
+
+@pytest.mark.parametrize("name", names())
+def test_the_types_of_a_scenario_have_distinct_words(name):
+    for sim in recorded_demo(name):
+        words = [declared_words(kind).name for kind in sim.declared.protocol_spec.routes]
+        assert len(set(words)) == len(words)

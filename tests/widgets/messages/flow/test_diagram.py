@@ -1,0 +1,219 @@
+"""The diagram of the demos: its arrows, headings and dots, and what a fault shows."""
+
+import re
+
+import pytest
+
+from engine.views.framing import Framer
+from tests.support.demos import demo, recorded_demo, watch
+from tests.support.traffic import arrow_rows, below_arrows, diagram_lines, message, network, texts
+from widgets.messages.flow.diagram import FlowDiagram
+from widgets.messages.traffic.playback import Playback
+
+SMALL, MEDIUM, LARGE = (28, 6), (39, 10), (68, 15)
+
+
+def view_at(name, seconds, script="", seed=3, **params):
+    (sim,) = recorded_demo(name, seed, script.replace(";", "\n"), **params)
+    sim.run(until=seconds)
+    return Framer(sim).network()
+
+
+def marks(lines):
+    return {row.label: row.mark for row in arrow_rows(lines)}
+
+
+def captions(view, *, is_playing=False):
+    diagram = FlowDiagram(*MEDIUM)
+    diagram.lines(view, None, Playback(view.default_speed, is_playing))
+    return diagram.captions
+
+
+# Arrows and headings
+
+
+def test_a_crashed_contractor_shows_once_on_each_direction_and_has_one_line():
+    lines = diagram_lines(view_at("auction", 7.2, "at 3s crash c-02"), (42, 7))
+    assert [line.replace("●", "─") for line in lines[:5]] == [
+        "manager m-1                    contractors",
+        "├ call for proposals ───── lost to c-02 ▶│",
+        "│◀ none from c-02 ────────────────── bid ┤",
+        "├ award ────────────────────────────────▶│",
+        "│◀─────────────────────────────── result ┤",
+    ]
+    assert lines[5] == "c-02 is down" and re.fullmatch(r"\d\.\ds .+ → .+", lines[6])
+
+
+def test_the_arrows_are_there_before_the_first_message():
+    rows = arrow_rows(diagram_lines(view_at("auction", 0), SMALL))
+    assert [row.label for row in rows] == ["call for proposals", "bid", "award", "result"]
+
+
+def test_a_tall_pane_keeps_the_order_of_pbft_and_a_low_one_has_one_heading_for_the_clients():
+    view = view_at("pbft", 2)
+    tall, low = [
+        [(row.senders, row.label) for row in arrow_rows(diagram_lines(view, size))] for size in (LARGE, (39, 9))
+    ]
+    request, reply = ("clients", "REQUEST"), ("replicas", "REPLY")
+    steps = [("a replica", label) for label in ("PRE-PREPARE from r0", "PREPARE", "COMMIT", "VIEW-CHANGE")]
+    assert tall == [request, *steps, ("a replica", "NEW-VIEW"), reply]
+    assert low == [request, reply, *steps]
+
+
+@pytest.mark.parametrize(
+    ("name", "seconds", "script", "senders"),
+    [
+        ("auction", 9, "at 3s crash m-1", "manager s-1"),
+        ("raft", 0.45, "", "leader s5"),
+        ("raft", 0.95, "at 0.5s crash leader", "leader s3"),
+        ("raft", 0.85, "at 0.5s partition leader | *", "leaders s3, s5"),
+    ],
+)
+def test_a_heading_names_the_agents_that_lead(name, seconds, script, senders):
+    rows = arrow_rows(diagram_lines(view_at(name, seconds, script), MEDIUM))
+    assert next(row.senders for row in rows if row.label in ("award", "heartbeat")) == senders
+
+
+@pytest.mark.integration
+def test_a_view_change_moves_no_row():
+    sim = demo("pbft")
+    framer, seen = Framer(sim), set()
+    watch(sim, 5)
+    sim.apply("crash r0")
+    for _ in range(30):
+        watch(sim, 0.5)
+        seen.add(tuple(row.label.split()[0] for row in arrow_rows(diagram_lines(framer.network(), (39, 9)))))
+    steps = ("REQUEST", "REPLY", "PRE-PREPARE", "PREPARE", "COMMIT")
+    assert seen == {(*steps, "VIEW-CHANGE"), (*steps, "NEW-VIEW")}
+
+
+@pytest.mark.parametrize(
+    ("params", "labels"),
+    [
+        ({"mode": "push"}, ["push"]),
+        ({"mode": "pull"}, ["pull", "pull reply"]),
+        ({"mode": "push", "protocol": "rumour"}, ["push", "feedback"]),
+    ],
+)
+def test_the_arrows_follow_the_parameters(params, labels):
+    assert list(marks(diagram_lines(view_at("gossip", 0, **params), MEDIUM))) == labels
+
+
+# Faults
+
+
+def test_the_steps_of_pbft_stop_with_the_primary():
+    lines = diagram_lines(view_at("pbft", 3, "at 2s crash r0"), (28, 9))
+    stopped = dict.fromkeys(["REPLY", "PRE-PREPARE", "PREPARE", "COMMIT"], "stopped")
+    assert marks(lines) == {"REQUEST": "lost to r0", **stopped, "VIEW-CHANGE": ""}
+    assert lines[-1] == "r0 is down"
+
+
+@pytest.mark.parametrize(
+    ("script", "label", "mark", "cause"),
+    [
+        (
+            "partition c-01,c-02 | *",
+            "call for proposals",
+            "lost to c-01, c-02",
+            "partition: c-01, c-02 cut off from the rest",
+        ),
+        ("partition m-1 | c-01", "call for proposals", "lost to c-01", "partition: m-1 cut off from c-01"),
+        ("partition * > c-01", "call for proposals", "lost to c-01", "one-way partition: c-01 hears nothing"),
+        ("partition c-01 > *", "bid", "lost from c-01", "one-way partition: no agent hears c-01"),
+        ("latency 300ms", "bid", "takes 0.3s", "300ms latency on all links"),
+        ("latency 2s m-1 > c-01", "call for proposals", "takes 2s to c-01", "2s latency from m-1 to c-01"),
+        ("freeze c-01", "call for proposals", "4 held for c-01", "c-01 is frozen"),
+        ("loss 100% m-1 - c-01", "call for proposals", "lost to c-01", "100% packet loss between c-01 and m-1"),
+    ],
+)
+def test_a_fault_shows_on_its_arrow_with_its_cause(script, label, mark, cause):
+    lines = diagram_lines(view_at("auction", 7, f"at 3s {script}"), LARGE)
+    assert (marks(lines)[label], below_arrows(lines)[0]) == (mark, cause)
+
+
+def test_a_small_pane_has_the_word_lost_the_cause_and_a_word_about_its_hidden_types():
+    lines = diagram_lines(view_at("scaling", 9, "at 3s loss 30%"), (27, 6))
+    assert all(re.fullmatch(r"\d\d% lost", mark) for mark in marks(lines).values())
+    assert below_arrows(lines) == ["30% packet loss; more lost"]
+
+
+def test_a_type_without_a_row_is_named_if_it_loses_messages():
+    lines = diagram_lines(view_at("auction", 8, "at 3s crash w-1"), MEDIUM)
+    assert below_arrows(lines)[:2] == ["w-1 is down", "lost: heartbeat"]
+
+
+def test_a_lying_primary_is_named_only_if_messages_have_stopped():
+    def lines(mode):
+        return diagram_lines(view_at("pbft", 4, f"at 2s byzantine r0 {mode}", timeout=5), LARGE)
+
+    assert below_arrows(lines("silent"))[0] == "r0 is Byzantine" and "stopped" in marks(lines("silent")).values()
+    assert "Byzantine" not in "".join(diagram_lines(view_at("pbft", 4, "at 2s byzantine r3 silent"), LARGE))
+
+
+@pytest.mark.parametrize(("lost", "total", "mark"), [(1, 1, "1 lost"), (2, 4, "2 of 4 lost"), (2, 5, "40% lost")])
+def test_few_messages_are_counted(lost, total, mark):
+    sent = [message(at, at, 7 - at, at=at, fate="lost" if at < lost else "arrived") for at in range(total)]
+    assert marks(diagram_lines(network(*sent), MEDIUM)) == {"inv": mark}
+
+
+def test_an_old_loss_clears():
+    sent = [message(1, 0, 1, fate="lost"), *[message(at, 0, 1, at=500 * at) for at in range(2, 8)]]
+    assert [marks(diagram_lines(network(*sent, now=now), MEDIUM))["inv"] for now in (3_900, 4_100)] == ["14% lost", ""]
+
+
+# Dots
+
+
+def track(view, playback, diagram=None):
+    line = (diagram or FlowDiagram(*MEDIUM)).lines(view, None, playback)[1]
+    return texts([line])[0].find("●"), {ink for text, ink in line if "─" in text}
+
+
+def test_a_paused_arrow_is_lit_only_while_its_message_travels():
+    def at(now):
+        return track(
+            network(message(1, 0, 1, took=1_000, fate="moving" if now < 1_000 else "arrived"), now=now), Playback()
+        )
+
+    assert [at(0), at(500), at(1_001)] == [(6, {"accent"}), (21, {"accent"}), (-1, {"faint"})]
+
+
+@pytest.mark.parametrize("speed", [0.1, 1, 4])
+def test_a_brief_flight_is_seen_to_cross_its_arrow(speed):
+    times = [round(speed * real_ms) for real_ms in (100, 200, 300, 400, 600)]
+    columns = [track(network(message(1, 0, 1, took=1), now=now), Playback(speed, is_playing=True))[0] for now in times]
+    assert columns == [12, 18, 24, 30, -1]
+
+
+def test_at_max_speed_a_dot_sweeps_along_the_arrows_in_use():
+    sim = demo("raft")
+    framer, diagram, frames = Framer(sim), FlowDiagram(*LARGE), []
+    for seconds in range(1, 6):
+        sim.run(until=seconds)
+        frames.append(texts(diagram.lines(framer.network(), None, Playback(None, is_playing=True))))
+    columns = [next(line.index("●") for line in lines if line.startswith("├ heartbeat")) for lines in frames]
+    assert columns == sorted(set(columns))
+    assert not any("●" in line for lines in frames[1:] for line in lines if "RequestVote" in line)
+
+
+# The title bar
+
+
+def test_the_title_gives_the_rate_of_its_window_across_a_fault():
+    sim = demo("pbft")
+    sim.schedule("at 5s crash r3")
+    sim.run(until=6)
+    count = sum(one.is_message and one.time > 3_000_000 for one in sim.trace.events())
+    assert captions(Framer(sim).network())[0] == f"{count / 3:.0f}/s in the last 3s"
+
+
+@pytest.mark.parametrize("name", ["auction", "pow", "gossip", "scaling"])
+def test_the_title_does_not_count_zero_above_listed_messages_just_after_a_repair(name):
+    sim = demo(name)
+    watch(sim, 4)
+    for command in ("loss 10%", "loss 0%"):
+        sim.apply(command)
+    view = Framer(sim).network()
+    assert "→" in diagram_lines(view, MEDIUM)[-1]
+    assert all(re.match(r"[1-9][\d.]*/s", text) for text in captions(view))
