@@ -8,21 +8,27 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import format_moment
 from engine.base.plural import join_with_and
+from engine.base.viewdata.countdown_text import format_remaining
 from engine.declarations.message_words import words_of
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED, Fates, MessageFate, MessageOutcome
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
+from engine.tools.explanation.reasons.statements import Statement, by_rule
+from engine.views.parts.countdowns import timer_countdown
 from engine.views.stopped import STOP_KINDS
-from scenarios.common.reason_facts import arrival, describe_spans
+from scenarios.common.reason_facts import arrival, describe_spans, faults_of
 
 if TYPE_CHECKING:
+    from engine.base.viewdata.main_view import Countdown
+    from engine.declarations.agent import Agent
     from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
 
 ABSENT_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE)
 TIMER_KINDS = (FaultKind.FREEZE, FaultKind.SLOWDOWN, FaultKind.SPEEDUP, FaultKind.DRIFT)
 """The faults that change how long a timer takes."""
+MIN_SHARE_OF_WAIT = 0.25  # a shorter step does not explain the wait for a request
 
 
 class SlowRequest(NamedTuple):
@@ -33,11 +39,6 @@ class SlowRequest(NamedTuple):
 
 
 # Words
-
-
-def join_sentences(*sentences: str) -> str:
-    """Join those `sentences` that are not empty."""
-    return " ".join(filter(None, sentences))
 
 
 def has(evidence: RunEvidence, count: int = 1) -> str:
@@ -58,6 +59,19 @@ def describe_period(start: int, end: int) -> str:
     return f"at {first}" if first == last else f"between {first} and {last}"
 
 
+def describe_timer(timer: Countdown) -> str:
+    """Return a clause with the time that `timer` has left, rounded as the countdowns on the screen are."""
+    return f"its timer has {format_remaining(timer.remaining)} left" if timer.remaining else "its timer has expired"
+
+
+def idle_client(client: Agent, timer_name: str, commands: str) -> Statement:
+    """Say what a `client` without a request waits for: its timer `timer_name`, or one of the `commands`."""
+    if timer := timer_countdown(client, timer_name):
+        facts = f"{client.name} has none pending, and {describe_timer(timer)}."
+        return by_rule("A client makes its next request after a random time.", facts)
+    return Statement(f"{client.name} has no more requests to make. It sends one on the command {commands}.")
+
+
 # Faults
 
 
@@ -68,17 +82,24 @@ def describe_absence(evidence: RunEvidence, agents: Collection[int]) -> str:
     return describe_spans(evidence, [span for span in spans if span.end is None or span.kind is FaultKind.DEPARTURE])
 
 
+def hindered_clients(evidence: RunEvidence, period: HarmPeriod) -> list[Statement]:
+    """Say that clients made fewer requests during `period`, if a fault of their own explains its harm."""
+    spans = [span for span in period.faults if span.kind in (*ABSENT_KINDS, FaultKind.SLOWDOWN)]
+    own = [span for span in spans if evidence.sim.agents[span.target].role == "client"]
+    if not own or period.harm.measure is Measure.DELAY:
+        return []
+    return [by_rule("A client makes requests only while it runs, and at its own pace.", describe_spans(evidence, own))]
+
+
 def describe_timer_fault(evidence: RunEvidence, agent: int, since: int) -> str:
     """Name the latest fault that has changed the pace of the timers of `agent` after the time `since` (µs)."""
-    spans = evidence.sim.fault_log.spans.between(since + 1, evidence.sim.now, *TIMER_KINDS)
-    return describe_spans(evidence, [span for span in spans if span.agent == agent][-1:])
+    return describe_spans(evidence, faults_of(evidence, agent, since + 1, *TIMER_KINDS)[-1:])
 
 
 def describe_stale_timer(evidence: RunEvidence, agent: int) -> str:
     """Say that a timer of `agent` has expired during a freeze, if that freeze has ended at this very moment."""
-    sim = evidence.sim
-    freezes = sim.fault_log.spans.between(sim.now, sim.now, FaultKind.FREEZE)
-    if any(span.agent == agent and span.end_time == sim.now for span in freezes):
+    now = evidence.sim.now
+    if any(span.end_time == now for span in faults_of(evidence, agent, now, FaultKind.FREEZE)):
         return "The timer had expired during the freeze, and fired before the messages that were queued behind it."
     return ""
 
@@ -86,14 +107,14 @@ def describe_stale_timer(evidence: RunEvidence, agent: int) -> str:
 def describe_lost_quorum(
     evidence: RunEvidence, members: Sequence[int], is_quorum: Callable[[list[int]], bool], start: int, end: int
 ) -> str:
-    """Say when between `start` and `end` (µs) too few of the `members` were running and connected, if ever."""
+    """Say when between `start` and `end` (µs) too few of the `members` were running and connected, if for long."""
     spans = evidence.sim.fault_log.spans.between(start, end, FaultKind.PARTITION, *STOP_KINDS)
     changes = sorted({time for span in spans for time in (span.start.time, span.end_time) if time <= end})
     periods = []
     for time, until in pairwise(changes):
         active = [span for span in spans if span.start.time <= time < span.end_time]
         group = _largest_group(members, active)
-        if until > start and not is_quorum(group):
+        if until - max(time, start) > MIN_SHARE_OF_WAIT * (end - start) and not is_quorum(group):
             periods.append((time, until, len(group), any(span.kind is FaultKind.PARTITION for span in active)))
     if not periods:
         return ""
@@ -113,12 +134,17 @@ def _largest_group(members: Sequence[int], faults: Sequence[FaultSpan]) -> list[
     return max(groups, key=len, default=[])
 
 
-# Messages and requests
+# Messages, notes and requests
 
 
 def delivered(fates: Fates) -> list[MessageFate]:
     """Return the messages that have arrived, in the order of their arrival."""
     return sorted(fates.with_outcome(*DELIVERED), key=arrival)
+
+
+def own_notes(evidence: RunEvidence, kinds: Kinds, agent: int) -> list[Noted[Any]]:
+    """Return the notes of these `kinds` that `agent` has recorded, oldest first."""
+    return [note for note in evidence.notes(kinds) if note.agent == agent]
 
 
 def troubled(fates: Fates) -> list[MessageFate]:

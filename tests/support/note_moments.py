@@ -8,10 +8,13 @@ MAX_SECONDS = 120
 
 
 class After:
-    """The time `plus` seconds after note number `count` of this `kind`, among those that have the given `fields`."""
+    """The time `plus` seconds after note number `count` of this `kind`, among those that have the given `fields`.
 
-    def __init__(self, kind, count=1, plus=0, **fields):
-        self.kind, self.count, self.plus, self.fields = kind, count, plus, fields
+    Only notes after the time `since` (seconds) count.
+    """
+
+    def __init__(self, kind, count=1, plus=0, since=0, **fields):
+        self.kind, self.count, self.plus, self.since, self.fields = kind, count, plus, since, fields
 
     def matches(self, note):
         return isinstance(note.data, self.kind) and all(getattr(note.data, k) == v for k, v in self.fields.items())
@@ -21,8 +24,9 @@ def history_when(name, seed, script, when, params):
     """Return the history of a demo at `when`, which is an `After` or a time of the script in seconds."""
     if not isinstance(when, After):
         return history_of(name, seed, script, when, params)
-    history = history_of(name, seed, script, 0, params)
-    notes, seen, found = history.sim.trace.notes, 0, 0
+    history = history_of(name, seed, script, when.since, params)
+    notes, found = history.sim.trace.notes, 0
+    seen = notes.total if when.since else 0
     while found < when.count:
         assert history.advance(MAX_SECONDS * SECOND, 1), f"the run has only {found} such notes"
         found += sum(map(when.matches, notes.after(seen)))

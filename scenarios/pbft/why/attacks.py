@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
-from engine.base.plural import plural
 from engine.declarations.agent import Agent
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.views.behaviours import count_during_attack
-from scenarios.common.quorum_reasons import be, join_sentences
+from engine.tools.explanation.reasons.statements import Statement, by_rule
+from scenarios.common.quorum_reasons import be
+from scenarios.common.reason_facts import describe_spans, faults_of
 from scenarios.pbft import cluster, notes
-from scenarios.pbft.faults import FORGED_RESULT, slow_delay
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -22,6 +22,34 @@ BLOCKING_MODES = ("silent", "unfair", "liar", *EQUIVOCATING_MODES)
 """The modes in which a primary makes the backups time out."""
 OBSTRUCTING_MODES = (*BLOCKING_MODES, "slow")
 """The modes in which a primary keeps requests from being ordered in time."""
+ACTIONS = {
+    "silent": "A silent replica withholds all its messages.",
+    "unfair": "An unfair primary orders no request of the first client, and serves the others.",
+    "slow": "A slow backup never times a request, so it starts no view change.",
+    "equivocator": "An equivocating backup sends a wrong digest in every second copy of its votes.",
+    "colluder": "A colluding primary proposes two batches for one sequence number, and all colluders vote for both.",
+    "liar": "A liar puts wrong digests in its proposals and votes, and false results in its replies.",
+    "replayer": "A replayer resends old messages to random replicas.",
+    "forger": "A forging backup sends votes, replies and requests in the names of others.",
+    "two-faced": "A two-faced client signs two requests with one timestamp, and sends each to half of the replicas.",
+}
+PRIMARY_ACTIONS = {
+    "silent": "A silent primary withholds all its messages, so it orders no request.",
+    "slow": "A slow primary holds each request until just before the timeout.",
+    "equivocator": "An equivocating primary sends each half of the backups a different batch, and sends no COMMIT.",
+}
+DEFENCES = {
+    "two-faced": "Replicas execute only one request for each timestamp of a client.",
+    "replayer": "A replica counts each vote once, ignores old views, and executes each request once.",
+    "forger": "A receiver rejects any message that lacks a valid MAC or signature of its author.",
+}
+"""The rules that stop a mode in any role."""
+PRIMARY_DEFENCES = {
+    "slow": "The backups do not know of a request until it is ordered or resent, so they see no long wait.",
+    "equivocator": "A backup accepts one batch for each number, so neither gets a quorum of COMMIT messages.",
+    "colluder": "A correct replica votes for one batch only, so at most one of them gets a quorum.",
+    "liar": "The backups reject a PRE-PREPARE whose digest does not match its batch.",
+}
 
 
 def attack(evidence: RunEvidence, agent: Agent) -> Points:
@@ -31,142 +59,95 @@ def attack(evidence: RunEvidence, agent: Agent) -> Points:
         yield _defence(evidence, agent)
 
 
-def describe_mode(evidence: RunEvidence, agent: Agent, mode_as_primary: str = "") -> str:
-    """Say what `agent` does in its mode and role, or what it did as a primary with `mode_as_primary`."""
-    sim, name = evidence.sim, agent.name
-    is_primary = bool(mode_as_primary) or cluster.is_primary(sim, agent)
-    match mode_as_primary or agent.mode:
-        case "silent":
-            return (
-                f"{name} withholds all its messages, so "
-                f"{'it orders no request' if is_primary else 'its votes are missing'}."
-            )
-        case "unfair":
-            return (
-                f"As a primary, {name} orders no request of "
-                f"{evidence.names([one.id for one in cluster.clients(sim)[:1]]) or 'the first client'}, and serves "
-                "the others."
-            )
-        case "slow" if not is_primary:
-            return f"As a backup, {name} never times a request, so it does not start a view change."
-        case "slow":
-            delay, timeout = brief_duration(slow_delay(sim.params)), brief_duration(sim.params.timeout_us)
-            return f"As a primary, {name} holds each request for {delay}, just under the timeout of {timeout}."
-        case "equivocator" if is_primary:
-            return (
-                f"As the primary, {name} sends different batches for one sequence number to the two halves of the "
-                "backups, and no COMMIT."
-            )
-        case "equivocator":
-            return f"As a backup, {name} sends a wrong digest in every second copy of its votes."
-        case "colluder":
-            return (
-                f"When a colluder is the primary, it proposes two batches for one sequence number, and {name} votes "
-                "for both."
-            )
-        case "liar":
-            return f"{name} puts wrong digests in its proposals and votes, and false results in its replies."
-        case "replayer":
-            return f"{name} resends old messages to random replicas."
-        case "forger":
-            return f"As a backup, {name} forges votes, replies and requests in the names of others."
-        case "two-faced":
-            return f"{name} signs two requests with one timestamp, and sends each to half of the replicas."
+def describe_mode(evidence: RunEvidence, agent: Agent) -> str:
+    """Say what `agent` does in its mode and its present role."""
+    is_primary = cluster.is_primary(evidence.sim, agent)
+    role = "a client" if agent.role == "client" else "the primary" if is_primary else "a backup"
+    action = _action(agent.mode, is_primary=is_primary)
+    return action and f"{agent.name} {be(evidence)} {role}, and Byzantine. {action}"
+
+
+def past_attack(evidence: RunEvidence, primaries: Collection[int], start: int, end: int, modes: Collection[str]) -> str:
+    """Say what one of the `primaries` did in one of the `modes` between `start` and `end` (µs), if it did."""
+    for span in evidence.sim.fault_log.spans.between(start, end, FaultKind.BYZANTINE):
+        if span.agent in primaries and span.value in modes:
+            return f"{describe_spans(evidence, [span])} {_action(span.value, is_primary=True)}"
     return ""
 
 
-def false_results(evidence: RunEvidence) -> Points:
-    """Say how a client could get enough false replies, if it could."""
+def _action(mode: str, *, is_primary: bool) -> str:
+    """Return the sentence about `mode` in this role, or "" for a mode that is not specific to PBFT."""
+    return (PRIMARY_ACTIONS.get(mode, "") if is_primary else "") or ACTIONS.get(mode, "")
+
+
+def replacement_rule(evidence: RunEvidence) -> str:
+    """Return the sentence about the two timeouts that replace a primary."""
     sim = evidence.sim
-    modes = {span.target: span.value for span in sim.fault_log.spans.between(0, sim.now, FaultKind.BYZANTINE)}
-    corrupters = [agent for agent, mode in modes.items() if mode == "liar"]
-    forgers = [agent for agent, mode in modes.items() if mode == "forger"]
-    if forgers and sim.params.authentication == "none":
-        yield (
-            f"With authentication=none, a receiver believes the author that a message names. So "
-            f"{evidence.names(forgers)} could forge the {sim.params.f + 1} matching replies that a client needs."
-        )
-    elif len(corrupters) > sim.params.f:
-        has_succeeded = any(note.data.result == FORGED_RESULT for note in evidence.notes(notes.Answered))
-        yield (
-            f"A client trusts {sim.params.f + 1} matching replies, because at most {sim.params.f} may be false. "
-            f"{evidence.names(corrupters)} {'all returned' if has_succeeded else 'can all return'} the same false "
-            "result."
-        )
+    timeout = min(
+        [
+            replica.view_change_timeout()
+            for replica in cluster.correct_replicas(sim)
+            if not cluster.is_primary(sim, replica)
+        ],
+        default=sim.params.timeout_us,
+    )
+    return (
+        f"A client resends its request to all replicas after {brief_duration(sim.params.timeout_us)}, and a backup "
+        f"asks for a new view if a request that it knows of waits for {brief_duration(timeout)}."
+    )
 
 
-def quorum_overlap(evidence: RunEvidence, byzantine: list[int]) -> str:
+def false_results(evidence: RunEvidence) -> list[Statement]:
+    """Say how a client could get enough false replies, if it could."""
+    params = evidence.sim.params
+    spans = evidence.sim.fault_log.spans.between(0, evidence.sim.now, FaultKind.BYZANTINE)
+    liars, forgers = ({span.target for span in spans if span.value == mode} for mode in ("liar", "forger"))
+    if forgers and params.authentication == "none":
+        rule = "With authentication=none, a receiver believes the author that a message names."
+        return [
+            by_rule(
+                rule,
+                f"So {evidence.names(forgers)} could forge the {params.f + 1} matching replies that a client needs.",
+            )
+        ]
+    if len(liars) > params.f:
+        rule = f"A client trusts {params.f + 1} matching replies, because at most {params.f} may be false."
+        return [by_rule(rule, f"{evidence.names(liars)} could all return the same false result.")]
+    return []
+
+
+def quorum_overlap(evidence: RunEvidence, byzantine: list[int]) -> Statement:
     """Say why the `byzantine` replicas can make two quorums disagree."""
     params = evidence.sim.params
     shared = 2 * params.quorum - params.replicas
-    return (
+    return by_rule(
         f"Two quorums of {params.quorum} may share only {shared} replicas, and agreement needs one of those to be "
-        f"correct. With {evidence.names(byzantine)} voting for both batches, each can get a quorum."
+        "correct.",
+        f"With {evidence.names(byzantine)} voting for both batches, each can get a quorum.",
     )
 
 
-def _defence(evidence: RunEvidence, agent: Agent) -> str:
+def _defence(evidence: RunEvidence, agent: Agent) -> Statement:
     """Say which rule limits the attack of `agent`, or fails to."""
     sim, params = evidence.sim, evidence.sim.params
     allies = [replica.id for replica in cluster.replicas(sim) if replica.mode == agent.mode]
-    if agent.mode == "two-faced":
-        return "The primary orders one of them. Replicas execute only one request for each timestamp of a client."
-    if agent.mode == "replayer":
-        return "A replica counts each vote once, ignores old views, and executes each request once."
-    if agent.mode == "forger":
-        if params.authentication == "none":
-            return (
-                f"With authentication=none, nothing detects that. A client accepts {params.f + 1} matching forged "
-                "replies."
-            )
-        rejected = count_during_attack(sim, agent, cluster.rejections_of(agent.id))
-        count = f"Receivers have rejected {plural(rejected, 'message')} from it." if rejected else ""
-        return join_sentences(f"{agent.name} lacks their keys, so the forgeries fail authentication.", count)
+    if agent.mode in ("forger", "liar") and (forgeries := false_results(evidence)):
+        return forgeries[0]
+    if agent.mode in DEFENCES:
+        return by_rule(DEFENCES[agent.mode])
     if len(allies) > params.f and agent.mode == "colluder":
         return quorum_overlap(evidence, allies)
-    if len(allies) > params.f and agent.mode == "liar":
-        return next(iter(map(str, false_results(evidence))), "")
     if cluster.is_primary(sim, agent):
-        return _defence_against_primary(evidence, agent)
-    role = join_sentences(
-        f"{agent.name} {be(evidence)} a backup in view {cluster.current_view(sim)}, and only the primary orders "
-        "requests.",
-        _replacement(evidence, agent),
-    )
+        replacement = replacement_rule(evidence) if agent.mode in ("silent", "unfair", "liar", "equivocator") else ""
+        return by_rule(f"{PRIMARY_DEFENCES.get(agent.mode, '')} {replacement}".strip())
     if agent.mode in ("unfair", "slow", "colluder"):
-        return role
-    return join_sentences(
-        f"A quorum needs only {params.quorum} of the {params.replicas} replicas, and counts only matching votes.",
-        f"A client needs {params.f + 1} matching replies." if agent.mode == "liar" else "",
-        _replacement(evidence, agent),
-    )
-
-
-def _defence_against_primary(evidence: RunEvidence, agent: Agent) -> str:
-    params = evidence.sim.params
-    replacement = (
-        f"A backup asks for a new view if a request that it knows of waits for {brief_duration(params.timeout_us)}."
-    )
-    match agent.mode:
-        case "slow":
-            return "The backups do not know of a request until it is ordered or resent, so they see no long wait."
-        case "equivocator":
-            return (
-                f"A backup accepts one batch for each number, so neither gets {params.quorum} COMMIT messages. "
-                f"{replacement}"
-            )
-        case "colluder":
-            return f"A correct replica votes for one batch only, so at most one of them gets {params.quorum} votes."
-        case "liar":
-            return f"The backups reject a PRE-PREPARE whose digest does not match its batch. {replacement}"
-    return f"A client resends its request to all replicas after {brief_duration(params.timeout_us)}. {replacement}"
-
-
-def _replacement(evidence: RunEvidence, agent: Agent) -> str:
-    """Say when `agent` was replaced as primary during its attack, if it was."""
-    sim = evidence.sim
-    starts = [span.start.time for span in sim.fault_log.spans.active(FaultKind.BYZANTINE) if span.agent == agent.id]
-    return describe_replacement(evidence, agent, starts[0]) if starts else ""
+        rule = "Only the primary orders requests."
+    else:
+        rule = f"A quorum needs only {params.quorum} of the {params.replicas} replicas, and counts only matching votes."
+    if agent.mode == "liar":
+        rule += f" A client needs {params.f + 1} matching replies."
+    attacks = faults_of(evidence, agent.id, sim.now, FaultKind.BYZANTINE)
+    return by_rule(rule, describe_replacement(evidence, agent, attacks[-1].start.time) if attacks else "")
 
 
 def describe_replacement(evidence: RunEvidence, agent: Agent, since: int) -> str:

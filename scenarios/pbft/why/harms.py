@@ -7,12 +7,11 @@ from typing import TYPE_CHECKING
 from engine.base.duration import brief_duration
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
-from scenarios.common.quorum_reasons import ABSENT_KINDS, slow_request
-from scenarios.common.reason_facts import describe_spans
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.common.quorum_reasons import ABSENT_KINDS, hindered_clients, slow_request
 from scenarios.common.silence import can_exchange
 from scenarios.pbft import cluster, notes, waiting
-from scenarios.pbft.client import Client
-from scenarios.pbft.why import attacks, ordering, requests, status
+from scenarios.pbft.why import attacks, delays, ordering, requests, status
 
 if TYPE_CHECKING:
     from engine.runtime.observers.fault_spans import FaultSpan
@@ -26,13 +25,8 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     if measure is Measure.VIOLATION:
         yield from _violation(evidence, period)
         return
-    idle = [
-        span
-        for span in period.faults
-        if span.kind in (*ABSENT_KINDS, FaultKind.SLOWDOWN) and isinstance(sim.agents[span.target], Client)
-    ]
-    if idle and measure is not Measure.DELAY:
-        yield f"A client makes requests only while it runs, and at its own pace. {describe_spans(evidence, idle)}"
+    hindered = hindered_clients(evidence, period)
+    yield from hindered
     late = [] if period.is_over else waiting.late_clients(sim)
     slow = slow_request(evidence, notes.Answered, period)
     longest = max([sim.now - client.sent_at for client in late], default=0)
@@ -41,48 +35,53 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     )
     if late and is_held_up:
         yield from status.late_request(evidence, late)
-    elif slow is not None and not (idle and slow.answer.data.waited <= waiting.late_after(sim.params)):
-        yield from requests.past_delay(evidence, slow)
+    elif slow is not None and not (hindered and slow.answer.data.waited <= waiting.late_after(sim.params)):
+        yield from delays.past_delay(evidence, slow)
 
 
 def no_harm(evidence: RunEvidence) -> Points:
-    """Give the rule that tolerates each kind of active fault."""
-    sim, params = evidence.sim, evidence.sim.params
-    if late := waiting.late_clients(sim):
-        yield from status.late_request(evidence, late)
-        return
-    if waiting.count_reachable(sim) < params.quorum:
-        yield from status.no_quorum(evidence)
-        return
-    for span in sim.fault_log.spans.active():
+    """Give the rule that meets each fault that the question is about."""
+    sim = evidence.sim
+    for span in evidence.active_faults():
         if span.kind is FaultKind.BYZANTINE:
             yield from attacks.attack(evidence, sim.agents[span.target])
-        elif span.agent is None or span.agent < params.replicas:
-            yield _tolerance(evidence, span)
+        elif span.kind in (*ABSENT_KINDS, FaultKind.PARTITION):
+            yield from _without_some_agents(evidence)
+        else:
+            yield by_rule(_tolerance(evidence, span))
+
+
+def _without_some_agents(evidence: RunEvidence) -> Points:
+    """Say whether a quorum remains after a stop or a partition, and whether it has the primary."""
+    sim, params = evidence.sim, evidence.sim.params
+    primary = cluster.current_view(sim) % params.replicas
+    connected = [replica for replica in range(params.replicas) if can_exchange(sim, primary, replica)]
+    if waiting.count_reachable(sim) < params.quorum:
+        yield from status.no_quorum(evidence)
+    elif len(connected) < params.quorum:
+        yield by_rule(ordering.quorum_rule(evidence), f"The primary {sim.names[primary]} cannot get that many.")
+        yield by_rule(attacks.replacement_rule(evidence))
+    else:
+        yield by_rule(
+            ordering.quorum_rule(evidence), f"The primary {sim.names[primary]} can still get {len(connected)}."
+        )
 
 
 def _tolerance(evidence: RunEvidence, span: FaultSpan) -> str:
-    """Return the rule that tolerates a fault of a replica or of the network, if one does."""
-    sim, params = evidence.sim, evidence.sim.params
-    primary = cluster.current_view(sim) % params.replicas
-    if span.kind in (*ABSENT_KINDS, FaultKind.PARTITION):
-        if sum([can_exchange(sim, primary, replica) for replica in range(params.replicas)]) < params.quorum:
-            return "The backups suspect a primary only when a request that they know of has to wait."
-        return f"{ordering.quorum_rule(evidence)} {waiting.count_reachable(sim)} can still send theirs."
-    if span.kind in (FaultKind.LATENCY, FaultKind.SLOWDOWN):
-        timeout = f"Clients and backups time out only after {brief_duration(params.timeout_us)}."
-        is_client_link = (
-            span.kind is FaultKind.LATENCY and span.target and min(map(max, span.target)) >= params.replicas
-        )
-        if is_client_link or span.target in (None, primary):
-            return timeout
-        return f"A replica waits only for the first {params.quorum} of {params.replicas} votes. {timeout}"
+    """Return the rule that meets a fault of the messages or of a clock, if one does."""
+    params = evidence.sim.params
+    delay = (
+        f"{requests.DELAY_RULE} Each round of votes waits for the first {params.quorum} of {params.replicas}, and a "
+        f"client resends after {brief_duration(params.timeout_us)}."
+    )
     return {
+        FaultKind.LATENCY: delay,
+        FaultKind.SLOWDOWN: delay,
         FaultKind.LOSS: f"{ordering.quorum_rule(evidence)} {ordering.status_rule(evidence)}",
         FaultKind.DUPLICATE: "A replica counts each vote once, and executes each request once.",
         FaultKind.REORDER: "A replica logs votes in any order, and executes batches by their sequence numbers.",
         FaultKind.SKEW: "PBFT never compares clocks. Its timeouts measure durations, which an offset does not change.",
-        FaultKind.DRIFT: "A replica's clock only drives its timers, which matter only when a request is held up.",
+        FaultKind.DRIFT: "A replica's clock only drives its timers.",
     }.get(span.kind, "")
 
 
@@ -92,14 +91,14 @@ def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
     spans = [span for span in period.faults if span.kind is FaultKind.BYZANTINE and span.target < sim.params.replicas]
     colluders = sorted({span.target for span in spans if span.value in attacks.EQUIVOCATING_MODES})
     byzantine = {span.target for span in spans}
-    forgeries = list(attacks.false_results(evidence))
+    forgeries = attacks.false_results(evidence)
     if forgeries and (period.harm.invariant in ("true-answers", "linearizable") or len(colluders) <= sim.params.f):
         yield from forgeries
     elif len(colluders) > sim.params.f:
         yield attacks.quorum_overlap(evidence, colluders)
-        yield from evidence.notes(notes.Equivocates, until=period.end)[-1:]
+        yield attacks.past_attack(evidence, colluders, 0, period.end, attacks.EQUIVOCATING_MODES)
     elif len(byzantine) > sim.params.f:
-        yield (
-            f"PBFT is safe only while at most {sim.params.f} of the {sim.params.replicas} replicas have been "
-            f"Byzantine. In this run, {evidence.names(byzantine)} have."
+        yield by_rule(
+            f"PBFT is safe only if at most {sim.params.f} of the {sim.params.replicas} replicas have been Byzantine.",
+            f"In this run, {evidence.names(byzantine)} have.",
         )

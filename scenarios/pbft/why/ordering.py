@@ -6,10 +6,20 @@ from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration
-from engine.base.plural import plural
 from engine.protocols.quorums import Votes
-from engine.protocols.replicated import Request, digest_of
-from scenarios.common.quorum_reasons import delivered, describe_absence, has, join_sentences, sent_before, troubled
+from engine.protocols.replicated import Request
+from engine.tools.explanation.reasons.fate_sentences import describe_fates
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.common.quorum_reasons import (
+    be,
+    delivered,
+    describe_absence,
+    has,
+    sent_before,
+    troubled,
+    with_exact_label,
+)
+from scenarios.common.reason_facts import from_disturbed_senders
 from scenarios.pbft import cluster
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import Client
@@ -50,7 +60,8 @@ def execution_wait(evidence: RunEvidence, replica: Replica, view: int, request: 
     if primary.mode in attacks.EQUIVOCATING_MODES:
         yield attacks.describe_mode(evidence, primary)
     voters = _counted_voters(replica, slot)
-    yield f"{rule} {replica.name} {has(evidence)} {len(voters)}, from {evidence.names(voters)}."
+    count = "only its own" if voters == {replica.id} else f"{len(voters)}, from {evidence.names(voters)}"
+    yield by_rule(rule, f"{replica.name} {has(evidence)} {count}.")
     yield from _missing_votes(evidence, replica, seq, slot)
 
 
@@ -60,24 +71,22 @@ def lag(evidence: RunEvidence, replica: Replica) -> Points:
     ahead = [one for one in cluster.replicas(sim) if one.last_executed > replica.last_executed]
     if len(ahead) <= params.f:
         return
-    highest = max([one.last_executed for one in ahead])
-    position = f"{replica.name} is at seq {replica.last_executed}, and the furthest replica at seq {highest}."
     if sum([one.last_stable <= replica.last_executed for one in ahead]) > params.f:
-        yield f"A replica that lags sends STATUS, and executes each batch that {params.f + 1} others report. {position}"
+        rule = f"A replica that lags asks the others, and executes each batch that {params.f + 1} of them report."
     else:
-        yield (
-            f"A replica that lags behind a stable checkpoint must fetch that state, because the log is gone. {position}"
-        )
+        rule = "A replica that lags behind a stable checkpoint must fetch that state, because the log is gone."
+    highest = max([one.last_executed for one in ahead])
+    yield by_rule(rule, f"{replica.name} is at seq {replica.last_executed}, and the furthest replica at seq {highest}.")
     since = max(0, sim.now - params.timeout_us)
-    requests = evidence.fates(m.Status, since=since, senders=[replica.id], to=[one.id for one in ahead])
-    if troubled(requests):
-        yield requests
-    elif troubled(answers := evidence.fates((m.Committed, m.Checkpoint, m.State), since=since, to=replica.id)):
-        yield answers
-    elif troubled(votes := evidence.fates(m.Commit, since=since, to=replica.id)):
-        yield votes
+    steps = [
+        evidence.fates(m.Status, since=since, senders=[replica.id], to=[one.id for one in ahead]),
+        evidence.fates((m.Committed, m.Checkpoint, m.State), since=since, to=replica.id),
+        evidence.fates(m.Commit, since=since, to=replica.id),
+    ]
+    if disturbed := [fates for fates in steps if troubled(fates)]:
+        yield with_exact_label(disturbed[0])
     elif "retry" in replica.ctx.timers:
-        yield status_rule(evidence)
+        yield by_rule(status_rule(evidence))
     else:
         yield f"{replica.name} knows of no later request, so it does not ask yet."
 
@@ -148,30 +157,24 @@ def _pre_prepare_wait(evidence: RunEvidence, replica: Replica, view: int, seq: i
     rule = f"Only the primary {primary.name} can order a request in view {view}."
     proposals = _step_fates(evidence, m.PrePrepare, view, seq, [primary.id], [replica.id])
     if troubled(proposals) or (proposals.messages and not delivered(proposals)):
-        verb = "could not" if evidence.is_past else "cannot"
-        yield f"{replica.name} {verb} vote on seq {seq} without the PRE-PREPARE of the primary {primary.name}."
-        yield proposals
+        yield describe_fates(evidence, proposals)._replace(rule=rule)
     elif absence := describe_absence(evidence, [primary.id]):
-        yield f"{rule} {absence}"
+        yield by_rule(rule, absence)
     elif primary.mode in attacks.OBSTRUCTING_MODES:
         yield attacks.describe_mode(evidence, primary)
-    elif primary is not replica and primary.view > view:
-        yield f"{rule} {primary.name} {has(evidence)} left that view for view {primary.view}."
-    elif primary.is_future_view(view):
-        yield f"{rule} {primary.name} {has(evidence)} not entered that view."
+    elif primary is not replica and (primary.view != view or primary.view_pending):
+        yield by_rule(rule, f"{primary.name} {be(evidence)} not in that view.")
     elif request is not None and not knows(primary, request):
-        yield f"{rule} {primary.name} {has(evidence)} no copy of {sim.names[request.client]}'s request."
-        yield request_fates(evidence, request, to=primary.id)
+        copies = describe_fates(evidence, request_fates(evidence, request, to=primary.id)).facts
+        yield by_rule(rule, f"{primary.name} {has(evidence)} no copy of {sim.names[request.client]}'s request.", copies)
     elif primary.seqno >= primary.high_watermark and seq > primary.seqno:
-        yield (
+        yield by_rule(
             f"A primary assigns no sequence number above its high watermark of {primary.high_watermark} until "
             f"{primary.params.quorum} replicas confirm a later checkpoint."
         )
         yield evidence.fates(m.Checkpoint, since=0, to=primary.id, where=lambda one: one.seq > primary.last_stable)
-    elif seq > replica.high_watermark:
-        yield f"{replica.name} accepts no sequence number above its high watermark of {replica.high_watermark}."
-    elif primary is not replica:
-        yield f"{rule} {replica.name} {has(evidence)} accepted no PRE-PREPARE for seq {seq}."
+    else:
+        yield by_rule(rule, f"{replica.name} {has(evidence)} accepted no PRE-PREPARE for seq {seq}.")
 
 
 def _missing_votes(evidence: RunEvidence, replica: Replica, seq: int, slot: Slot) -> Points:
@@ -194,27 +197,14 @@ def _missing_votes(evidence: RunEvidence, replica: Replica, seq: int, slot: Slot
 def _unsent_votes(evidence: RunEvidence, quiet: list[Replica], view: int, seq: int) -> Points:
     """Say why the running replicas `quiet` have not sent their next vote for `seq`."""
     primary = quiet[0].primary_of(view)
-    if gone := [one.id for one in quiet if one.view > view]:
-        yield (
-            f"{evidence.names(gone)} {has(evidence, len(gone))} left view {view}, and a replica never votes in a view "
-            "that it has left."
-        )
-    if late := [one.id for one in quiet if one.is_future_view(view)]:
-        yield f"{evidence.names(late)} {has(evidence, len(late))} not entered view {view} yet."
-    present = [one for one in quiet if one.view == view and not one.view_pending and one.last_executed < seq]
-    slots = {one.id: _accepted_slot(one, seq, view) for one in present}
+    if outside := [one.id for one in quiet if one.view != view or one.view_pending]:
+        rule = "A replica votes only in a view that it has entered and not yet left."
+        yield by_rule(rule, f"{evidence.names(outside)} {be(evidence, len(outside))} not in view {view}.")
+    slots = {
+        one.id: _accepted_slot(one, seq, view) for one in quiet if one.id not in outside and one.last_executed < seq
+    }
     if uninformed := [one for one, slot in slots.items() if slot is None and one != primary]:
-        proposals = _step_fates(evidence, m.PrePrepare, view, seq, [primary], uninformed)
-        yield proposals
-        if rejecting := {
-            one.receiver for one in delivered(proposals) if one.message.digest != digest_of(one.message.batch)
-        }:
-            yield f"{evidence.names(rejecting)} rejected the PRE-PREPARE, because its digest did not match its batch."
+        yield _step_fates(evidence, m.PrePrepare, view, seq, [primary], uninformed)
     if unprepared := [one for one, slot in slots.items() if slot is not None and not slot.prepared]:
-        prepares = _step_fates(evidence, m.Prepare, view, seq, range(quiet[0].n), unprepared)._replace(senders=[])
-        if troubled(prepares):
-            yield prepares
-        else:
-            count = plural(quiet[0].params.quorum, "prepare vote")
-            lack = f"{evidence.names(unprepared)} {has(evidence, len(unprepared))} fewer."
-            yield join_sentences(f"A replica sends its COMMIT only after {count}.", lack)
+        prepares = _step_fates(evidence, m.Prepare, view, seq, range(quiet[0].n), unprepared)
+        yield from_disturbed_senders(prepares)

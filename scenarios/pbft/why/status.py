@@ -5,11 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.declarations.agent import Agent
-from engine.views.parts.countdowns import timer_countdown
-from scenarios.pbft import cluster, waiting
+from engine.runtime.events import SENT
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.common.quorum_reasons import own_notes
+from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft.client import Client
 from scenarios.pbft.replica import Replica
-from scenarios.pbft.why import attacks, ordering, requests, view_changes
+from scenarios.pbft.why import attacks, delays, ordering, requests, view_changes
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -18,8 +20,8 @@ if TYPE_CHECKING:
 
 def no_quorum(evidence: RunEvidence) -> Points:
     """Say which votes are missing, and why a view change does not help."""
-    yield from requests.no_quorum(evidence)
-    yield f"A view change cannot help, because it also needs {evidence.sim.params.quorum} replicas."
+    yield requests.no_quorum(evidence)
+    yield by_rule(f"A view change cannot help, because it also needs {evidence.sim.params.quorum} replicas.")
 
 
 def excess_faults(evidence: RunEvidence, faulty: list[Replica]) -> Points:
@@ -27,49 +29,46 @@ def excess_faults(evidence: RunEvidence, faulty: list[Replica]) -> Points:
     sim = evidence.sim
     correct = sim.params.replicas - len(faulty)
     names = evidence.names([replica.id for replica in faulty])
-    yield f"{ordering.quorum_rule(evidence)} With {names} faulty, the correct ones have only {correct}."
+    yield by_rule(ordering.quorum_rule(evidence), f"With {names} faulty, the correct ones have only {correct}.")
     if late := waiting.late_clients(sim):
-        yield from late_request(evidence, late)
+        yield from requests.obstacle(evidence, requests.longest_waiting(late))
 
 
 def view_change(evidence: RunEvidence, view: int, changing: list[Replica]) -> Points:
-    """Say why the `changing` replicas want `view`, and what it waits for."""
-    replica = next(replica for replica in changing if replica.view == view)
-    wait = list(view_changes.new_view_wait(evidence, view, replica))
-    yield from view_changes.first_request(evidence, view)
-    yield from wait
+    """Give the timeouts that made the `changing` replicas ask for `view`, and say what it waits for."""
+    sim = evidence.sim
+    start = min([client.sent_at for client in waiting.late_clients(sim)], default=sim.now)
+    yield from delays.waits_so_far(evidence, start) or view_changes.first_request(evidence, view)
+    yield from view_changes.new_view_wait(evidence, view, next(one for one in changing if one.view == view))
 
 
 def outvoted(evidence: RunEvidence, replica: Replica) -> Points:
     """Say why `replica` left its view, and why the others do not follow."""
-    yield from view_changes.latest_departure(evidence, replica)
-    yield (
-        f"The others join a view change only once {replica.params.f + 1} replicas ask for one. {replica.name} cannot "
-        f"return to the old view, and does not vote until a new one starts."
+    yield from own_notes(evidence, notes.WantsView, replica.id)[-1:]
+    yield by_rule(
+        f"The others join a view change only once {replica.params.f + 1} replicas ask for one.",
+        f"{replica.name} cannot return to the old view, and does not vote until a new one starts.",
     )
 
 
 def late_request(evidence: RunEvidence, late: list[Client]) -> Points:
-    """Say what the oldest request of the `late` clients waits for, and which timer moves it on."""
-    sim, client = evidence.sim, min(late, key=lambda client: client.sent_at)
-    request = client.pending
-    assert request is not None
-    up = [replica for replica in cluster.replicas(sim) if sim.lifecycle.is_up(replica.id)]
-    informed = [replica for replica in up if ordering.knows(replica, request)]
-    backups = [one for one in informed if not one.is_primary and not ordering.has_executed(one, request)]
-    is_primary_up = sim.lifecycle.is_up(cluster.current_view(sim) % sim.params.replicas)
-    is_executed = sum([ordering.has_executed(replica, request) for replica in up]) > sim.params.f
-    if informed and not is_executed and waiting.count_reachable(sim) < sim.params.quorum:
+    """Give the waits through which the oldest request of the `late` clients has passed, and then its pending step."""
+    sim, client = evidence.sim, requests.longest_waiting(late)
+    if waiting.count_reachable(sim) < sim.params.quorum:
         yield from no_quorum(evidence)
         return
-    is_unordered = not informed or is_executed or (not is_primary_up and not waiting.changing_replicas(sim))
-    if is_unordered and not requests.describe_slow_quorum(evidence):
-        yield requests.describe_pending(evidence, client, request)
-    yield from requests.obstacle(evidence, client, request)
-    if timers := {one.id: timer.remaining for one in backups if (timer := timer_countdown(one, "progress"))}:
-        yield view_changes.describe_request_timer(evidence, cluster.replicas(sim)[min(timers, key=timers.__getitem__)])
+    backups = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id) and not one.is_primary]
+    timing = [(one.ctx.timers["progress"][SENT], one.id) for one in backups if "progress" in one.ctx.timers]
+    obstacle = list(requests.obstacle(evidence, client))
+    if waits := delays.waits_so_far(evidence, client.sent_at):
+        yield from (*waits, *obstacle)
+    elif timing:
+        start, first = min(timing)
+        timer = view_changes.request_timer(evidence, cluster.replicas(sim)[first])
+        resends = evidence.notes(notes.AsksAll, since=client.sent_at + 1, until=start)[:1]
+        yield from (*resends, *timer, *obstacle) if resends else (*obstacle, *timer)
     else:
-        yield requests.describe_pending(evidence, client, request)
+        yield from (requests.client_wait(evidence, client), *obstacle)
 
 
 def tolerated_attack(evidence: RunEvidence, attackers: list[Agent]) -> Points:

@@ -2,32 +2,37 @@
 
 from __future__ import annotations
 
+from statistics import median_low
 from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
-from engine.runtime.observers.fault_kinds import HONEST
+from engine.runtime.observers.fault_kinds import DOWN_KINDS, HONEST
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import (
     be,
     delayed,
     delivered,
     describe_absence,
+    describe_period,
     describe_stale_timer,
+    describe_timer,
     describe_timer_fault,
     has,
-    join_sentences,
+    own_notes,
     sent_before,
     troubled,
     with_exact_label,
 )
-from scenarios.common.reason_facts import arrival
+from scenarios.common.reason_facts import arrival, faults_of
 from scenarios.raft import cluster, notes
 from scenarios.raft import messages as m
 from scenarios.raft.metrics import leaders_by_term
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY
+from scenarios.raft.views import election_timer
 from scenarios.raft.why import replication
 
 if TYPE_CHECKING:
@@ -35,6 +40,8 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates, MessageFate
     from engine.tools.explanation.reasons.hooks import Points
+
+ONE_VOTE_RULE = "A server votes only once in each term."
 
 
 def describe_timeout(server: Server) -> str:
@@ -50,21 +57,23 @@ def timeout_rule(server: Server) -> str:
 
 
 def vote_rule(server: Server) -> str:
-    """Return the sentence about the votes that a candidate needs."""
-    return f"A candidate needs the votes of {replication.describe_quorum(server.members)}."
+    """Return the sentence about the votes that `server` needs as a candidate."""
+    kind = "pre-votes" if server.raft_state == "pre-candidate" else "votes"
+    return f"A candidate needs the {kind} of {replication.describe_quorum(server.members)}."
 
 
-def campaigns(evidence: RunEvidence, server: Server) -> list[Noted[notes.Stands]]:
-    """Return the notes of the elections and pre-votes that `server` has started, oldest first."""
-    return [note for note in evidence.notes(notes.Stands) if note.agent == server.id]
+def round_trip_rule(server: Server) -> str:
+    """Return the sentence about the time that an election may take."""
+    longest = brief_duration(server.max_election_timeout)
+    return f"An election needs a round trip before the election timeout, which is at most {longest}."
 
 
 def last_contact(evidence: RunEvidence, server: Server) -> MessageFate | None:
     """Return the latest request that `server` has accepted from a leader, if the trace has one."""
     terms = [
         (note.time, note.data.term)
-        for note in evidence.notes((notes.NewTerm, notes.Stands))
-        if note.agent == server.id and not getattr(note.data, "tentative", False)
+        for note in own_notes(evidence, (notes.NewTerm, notes.Stands), server.id)
+        if not getattr(note.data, "tentative", False)
     ]
     requests = delivered(evidence.fates((m.AppendEntries, m.InstallSnapshot), since=0, to=server.id))
     for request in requests[::-1]:
@@ -73,9 +82,40 @@ def last_contact(evidence: RunEvidence, server: Server) -> MessageFate | None:
     return None
 
 
-def describe_contact(evidence: RunEvidence, server: Server, contact: MessageFate) -> str:
-    """Return a clause such as `s2 last heard from s1 at t=2s`."""
-    return f"{server.name} last heard from {evidence.sim.names[contact.sender]} at {format_moment(arrival(contact))}"
+def follower_timer(evidence: RunEvidence, server: Server) -> Statement:
+    """Give the rule for an election, and say what has last reset the timer of the running `server`."""
+    _, reset = _last_reset(evidence, server)
+    timer = election_timer(evidence.sim, server)
+    return by_rule(
+        timeout_rule(server),
+        f"{reset}, and {describe_timer(timer)}." if timer else f"{reset}.",
+        describe_timer_fault(evidence, server.id, evidence.sim.now - 1),
+    )
+
+
+def _last_reset(evidence: RunEvidence, server: Server) -> tuple[int, str]:
+    """Return the time (µs) at which something other than a timeout last reset the election timer, and a clause."""
+    sim, name = evidence.sim, server.name
+    votes = evidence.fates(m.Vote, since=0, senders=[server.id], where=lambda vote: vote.granted and not vote.tentative)
+    resets = [(vote.sent, f"voted for {sim.names[vote.receiver]}") for vote in votes.messages]
+    resets += [(note.time, "stepped down") for note in own_notes(evidence, notes.StepsDown, server.id)]
+    resets += [(span.end_time, "restarted") for span in faults_of(evidence, server.id, 0, *DOWN_KINDS) if span.end]
+    if (contact := last_contact(evidence, server)) is not None:
+        resets.append((arrival(contact), f"last heard from {sim.names[contact.sender]}"))
+    if not resets:
+        return 0, f"{name} {has(evidence)} no recent message from a leader"
+    time, action = max(reversed(resets), key=lambda reset: reset[0])
+    return time, f"{name} {action} at {format_moment(time)}"
+
+
+def kept_leader(evidence: RunEvidence, heartbeat: MessageFate) -> Statement:
+    """Say why no election has replaced a leader that cannot commit. `heartbeat` is its last that has arrived."""
+    sim = evidence.sim
+    rule = "Only a follower that misses heartbeats starts an election."
+    if not sim.params.check_quorum:
+        rule += " Without CheckQuorum, a leader steps down only for a higher term."
+    last = format_moment(arrival(heartbeat))
+    return by_rule(rule, f"The heartbeats of {sim.names[heartbeat.sender]} were still arriving at {last}.")
 
 
 def leader_silence(evidence: RunEvidence, server: Server, contact: MessageFate) -> Points:
@@ -86,37 +126,32 @@ def leader_silence(evidence: RunEvidence, server: Server, contact: MessageFate) 
     if troubled(heartbeats) or leader is None or not sim.lifecycle.is_up(leader.id):
         yield heartbeats
     elif (leader.raft_state, leader.term) != ("leader", contact.message.term):
-        yield (
-            f"{leader.name} {be(evidence)} no longer the leader of term {contact.message.term}, and only a leader "
-            "sends heartbeats."
-        )
+        yield f"{leader.name} {be(evidence)} no longer the leader of term {contact.message.term}."
     elif server.id not in leader.next_index:
         yield f"{leader.name} {has(evidence)} removed {server.name} from the configuration, and sends it no heartbeats."
     elif fault := describe_timer_fault(evidence, leader.id, contact.sent):
-        yield f"A leader sends a heartbeat every {brief_duration(leader.heartbeat_interval)} by its own timer. {fault}"
+        yield by_rule(
+            f"A leader sends a heartbeat every {brief_duration(leader.heartbeat_interval)} by its own timer.", fault
+        )
     elif leader.heartbeat_interval >= server.min_election_timeout:
-        yield f"A leader sends a heartbeat only every {brief_duration(leader.heartbeat_interval)}."
+        yield by_rule(f"A leader sends a heartbeat only every {brief_duration(leader.heartbeat_interval)}.")
 
 
 def election_start(evidence: RunEvidence, note: Noted[notes.Stands]) -> Points:
     """Give the rule by which a server started an election or a pre-vote."""
     sim = evidence.sim
     server, event = one_of(Server, sim, note.agent), evidence.event(note.index)
-    earlier = [one for one in campaigns(evidence, server) if one.index < note.index][-1:]
+    earlier = [one for one in own_notes(evidence, notes.Stands, server.id) if one.index < note.index][-1:]
     now = format_moment(note.time)
     if event is None or event[KIND] == Kind.COMMAND:
         yield f"The command campaign made {server.name} start at {now}, as if its election timeout had elapsed."
     elif isinstance(event[MESSAGE], m.TimeoutNow):
-        yield (
-            f"The target of a leadership transfer starts an election at once. {server.name} got the TimeoutNow of "
-            f"{sim.names[event[SOURCE]]} at {now}."
-        )
+        rule = "The target of a leadership transfer starts an election at once."
+        yield by_rule(rule, f"{sim.names[event[SOURCE]]} told {server.name} to do so at {now}.")
     elif isinstance(event[MESSAGE], m.Vote):
         quorum = replication.describe_quorum(server.members)
-        yield (
-            f"With PreVote, a server raises its term only if {quorum} would vote for it. {server.name} had those at "
-            f"{now}."
-        )
+        rule = f"With PreVote, a server raises its term only if {quorum} would vote for it."
+        yield by_rule(rule, f"{server.name} had those at {now}.")
         yield from earlier
     elif server.ctx.is_timer_fired:
         yield f"The command fire made the election timer of {server.name} expire at {now}."
@@ -126,70 +161,51 @@ def election_start(evidence: RunEvidence, note: Noted[notes.Stands]) -> Points:
 
 def _election_timeout(evidence: RunEvidence, server: Server, previous: Noted[notes.Stands] | None) -> Points:
     """Say what last reset the election timer of `server`, which has just expired."""
-    sim, name = evidence.sim, server.name
-    contact = last_contact(evidence, server)
-    votes = evidence.fates(m.Vote, since=0, senders=[server.id], where=lambda vote: vote.granted and not vote.tentative)
-    resets = [
-        (vote.sent, f"{name} voted for {sim.names[vote.receiver]} at {format_moment(vote.sent)}")
-        for vote in votes.messages
-    ]
-    resets += [
-        (one.time, f"{name} stepped down at {format_moment(one.time)}")
-        for one in evidence.notes(notes.StepsDown)
-        if one.agent == server.id
-    ]
-    resets += [
-        (one.time, f"{name} restarted at {format_moment(one.time)}")
-        for one in sim.trace.notes
-        if (one.kind, one.agent) == ("restart", server.id)
-    ]
-    if contact is not None:
-        resets.append((arrival(contact), describe_contact(evidence, server, contact)))
-    start, reset = max(resets, key=lambda one: one[0], default=(0, f"{name} had no recent message from a leader"))
-    now = format_moment(sim.now)
+    sim, now = evidence.sim, format_moment(evidence.sim.now)
+    start, reset = _last_reset(evidence, server)
     if previous is not None and previous.time >= start:
         kind = "pre-votes" if previous.data.tentative else "votes"
-        yield join_sentences(
+        yield by_rule(
             f"A server tries again if it has not won within {describe_timeout(server)}.",
-            f"{name} asked for {kind} for term {previous.data.term} at {format_moment(previous.time)}, and timed out "
-            f"at {now}.",
+            f"{server.name} asked for {kind} for term {previous.data.term} at {format_moment(previous.time)}, and "
+            f"timed out at {now}.",
             describe_timer_fault(evidence, server.id, previous.time),
         )
-        yield from missing_votes(evidence, server, previous)
+        causes, details = _missing_votes(evidence, server, previous)
+        yield from (*causes, *details)
         return
-    yield join_sentences(
-        timeout_rule(server), f"{reset}, and timed out at {now}.", describe_timer_fault(evidence, server.id, start)
-    )
+    fault = describe_timer_fault(evidence, server.id, start)
+    yield by_rule(timeout_rule(server), f"{reset}, and timed out at {now}.", fault)
     if stale := describe_stale_timer(evidence, server.id):
         yield stale
-    elif contact is not None and arrival(contact) == start:
+    elif (contact := last_contact(evidence, server)) is not None and arrival(contact) == start:
         yield from leader_silence(evidence, server, contact)
     elif (leader := cluster.current_leader(sim)) is not None and sim.lifecycle.is_up(leader.id):
         sent = evidence.fates((m.RequestVote, m.AppendEntries), since=start, senders=[leader.id], to=server.id)
         if troubled(sent):
             yield with_exact_label(sent)
     elif start:
-        yield from slow_round_trip(evidence, server, evidence.fates(m.Vote, since=start, senders=[server.id]))
+        votes = evidence.fates(m.Vote, since=start, senders=[server.id])
+        yield from slow_round_trip(evidence, server, votes) or _split_vote(evidence, server.term - 1)
 
 
 def candidacy(evidence: RunEvidence, candidate: Server) -> Points:
-    """Say which votes the running `candidate` has and lacks."""
-    own = campaigns(evidence, candidate)
-    kind = "pre-votes" if candidate.raft_state == "pre-candidate" else "votes"
+    """Say what keeps the elections from ending, and which votes the running `candidate` has and lacks."""
     voters = [voter for voter in candidate.votes if candidate.members.has_vote(voter)]
     count = "only its own" if voters == [candidate.id] else f"those of {evidence.names(voters) or 'no voter'}"
-    asked = f" asked at {format_moment(own[-1].time)}, and" if own else ""
-    yield (
-        f"A candidate needs the {kind} of {replication.describe_quorum(candidate.members)}. {candidate.name}{asked} "
-        f"has {count}."
-    )
-    for campaign in own[-1:]:
-        yield from missing_votes(evidence, candidate, campaign)
-        yield campaign
+    own = own_notes(evidence, notes.Stands, candidate.id)
+    causes, details = _missing_votes(evidence, candidate, own[-1]) if own else ([], [])
+    yield from causes
+    yield by_rule(vote_rule(candidate), f"{candidate.name} has {count}.")
+    yield from details
+    if not causes:
+        yield from _split_vote(evidence, candidate.term - 1)
 
 
-def missing_votes(evidence: RunEvidence, candidate: Server, campaign: Noted[notes.Stands]) -> list[str | Fates]:
-    """Say what became of the requests of one `campaign`, and why servers refused them."""
+def _missing_votes(
+    evidence: RunEvidence, candidate: Server, campaign: Noted[notes.Stands]
+) -> tuple[list[Statement], Points]:
+    """Return what has spoiled the whole election of `campaign`, if anything has, and what became of its requests."""
     sim, term, tentative = evidence.sim, campaign.data.term, campaign.data.tentative
     about = f"for term {term}" if not tentative else ""
     requests = evidence.fates(
@@ -209,52 +225,60 @@ def missing_votes(evidence: RunEvidence, candidate: Server, campaign: Noted[note
         peer for peer in replication.other_voters(candidate) if not sim.lifecycle.is_up(peer) and peer not in granted
     ]
     requests = requests._replace(senders=[], messages=[one for one in requests.messages if one.receiver not in absent])
-    points: list[str | Fates] = [*slow_round_trip(evidence, candidate, requests, replies)]
-    points += [fates for fates in (requests, replies) if troubled(fates)]
-    points += _refusals(evidence, {one: request for one, request in received.items() if one not in absent}, answers)
-    points.append(describe_absence(evidence, absent))
-    return list(filter(None, points))
+    split = [] if tentative else _split_vote(evidence, term)
+    if cause := slow_round_trip(evidence, candidate, requests, replies) or split:
+        return cause, [describe_absence(evidence, absent)]
+    refusals = _refusals(evidence, {one: request for one, request in received.items() if one not in absent}, answers)
+    return [], [*filter(troubled, (requests, replies)), *refusals, describe_absence(evidence, absent)]
 
 
-def slow_round_trip(evidence: RunEvidence, server: Server, *directions: Fates) -> list[str]:
-    """Say that messages take too long for an election, if they do."""
-    delays = [min([message.delay for message in delayed(fates)], default=0) for fates in directions]
-    if 2 * max(delays) < server.min_election_timeout:
+def _split_vote(evidence: RunEvidence, term: int) -> list[Statement]:
+    """Say that several servers have voted for themselves in `term`, if they hear each other and none has won."""
+    starts = [note for note in evidence.notes(notes.Stands) if note.data.term == term and not note.data.tentative]
+    rivals = {note.agent for note in starts}
+    if len(rivals) < 2 or leaders_by_term(evidence.sim).get(term, (NOBODY,)) != (NOBODY,):
         return []
-    return [
-        f"An election needs a round trip before the election timeout, which is at most "
-        f"{brief_duration(server.max_election_timeout)}. A message "
-        f"{'took' if evidence.is_past else 'takes'} {brief_duration(max(delays))} one way."
-    ]
+    first, last = starts[0].time, starts[-1].time
+    if troubled(evidence.fates(m.RequestVote, since=first, to=rivals, where=lambda request: request.term == term)):
+        return []
+    start = f"{evidence.names(rivals)} became candidates for term {term} {describe_period(first, last)}"
+    return [by_rule(ONE_VOTE_RULE, f"{start}, and split the vote: each voted for itself.")]
 
 
-def _refusals(evidence: RunEvidence, requests: dict[int, MessageFate], answers: list[MessageFate]) -> list[str]:
+def slow_round_trip(evidence: RunEvidence, server: Server, *directions: Fates) -> list[Statement]:
+    """Say that most messages in one of the `directions` take too long for an election, if they do."""
+    delay = max(
+        [median_low([one.delay for one in fates.messages]) for fates in directions if delayed(fates)], default=0
+    )
+    if 2 * delay < server.min_election_timeout:
+        return []
+    verb = "took" if evidence.is_past else "takes"
+    return [by_rule(round_trip_rule(server), f"A message {verb} {brief_duration(delay)} one way.")]
+
+
+def _refusals(evidence: RunEvidence, requests: dict[int, MessageFate], answers: list[MessageFate]) -> list[Statement]:
     """Give the rules by which the receivers of these `requests` refused or ignored them."""
     sim = evidence.sim
     votes = {answer.sender: answer.message for answer in answers}
-    by_rule: dict[str, list[int]] = {}
+    refusers: dict[str, list[int]] = {}
     for voter, delivery in requests.items():
         request, vote, server = delivery.message, votes.get(voter), one_of(Server, sim, voter)
-        if server.mode != HONEST and vote is None:
+        if (vote is None and server.mode != HONEST) or (vote is not None and vote.granted):
             continue
         if vote is None:
-            rule = (
-                f"A server may ignore a candidate for {brief_duration(server.min_election_timeout)} after it hears "
-                "from a leader."
-            )
-        elif vote.granted:
-            continue
+            timeout = brief_duration(server.min_election_timeout)
+            rule = f"A server may ignore a candidate for {timeout} after it hears from a leader."
         elif vote.term > request.term or (request.tentative and vote.term == request.term):
             rule = "A server refuses a candidate whose term is out of date."
         elif not request.tentative and _has_voted(evidence, voter, request.term, arrival(delivery)):
-            rule = "A server votes only once in each term."
+            rule = ONE_VOTE_RULE
         elif cluster.last_entry(server) > (request.last_term, request.last_index):
             rule = "A server refuses a candidate whose log is less up-to-date than its own."
         else:
             continue
-        by_rule.setdefault(rule, []).append(voter)
-    ranked = sorted(by_rule.items(), key=lambda item: len(item[1]), reverse=True)
-    return [f"{rule} So {evidence.names(voters)} gave it no vote." for rule, voters in ranked]
+        refusers.setdefault(rule, []).append(voter)
+    ranked = sorted(refusers.items(), key=lambda item: len(item[1]), reverse=True)
+    return [by_rule(rule, f"{evidence.names(voters)} gave it no vote.") for rule, voters in ranked]
 
 
 def _has_voted(evidence: RunEvidence, voter: int, term: int, time: int) -> bool:
@@ -267,16 +291,18 @@ def _has_voted(evidence: RunEvidence, voter: int, term: int, time: int) -> bool:
 
 
 def victory(evidence: RunEvidence, note: Noted[notes.Elected]) -> Points:
-    """Say when a server won its votes, and how many terms had no winner before that."""
+    """Say when a server won its votes, and whether a split vote or other terms without a winner came before that."""
     sim, term = evidence.sim, note.data.term
     leader = one_of(Server, sim, note.agent)
-    own = [one for one in campaigns(evidence, leader) if one.data.term == term]
-    leaders = leaders_by_term(sim)
-    failed = term - 1 - max([one for one, (winner,) in leaders.items() if one < term and winner != NOBODY], default=0)
-    asked = f" asked at {format_moment(own[-1].time)}, and" if own else ""
-    yield join_sentences(
-        vote_rule(leader),
-        f"{plural(failed, 'term')} had passed without a winner." if failed else "",
-        f"{leader.name}{asked} had those of {evidence.names(leader.votes)} at {format_moment(note.time)}.",
-    )
-    yield from own[-1:]
+    split = [point.facts for point in _split_vote(evidence, term - 1)]
+    failed = term - 1 - last_term_with_leader(evidence, term)
+    before = f"{plural(failed, 'term')} had passed without a winner." if failed > len(split) else ""
+    won = f"{leader.name} won term {term} at {format_moment(note.time)}, with those of {evidence.names(leader.votes)}."
+    yield by_rule(vote_rule(leader), before, *split, won)
+    yield from own_notes(evidence, notes.Stands, leader.id)[-1:]
+
+
+def last_term_with_leader(evidence: RunEvidence, before: int) -> int:
+    """Return the highest term below `before` that had a leader, or 0."""
+    leaders = leaders_by_term(evidence.sim)
+    return max([term for term, (leader,) in leaders.items() if term < before and leader != NOBODY], default=0)

@@ -6,17 +6,18 @@ from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from engine.declarations.decorators import one_of
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import (
     ABSENT_KINDS,
     be,
     delivered,
     describe_absence,
-    has,
     missed,
+    own_notes,
     troubled,
     with_exact_label,
 )
-from scenarios.common.reason_facts import describe_spans
+from scenarios.common.reason_facts import describe_spans, faults_of, from_disturbed_senders, to_disturbed_receivers
 from scenarios.raft import cluster, notes
 from scenarios.raft import messages as m
 from scenarios.raft.membership import Membership, majority
@@ -24,11 +25,12 @@ from scenarios.raft.server import Server
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
-    from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
 
 
 RECENT_HEARTBEATS = 6  # whose fates show the present state of a link
+CONFLICT_RULE = "A follower replaces an entry that conflicts with the leader's, and deletes all later ones."
+LEARNER_RULE = "A new server is a learner, and gets a vote only when it has caught up."
 
 
 def describe_quorum(members: Membership) -> str:
@@ -44,6 +46,14 @@ def commit_rule(members: Membership) -> str:
     return f"A leader commits an entry once it is stored on {describe_quorum(members)}."
 
 
+def remaining_voters(evidence: RunEvidence, leader: Server) -> Statement:
+    """Give the rule for a commit, and name the voters that `leader` can still use."""
+    voters = [one for one in cluster.supporters(evidence.sim, leader) if leader.members.has_vote(one)]
+    return by_rule(
+        commit_rule(leader.members), f"The leader {leader.name} can still store one on {evidence.names(voters)}."
+    )
+
+
 def other_voters(server: Server) -> list[int]:
     """Return the voters in the configuration of `server`, without itself."""
     return [peer for peer in server.members.servers if peer != server.id and server.members.has_vote(peer)]
@@ -51,85 +61,81 @@ def other_voters(server: Server) -> list[int]:
 
 def recent_start(evidence: RunEvidence, leader: Server) -> int:
     """Return the time (µs) from which the messages of `leader` show the present state of its links."""
-    sim = evidence.sim
     window = max(RECENT_HEARTBEATS * leader.heartbeat_interval, leader.max_election_timeout)
-    elected = [note.time for note in evidence.notes(notes.Elected) if note.agent == leader.id]
-    return max(0, sim.now - window, *elected[-1:])
+    return max(0, evidence.sim.now - window, *[note.time for note in own_notes(evidence, notes.Elected, leader.id)])
 
 
 def commit_wait(evidence: RunEvidence, leader: Server) -> Points:
     """Say which acknowledgements `leader` lacks for its next commit."""
     rule = commit_rule(leader.members)
     if leader.commit_index >= leader.log.last:
-        yield f"{rule} {leader.name} {has(evidence)} committed all its entries, up to index {leader.commit_index:,}."
+        yield by_rule(rule, f"{leader.name} has committed all its entries, up to index {leader.commit_index:,}.")
         return
     index = max(leader.commit_index + 1, leader.term_start_index)
     stored = [one for one, match in leader.match_index.items() if match >= index and leader.members.has_vote(one)]
     holders = "only its own copy" if stored == [leader.id] else f"the copies on {evidence.names(stored) or 'no voter'}"
-    yield f"{rule} For entry {index:,}, {leader.name} {'knew' if evidence.is_past else 'knows'} of {holders}."
-    appended = [one.time for one in evidence.notes(notes.Received) if (one.agent, one.data.entry) == (leader.id, index)]
+    yield by_rule(rule, f"For entry {index:,}, {leader.name} knows of {holders}.")
+    appended = [one.time for one in own_notes(evidence, notes.Received, leader.id) if one.data.entry == index]
     missing = [peer for peer in other_voters(leader) if peer not in stored]
     yield from exchange(evidence, leader, missing, appended[-1] if appended else recent_start(evidence, leader))
 
 
 def exchange(evidence: RunEvidence, leader: Server, peers: Collection[int], since: int) -> Points:
-    """Say what became of the requests from `leader` to `peers` from the time `since` (µs) on, and of their replies."""
+    """Say what has disturbed the requests from `leader` to `peers`, or their replies, from the time `since` (µs) on."""
     sim = evidence.sim
     yield describe_absence(evidence, peers)
     up = [peer for peer in peers if sim.lifecycle.is_up(peer)]
-    if not up:
-        return
     requests = evidence.fates(m.AppendEntries, since=since, to=up, where=lambda request: request.term == leader.term)
     replies = evidence.fates(m.Appended, since=since, senders=up, to=leader.id)
-    parts = [_of_troubled_links(fates) for fates in (requests, replies) if troubled(fates)]
-    yield from sorted(parts, key=lambda fates: len(missed(fates)), reverse=True)
+    directions = to_disturbed_receivers(requests), from_disturbed_senders(replies)
+    yield with_exact_label(max(directions, key=lambda fates: (len(missed(fates)), len(troubled(fates)))))
     if later := [peer for peer in up if one_of(Server, sim, peer).term > leader.term]:
-        yield describe_later_term(evidence, later)
-    elif not parts and not delivered(replies):
-        awaited = (
-            requests._replace(receivers=[]) if len(delivered(requests)) < len(up) else replies._replace(senders=[])
-        )
-        yield with_exact_label(awaited)
+        yield later_term(evidence, later)
 
 
-def describe_later_term(evidence: RunEvidence, servers: Collection[int]) -> str:
+def later_term(evidence: RunEvidence, servers: Collection[int]) -> Statement:
     """Say that `servers` no longer accept a leader."""
-    state = f"{evidence.names(servers)} {be(evidence, len(servers))} in a later term"
-    return f"A server rejects the entries of a leader of an earlier term. {state}."
+    state = f"{evidence.names(servers)} {be(evidence, len(servers))} in a later term."
+    return by_rule("A server rejects the entries of a leader of an earlier term.", state)
 
 
-def _of_troubled_links(fates: Fates) -> Fates:
-    """Return only the messages on the links on which a fault has affected some."""
-    links = {(message.sender, message.receiver) for message in troubled(fates)}
-    messages = [message for message in fates.messages if (message.sender, message.receiver) in links]
-    senders, receivers = (sorted(set(agents)) for agents in zip(*links, strict=True))
-    return with_exact_label(fates._replace(messages=messages, senders=senders, receivers=receivers))
+def conflict(evidence: RunEvidence, leader: Server, server: Server) -> list[Statement]:
+    """Name the first entry of `server` that conflicts with the log of `leader`, if it has one."""
+    own, leading = server.log, leader.log
+    for index in range(max(server.commit_index, own.start, leading.start) + 1, min(own.last, leading.last) + 1):
+        if own.term_at(index) != leading.term_at(index):
+            # A faulty server can make the cluster lose a committed entry.
+            history = "is" if evidence.sim.lifecycle.misbehaved else "was never committed. It is"
+            facts = (
+                f"{server.name}'s entry {index:,} {history} from term {own.term_at(index)}, and that of the leader "
+                f"{leader.name} is from term {leading.term_at(index)}."
+            )
+            return [by_rule(CONFLICT_RULE, facts)]
+    return []
 
 
 def follower_lag(evidence: RunEvidence, leader: Server, follower: Server) -> Points:
     """Say why `follower` lacks entries of `leader`, if it does."""
-    peer, sim = follower.id, evidence.sim
+    peer = follower.id
     if peer not in leader.next_index or cluster.last_entry(follower) >= cluster.last_entry(leader):
         return
     since = recent_start(evidence, leader)
-    replies = evidence.fates(m.Appended, since=since, senders=[peer], to=leader.id)
-    answers = delivered(replies)
+    answers = delivered(evidence.fates(m.Appended, since=since, senders=[peer], to=leader.id))
     position = f"{follower.name}'s log ends at index {follower.log.last:,}, and {leader.name}'s at {leader.log.last:,}."
     limit = 1 if peer in leader.probing else leader.params.pipeline
-    if peer in leader.snapshot_timeout:
-        yield f"A leader sends its snapshot if it has compacted the entries that a follower needs. {position}"
+    if conflicting := conflict(evidence, leader, follower):
+        yield from conflicting
+    elif peer in leader.snapshot_timeout:
+        yield by_rule("A leader sends its snapshot if it has compacted the entries that a follower needs.", position)
         yield evidence.fates(m.InstallSnapshot, since=since, to=peer)
     elif answers and not answers[-1].message.success:
-        yield (
-            f"A follower rejects entries unless it has the one before them, so the leader goes back and resends from "
-            f"index {leader.next_index[peer]:,}. {position}"
-        )
+        rule = "A follower rejects entries unless it has the one before them."
+        yield by_rule(rule, position, f"So {leader.name} resends from index {leader.next_index[peer]:,}.")
     elif len(leader.inflight[peer]) >= limit:
         awaited = "its last request" if limit == 1 else f"its last {limit} requests"
-        yield (f"A leader sends no more entries to a follower that has not acknowledged {awaited}. {position}")
+        yield by_rule(f"A leader sends no more entries to a follower that has not acknowledged {awaited}.", position)
     else:
-        yield f"A follower gets each new entry from the leader in an AppendEntries request. {position}"
-    restarts = [span for span in sim.fault_log.spans.between(since, sim.now, *ABSENT_KINDS) if span.agent == peer]
-    if restarts:
-        yield describe_spans(evidence, restarts[-1:])
+        yield by_rule("A follower gets each new entry from the leader in an AppendEntries request.", position)
+    restarts = faults_of(evidence, peer, since, *ABSENT_KINDS)[-1:]
+    yield describe_spans(evidence, restarts)
     yield from exchange(evidence, leader, [peer], max([since, *[span.end_time for span in restarts]]))

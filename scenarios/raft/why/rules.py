@@ -10,20 +10,12 @@ from engine.declarations.decorators import one_of
 from engine.declarations.message_words import words_of
 from engine.declarations.notes import Note
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
-from scenarios.common.quorum_reasons import (
-    ABSENT_KINDS,
-    describe_timer_fault,
-    join_sentences,
-    sent_before,
-    with_exact_label,
-)
-from scenarios.common.reason_facts import describe_spans
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.common.quorum_reasons import describe_timer_fault, own_notes, sent_before, with_exact_label
 from scenarios.raft import messages as m
 from scenarios.raft import notes
-from scenarios.raft.metrics import leaders_by_term
 from scenarios.raft.reconfiguration import MAX_CATCH_UP_ROUNDS
 from scenarios.raft.server import Server
-from scenarios.raft.stores import NOBODY
 from scenarios.raft.why import elections, replication, status
 
 if TYPE_CHECKING:
@@ -39,70 +31,57 @@ def _steps_down(evidence: RunEvidence, note: Noted[notes.StepsDown]) -> Points:
     if event is not None and has_new_term:
         yield from _higher_term(evidence, server, event[SOURCE], words_of(event[MESSAGE]))
     elif server.is_removed or not server.members.has_vote(server.id):
-        yield f"A leader steps down once a configuration without it is committed. {server.name} learned that at {now}."
+        rule = "A leader steps down once a configuration without it is committed."
+        yield by_rule(rule, f"{server.name} learned that at {now}.")
     elif event is not None and event[KIND] == Kind.TIMER:
         since = max(0, note.time - server.max_election_timeout)
-        yield join_sentences(
-            f"With CheckQuorum, a leader steps down if its requests of the last "
-            f"{brief_duration(server.max_election_timeout)} have not reached "
-            f"{replication.describe_quorum(server.members)} "
-            f"and been answered. {server.name} found that at {now}.",
+        yield by_rule(
+            f"With CheckQuorum, a leader steps down after {brief_duration(server.max_election_timeout)} without "
+            f"replies from {replication.describe_quorum(server.members)}, counting itself.",
+            f"{server.name} did so at {now}.",
             describe_timer_fault(evidence, server.id, since),
         )
         yield from replication.exchange(evidence, server, replication.other_voters(server), since)
     elif event is not None and isinstance(event[MESSAGE], (m.AppendEntries, m.InstallSnapshot)):
-        yield (
-            f"A server follows any leader of its own term. {server.name} heard from {sim.names[event[SOURCE]]} at "
-            f"{now}."
-        )
+        rule = "A server follows any leader of its own term."
+        yield by_rule(rule, f"{server.name} heard from {sim.names[event[SOURCE]]} at {now}.")
 
 
 def _higher_term(evidence: RunEvidence, server: Server, sender: int, label: str) -> Points:
     """Say how the leader `server` learned of a higher term, and why not sooner."""
     sim, term = evidence.sim, server.term
-    leaders = leaders_by_term(sim)
-    has_no_leader = leaders.get(term) == (NOBODY,)
-    led = max([one for one, (leader,) in leaders.items() if one < term and leader != NOBODY], default=0)
-    yield join_sentences(
+    elected = [note for note in evidence.notes(notes.Elected) if note.data.term == term]
+    failed = term - elections.last_term_with_leader(evidence, term + 1)
+    yield by_rule(
         "A leader steps down when any message has a higher term than its own.",
-        f"{server.name} got term {term} in the {label} of {sim.names[sender]} at {format_moment(sim.now)}.",
-        f"{term - led} elections without a winner had raised the term." if has_no_leader and term - led > 1 else "",
+        f"{server.name} got term {term} in the {label} from {sim.names[sender]} at {format_moment(sim.now)}.",
+        f"{failed} elections without a winner had raised the term." if failed > 1 else "",
     )
-    if elected := [note for note in evidence.notes(notes.Elected) if note.data.term == term]:
+    if elected:
         successor = elected[-1]
         yield f"{sim.names[successor.agent]} had led term {term} since {format_moment(successor.time)}."
         yield sent_before(evidence.fates(m.Heartbeat, since=successor.time, to=server.id), sim.now)
     else:
-        yield from [
-            note for note in evidence.notes(notes.Stands) if note.data.term == term and not note.data.tentative
-        ][:1]
+        yield from [one for one in evidence.notes(notes.Stands) if one.data.term == term and not one.data.tentative][:1]
 
 
 def _entry_appended(evidence: RunEvidence, note: Noted[notes.Received]) -> Points:
     leader, index = one_of(Server, evidence.sim, note.agent), note.data.entry
     if index == leader.term_start_index:
-        yield (
-            f"A new leader appends an empty entry, because it may commit earlier entries only together with one of "
-            f"its own term. {leader.name} did so at index {index:,}."
-        )
-        return
-    yield (
-        f"A leader appends each command to its log, and commits it once it is stored on "
-        f"{replication.describe_quorum(leader.members)}. {leader.name} appended entry {index:,} at "
-        f"{format_moment(note.time)}."
-    )
+        rule = "A new leader appends an empty entry, because only an entry of its own term can commit earlier ones."
+    else:
+        rule = replication.commit_rule(leader.members)
+    yield by_rule(rule, f"{leader.name} appended entry {index:,} at {format_moment(note.time)}.")
 
 
 def _entries_deleted(evidence: RunEvidence, note: Noted[notes.Overwrites]) -> Points:
     sim, index = evidence.sim, note.data.first
     server = one_of(Server, sim, note.agent)
     term = f" of term {server.log.term_at(index)}" if index > server.log.start else ""
-    yield (
-        f"A follower deletes an entry that conflicts with the leader's, and all later ones. At index {index:,}, "
-        f"{sim.name_of(server.leader)} had another entry{term}."
+    yield by_rule(
+        replication.CONFLICT_RULE, f"At index {index:,}, {sim.name_of(server.leader)} had another entry{term}."
     )
-    appended = [one for one in evidence.notes(notes.Received) if one.data.entry == index]
-    for own in [one for one in appended if one.agent == server.id][-1:]:
+    for own in [one for one in own_notes(evidence, notes.Received, server.id) if one.data.entry == index][-1:]:
         yield f"{server.name} had appended its entry as leader at {format_moment(own.time)}, but never committed it."
         yield evidence.fates(
             m.AppendEntries,
@@ -115,30 +94,23 @@ def _entries_deleted(evidence: RunEvidence, note: Noted[notes.Overwrites]) -> Po
 
 def _snapshot_installed(evidence: RunEvidence, note: Noted[notes.Installed]) -> Points:
     sim = evidence.sim
-    yield (
-        f"A server compacts its log every {plural(sim.params.snapshot_every, 'entry')}. {sim.names[note.agent]} needed "
-        f"entries that {sim.names[note.data.leader]} had discarded, so it got the snapshot at "
-        f"{format_moment(note.time)}."
+    yield by_rule(
+        f"A server compacts its log every {plural(sim.params.snapshot_every, 'entry')}.",
+        f"{sim.names[note.agent]} needed entries that {sim.names[note.data.leader]} had discarded, so it got the "
+        f"snapshot at {format_moment(note.time)}.",
     )
-    stops = [span for span in sim.fault_log.spans.between(0, note.time, *ABSENT_KINDS) if span.agent == note.agent]
-    yield describe_spans(evidence, stops[-1:])
     yield with_exact_label(evidence.fates(m.AppendEntries, since=0, to=note.agent))
 
 
 def _configuration_changed(evidence: RunEvidence, note: Noted[notes.Changes]) -> Points:
-    leader = one_of(Server, evidence.sim, note.agent)
+    leader, now = one_of(Server, evidence.sim, note.agent), format_moment(note.time)
     if learners := leader.members.learners:
-        yield (
-            "A new server is a learner without a vote until it has caught up. That applied to "
-            f"{evidence.names(learners)} at {format_moment(note.time)}."
-        )
+        yield by_rule(replication.LEARNER_RULE, f"That applied to {evidence.names(learners)} at {now}.")
     if leader.params.membership == "joint":
-        rule = (
-            "A leader changes the voters through a joint configuration, which needs both the old and the new majority."
-        )
+        rule = "A leader changes the voters through a joint configuration, which needs the old and the new majority."
     else:
         rule = "A leader adds or removes one voter at a time, so that the old and the new majorities overlap."
-    yield f"{rule} From {format_moment(note.time)} on, a quorum needed {replication.describe_quorum(leader.members)}."
+    yield by_rule(rule, f"From {now} on, a quorum needed {replication.describe_quorum(leader.members)}.")
 
 
 def _transfer_started(evidence: RunEvidence, note: Noted[notes.HandsOver]) -> Points:
@@ -148,9 +120,9 @@ def _transfer_started(evidence: RunEvidence, note: Noted[notes.HandsOver]) -> Po
 def _transfer_aborted(evidence: RunEvidence, note: Noted[notes.TransferAborted]) -> Points:
     sim = evidence.sim
     leader = one_of(Server, sim, note.agent)
-    yield (
-        f"A leader aborts a transfer after {brief_duration(leader.max_election_timeout)}. "
-        f"{sim.names[note.data.target]} had not replaced {leader.name} by {format_moment(note.time)}."
+    yield by_rule(
+        f"A leader aborts a transfer after {brief_duration(leader.max_election_timeout)}.",
+        f"{sim.names[note.data.target]} had not replaced {leader.name} by {format_moment(note.time)}.",
     )
     yield from status.transfer_messages(evidence, leader, note.data.target)
 
@@ -158,19 +130,20 @@ def _transfer_aborted(evidence: RunEvidence, note: Noted[notes.TransferAborted])
 def _learner_stalled(evidence: RunEvidence, note: Noted[notes.LearnerStalled]) -> Points:
     sim, learner = evidence.sim, note.data.learner
     leader = one_of(Server, sim, note.agent)
-    yield (
+    yield by_rule(
         f"A leader waits {MAX_CATCH_UP_ROUNDS} rounds of {brief_duration(leader.max_election_timeout)} for a learner "
-        f"to catch up. {sim.names[learner]} had acknowledged index {leader.match_index.get(learner, 0):,}, and "
-        f"{leader.name} had committed {leader.commit_index:,}."
+        "to catch up.",
+        f"{sim.names[learner]} had acknowledged index {leader.match_index.get(learner, 0):,}, and {leader.name} had "
+        f"committed {leader.commit_index:,}.",
     )
     yield from replication.exchange(evidence, leader, [learner], replication.recent_start(evidence, leader))
 
 
 def _removal_learned(evidence: RunEvidence, note: Noted[notes.LearnsOfRemoval]) -> Points:
     sim = evidence.sim
-    yield (
-        f"No leader replicates to a removed server, so it is told when it asks for votes or to join. "
-        f"{sim.names[note.agent]} got that notice from {sim.names[note.data.sender]} at {format_moment(note.time)}."
+    yield by_rule(
+        "No leader replicates to a removed server, so it is told when it asks for votes or to join.",
+        f"{sim.names[note.agent]} got that notice from {sim.names[note.data.sender]} at {format_moment(note.time)}.",
     )
 
 

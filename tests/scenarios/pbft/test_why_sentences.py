@@ -8,16 +8,18 @@ pre-prepared at t+40ms, prepared at t+60ms, executed at t+80ms and answered at t
 from functools import lru_cache
 
 import pytest
-from msgspec.structs import replace
 
-from engine.base.duration import brief_duration
-from engine.runtime.events import TIME
+from engine.base.duration import brief_duration, format_moment
+from engine.base.viewdata.countdown_text import format_remaining
+from engine.runtime.events import SENT, TIME
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
+from engine.views.parts.countdowns import timer_countdown
 from scenarios.pbft import cluster, notes
 from scenarios.pbft.why import status, view_changes
 from scenarios.pbft.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
+from tests.support.note_moments import After, history_when, notes_of
 from tests.support.questions import Moment
 
 PARAMS = {"f": 2, "rate": 0.0, "latency": 0.02, "latency_model": "constant", "timeout": 0.8, "checkpoint_interval": 4}
@@ -38,7 +40,7 @@ RUNS = {
     "primary down": run(*pay(0.1), "at 0.5s crash r0", *pay(1)),
     # The replicas have a quorum for view 1 at 2.64s, and give up on it at 3.44s.
     "two primaries down": run("at 0.5s crash r0,r1", *pay(1)),
-    # They then wait twice as long for view 2, from 3.46s to 5.06s.
+    # They then wait longer for view 2.
     "three primaries down": run("at 0.5s crash r0,r1,r2", *pay(1), f=3),
     "r6 joins": run("at 0.5s crash r0", "at 0.5s partition c-1 > r6", *pay(1)),
     "r6 misses the view change": run("at 0.5s crash r0", "at 0.5s partition * > r6", *pay(1)),
@@ -67,225 +69,231 @@ RUNS = {
     "r6 cut off": run("at 0.05s partition r6 | *", *pay(0.1, 2)),
     # r6 executes the first of 9 requests. The others have a stable checkpoint at 8.
     "r6 restarts": run(*pay(0.1), "at 0.3s crash r6", *pay(0.4, 8), "at 1.5s restart r6"),
-    "tolerated": run("at 0.05s slow r3 2x", "at 0.05s loss 1%"),
+    "light loss": run("at 0.05s loss 1%"),
     "three modes": run("at 0.05s byzantine r4 silent", "at 0.05s byzantine r5 replayer", "at 0.05s byzantine r6 liar"),
     # The liars block every view until r4 is the primary, and only then reply.
     "three liars": run("at 0.05s byzantine r4,r5,r6 liar", *pay(0.1)),
     "three colluders": run("at 0.05s byzantine r4,r5,r6 colluder"),
-    **{f"{mode} primary": run(f"at 0.05s byzantine r0 {mode}") for mode in ("slow", "silent", "equivocator")},
+    "silent primary": run("at 0.05s byzantine r0 silent"),
 }
 
-# Each case has a run, a time in seconds, a question and a part of its answer. A question is STATUS, the name of an
-# agent, or words from a line of Events.
+# Each case has a run, a moment, a question and a part of its answer. A question is STATUS, the name of an agent, or
+# words from a line of Events. A moment in seconds directly follows a command of the script.
+RESENT = After(notes.AsksAll, plus=0.3)
+ASKED_FOR_VIEW = After(notes.WantsView, plus=0.01)
+VIEW_STARTED = After(notes.NewView, plus=0.03)
+ANSWERED = After(notes.Answered)
 STATUS_LINES = [
     (
-        "primary down", 2.1, STATUS,
-        "Only the primary r0 can order a request in view 0. r0 has been down since t=0.5s. A replica asks for a new "
-        "view if a request that it knows of has not executed within 800ms. r1 has waited for c-1's request since "
-        "t=1.82s, and gives up in 520ms.",
-    ),
-    ("primary down", 2.63, STATUS, "r1 learned of c-1's request at t=1.82s, and gave up at t=2.62s."),
-    (
-        "primary down", 2.63, STATUS,
-        "View 1 starts when its primary r1 has 5 VIEW-CHANGE messages. It has 1, from r1.",
+        "primary down", RESENT, STATUS,
+        "A client resends its request to all replicas after 800ms without 3 matching replies. c-1 sent request 2 to "
+        "r0 at t=1s, and had no reply at t=1.8s. A replica asks for a new view if a request that it knows of has not "
+        "executed within 800ms. r1 has waited for c-1's request since t=1.82s, and its timer has 520ms left. Only the "
+        "primary r0 can order a request in view 0. r0 has been down since t=0.5s.",
     ),
     (
-        "two primaries down", 2.9, STATUS,
+        "primary down", ASKED_FOR_VIEW, STATUS,
+        "had no reply at t=1.8s. A replica asks for a new view if a request that it knows of has not executed within "
+        "800ms. r1 waited for c-1's request from t=1.82s, and timed out at t=2.62s. View 1 starts when its primary r1 "
+        "has 5 VIEW-CHANGE messages. It has 1, from r1.",
+    ),
+    (
+        "two primaries down", After(notes.WantsView, plus=0.3), STATUS,
         "View 1 starts when its primary r1 has 5 VIEW-CHANGE messages. r1 has been down since t=0.5s.",
     ),
     (
-        "pre-prepares held", 1.2, STATUS,
-        "r1, r2, r3 and 3 more have not asked for view 1. A replica asks only after its own timeout, or once it has "
-        "the VIEW-CHANGE of 3 others.",
+        "pre-prepares held", After(notes.WantsView, plus=0.3), STATUS,
+        "A replica asks only after its own timeout, or once it has the VIEW-CHANGE of 3 others. r1, r2, r3 and 3 more "
+        "have not asked for view 1.",
     ),
     (
-        "no quorum", 1.9, STATUS,
+        "no quorum", After(notes.AsksAll, plus=0.1), STATUS,
         "A request needs matching votes from 5 of the 7 replicas. r4, r5 and r6 have been down since t=0.5s. A view "
         "change cannot help, because it also needs 5 replicas.",
     ),
-    ("no quorum", 3, STATUS, "A request needs matching votes from 5 of the 7 replicas. 5 can still send theirs."),
     (
-        "partition", 2.1, STATUS,
+        "partition", RESENT, STATUS,
         "A request needs matching votes from 5 of the 7 replicas. With the partition, no replica can get more than 4.",
     ),
     (
-        "primary deaf", 1.2, STATUS,
+        "primary deaf", RESENT, STATUS,
         "Only the primary r0 can order a request in view 0. r0 has no copy of c-1's request.",
     ),
     (
-        "checkpoints held", 2, STATUS,  # the log holds 16 sequence numbers
+        "checkpoints held", After(notes.Asked, plus=0.3, count=17), STATUS,  # the log holds 16 sequence numbers
         "A primary assigns no sequence number above its high watermark of 16 until 5 replicas confirm a later "
         "checkpoint.",
     ),
     (
-        "tolerated", 0.5, STATUS,  # STATUS is sent after half of the timeout
-        "A replica waits only for the first 5 of 7 votes. Clients and backups time out only after 800ms. A request "
-        "needs matching votes from 5 of the 7 replicas. A replica asks the others for missing messages after 400ms "
-        "without progress.",
+        "slow network", 0.51, STATUS,
+        "A request takes 5 message delays in a row, including its reply. Each round of votes waits for the first 5 of "
+        "7, and a client resends after 800ms.",
+    ),
+    (
+        "light loss", 0.06, STATUS,
+        "A request needs matching votes from 5 of the 7 replicas. A replica asks the others for missing messages "
+        "after 400ms without progress.",
     ),
 ]  # fmt: skip
 AGENTS = [
     (
-        "healthy", 0.15, "r1",
+        "healthy", After(notes.Accepts, plus=0.03), "r1",
         "Seq 1 needs 5 matching prepare votes, counting the PRE-PREPARE. r1 has 2, from r0 and r1.",
     ),
-    ("healthy", 0.27, "r1", "Seq 2 executes after 5 matching COMMIT messages. r1 has 1, from r1."),
-    ("healthy", 1, "r1", "view 0 is the turn of r0. r1 has executed up to seq 8, and knows of no other request."),
     (
-        "primary down", 1.3, "c-1",
+        "healthy", After(notes.Answered, plus=0.07), "r1",
+        "Seq 2 executes after 5 matching COMMIT messages. r1 has only its own.",
+    ),
+    (
+        "healthy", After(notes.Answered, plus=0.1, count=8), "r1",
+        "View 0 is the turn of r0. r1 has executed up to seq 8, and knows of no other request.",
+    ),
+    (
+        "primary down", After(notes.Asked, plus=0.3, count=2), "c-1",
         "A client resends its request to all replicas after 800ms without 3 matching replies. c-1 sent request 2 to "
         "r0 at t=1s, and has no reply.",
     ),
-    ("primary down", 2.1, "r0", "Next, r1 requests view 1 in 520ms."),
-    ("primary down", 2.67, "r1", "to r1 for seq 2 in view 1 are still in flight."),
+    ("primary down", VIEW_STARTED, "r1", "r1 reached that quorum for view 1 at t=2.64s."),
     (
-        "primary down", 2.67, "r0",
-        "A request needs matching votes from 5 of the 7 replicas. 6 remain. r1 replaced it as primary at t=2.64s.",
+        "primary down", VIEW_STARTED, "r0",
+        "A request needs matching votes from 5 of the 7 replicas. 6 are running. r1 replaced it as primary at t=2.64s.",
     ),
     (
-        "commits held, primary down", 2.1, "r2",  # two views have failed, so only the replicas' timeout has doubled
-        "A client resends to all replicas after 800ms, and a backup asks for a new view if it then waits for 1.6s.",
+        "two primaries down", After(notes.WantsView, plus=0.3), "r1",
+        "the others must time out and skip it. r1 is the primary of the view that they ask for.",
     ),
-    ("two primaries down", 2.9, "r2", "Without a NEW-VIEW, r2 asks for view 2 in 540ms."),
     (
-        "r6 joins", 2.65, "r6",
+        "r6 joins", After(notes.NewView, plus=0.01), "r6",
         "A replica joins a view change once 3 others have asked for a later view. So r6 left view 0 at t=2.64s.",
     ),
-    ("r6 misses the view change", 2.7, "r6", "r6 is still in view 0. It enters view 1 when the NEW-VIEW arrives"),
     (
-        "r1 skips its view", 3.5, "r6",
-        "View 1 starts when its primary r1 has 5 VIEW-CHANGE messages. r1 has already moved on to view 2.",
+        "r6 misses the view change", VIEW_STARTED, "r6",
+        "r6 has not accepted one. The NEW-VIEW from r1 to r6 for view 1 was lost in the partition.",
     ),
     (
-        "pre-prepares withheld", 0.3, "r1",
+        "r1 skips its view", After(notes.WantsView, plus=0.88), "r6",
+        "its primary r1 has 5 VIEW-CHANGE messages. r1 has given up on it, and asked for view 2.",
+    ),
+    (
+        "pre-prepares withheld", After(notes.AsksAll, plus=0.1), "r1",
         "Only the primary r0 can order a request in view 0. r1 has accepted no PRE-PREPARE for seq 1.",
     ),
     (
-        "pre-prepares withheld", 0.93, "r1",
-        "Only the primary r0 can order a request in view 0. r0 has left that view for view 1.",
+        "pre-prepares withheld", ASKED_FOR_VIEW, "r1",
+        "Only the primary r0 can order a request in view 0. r0 is not in that view.",
     ),
     (
-        "no quorum", 1.3, "r4",
-        "A request needs matching votes from 5 of the 7 replicas. No replica can get more than 4 now.",
+        "no quorum", After(notes.Asked, plus=0.3), "r4",
+        "A request needs matching votes from 5 of the 7 replicas. No replica can get more than 4.",
     ),
     (
-        "slow quorum", 1.05, "c-1",
+        "slow quorum", After(notes.Asked, plus=0.05), "c-1",
         "Each round of votes and each view change needs 5 of the 7 replicas, so it waits for a slow one.",
     ),
     (
-        "slow network", 1.7, "c-1",
-        "A request takes 5 message delays in a row, from REQUEST to REPLY. Since t=1s, a typical message has needed "
-        "300ms, against a timeout of 800ms.",
+        "slow network", After(notes.Accepts, plus=0.4), "c-1",
+        "A request takes 5 message delays in a row, including its reply. Since t=1s, a typical message has needed "
+        "300ms.",
     ),
     (
-        "r6 cut off", 0.6, "r6",
-        "executes each batch that 3 others report. r6 is at seq 0, and the furthest replica at seq 2.",
+        "r6 cut off", After(notes.Answered, plus=0.3, count=2), "r6",
+        "executes each batch that 3 of them report. r6 is at seq 0, and the furthest replica at seq 2.",
     ),
     ("r6 restarts", 1.51, "r6", "because the log is gone. r6 is at seq 1, and the furthest replica at seq 9."),
 ]  # fmt: skip
 LINES = [
     (
-        "healthy", 1, "Seq 1 executed",
+        "healthy", ANSWERED, "Seq 1 executed",
         "A replica executes a batch after 5 matching votes in each of two rounds, or when 3 others report it. r0, r1, "
         "r2 and 2 more had reached seq 1 at t=0.18s.",
     ),
     (
-        "healthy", 1, "Checkpoint 8",  # seq 8 executes at 0.88s
+        "healthy", After(notes.Answered, plus=0.1, count=8), "Checkpoint 8",  # seq 8 executes at 0.88s
         "Replicas take a checkpoint every 4 sequence numbers, and it is stable with 5 matching digests. r4 had those "
         "for seq 8 at t=0.9s.",
     ),
-    ("primary down", 2.1, "c-1 timed out", "c-1 sent request 2 to r0 at t=1s, and had no reply at t=1.8s."),
+    ("primary down", RESENT, "c-1 timed out", "c-1 sent request 2 to r0 at t=1s, and had no reply at t=1.8s."),
     (
-        "primary down", 2.67, "View 1 started",
-        "A view starts when its primary has 5 VIEW-CHANGE messages. r1 asked for view 1 at t=2.62s, and r1 had them "
-        "at t=2.64s.",
+        "primary down", VIEW_STARTED, "View 1 started",
+        "A view starts when its primary has 5 VIEW-CHANGE messages. r1 reached that quorum for view 1 at t=2.64s.",
     ),
     (
-        "two primaries down", 3.5, "View 2 started",
-        "asked for view 2 at t=3.44s, when view 1 under r1 had timed out, and r2 had them at t=3.46s. Once 5 replicas "
-        "have asked for a view, it must start within 800ms. r6 waited for view 1 from t=2.64s to t=3.44s,",
+        "two primaries down", VIEW_STARTED, "View 2 started",
+        "Once 5 replicas have asked for a view, it must start within 800ms. r6 waited for view 1 from t=2.64s, and "
+        "timed out at t=3.44s. View 1 starts when its primary r1 has 5 VIEW-CHANGE messages. r1 had been down",
     ),
     (
-        "three primaries down", 5.1, "View 3 started",
-        "asked for view 3 at t=5.06s, when 2 other views had timed out, and r3 had them at t=5.08s. Once 7 replicas "
-        "have asked for a view, it must start within 1.6s (doubled after each failed view).",
+        "commits held", ANSWERED, "completed after",
+        "From t=0.1s, a request waited through 2 view changes, which began between t=0.92s and t=1.76s.",
     ),
-    ("commits held", 2.1, "completed after", "2 views started between t=0.96s and t=1.8s."),
     (
-        "no quorum", 3, "completed after",
+        "no quorum", ANSWERED, "completed after",
         "A request needs matching votes from 5 of the 7 replicas. From t=0.5s to t=2s, only 4 were running.",
     ),
     (
-        "slow network", 2.6, "completed after",  # 5 delays of 300ms
+        "slow network", ANSWERED, "completed after",  # 5 delays of 300ms
         "c-1 sent request 1 at t=1s, and had 3 matching replies at t=2.5s.",
     ),
     (
-        "r6 restarts", 1.6, "State transfer",  # STATUS, CHECKPOINT, FETCH and STATE-TRANSFER take 80ms
-        "A replica fetches a later checkpoint once 3 replicas have reported the same digest for it. r6 had executed "
-        "only up to seq 1 when checkpoint 8 arrived at t=1.58s. All 42 COMMIT messages to r6 for seq 2 to 8 were lost",
+        "r6 restarts", After(notes.CatchesUp), "State transfer",  # two round trips take 80ms
+        "once 3 others report the same digest. r6 had executed only up to seq 1 when it got checkpoint 8 from r1 at "
+        "t=1.58s. All 42 COMMIT messages to r6 for seq 2 to 8 were lost",
     ),
     (
-        "empty new-view", 2.7, "r6 rejected",
+        "empty new-view", After(notes.Rejected), "r6 rejected",
         "A NEW-VIEW must follow from the 5 valid VIEW-CHANGE messages that it contains. r6 got this NEW-VIEW from r1 "
         "at t=2.66s.",
     ),
 ]  # fmt: skip
 ATTACKS = [
-    ("slow primary", 0.1, "r0", "r0 holds each request for 640ms, just under the timeout of 800ms."),
     (
-        "silent primary", 0.1, "r0",
-        "A client resends its request to all replicas after 800ms. A backup asks for a new view if a request that it "
-        "knows of waits for 800ms.",
+        "silent primary", 0.06, "r0",
+        "A client resends its request to all replicas after 800ms, and a backup asks for a new view if a request that "
+        "it knows of waits for 800ms.",
     ),
     (
-        "equivocator primary", 0.1, "r0",
-        "so neither gets 5 COMMIT messages. A backup asks for a new view if a request that it knows of waits for "
-        "800ms.",
-    ),
-    (
-        "three modes", 0.1, "r6",
+        "three modes", 0.06, "r6",
         "A quorum needs only 5 of the 7 replicas, and counts only matching votes. A client needs 3 matching replies.",
     ),
-    ("three colluders", 0.1, "r4", "Two quorums of 5 may share only 3 replicas"),
+    ("three colluders", 0.06, "r4", "Two quorums of 5 may share only 3 replicas"),
     (
-        "three liars", 0.5, "r4",  # no replica has replied yet
-        "A client trusts 3 matching replies, because at most 2 may be false. r4, r5 and r6 can all return the same "
+        "three liars", 0.06, "r4",
+        "A client trusts 3 matching replies, because at most 2 may be false. r4, r5 and r6 could all return the same "
         "false result.",
     ),
     (
-        "three liars", 6.85, "returned: forged",
-        "A client accepts any result that 3 replicas return. c-1 had that many for “forged” at t=6.76s. A client "
-        "trusts 3 matching replies, because at most 2 may be false. r4, r5 and r6 all returned the same false result.",
-    ),
-    (
-        "three liars", 6.85, "r0 rejected",
-        "A replica installs a state only if 3 replicas have reported its digest. r0 got this STATE-TRANSFER from r5 "
-        "at t=6.8s.",
+        "three liars", After(notes.Answered, plus=0.09), "r0 rejected",
+        "A replica installs a state only if 3 replicas have reported its digest. r0 got this state transfer from r5",
     ),
 ]  # fmt: skip
-CASES = sorted([*STATUS_LINES, *AGENTS, *LINES, *ATTACKS])  # the questions about one moment are neighbours
+# The questions about one run are neighbours.
+CASES = sorted([*STATUS_LINES, *AGENTS, *LINES, *ATTACKS], key=lambda case: case[0])
 
 
-def history_at(name, until):
+def history_at(name, when):
     script, params = RUNS[name]
-    return history_of("pbft", 1, script, until, params)
+    return history_when("pbft", 1, script, when, params)
 
 
 @lru_cache(maxsize=1)
-def moment_at(name, until):
-    return Moment(history_at(name, until))
+def moment_at(name, when):
+    return Moment(history_at(name, when))
 
 
-def evidence_at(name, until):
-    return RunEvidence(history_at(name, until).sim)
+def evidence_at(name, when):
+    return RunEvidence(history_at(name, when).sim)
+
+
+def texts(points):
+    return [point.text for point in points]
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
-    ("name", "until", "question", "expected"), CASES, ids=[f"{case[0]}-{case[1]}-{case[2]}" for case in CASES]
+    ("name", "when", "question", "expected"), CASES, ids=[f"{case[0]}-{case[2]}" for case in CASES]
 )
-def test_an_answer_has_the_numbers_of_its_run(name, until, question, expected):
-    moment = moment_at(name, until)
+def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
+    moment = moment_at(name, when)
     if question == STATUS:
         answer = moment.status()
     else:
@@ -293,67 +301,84 @@ def test_an_answer_has_the_numbers_of_its_run(name, until, question, expected):
     assert expected in answer.text
 
 
-def test_an_idle_client_has_its_rate_and_the_time_until_its_next_request():
+def test_an_idle_client_has_the_time_until_its_next_request():
     moment = Moment(history_of("pbft", 1, [], 0.001, PARAMS | {"rate": 0.25}))
     due = cluster.clients(moment.sim)[0].ctx.timers["ask"][TIME] - moment.sim.now
-    assert moment.agent("c-1").text == (
-        "A client makes requests at random times, 0.25 a second on average. c-1 has none pending, and its next is due "
-        f"in {brief_duration(due)}."
+    assert moment.agent("c-1").text.endswith(f"c-1 has none pending, and its timer has {format_remaining(due)} left.")
+
+
+@pytest.mark.integration
+def test_a_longer_timeout_is_the_one_that_the_replica_has_waited():
+    moment = moment_at("three primaries down", VIEW_STARTED)
+    left = next(note for note in notes_of(moment, notes.WantsView) if note.data.view == 3)
+    start = moment.sim.trace.raw_event(left.index)[SENT]
+    assert left.time - start > moment.sim.params.timeout_us
+    assert moment.line("View 3 started").points[1] == (
+        f"Once 7 replicas have asked for a view, it must start within {brief_duration(left.time - start)}. "
+        f"{moment.sim.names[left.agent]} waited for view 2 from {format_moment(start)}, and timed out at "
+        f"{format_moment(left.time)}. Failed view changes had raised that timeout from 800ms."
+    )
+
+
+@pytest.mark.integration
+def test_a_stopped_primary_has_the_present_timeout_of_the_backups():
+    moment = moment_at("commits held, primary down", 2.01)  # two views have failed
+    timer = timer_countdown(cluster.replicas(moment.sim)[3], "progress")
+    assert timer.duration > moment.sim.params.timeout_us
+    assert f"it knows of waits for {brief_duration(timer.duration)}." in moment.agent("r2").text
+
+
+@pytest.mark.integration
+def test_a_forged_result_has_the_time_of_its_last_reply():
+    moment = moment_at("three liars", ANSWERED)
+    assert moment.line("returned: forged").points[0] == (
+        f"A client accepts any result that 3 replicas return. c-1 had that many for “forged” at "
+        f"{format_moment(moment.sim.now)}."
     )
 
 
 def test_a_tolerated_partition_has_the_quorum_and_the_replicas_that_remain():
-    assert list(REASONS.no_harm(evidence_at("r6 cut off", 0.06))) == [
-        "A request needs matching votes from 5 of the 7 replicas. 6 can still send theirs."
+    assert texts(REASONS.no_harm(evidence_at("r6 cut off", 0.06))) == [
+        "A request needs matching votes from 5 of the 7 replicas. The primary r0 can still get 6."
     ]
 
 
 def test_a_stall_with_too_many_faults_counts_the_correct_replicas():
-    evidence = evidence_at("three modes", 0.1)
-    assert list(status.excess_faults(evidence, cluster.replicas(evidence.sim)[4:])) == [
+    evidence = evidence_at("three modes", 0.06)
+    assert texts(status.excess_faults(evidence, cluster.replicas(evidence.sim)[4:])) == [
         "A request needs matching votes from 5 of the 7 replicas. With r4, r5 and r6 faulty, the correct ones have "
         "only 4."
     ]
 
 
 def test_a_violation_with_too_many_faults_has_the_bound_and_the_size_of_the_group():
-    evidence = evidence_at("three modes", 0.1)
+    evidence = evidence_at("three modes", 0.06)
     sim, harm = evidence.sim, ReportedHarm(Measure.VIOLATION, invariant="agreement")
     period = HarmPeriod(harm, 0, sim.now, sim.fault_log.spans.active(), is_over=True)
-    assert list(REASONS.harm(evidence, period)) == [
-        "PBFT is safe only while at most 2 of the 7 replicas have been Byzantine. In this run, r4, r5 and r6 have."
+    assert texts(REASONS.harm(evidence, period)) == [
+        "PBFT is safe only if at most 2 of the 7 replicas have been Byzantine. In this run, r4, r5 and r6 have."
     ]
 
 
 def test_a_request_whose_votes_were_lost_waits_for_the_retransmission():
-    evidence = evidence_at("votes lost", 0.7)
+    evidence = evidence_at("votes lost", ANSWERED)
     [answer] = evidence.notes(notes.Answered)
-    # The backups have the request from 0.14s and send STATUS at 0.54s. It, the resent votes and the replies take 60ms.
-    assert next(iter(REASONS.rules[notes.Answered](evidence, answer))) == (
+    # The backups have the request from 0.14s and ask at 0.54s. That, the resent votes and the replies take 60ms.
+    assert next(iter(REASONS.rules[notes.Answered](evidence, answer))).text == (
         "A replica asks the others for missing messages after 400ms without progress. c-1 sent request 1 at t=0.1s, "
         "and had 3 matching replies at t=0.6s."
     )
 
 
 def test_a_request_that_did_not_need_the_lost_votes_blames_no_retransmission():
-    evidence = evidence_at("spare votes lost", 0.7)
+    evidence = evidence_at("spare votes lost", ANSWERED)
     [answer] = evidence.notes(notes.Answered)
-    assert next(iter(REASONS.rules[notes.Answered](evidence, answer))).startswith("A request takes 5 message delays")
+    assert next(iter(REASONS.rules[notes.Answered](evidence, answer))).rule.startswith("A request takes 5 message")
 
 
-def test_a_view_whose_first_request_is_not_in_the_trace_has_only_the_time_of_its_quorum():
-    evidence = evidence_at("primary down", 2.64)
-    [start] = evidence.notes(notes.NewView)
-    assert list(REASONS.rules[notes.NewView](evidence, replace(start, data=notes.NewView(view=8, kept=0)))) == [
-        "A view starts when its primary has 5 VIEW-CHANGE messages. r1 had them at t=2.64s."
-    ]
-
-
-def test_a_primary_that_cannot_decide_has_more_view_changes_than_the_quorum():
-    evidence = evidence_at("primary down", 2.63)
+def test_a_primary_that_cannot_decide_has_enough_view_changes():
+    evidence = evidence_at("primary down", ASKED_FOR_VIEW)
     _, primary, *backups = cluster.replicas(evidence.sim)
     primary.view_changes.update({backup.id: backup.view_changes[backup.id] for backup in backups})
-    assert next(iter(view_changes.new_view_wait(evidence, 1, primary))) == (
-        "View 1 starts when its primary r1 has 5 VIEW-CHANGE messages. It has 6, from r1, r2, r3 and 3 more, but they "
-        "leave open which batches to keep."
-    )
+    wait = next(iter(view_changes.new_view_wait(evidence, 1, primary)))
+    assert wait.facts == "It has enough, but they leave open which batches to keep."

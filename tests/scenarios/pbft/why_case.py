@@ -37,13 +37,13 @@ def compare_counts(moment):
     sim, compared = moment.sim, 0
     for replica in cluster.replicas(sim):
         text = moment.agent(replica.name).text
-        pattern = rf"Seq (\d+) (needs|executes after) [^.]*\. {replica.name} has (\d+)"
+        pattern = rf"Seq (\d+) (needs|executes after) [^.]*\. {replica.name} has (\d+|only its own)"
         for seq, verb, count in re.findall(pattern, text):
             cells = phase_cells(replica, int(seq), views.versions(sim).letters(int(seq)))
             cell = cells[PHASES.index("prepare" if verb == "needs" else "commit")]
-            assert cell.is_kept or int(count) == cell.have, text
+            assert cell.is_kept or (int(count) if count.isdigit() else 1) == cell.have, text
             compared += 1
         for view, count in re.findall(r"View (\d+) starts when [^.]*\. It has (\d+)", text):
-            assert min(int(count), sim.params.quorum) == cluster.votes_at_primary(sim, int(view)), text
+            assert int(count) == cluster.votes_at_primary(sim, int(view)), text
             compared += 1
     return compared

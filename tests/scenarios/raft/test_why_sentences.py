@@ -9,14 +9,18 @@ from functools import lru_cache
 
 import pytest
 
-from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.duration import SECOND, format_moment
+from engine.base.viewdata.countdown_text import format_remaining
 from engine.runtime.events import TIME
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
+from engine.tools.explanation.reasons.statements import Statement
 from scenarios.raft import cluster, notes
+from scenarios.raft.stores import Answered, Asked
 from scenarios.raft.views import election_timer
 from scenarios.raft.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
+from tests.support.note_moments import After, moment_when, notes_of
 from tests.support.questions import Moment
 
 PARAMS = {
@@ -68,111 +72,118 @@ RUNS = {
     "removal": run("at 0.4s remove-server s5", servers=6),
 }
 
-# Each case has a run, a time in seconds, a question and a part of its answer. A question is STATUS, the name of an
-# agent, or words from a line of Events.
+# Each case has a run, a moment, a question and a part of its answer. A question is STATUS, the name of an agent, or
+# words from a line of Events.
+ENTRY_4 = After(notes.Received, plus=0.005, count=4)
+SUCCEEDED = After(notes.Elected, plus=0.3, count=2)
+FOURTH_ATTEMPT = After(Asked, plus=2.05, count=2)  # every 600ms from 0.55s on
 STATUS_LINES = [
     (
-        "healthy", 0.5, STATUS,
+        "healthy", After(Answered, plus=0.08, count=4), STATUS,
         "A leader commits an entry once it is stored on 3 of the 5 voters. s1 has committed all its entries, up to "
         "index 5.",
     ),
     (
-        "majority down", 2.6, STATUS,
-        "A candidate needs the votes of 3 of the 5 voters. s1, s2 and s3 have been down since t=0.5s.",
+        "majority down", FOURTH_ATTEMPT, STATUS,
+        "A candidate needs the votes of 3 of the 5 voters. Only s4 and s5 can vote. s1, s2 and s3 have been down since "
+        "t=0.5s.",
     ),
 ]  # fmt: skip
 AGENTS = [
     (
-        "healthy", 0.115, "s1",
-        "A candidate needs the votes of 3 of the 5 voters. s1 asked at t=0.1s, and has only its own.",
+        "healthy", After(notes.Stands, plus=0.015), "s1",
+        "A candidate needs the votes of 3 of the 5 voters. s1 has only its own.",
     ),
     (
-        "healthy", 0.355, "s1",
-        "A leader commits an entry once it is stored on 3 of the 5 voters. For entry 4, s1 knows of only its own copy.",
+        "healthy", ENTRY_4, "s1",
+        "A leader commits an entry once it is stored on 3 of the 5 voters. For entry 4, s1 knows of only its own copy. "
+        "A candidate needs the votes of 3 of the 5 voters. s1 won term 1 at t=0.12s, with those of s1, s2 and s3.",
+    ),
+    ("healthy", ENTRY_4, "s2", "s2's log ends at index 3, and s1's at 4."),
+    (
+        "healthy", ENTRY_4, "c-1",
+        "A client waits 600ms for a reply, and then tries a random server. c-1 tried s1 at t=0.34s, and its timer has "
+        "585ms left.",
     ),
     (
-        "healthy", 0.355, "s1",
-        "s1 has led term 1 since t=0.12s, and sends a heartbeat every 70ms to prevent an election.",
+        "two clients", After(notes.Received, plus=0.015, count=5), "s2",
+        "s2 has committed up to index 3 of 5, and s1 up to 4.",
     ),
-    ("healthy", 0.355, "s2", "s2's log ends at index 3, and s1's at 4."),
     (
-        "healthy", 0.355, "c-1",
-        "A client waits 600ms for a reply, and then tries a random server. c-1 tried s1 at t=0.34s, and retries in "
-        "585ms.",
+        "majority down", FOURTH_ATTEMPT, "c-1",
+        "c-1 began at t=0.55s, last tried s4 at t=2.35s, and its timer has 350ms left.",
     ),
-    ("two clients", 0.44, "s2", "s2 has committed up to index 3 of 5, and s1 up to 4."),
+    ("leader cut off", SUCCEEDED, "s1", "s1 is still in term 1, although s2 leads term 2."),
     (
-        "majority down", 2.6, "c-1",  # every 600ms from 0.55s on
-        "c-1 sent its request 4 times from t=0.55s on, last to s4 at t=2.35s, and retries in 350ms.",
+        "leader cut off", SUCCEEDED, "s1",
+        "s1's entry 3 was never committed. It is from term 1, and that of the leader s2 is from term 2.",
     ),
-    ("leader cut off", 0.9, "s1", "s1 is still in term 1, although s2 leads term 2."),
     (
-        "slow leader", 0.6, "s2",
+        "slow leader", After(notes.Elected, plus=0.5), "s2",
         "A leader sends a heartbeat every 70ms by its own timer. s1 has been 4× slower since t=0.3s.",
     ),
-    ("slow votes", 0.2, "s1", "the election timeout, which is at most 600ms. A message takes 250ms one way."),
-    ("s5 lags", 0.645, "s5", "goes back and resends from index 3. s5's log ends at index 2, and s2's at 6."),
     (
-        "full pipeline", 0.5, "s5",
+        "slow votes", After(notes.Stands, plus=0.1), "s1",
+        "the election timeout, which is at most 600ms. A message takes 250ms one way.",
+    ),
+    (
+        "s5 lags", After(notes.Elected, plus=0.025, count=2), "s5",
+        "s5's log ends at index 2, and s2's at 6. So s2 resends from index 3.",
+    ),
+    (
+        "full pipeline", After(Answered, plus=0.03, count=4), "s5",
         "has not acknowledged its last 3 requests. s5's log ends at index 2, and s1's at 5.",
     ),
     (
-        "transfer", 0.65, "s1",
+        "transfer", After(notes.HandsOver, plus=0.05), "s1",
         "A leader refuses requests for up to 600ms while the target catches up and starts an election. s5 has "
         "acknowledged index 2 of 5.",
     ),
+    ("snapshot", After(notes.Installed, plus=0.2), "s5", "so it got the snapshot at t=1.06s."),
 ]  # fmt: skip
 LINES = [
+    ("healthy", ENTRY_4, "appends an entry", "stored on 3 of the 5 voters. s1 appended entry 4 at t=0.35s."),
     (
-        "healthy", 0.5, "is elected",
-        "A candidate needs the votes of 3 of the 5 voters. s1 asked at t=0.1s, and had those of s1, s2 and s3 at "
-        "t=0.12s.",
-    ),
-    (
-        "healthy", 0.355, "appends an entry",
-        "commits it once it is stored on 3 of the 5 voters. s1 appended entry 4 at t=0.35s.",
-    ),
-    (
-        "prevote", 0.2, "becomes a candidate",
+        "prevote", After(notes.Elected), "becomes a candidate",
         "With PreVote, a server raises its term only if 3 of the 5 voters would vote for it. s1 had those at t=0.12s.",
     ),
     (
-        "leader cut off", 1.2, "s1 steps down",
-        "s1 got term 2 in the Heartbeat of s2 at t=1.05s. s2 had led term 2 since t=0.62s.",
+        "leader cut off", After(notes.Overwrites), "s1 steps down",
+        "s1 got term 2 in the heartbeat from s2 at t=1.05s. s2 had led term 2 since t=0.62s.",
     ),
     (
-        "leader cut off", 1.2, "s1 deletes",
+        "leader cut off", After(notes.Overwrites), "s1 deletes",
         "At index 3, s2 had another entry of term 2. s1 had appended its entry as leader at t=0.46s,",
     ),
     (
-        "check quorum", 1, "s1 steps down",  # the first heartbeat that is 600ms after the last replies, at 0.35s
-        "With CheckQuorum, a leader steps down if its requests of the last 600ms have not reached 3 of the 5 voters "
-        "and been answered. s1 found that at t=0.96s.",
+        "check quorum", After(notes.StepsDown), "s1 steps down",  # the last replies are from 0.35s
+        "With CheckQuorum, a leader steps down after 600ms without replies from 3 of the 5 voters, counting itself. "
+        "s1 did so at t=0.96s.",
     ),
     (
-        "snapshot", 1.1, "installs a snapshot",  # s5 rejects the heartbeat that is sent at 1.03s
+        "snapshot", After(notes.Installed, plus=0.2), "installs a snapshot",  # s5 rejects the heartbeat of 1.03s
         "A server compacts its log every 4 entries. s5 needed entries that s1 had discarded, so it got the snapshot "
         "at t=1.06s.",
     ),
-    ("transfer", 1.3, "aborts", "A leader aborts a transfer after 600ms. s5 had not replaced s1 by t=1.24s."),
     (
-        "learner cut off", 3.6, "stops waiting",
+        "transfer", After(notes.TransferAborted), "aborts",
+        "A leader aborts a transfer after 600ms. s5 had not replaced s1 by t=1.24s.",
+    ),
+    (
+        "learner cut off", After(notes.LearnerStalled), "stops waiting",
         "A leader waits 4 rounds of 600ms for a learner to catch up. s6 had acknowledged index 0, and s1 had "
         "committed 5.",
     ),
-    ("removal", 0.5, "changes the configuration", "From t=0.4s on, a quorum needed 3 of the 5 voters."),
+    ("removal", After(notes.Changes), "changes the config", "From t=0.4s on, a quorum needed 3 of the 5 voters."),
 ]  # fmt: skip
-CASES = sorted([*STATUS_LINES, *AGENTS, *LINES])  # the questions about one moment are neighbours
+# The questions about one run are neighbours.
+CASES = sorted([*STATUS_LINES, *AGENTS, *LINES], key=lambda case: case[0])
 
 
 @lru_cache(maxsize=1)
-def moment_at(name, until):
+def moment_at(name, when):
     script, params = RUNS[name]
-    return Moment(history_of("raft", 1, script, until, params))
-
-
-def notes_of(moment, kind):
-    return RunEvidence(moment.sim).notes(kind)
+    return moment_when("raft", 1, script, when, params)
 
 
 def sentences_about_delay(moment, start):
@@ -181,15 +192,15 @@ def sentences_about_delay(moment, start):
     period = HarmPeriod(
         ReportedHarm(Measure.DELAY), round(start * SECOND), sim.now, sim.fault_log.spans.active(), is_over=True
     )
-    return [point for point in REASONS.harm(RunEvidence(sim), period) if isinstance(point, str)]
+    return [point.text for point in REASONS.harm(RunEvidence(sim), period) if isinstance(point, Statement)]
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
-    ("name", "until", "question", "expected"), CASES, ids=[f"{case[0]}-{case[1]}-{case[2]}" for case in CASES]
+    ("name", "when", "question", "expected"), CASES, ids=[f"{case[0]}-{case[2]}" for case in CASES]
 )
-def test_an_answer_has_the_numbers_of_its_run(name, until, question, expected):
-    moment = moment_at(name, until)
+def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
+    moment = moment_at(name, when)
     if question == STATUS:
         answer = moment.status()
     else:
@@ -198,27 +209,22 @@ def test_an_answer_has_the_numbers_of_its_run(name, until, question, expected):
 
 
 def test_the_followers_of_a_crashed_leader_have_their_last_contact_and_their_timers():
-    moment = moment_at("leader down", 0.7)
+    moment = moment_at("leader down", After(Asked, plus=0.15, count=2))
     left = {one.name: election_timer(moment.sim, one).remaining for one in cluster.servers(moment.sim)[1:]}
-    first = min(left, key=left.get)
-    assert moment.agent("s2").points[0] == (
-        f"{TIMEOUT_RULE} s2 last heard from s1 at t=0.48s, and its timer has {brief_duration(left['s2'])} left."
-    )
-    assert moment.agent("s1").points[1] == (
-        f"{TIMEOUT_RULE} {first} last heard from s1 at t=0.48s, and times out first, in {brief_duration(left[first])}."
-    )
+    for name, point in (("s2", moment.agent("s2").points[0]), (min(left, key=left.get), moment.agent("s1").points[1])):
+        timer = format_remaining(left[name])
+        assert point == f"{TIMEOUT_RULE} {name} last heard from s1 at t=0.48s, and its timer has {timer} left."
 
 
 def test_an_outage_has_the_times_of_the_timeout_the_election_and_each_attempt():
-    moment = moment_at("leader down", 1.3)
+    moment = moment_at("leader down", After(Answered, count=2))
     campaign = notes_of(moment, notes.Stands)[1]
     name, asked = moment.sim.names[campaign.agent], format_moment(campaign.time)
     assert moment.line("candidate for term 2").points[0] == (
         f"{TIMEOUT_RULE} {name} last heard from s1 at t=0.48s, and timed out at {asked}."
     )
     victory = moment.line("leader of term 2").points[0]
-    assert f"{name} asked at {asked}, and had those of" in victory
-    assert victory.endswith(f" at {format_moment(campaign.time + ROUND_TRIP)}.")
+    assert f"{name} won term 2 at {format_moment(campaign.time + ROUND_TRIP)}, with those of" in victory
     # The retry is redirected after one round trip, and the write takes two more.
     assert sentences_about_delay(moment, 0.5) == [
         "A client waits 600ms for a reply, and then tries a random server. c-1 tried s1 at t=0.55s, s2 at t=1.15s and "
@@ -235,20 +241,16 @@ def test_a_repeated_campaign_has_the_term_and_the_time_of_the_previous_one():
     )
 
 
-def test_a_slow_commit_has_its_entry_and_the_latency_of_its_request():
+def test_a_slow_commit_has_the_latency_of_its_request_and_the_rule_that_it_waited_for():
     # The entry takes 150ms to the followers. The request, the acknowledgements and the reply take 10ms each.
-    assert sentences_about_delay(moment_at("slow entries", 0.7), 0.4) == [
-        "A leader commits an entry once a majority has acknowledged it. s1 appended entry 3 at t=0.51s, and committed "
-        "it 160ms later.",
-        "A client sends one request at a time, and waits for the leader's reply. c-1 sent one at t=0.5s, and had the "
-        "reply after 180ms.",
+    assert sentences_about_delay(moment_at("slow entries", After(Answered, count=2)), 0.4) == [
+        "A client sends one request at a time, and waits for the leader's reply. c-1 sent one at t=0.5s, and had its "
+        "reply at t=0.68s.",
+        "A leader replies only once a majority has acknowledged the entry.",
     ]
 
 
-def test_an_idle_client_has_its_mean_pause_and_the_time_until_its_next_request():
-    moment = Moment(history_of("raft", 1, [], 0.001, PARAMS | {"rate": 0.25}))
+def test_an_idle_client_has_the_time_until_its_next_request():
+    moment = moment_when("raft", 1, [], 0.001, PARAMS | {"rate": 0.25})
     due = moment.sim.agents[moment.sim.ids["c-1"]].ctx.timers["next"][TIME] - moment.sim.now
-    assert moment.agent("c-1").text == (
-        "After each reply, a client pauses for a random time, 4s on average. c-1 has no request pending, and its next "
-        f"is due in {brief_duration(due)}."
-    )
+    assert moment.agent("c-1").text.endswith(f"c-1 has none pending, and its timer has {format_remaining(due)} left.")

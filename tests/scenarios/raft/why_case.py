@@ -43,7 +43,7 @@ def compare_counts(moment):
         for name, index in re.findall(r"(s\d+)'s log ends at index (\d+)", text):
             assert int(index) == rows[name].first + len(rows[name].terms) - 1, text
             compared += 1
-        for needed, name in re.findall(r"votes of (\d+) of the \d+ voters\. (s\d+) asked at \S+ and has ", text):
+        for needed, name in re.findall(r"votes of (\d+) of the \d+ voters\. (s\d+) has ", text):
             assert int(needed) == rows[name].votes[2], text
             compared += 1
     return compared
