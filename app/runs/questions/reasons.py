@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import cached_property, partial
 
 from app.runs.control_run.controls import ControlRuns
@@ -147,7 +148,7 @@ class Questions:
         fault = next((one for one in faults if one.start_event == headline.index), faults[-1])
         harm = self._measured_harm() if self._is_alone(fault) else []
         effects = [*self._affected_agent(fault), *(self._warning_since(fault) or harm)]
-        rules: list[Reason] = [lambda evidence: self._reasons.no_harm(evidence._replace(fault=fault.start_event))]
+        rules: list[Reason] = [lambda evidence: self._reasons.no_harm(replace(evidence, fault=fault.start_event))]
         count: list[Reason] = [partial(count_affected_messages, fault=fault)]
         reason = next((one for one in map(self._about_fault, (effects, rules, count)) if one.points), NO_REASON)
         lines = [line.text.removesuffix(".") for _, line in lines_of_event(sim, fault.start_event)]

@@ -216,7 +216,7 @@ def _window_rule(evidence: RunEvidence) -> str:
 
 def no_harm(evidence: RunEvidence) -> Points:
     """Yield the rule that meets each kind of the latest active faults."""
-    spans = evidence.sim.fault_log.spans.active()
+    spans = evidence.active_faults()
     latest = max([span.start.time for span in spans], default=0)
     for span in {span.kind: span for span in spans if span.start.time == latest}.values():
         yield from _effect(evidence, span)

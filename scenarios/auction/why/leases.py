@@ -157,7 +157,7 @@ def _missing_reports(evidence: RunEvidence, manager: Manager, award: TaskAward, 
         yield slow
     elif step and isinstance(step.data, notes.GaveUp):
         abandoned = f"{evidence.names([holder])} had abandoned {award.task} at {format_moment(step.time)}."
-        yield f"{abandoned} {describe_fates(evidence, all_reports).text}".rstrip()
+        yield f"{abandoned} {describe_fates(evidence, all_reports)}".rstrip()
     else:
         yield reports
 

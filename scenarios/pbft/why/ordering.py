@@ -157,7 +157,7 @@ def _pre_prepare_wait(evidence: RunEvidence, replica: Replica, view: int, seq: i
     rule = f"Only the primary {primary.name} can order a request in view {view}."
     proposals = _step_fates(evidence, m.PrePrepare, view, seq, [primary.id], [replica.id])
     if troubled(proposals) or (proposals.messages and not delivered(proposals)):
-        yield describe_fates(evidence, proposals)._replace(rule=rule)
+        yield by_rule(rule, describe_fates(evidence, proposals))
     elif absence := describe_absence(evidence, [primary.id]):
         yield by_rule(rule, absence)
     elif primary.mode in attacks.OBSTRUCTING_MODES:
@@ -165,7 +165,7 @@ def _pre_prepare_wait(evidence: RunEvidence, replica: Replica, view: int, seq: i
     elif primary is not replica and (primary.view != view or primary.view_pending):
         yield by_rule(rule, f"{primary.name} {be(evidence)} not in that view.")
     elif request is not None and not knows(primary, request):
-        copies = describe_fates(evidence, request_fates(evidence, request, to=primary.id)).facts
+        copies = describe_fates(evidence, request_fates(evidence, request, to=primary.id))
         yield by_rule(rule, f"{primary.name} {has(evidence)} no copy of {sim.names[request.client]}'s request.", copies)
     elif primary.seqno >= primary.high_watermark and seq > primary.seqno:
         yield by_rule(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
-from typing import Any, NamedTuple, TypeAlias, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
 from engine.runtime.trace.trace import Noted
@@ -79,8 +79,10 @@ class AnswerWriter:
                 continue
             worded = describe_fates(evidence, point) if isinstance(point, Fates) else point
             statement = Statement(worded) if isinstance(worded, str) else worded
+            faults = statement.faults | evidence.named_faults
+            evidence.named_faults.clear()
             if statement.text:
-                yield statement
+                yield statement._replace(faults=faults)
 
     def _rule_of(self, note: Noted[Any], depth: int, count: int) -> list[Statement]:
         if not depth:

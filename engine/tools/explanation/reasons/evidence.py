@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
-from typing import Any, NamedTuple, TypeAlias
+from dataclasses import dataclass, field
+from typing import Any, TypeAlias
 
 from engine.base.plural import abbreviate_list, join_with_and
 from engine.declarations.message_words import message_words
@@ -21,7 +22,8 @@ MAX_NAMES = 4  # in a complete list
 Kinds: TypeAlias = type | tuple[type, ...]
 
 
-class RunEvidence(NamedTuple):
+@dataclass(frozen=True)
+class RunEvidence:
     """The run `sim`, which a reason only reads. It `is_past` if it stands just after an earlier note.
 
     The trace has only the latest events and notes. What it lacks may still have happened.
@@ -31,6 +33,8 @@ class RunEvidence(NamedTuple):
     sim: Simulation
     is_past: bool = False
     fault: int = 0
+    named_faults: set[int] = field(default_factory=set)
+    """The events that started the faults which the next point tells of. `AnswerWriter` moves them to that point."""
 
     def active_faults(self, *kinds: FaultKind) -> list[FaultSpan]:
         """Return the active faults that the question is about, or only those of `kinds`."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from itertools import chain, islice
 
 from engine.base.commands.values import MILLION, format_percent
 from engine.base.duration import brief_duration, format_moment
@@ -10,7 +11,6 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, Fa
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fates import MISSED, Fates, MessageFate, MessageOutcome
-from engine.tools.explanation.reasons.statements import Statement
 from engine.views.stopped import STOP_KINDS
 
 MAX_SENTENCES = 3
@@ -27,20 +27,20 @@ DISTURBANCES = (
 """The outcomes that a sentence counts together."""
 
 
-def describe_fates(evidence: RunEvidence, fates: Fates) -> Statement:
+def describe_fates(evidence: RunEvidence, fates: Fates) -> str:
     """Return the sentences about `fates`. The text is empty if no sender has stopped and all messages came on time."""
     telling = _most_telling(fates)
-    faults = frozenset([message.fault.start.event for message in telling if message.fault])
-    statements = [Statement(_describe_messages(evidence, fates, telling), faults)] if telling else []
+    evidence.named_faults.update([message.fault.start.event for message in telling if message.fault])
+    sentences = [_describe_messages(evidence, fates, telling)] if telling else []
     stopped = [sender for sender in fates.senders if not evidence.sim.lifecycle.is_up(sender)]
-    statements += _describe_senders(evidence, fates, sorted({*stopped, *fates.silent}))
-    shown = statements[:MAX_SENTENCES]
-    return Statement(" ".join([one.text for one in shown]), frozenset().union(*[one.faults for one in shown]))
+    senders = _describe_senders(evidence, fates, sorted({*stopped, *fates.silent}))
+    return " ".join(islice(chain(sentences, senders), MAX_SENTENCES))
 
 
 def describe_own_fault(evidence: RunEvidence, agents: Collection[int], span: FaultSpan) -> str:
     """Return a clause such as `r0 and r1 have been down since t=2s`, for `agents` that all have a fault like `span`."""
     names, start, is_plural = evidence.names(agents), format_moment(span.start.time), len(agents) > 1
+    evidence.named_faults.add(span.start.event)
     if span.kind is FaultKind.DEPARTURE:
         return f"{names} left at {start}"
     state = "down" if span.kind in DOWN_KINDS else span.traits.adjective
@@ -66,7 +66,7 @@ def _scope(fates: Fates) -> str:
 # Senders
 
 
-def _describe_senders(evidence: RunEvidence, fates: Fates, senders: Sequence[int]) -> Iterator[Statement]:
+def _describe_senders(evidence: RunEvidence, fates: Fates, senders: Sequence[int]) -> Iterator[str]:
     """Yield a sentence for each fault of the `senders`, which have stopped or are silent, and one for the others."""
     by_fault: dict[tuple[object, ...], list[FaultSpan]] = {}
     healthy = []
@@ -80,9 +80,10 @@ def _describe_senders(evidence: RunEvidence, fates: Fates, senders: Sequence[int
         text = describe_own_fault(evidence, agents, spans[0])
         if evidence.sim.lifecycle.is_up(agents[0]):
             text += f", and {_sent_none(evidence, fates, agents)}"
-        yield Statement(f"{text}.", frozenset([span.start.event for span in spans]))
+        evidence.named_faults.update([span.start.event for span in spans])
+        yield f"{text}."
     if healthy:
-        yield Statement(f"{evidence.names(healthy)} {_sent_none(evidence, fates, healthy)}.")
+        yield f"{evidence.names(healthy)} {_sent_none(evidence, fates, healthy)}."
 
 
 def _fault_of_sender(evidence: RunEvidence, sender: int, since: int) -> FaultSpan | None:

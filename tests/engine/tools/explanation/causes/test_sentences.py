@@ -9,6 +9,7 @@ from engine.tools.explanation.causes.sentences import (
     HarmEvidence,
     Quantity,
     RepairEvidence,
+    describe_cause_of_harm,
     describe_causes,
     describe_harm_evidence,
     describe_repair_evidence,
@@ -105,3 +106,20 @@ def test_the_size_without_the_fault_precedes_that_in_the_run(
     sim, faults = faults_of("at 3s crash p1")
     evidence = HarmEvidence(faults, quantity, size_in_run, size_without, has_other_faults, "the harm")
     assert describe_harm_evidence(sim, evidence) == f"Cause: the crash of p1, since t=3s. {sentence}"
+
+
+@pytest.mark.parametrize(
+    ("size_without", "sentence"),
+    [
+        (2, "Cause of the backlog: the crash of p1, since t=3s."),
+        (
+            19,
+            "Cause of a part of the backlog: the crash of p1, since t=3s. Without it: 19 tasks queued, instead of 26.",
+        ),
+    ],
+)
+def test_a_fault_that_causes_less_than_half_of_a_count_is_the_cause_of_a_part(size_without, sentence):
+    sim, faults = faults_of("at 3s crash p1")
+    queued = Quantity(noun="task", after="queued")
+    evidence = HarmEvidence(faults, queued, 26, size_without, has_other_faults=False, effect="the backlog")
+    assert describe_cause_of_harm(sim, evidence) == sentence

@@ -6,7 +6,7 @@ from engine.base.duration import SECOND
 from engine.tools.explanation.causes.suspects import faults_before
 from engine.tools.explanation.reasons.answers import AnswerWriter
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.fate_sentences import describe_fates
+from engine.tools.explanation.reasons.fate_sentences import describe_fates, describe_own_fault
 from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages
 from engine.tools.explanation.reasons.statements import by_rule
@@ -73,13 +73,13 @@ def evidence_after(script, *, is_past=False):
 )
 def test_the_sentence_says_what_became_of_the_messages(script, sentence):
     evidence = evidence_after(script)
-    assert describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0)).text == sentence
+    assert describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0)) == sentence
 
 
 def test_a_sender_that_is_back_has_the_start_and_the_end_of_its_fault():
     evidence = evidence_after("at 1.5s crash p2; at 3.7s restart p2")
-    statement = describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0))
-    assert "p2 was down from t=1.5s to t=3.7s" in statement.text
+    sentence = describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0))
+    assert "p2 was down from t=1.5s to t=3.7s" in sentence
 
 
 @pytest.mark.parametrize(
@@ -93,7 +93,7 @@ def test_a_sender_that_is_back_has_the_start_and_the_end_of_its_fault():
 def test_a_fault_has_one_count_of_its_messages(script, sentence):
     evidence = evidence_after(script)
     fault = faults_before(evidence.sim, evidence.sim.events)[0]
-    assert [point.text for point in count_affected_messages(evidence, fault)] == [sentence]
+    assert list(count_affected_messages(evidence, fault)) == [sentence]
 
 
 def test_an_answer_states_a_rule_once():
@@ -116,13 +116,26 @@ def test_the_fates_are_data():
 
 def test_stopped_senders_share_a_sentence_that_names_their_fault():
     evidence = evidence_after("at 0.5s crash p2,p3", is_past=True)
-    statement = describe_fates(evidence, evidence.fates(Beat, since=SECOND, senders=[1, 2], to=0))
-    assert statement.text == "p2 and p3 had been down since t=0.5s."
-    assert statement.faults == {span.start.event for span in evidence.sim.fault_log.spans.active()}
+    sentence = describe_fates(evidence, evidence.fates(Beat, since=SECOND, senders=[1, 2], to=0))
+    assert sentence == "p2 and p3 had been down since t=0.5s."
+    assert evidence.named_faults == {span.start.event for span in evidence.sim.fault_log.spans.active()}
 
 
 def test_a_description_replaces_the_time_and_no_sender_selects_nothing():
     evidence = evidence_after("at 0.5s partition p1 | *")
     third = evidence.fates(Beat, since=SECOND, senders=[1], where=lambda beat: beat.number == 3, about="number 3")
-    assert describe_fates(evidence, third).text == "The Beat from p2 to p1 number 3 was lost in the partition."
-    assert describe_fates(evidence, evidence.fates(Beat, since=0, senders=[])).text == ""
+    assert describe_fates(evidence, third) == "The Beat from p2 to p1 number 3 was lost in the partition."
+    assert describe_fates(evidence, evidence.fates(Beat, since=0, senders=[])) == ""
+
+
+def test_an_answer_knows_the_faults_that_the_points_which_it_keeps_have_named():
+    sim = evidence_after("at 0.5s crash p2; at 1s crash p3").sim
+    first, second = sim.fault_log.spans.active()
+
+    def reason(evidence):
+        yield "A fact."
+        yield f"{describe_own_fault(evidence, [1], first)}."
+        yield f"{describe_own_fault(evidence, [2], second)}."
+
+    answer = AnswerWriter(sim, None, None).answer([reason, lambda _: ["Another part."]])
+    assert len(answer.points) == 3 and answer.faults == {first.start.event}
