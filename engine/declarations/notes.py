@@ -196,6 +196,11 @@ def template_fields(note: Note, name_of: NameOf) -> dict[str, Any]:
     return {name: name_of(value) if name in agents else value for name, value in note.items()}
 
 
+def named_agents(note: object) -> list[int]:
+    """Return the ids in the `AgentId` fields of `note`. The engine's own notes have none."""
+    return [note[name] for name in agent_id_fields(type(note))] if isinstance(note, Note) else []
+
+
 class _Placeholders(dict[str, Any]):
     """The values for the placeholders in a note's template."""
 

@@ -30,9 +30,9 @@ def echo_line(sim: Simulation, given: UserCommand) -> NarrationLine | None:
     return None if is_too_old or _described_notes(sim, given) else _echo(sim, given)
 
 
-def command_headline(sim: Simulation, speed: float) -> Headline | None:
+def command_headline(sim: Simulation, speed: float, *, is_playing: bool = False) -> Headline | None:
     """Return a headline for the user's latest command, if it is recent at `speed` virtual seconds per second."""
-    given = _command_to_answer(sim)
+    given = _command_to_answer(sim, is_playing=is_playing)
     if given is None or sim.now - given.time > DISPLAY_TIME_S * speed * SECOND:
         return None
     described = _described_notes(sim, given)
@@ -42,18 +42,19 @@ def command_headline(sim: Simulation, speed: float) -> Headline | None:
         return None
     if not described:
         text = _echo(sim, given).text.removesuffix(".")
-        return Headline((text, f"Command “{given.command}”"), "accent", COMMANDED, index=given.index)
+        return Headline((text, f"Command “{given.command}”"), "accent", COMMANDED, index=given.index, time=given.time)
     note, line = described[0]
     if note.kind == "join":  # a warning about the newcomer says more than that it joined
         note, line = next((one for one in described if one[1].tone == "warn"), described[0])
     texts = note_texts(sim, note, line)
     if others := sum([other.kind == note.kind for other, _ in described[1:]]):
         texts = (*[f"{text} (and {others:,} more)" for text in texts], texts[-1])
-    return Headline(texts, "accent" if line.tone == "plain" else line.tone, COMMANDED, index=given.index)
+    tone = "accent" if line.tone == "plain" else line.tone
+    return Headline(texts, tone, COMMANDED, index=given.index, time=given.time)
 
 
-def _command_to_answer(sim: Simulation) -> UserCommand | None:
-    """Return the latest command, or once time has passed the fault that came with it.
+def _command_to_answer(sim: Simulation, *, is_playing: bool) -> UserCommand | None:
+    """Return the latest command, or the fault that came with it if time has passed or the run `is_playing`.
 
     A suggested fault is often followed at once by a scenario's command that adds work.
     """
@@ -63,7 +64,9 @@ def _command_to_answer(sim: Simulation) -> UserCommand | None:
     if not commands:
         return None
     latest = commands[-1]
-    together = takewhile(lambda given: given.time == latest.time < sim.now, reversed(commands))
+    if latest.time == sim.now and not is_playing:
+        return latest
+    together = takewhile(lambda given: given.time == latest.time, reversed(commands))
     built_in = next((given for given in together if not isinstance(given.command, c.ScenarioCommand)), None)
     return built_in if built_in and asks_for_fault(sim, built_in.command) else latest
 

@@ -62,7 +62,8 @@ from engine.views.events import (
 from engine.views.fault_notes import expiry_line, fault_index
 from engine.views.faults import agent_marks, side_labels
 from engine.views.frame_inputs import DEFAULT_INPUTS, FrameInputs
-from engine.views.headline import DISPLAY_TIME_S, end_reason, headline
+from engine.views.headline import DISPLAY_TIME_S, candidate_headlines, end_reason
+from engine.views.headline_hold import HeadlineHold
 from engine.views.messages.arrows import ArrowBuilder
 from engine.views.messages.drops import without_past_drops
 from engine.views.messages.exchanges import exchange_matrix
@@ -120,6 +121,7 @@ class Framer:
         self.causes: tuple[Cause, ...] = ()
         """The causal trace of the selection, as set by `trace_back`."""
         self._paused_on: Headline | None = None  # the command at which the run was paused, until it plays again
+        self._hold = HeadlineHold()
 
     def frame(
         self, parts: Collection[str] = PARTS, inputs: FrameInputs = DEFAULT_INPUTS, *, about: str = "", chosen: str = ""
@@ -146,18 +148,19 @@ class Framer:
     def headline(self, inputs: FrameInputs = DEFAULT_INPUTS) -> Headline:
         """Return the text of the status line."""
         lines = self.event_lines()
-        return headline(
+        candidates = candidate_headlines(
             self.sim,
             lines[-1] if lines else None,
             ignore_end=inputs.has_tutorial,
             is_playing=inputs.is_playing,
             command=self.command_headline(inputs),
         )
+        return self._hold.choose({self.sim: candidates}, inputs).headline
 
     def command_headline(self, inputs: FrameInputs = DEFAULT_INPUTS) -> Headline | None:
         """Return the headline of a recent command. While the run is paused, a step or a seek away from it ends that."""
         sim = self.sim
-        command = command_headline(sim, inputs.speed or sim.declared.default_speed)
+        command = command_headline(sim, inputs.speed or sim.declared.default_speed, is_playing=inputs.is_playing)
         if command is None or inputs.is_playing:
             self._paused_on = None
         elif (sim.events, sim.now) == (command.index, sim.series.latest_commands[-1].time):

@@ -53,7 +53,7 @@ def _double_spend_outcome(sim: Simulation) -> Iterator[ExplainedHeadline]:
         if isinstance(note.data, notes.DoubleSpendWins | notes.Defrauded | notes.DoubleSpendEnds):
             text = note.data.sentence(sim.names[note.agent], sim.name_of).removesuffix(".")
             texts = (text, text.partition(": ")[0])
-            headline = Headline(texts, note.data.tone, OUTCOME_RANK, "cause", note.index)
+            headline = Headline(texts, note.data.tone, OUTCOME_RANK, "cause", note.index, time=note.time)
             yield ExplainedHeadline(headline, partial(explain_note, noted=note))
             return
 

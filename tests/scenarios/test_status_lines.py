@@ -30,7 +30,7 @@ def test_a_busy_run_has_one_line_for_its_routine_work_and_a_status_of_the_presen
         notes = [one for one in sim.trace.notes if one.kind == note]
         [line] = [line for line in framer.event_lines() if text in line.text]
         assert (line.time, line.text.endswith(f"({len(notes)} times).")) == (notes[-1].time, len(notes) > 1)
-        assert not framer.headline().texts[0].startswith("at ")
+        assert framer.headline().time is None or framer.headline().rank
 
 
 @pytest.mark.integration

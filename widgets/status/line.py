@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from engine.base.viewdata.headline_text import dated_texts, time_prefix
 from engine.base.viewdata.panes import ActiveFault, Headline
 from widgets.kit.clickable import clickable
 from widgets.kit.drawing import Drawing
@@ -15,6 +16,7 @@ from widgets.status.faults import badges_with_countdown, fault_badges
 from widgets.status.replay import ReplayNotice, compose_replay
 
 MIN_HEADLINE_WIDTH = 12  # with fewer cells left, only the faults are shown
+MIN_DATED_WIDTH = 8  # with fewer cells left after its time, a headline is not shown
 MIN_CLAUSE_WORDS = 4
 
 
@@ -87,8 +89,8 @@ def compose_status(faults: tuple[ActiveFault, ...], headline: Headline, key: str
     timed = badges_with_countdown(faults, width - _min_width(headline))
     answers = [fault.answer for fault in faults if fault.answer and not (timed and fault.is_answer_in_countdown)]
     if answers:
-        texts = (*[f"{answers[0]} · {text}" for text in headline.texts], answers[0])
-        headline = replace(headline, texts=texts, rank=max(1, headline.rank))
+        texts = (*[f"{answers[0]} · {text}" for text in dated_texts(headline)], answers[0])
+        headline = replace(headline, texts=texts, rank=max(1, headline.rank), time=None)
         left = width - _min_width(headline)
         badges = (timed and badges_with_countdown(faults, left)) or fault_badges(faults, left, with_names=True)
     else:
@@ -103,28 +105,31 @@ def compose_status(faults: tuple[ActiveFault, ...], headline: Headline, key: str
 
 def _min_width(headline: Headline) -> int:
     """Return the cells that the badges should leave for `headline`."""
-    shortest = cells(clean(headline.texts[-1])) + 3 if headline.rank and headline.texts else 0
+    shortest = cells(clean(dated_texts(headline)[-1])) + 3 if headline.rank and headline.texts else 0
     return max(MIN_HEADLINE_WIDTH, shortest)
 
 
 def compose_headline(headline: Headline, key: str, label: str, width: int, *, has_badges: bool = False) -> Line:
     """Return the longest text of `headline` that fits in `width` cells, with the key hint if there is room.
 
-    A failure is red, unless the line `has_badges`, which then mark it.
+    A failure is red, unless the line `has_badges`, which then mark it. The time of a past event is never left out.
     """
     texts = [clean(text) for text in headline.texts]
-    room = width - 3
+    prefix = time_prefix(headline)
+    room = width - 3 - cells(prefix)
+    if prefix and room < MIN_DATED_WIDTH:
+        return []
     if not headline.rank:
         text = first_fitting(texts, room, _shorten(texts[-1], room))
-        return [(f"  {text}", text_ink(headline.tone))]
+        return [(f"  {prefix}{text}", text_ink(headline.tone))]
     hint_width = _key_hint_width(key, label) if key else 0
     text = first_fitting(texts, room - hint_width, "")
     if not text:  # drop the key hint before shortening the sentence
         hint_width = 0
         text = first_fitting(texts, room, _shorten(texts[-1], room))
-    line: Line = [(f"  {text}", "bad!" if headline.tone == "bad" and not has_badges else "title")]
+    line: Line = [(f"  {prefix}{text}", "bad!" if headline.tone == "bad" and not has_badges else "title")]
     if hint_width:
-        line.append((" " * (width - 2 - cells(text) - hint_width), "plain"))
+        line.append((" " * (width - line_cells(line) - hint_width), "plain"))
         line += clickable(key, [(f" {key}", "accent!"), (f" {label} ", "plain")])
     return line
 

@@ -14,6 +14,7 @@ from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.control_run.verdicts import NO_WORK, Verdict
 from app.runs.control_run.wording import describe_at_several_lengths, tone_of
 from engine.base.duration import SECOND
+from engine.base.viewdata.headline_text import dated_texts
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_log import FaultPeriod
 from engine.simulation import Simulation
@@ -71,9 +72,9 @@ def with_costs(
 
 def _before_warning(effect: Headline, warning: Headline) -> Headline:
     """Return the `effect` of a fault, followed where it fits by the scenario's `warning`, which often is its cause."""
-    *whole, shortest = warning.texts  # which may be only a countdown
+    *whole, shortest = dated_texts(warning)  # which may be only a countdown
     joined = [f"{first} · {second}" for seconds in (whole, [shortest]) for first in effect.texts for second in seconds]
-    return replace(warning, texts=(*joined, *effect.texts), tone=effect.tone)
+    return replace(warning, texts=(*joined, *effect.texts), tone=effect.tone, time=None)
 
 
 def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float) -> Iterator[Headline]:

@@ -22,7 +22,7 @@ from engine.declarations.decorators import is_declared, method_named
 from engine.declarations.describe import kind_of_type
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.labels import note_display_of
-from engine.declarations.notes import ENGINE_NOTE_KINDS, Note, Quiet, Repeated, agent_id_fields
+from engine.declarations.notes import ENGINE_NOTE_KINDS, Note, Quiet, Repeated, agent_id_fields, named_agents
 from engine.runtime.execution.role_selectors import is_selectable_attribute, matching_agents, selectable_attributes
 from engine.runtime.trace.trace import Noted
 
@@ -206,7 +206,7 @@ class NoteCondition(Condition):
         """Count `noted` if its kind and its agents match."""
         if noted.kind != self.kind or not _selects_any(sim, self._who, [noted.agent]):
             return
-        if not self._about or _selects_any(sim, self._about, _named_agents(noted)):
+        if not self._about or _selects_any(sim, self._about, named_agents(noted.data)):
             self.count += 1
             self.last = noted
 
@@ -220,11 +220,6 @@ class NoteCondition(Condition):
 def _selects_any(sim: Simulation, word: str, agents: Sequence[int]) -> bool:
     """Return whether `word` is empty, or selects one of `agents`."""
     return not word or not set(agents).isdisjoint(agents_selected_by(sim, word, include_removed=True))
-
-
-def _named_agents(noted: Noted) -> list[int]:
-    note = noted.data
-    return [note[name] for name in agent_id_fields(type(note))] if isinstance(note, Note) else []
 
 
 def read_condition(text: str, sim: Simulation) -> Condition:

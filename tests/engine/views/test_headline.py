@@ -6,9 +6,10 @@ import pytest
 
 from app.runs.live.several_runs.side_by_side_frames import SidesFramer
 from engine.base.plural import plural
-from engine.base.viewdata.panes import Headline, NarrationLine
+from engine.base.viewdata.headline_text import dated_texts
+from engine.base.viewdata.panes import Headline
 from engine.views.framing import Framer
-from engine.views.headline import _fallback_headline, headline
+from engine.views.headline import headline
 from scenarios.finality.scenario import Finality
 from scenarios.launch import launch, launch_sides
 from tests.support.demos import recorded_demo
@@ -23,20 +24,21 @@ def said(scenario: str, until: float, script: str = "", seed: int = 7, **params:
 
 
 @pytest.mark.integration(everywhere=True)
-def test_the_default_headline_is_the_latest_event() -> None:
+def test_a_steady_sentence_comes_before_the_latest_event() -> None:
     assert said("gossip", 1.5) == ("21/40 have update f1; latest receiver: a-13, from a-11", "")
-    assert said("pbft", 0.24) == ("3 messages in flight: PRE-PREPARE", "")
-    assert said("paxos", 30.0, "at 1s loss 0%", rate=0.001)[0].startswith("at 1.0s · ")
+    assert said("pbft", 0.24) == ("0 requests answered so far, 1 unfinished", "")
 
 
 @pytest.mark.integration(everywhere=True)
-def test_the_totals_replace_an_old_event_while_work_is_completed() -> None:
-    (sim,) = recorded_demo("auction", 1)
-    sim.run(until=4)
-    old, done = NarrationLine(0, "An old event."), sim.metrics()["tasks_done"]
-    fallback = _fallback_headline(sim, 1, old)
-    assert done and fallback.texts[0].startswith(f"{plural(done, 'task')} completed so far")
-    assert _fallback_headline(sim, sim.now + 1, old).texts == ("at 0.0s · An old event.",)
+def test_the_totals_replace_the_latest_event_once_work_is_completed() -> None:
+    (sim,) = recorded_demo("auction", 16500)
+    sim.run(until=0.5)
+    framer = Framer(sim)
+    latest = framer.event_lines()[-1]
+    assert (framer.headline().texts, framer.headline().time) == ((latest.text,), latest.time)
+    sim.run(until=6)
+    done = sim.metrics()["tasks_done"]
+    assert done and framer.headline().texts[0].startswith(f"{plural(done, 'task')} completed so far, ")
 
 
 @pytest.mark.integration
@@ -112,7 +114,7 @@ def test_a_violation_has_the_highest_priority() -> None:
     sim.invariant_checker.broken["agreement"] = FirstViolation(3_000_000, 41, "two blocks under number 4")
     found = headline(sim)
     assert (found.texts[-1], found.answer, found.index) == ("agreement violated", "cause", 41)
-    assert found.texts[0] == "at 3.00s · agreement violated: two blocks under number 4"
+    assert dated_texts(found)[0] == "at 3.00s · agreement violated: two blocks under number 4"
 
 
 CUT = Headline(("the network is cut: 21 | 19 agents", "the network is cut", "cut"), "warn")
@@ -165,7 +167,7 @@ def demo_headline(name: str, seed: int, script: str, until: float) -> Headline:
 
 @pytest.mark.integration
 def test_an_old_violation_keeps_its_time_and_gives_way_to_a_later_fault_or_a_stall() -> None:
-    *dated, _ = demo_headline("gossip", 2, FALSIFIED, 49).texts
+    dated = dated_texts(demo_headline("gossip", 2, FALSIFIED, 49))
     assert all(text.startswith("at ") and "one-text-per-version violated" in text for text in dated)
     later = demo_headline("gossip", 2, FALSIFIED + "at 50s partition a-0[1-8] | *", 62)
     assert later.texts[0].startswith("Partitioned: ") and later.answer == "heal"

@@ -27,7 +27,7 @@ from engine.simulation import Simulation
 from engine.views.causal_chains import Find, last_change_of_agent
 from engine.views.frame_inputs import DEFAULT_INPUTS, FrameInputs
 from engine.views.framing import PARTS, Framer
-from engine.views.headline import headline
+from engine.views.headline import candidate_headlines, highest_ranking
 from engine.views.metrics import with_whole_run
 
 STATE_WIDTH = 13  # columns for the state of an agent in another run
@@ -206,20 +206,22 @@ class RunsFramer(Framer):
         # Use the highest default speed, or the key events of a slow side would flash by.
         speed = max(sim.declared.default_speed for sim in self.sims) if inputs.is_playing else 0
         times = [max([given.time for given in sim.series.latest_commands[-1:]], default=0) for sim in self.sims]
-        headlines = []
-        for label, framer, lines, time in zip(self.labels, self.framers, self.event_lines_by_run(), times, strict=True):
+        candidates = {}
+        for framer, lines, time in zip(self.framers, self.event_lines_by_run(), times, strict=True):
             latest = lines[-1] if lines else None
             command = (
                 framer.command_headline(inputs) if time == max(times) else None
             )  # a command may go to only some runs
-            own = headline(framer.sim, latest, is_playing=inputs.is_playing, speed=speed, command=command)
-            headlines.append((label, own))
-        label, best = max(headlines, key=lambda item: item[1].rank)
-        if all(one.texts == best.texts for _, one in headlines):
+            candidates[framer.sim] = candidate_headlines(
+                framer.sim, latest, is_playing=inputs.is_playing, speed=speed, command=command
+            )
+        sim, best = self._hold.choose(candidates, inputs)
+        headlines = [highest_ranking(own) for own in candidates.values()]
+        if all(one.texts == best.texts for one in headlines):
             self.reported = self.shown
-            return headlines[self.shown][1]
-        self.reported = self.labels.index(label)
-        return replace(best, texts=tuple([_prefix_label(label, text) for text in best.texts]))
+            return headlines[self.shown]
+        self.reported = self.sims.index(sim)
+        return replace(best, texts=tuple([_prefix_label(self.labels[self.reported], text) for text in best.texts]))
 
     def metrics(self, inputs: FrameInputs = DEFAULT_INPUTS) -> tuple[MetricView, ...]:
         """Return the rows of the Metrics pane."""

@@ -1,0 +1,22 @@
+"""Puts the time of a past event before its sentence in the status line."""
+
+from __future__ import annotations
+
+from engine.base.duration import SECOND
+from engine.base.viewdata.panes import Headline
+
+TENTHS_FROM = 10 * SECOND  # an earlier time has hundredths, because slow demos stay there for minutes
+
+
+def time_prefix(headline: Headline) -> str:
+    """Return the words before a `headline` about a past event, such as `at 20.0s · `; empty for any other."""
+    if headline.time is None:
+        return ""
+    places = 1 if headline.time >= TENTHS_FROM else 2
+    return f"at {headline.time / SECOND:,.{places}f}s · "
+
+
+def dated_texts(headline: Headline) -> tuple[str, ...]:
+    """Return the texts of `headline`, each after its time if it has one."""
+    prefix = time_prefix(headline)
+    return tuple([prefix + text for text in headline.texts])
