@@ -434,6 +434,18 @@ class Driver:
         """Pause and seek to the event `index` or the time `now` (µs), whichever comes first."""
         self._start_seek(None, index, now)
 
+    def return_to(self, index: int, now: int) -> None:
+        """Go back to the event `index` and the time `now` (µs) of a recent frame. A playing run continues from there.
+
+        Unlike other seeks, this one is complete on return, and does not count as a rewind by the user.
+        """
+        has_rewound = self.has_rewound
+        self._start_seek(None, index, now, resumes=self._is_playing)
+        while self.is_seeking:
+            self._continue_seek(SEEK_BUDGET_S)
+        self.runs.follow()
+        self.has_rewound = has_rewound
+
     def go_to_end(self) -> None:
         """Pause and seek to the furthest point that the branch has reached."""
         self._start_seek(None, *self.history.branch.end_seek_target)

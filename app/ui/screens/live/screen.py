@@ -669,9 +669,10 @@ class LiveScreen(SizedScreen):
         self.causes.explain_selection()
 
     def action_explain_status_line(self) -> None:
-        is_outdated = not self.driver.paused and self.renderer.headline.answer != "cause"  # an event stays true
-        if self.driver.is_seeking or is_outdated:  # the run has left the last frame
+        if self.driver.is_seeking:  # the frames of a seek show moments on its way
             self.draw(everything=True)
+        else:
+            self.renderer.return_to_status_line()
         self.explain_status_line()
 
     def explain_status_line(self) -> None:

@@ -86,6 +86,7 @@ class FrameRenderer:
         self._hint = run.session.hint
         self.headline = Headline(("",), rank=0)
         """The content of the status line."""
+        self._headline_position = (0, 0)  # the event and the virtual time (µs) at which it was drawn
         messages = panes.messages
         self._targets: dict[str, tuple[Drawing, Callable[[Any], None]]] = {
             "agents": (panes.agents, panes.agents.show),
@@ -141,6 +142,22 @@ class FrameRenderer:
         if self._hint:
             self._hint = ""
             self._host.draw(everything=True)
+
+    def return_to_status_line(self) -> None:
+        """Rewind a playing run to the frame of the status line, if that sentence no longer describes the run.
+
+        The run advances between frames, and a sentence about the present is explained from the run's state.
+        """
+        driver = self._run.driver
+        is_ahead = (driver.sim.events, driver.sim.now) > self._headline_position
+        if not is_ahead or driver.paused or self.headline.time is not None or self._run.has_real_programs:
+            return
+        shown = self.headline
+        if self._build({"headline"})[0].headline != shown:
+            driver.return_to(*self._headline_position)
+        self._host.draw(everything=True)
+        with self._show_errors_in(self._panes.status_line, "headline"):
+            self._show_status_line(shown)  # a control run may have caught up since, and changed the sentence
 
     def _choose_parts(self, *, everything: bool, is_behind_dialog: bool) -> set[str]:
         """Return the visible parts to redraw. When a part appears, all are redrawn, so that they show one moment."""
@@ -234,6 +251,7 @@ class FrameRenderer:
 
     def _show_status_line(self, headline: Headline) -> None:
         self.headline = headline = self._playback.status_line(headline)
+        self._headline_position = self._run.driver.sim.events, self._run.driver.sim.now
         suggested = BY_ID.get(headline.answer)
         if self._hint and not self._reports_fault(headline):
             self._panes.status_line.show(Headline((self._hint,), "accent", rank=0))
