@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 
@@ -125,35 +125,37 @@ class Questions:
         return self._answer([one.reason for one in self._own_lines if one.headline == headline][:1])
 
     def _repair(self, headline: Headline) -> ReasonText:
-        """Say what the repaired agent does now, and what is left of the harm unless another fault is active."""
+        """Say what the repaired agent does now, or else explain the warning that is left after the last fault."""
         spans = self._sim.fault_log.spans.between(0, self._sim.now) if is_about_command(self._sim, headline) else []
         repaired = [span for span in spans if span.end is not None and span.end.event == headline.index]
         if not repaired or any(span.start.event == headline.index for span in spans):
             return NO_REASON
         agents = [span.target for span in repaired if span.agent in self._sim.present()]
-        parts = [self._running_agent(agent) for agent in agents if self._sim.lifecycle.is_up(agent)][:1]
+        parts = [self._running_agent(agent) for agent in agents if self._sim.lifecycle.is_up(agent)]
         if all(span.end is not None or span.is_setup for span in spans):
-            parts += [warning.reason for warning in self._warnings[:1]] or self._measured_harm()
-        return self._about_fault(parts)
+            parts += [warning.reason for warning in self._warnings]
+        return self._about_fault(parts[:1])
 
     def _new_fault(self, headline: Headline) -> ReasonText:
         """Say what the command's fault does, or the fault that came with it, as with `N`, which also adds work."""
         sim = self._sim
         times = [given.time for given in sim.series.latest_commands if given.index == headline.index]
-        faults = [
-            one for one in faults_before(sim, sim.events + 1) if one.start_time in times and one.end_time > sim.now
-        ]
-        if not faults:
+        faults = [one for one in faults_before(sim, sim.events + 1) if one.end_time > sim.now]
+        if not (faults := [one for one in faults if one.start_time in times]):
             return NO_REASON
         fault = next((one for one in faults if one.start_event == headline.index), faults[-1])
-        harm = self._measured_harm() if self._is_alone(fault) else []
-        effects = [*self._affected_agent(fault), *(self._warning_since(fault) or harm)]
-        rules: list[Reason] = [lambda evidence: self._reasons.no_harm(replace(evidence, fault=fault.start_event))]
-        count: list[Reason] = [partial(count_affected_messages, fault=fault)]
-        reason = next((one for one in map(self._about_fault, (effects, rules, count)) if one.points), NO_REASON)
         lines = [line.text.removesuffix(".") for _, line in lines_of_event(sim, fault.start_event)]
-        title = lines[0] if len(lines) == 1 else name_fault(sim, fault)
-        return reason if fault.start_event == headline.index else reason._replace(title=title)
+        reason = next((one for one in map(self._about_fault, self._effects(fault)) if one.points), NO_REASON)
+        return reason._replace(title=lines[0] if len(lines) == 1 else name_fault(sim, fault))
+
+    def _effects(self, fault: RecordedFault) -> Iterator[list[Reason]]:
+        """Yield the ways to say what the new `fault` does, the most specific first."""
+        yield self._affected_agent(fault)
+        yield self._warning_since(fault)
+        if self._snapshot and self._snapshot.has_had_effect and self._is_alone(fault):
+            yield self._harm(self._snapshot)
+        yield [lambda evidence: self._reasons.no_harm(replace(evidence, fault=fault.start_event))]
+        yield [partial(count_affected_messages, fault=fault)]
 
     def _waiting_attack(self, headline: Headline) -> ReasonText:
         """Explain the first attack that has yet to act."""
@@ -248,9 +250,6 @@ class Questions:
     def _is_alone(self, fault: RecordedFault) -> bool:
         """Return whether the latest comparison with the control run has no other fault than `fault`."""
         return self._snapshot is not None and {span.start.event for span in self._snapshot.spans} == {fault.start_event}
-
-    def _measured_harm(self) -> list[Reason]:
-        return self._harm(self._snapshot) if self._snapshot and self._snapshot.has_had_effect else []
 
     def _harm(self, snapshot: RecoverySnapshot | None, *, is_over: bool = False) -> list[Reason]:
         """Return the reason for the worst harm that `snapshot` reports, if it reports any."""

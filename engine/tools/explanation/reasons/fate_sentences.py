@@ -29,7 +29,7 @@ DISTURBANCES = (
 
 def describe_fates(evidence: RunEvidence, fates: Fates) -> str:
     """Return the sentences about `fates`. The text is empty if no sender has stopped and all messages came on time."""
-    telling = _most_telling(fates)
+    telling = _most_telling(evidence, fates)
     evidence.named_faults.update([message.fault.start.event for message in telling if message.fault])
     sentences = [_describe_messages(evidence, fates, telling)] if telling else []
     stopped = [sender for sender in fates.senders if not evidence.sim.lifecycle.is_up(sender)]
@@ -104,15 +104,16 @@ def _sent_none(evidence: RunEvidence, fates: Fates, agents: Collection[int]) -> 
 # Messages
 
 
-def _most_telling(fates: Fates) -> list[MessageFate]:
+def _most_telling(evidence: RunEvidence, fates: Fates) -> list[MessageFate]:
     """Return the largest group of messages that were disturbed in the same way.
 
-    Messages in flight with a usual delay explain a wait only if their sender has sent no other.
+    Messages in flight with a usual delay explain a wait only if their sender has sent no other, and both agents run.
     """
     if disturbed := max([fates.with_outcome(*outcomes) for outcomes in DISTURBANCES], key=len):
         return disturbed
     heard = {message.sender for message in fates.with_outcome(MessageOutcome.ARRIVED)}
-    in_flight = [message for message in fates.messages if message.sender not in heard]
+    is_up = evidence.sim.lifecycle.is_up
+    in_flight = [one for one in fates.messages if one.sender not in heard and is_up(one.sender) and is_up(one.receiver)]
     return in_flight if fates.senders or not heard else []
 
 
