@@ -19,7 +19,7 @@ from scenarios.pow.cluster import blocks_behind, canonical_chain, hash_power_sha
 from scenarios.pow.miner import Miner
 from scenarios.pow.why.attacks import explain_attack, explain_eclipse
 from scenarios.pow.why.hash_power import explain_revenue
-from scenarios.pow.why.status import explain_note
+from scenarios.pow.why.rules import explain_note
 
 RACE_RANK = 50  # above a fork, which is routine
 OUTCOME_RANK = COST + 1

@@ -40,6 +40,7 @@ if TYPE_CHECKING:
 PRICE = 10  # of the merchant's goods
 ATTACK_FEE = 6  # above every random fee, so that miners include the transaction first
 MAX_UNPAID_BLOCKS = 20  # public blocks without its payment, after which a leading double spender sends it again
+NO_LIMIT = 1 << 60  # a deficit in blocks that no attacker reaches
 GIVE_UP_PROBABILITY = 1e-6  # an attacker abandons a double spend below this chance of success
 
 
@@ -301,7 +302,7 @@ def give_up_deficit(share: float, confirmations: int) -> int:
     the hash power or more never gives up.
     """
     if share >= 0.5:
-        return 1 << 60
+        return NO_LIMIT
     bound = int(ln(GIVE_UP_PROBABILITY) / ln(max(share, 1e-9) / (1.0 - share))) + 1
     return max(bound, confirmations)
 

@@ -69,11 +69,11 @@ CASES = {
     ),
     "latency after a miner has left": (
         "pow", {"mining": "sampled"}, "at 1s leave miner-2; at 2s latency 2s", 2.1,
-        status, "At a latency of 2s, they take about 6s.", "",
+        status, "delayed by latency 2s on all links", "",
     ),
     "past latency after a miner has left": (
         "pow", {"mining": "sampled"}, "at 1s leave miner-2; at 2s latency 12s; at 20s latency default", 70,
-        status, "At a latency of 12s, they take about 36s.", "",
+        status, "were delayed by latency 12s on all links", "",
     ),
     "fired view-change timer": (
         "pbft", {}, "at 1s crash r0; at 2.9s fire r2 progress", 2.91,
@@ -93,7 +93,7 @@ CASES = {
     ),
     "heal without a measured harm": (
         "gossip", {}, "at 6.1s partition a-01,a-02,a-03,a-04 | *; at 7.1s heal", 7.2,
-        status, "The partition blocked messages from t=6.1s to t=7.1s.", "",
+        status, "The partition blocked the exchanges across it from t=6.1s to t=7.1s.", "",
     ),
     "repair without a harm or a status line of the scenario": (
         "pbft", {}, "at 5s loss 5%; at 6s loss 0%", 6.05,

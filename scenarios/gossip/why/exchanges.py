@@ -8,11 +8,10 @@ from typing import TYPE_CHECKING
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.message_words import words_of
-from engine.runtime.events import TIME
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import Fates
+from scenarios.common.reason_facts import is_disturbed
 from scenarios.gossip import cluster, propagation
-from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Answer, Checksum, Pull, Push
 from scenarios.gossip.tally import Tracked, Version
 
@@ -21,6 +20,11 @@ if TYPE_CHECKING:
 
 CARRIERS = (Push, Answer)
 """The messages that carry updates."""
+SILENCE_RULE = "A silent agent takes updates, but passes none on and answers no request."
+FREEZE_RULE = "A frozen agent reads its messages only when it thaws."
+SLOWDOWN_RULE = "A slow agent starts fewer exchanges."
+SOURCE_RULE = "Only a running agent can pass on an update."
+HEAL_RULE = "A heal sends nothing, so updates cross only in later exchanges."
 ACTIONS = {"push": "pushes its {} to", "pull": "pulls {} from", "push-pull": "exchanges {} with"}
 
 
@@ -30,10 +34,14 @@ def current_mode(sim: Simulation) -> str:
     return mode
 
 
-def format_cycle(sim: Simulation) -> str:
+def format_seconds(seconds: float) -> str:
+    """Format a parameter that is given in `seconds`."""
+    return brief_duration(round(seconds * SECOND))
+
+
+def _format_cycle(sim: Simulation) -> str:
     """Return a phrase such as `every 1s`."""
-    interval = brief_duration(round(sim.params.interval * SECOND))
-    return f"every {interval}{' on average' if sim.params.timing == 'poisson' else ''}"
+    return f"every {format_seconds(sim.params.interval)}{' on average' if sim.params.timing == 'poisson' else ''}"
 
 
 def exchange_rule(sim: Simulation) -> str:
@@ -41,12 +49,12 @@ def exchange_rule(sim: Simulation) -> str:
     params = sim.params
     action = ACTIONS[current_mode(sim)].format("hot rumours" if params.protocol == "rumour" else "updates")
     peers = "one random peer" if params.fanout == 1 else plural(params.fanout, "random peer")
-    return f"Each agent {action} {peers} {format_cycle(sim)}."
+    return f"Each agent {action} {peers} {_format_cycle(sim)}."
 
 
 def loss_rule(sim: Simulation) -> str:
     """Return the rule by which agents make up for a lost message."""
-    return f"A lost message is not sent again. The next try is a new exchange with a random peer, {format_cycle(sim)}."
+    return f"A lost message is not sent again. The next try is a new exchange with a random peer, {_format_cycle(sim)}."
 
 
 def interest_rule(sim: Simulation) -> str:
@@ -61,12 +69,10 @@ def interest_rule(sim: Simulation) -> str:
     return f"An agent stops spreading a rumour after {plural(params.k, unit)} in a row that told no peer anything new."
 
 
-def describe_next_exchange(sim: Simulation, agent: Gossiper) -> str:
-    """Return a sentence with the time of the next exchange of `agent`, after a space; empty if none is due."""
-    timer = agent.ctx.timers.get("call")
-    if timer is None or timer[TIME] < sim.now or not (agent.pulls or agent.outgoing):
-        return ""
-    return f" The next exchange of {agent.name} is in {brief_duration(timer[TIME] - sim.now)}."
+def expiry_rule(sim: Simulation) -> str:
+    """Return the rule by which an agent forgets a deletion."""
+    ttl = format_seconds(sim.params.certificate_ttl)
+    return f"An agent discards or refuses a death certificate {ttl} after the deletion, by its own clock."
 
 
 def describe_publication(sim: Simulation, update: Tracked) -> str:
@@ -77,37 +83,34 @@ def describe_publication(sim: Simulation, update: Tracked) -> str:
     return f"{sim.names[version.origin]} published {version.label}{when}"
 
 
-def holders_of(sim: Simulation, update: Tracked) -> list[int]:
-    """Return the live agents that have `update`."""
-    return [agent.id for agent in cluster.live_agents(sim) if agent.id in update.receipts]
-
-
 def lacking(sim: Simulation, update: Tracked) -> list[int]:
     """Return the live agents that lack `update`."""
     return [agent.id for agent in cluster.live_agents(sim) if agent.id not in update.receipts]
 
 
-def deliveries(evidence: RunEvidence, update: Tracked, to: Collection[int], since: int) -> Fates:
-    """Return the fates of the messages that have carried `update`, published at `since` (µs), `to` these agents."""
+def deliveries(evidence: RunEvidence, update: Tracked, to: Collection[int]) -> Fates:
+    """Return the fates of the messages that have carried `update` `to` these agents."""
+    since = propagation.publication_time(update.receipts)
 
     def has_update(message: Push | Answer) -> bool:
         return any(update.includes(Version(one.key, one.version, one.origin)) for one in message.entries)
 
     fates = evidence.fates(CARRIERS, since=since, to=to, where=has_update, about=f"with {update.label}")
-    return with_used_label(fates)
+    return _with_used_label(fates)
+
+
+def disturbed_deliveries(evidence: RunEvidence, update: Tracked, to: Collection[int]) -> list[Fates]:
+    """Return the `deliveries` in a list if any was lost, held or delayed, and otherwise an empty list."""
+    fates = deliveries(evidence, update, to)
+    return [fates] if is_disturbed(fates) else []
 
 
 def requests(evidence: RunEvidence, agent: int, since: int, to: int | None = None) -> Fates:
     """Return the fates of the messages with which `agent` has started exchanges from the time `since` (µs) on."""
-    return with_used_label(evidence.fates((Push, Pull, Checksum), since=since, senders=[agent], to=to))
+    return _with_used_label(evidence.fates((Push, Pull, Checksum), since=since, senders=[agent], to=to))
 
 
-def if_disturbed(fates: Fates) -> list[Fates]:
-    """Return `fates` in a list if any message was lost, held or delayed, and otherwise an empty list."""
-    return [fates] if any(message.is_disturbed for message in fates.messages) else []
-
-
-def with_used_label(fates: Fates) -> Fates:
+def _with_used_label(fates: Fates) -> Fates:
     """Return `fates` with a label that names only the kinds of message that were sent."""
     labels = dict.fromkeys([words_of(one.message) for one in fates.messages])
     return fates._replace(label=" or ".join(sorted(labels, reverse=True))) if labels else fates

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.notes import Note
 from engine.runtime.events import KIND, SOURCE, Kind
 from engine.runtime.trace.trace import Noted
-from scenarios.gossip import notes, propagation
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.gossip import notes
 from scenarios.gossip.faults import LIE_SEPARATOR
 from scenarios.gossip.membership import ADVERT_FORWARDS, INITIAL_GREETINGS
 from scenarios.gossip.tally import NO_SENDER, tally_of
@@ -24,26 +25,23 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points, Rule
 
+RESURRECTION_RULE = "Without a death certificate, an agent takes a deleted update for a new one."
+
 # Spreading
 
 
 def _published(evidence: RunEvidence, noted: Noted[notes.Rumour]) -> Points:
     sim, event = evidence.sim, evidence.event(noted.index)
     if event is not None and event[KIND] == Kind.TIMER:
-        yield (
-            f"Every {_format_seconds(sim.params.update_interval)} (update_interval), a random running agent publishes "
-            f"a version of {noted.data.key} that supersedes all others."
+        yield by_rule(
+            f"Every {exchanges.format_seconds(sim.params.update_interval)} (update_interval), a random running agent "
+            f"publishes a version of {noted.data.key} that supersedes all others."
         )
-    yield f"At first, only the publisher has an update. {exchanges.exchange_rule(sim)}"
+    yield by_rule(exchanges.exchange_rule(sim), f"At first, only {sim.names[noted.agent]} had this one.")
 
 
 def _reached_some(evidence: RunEvidence, noted: Noted[notes.Known]) -> Points:
-    sim = evidence.sim
-    published = tally_of(sim).update(noted.data.key).published_at
-    yield (
-        f"{exchanges.exchange_rule(sim)} Each receiver passes the update on, so it reached "
-        f"{plural(noted.data.count, 'agent')} in {brief_duration(noted.time - published)}."
-    )
+    yield by_rule(exchanges.exchange_rule(evidence.sim), "So each receiver also passes the update on.")
 
 
 def _reached_all(evidence: RunEvidence, noted: Noted[Any]) -> Points:
@@ -53,19 +51,19 @@ def _reached_all(evidence: RunEvidence, noted: Noted[Any]) -> Points:
     update = next((one for one in tally_of(sim).tracked if one.version[:2] == (key, version)), None)
     receipt = update.receipts.get(noted.agent) if update else None
     if isinstance(noted.data, notes.Agreed) and LIE_SEPARATOR in noted.data.text:
-        yield f"{TEXT_RULE} {name} was the last to store it."
+        yield by_rule(TEXT_RULE, f"{name} was the last to store it.")
         return
     if update is None or receipt is None or receipt.sender == NO_SENDER:
-        yield f"{rule} {name} was the last to store it{_sender_of(evidence, noted)}."
+        yield by_rule(rule, f"{name} was the last to store the update{_sender_of(evidence, noted)}.")
         return
-    since = propagation.publication_time(update.receipts)
-    yield (
-        f"{rule} {exchanges.describe_publication(sim, update)}. The last to store it, {name}, received "
+    yield by_rule(
+        rule,
+        f"{exchanges.describe_publication(sim, update)}. The last to store it, {name}, received "
         f"{'a later one' if receipt.later_version else 'it'} from {sim.names[receipt.sender]} at "
-        f"{format_moment(receipt.received_at)}."
+        f"{format_moment(receipt.received_at)}.",
     )
-    yield from describe_earlier_obstacles(evidence, update, noted.agent)
-    yield from exchanges.if_disturbed(exchanges.deliveries(evidence, update, [noted.agent], since))
+    earlier = list(describe_earlier_obstacles(evidence, update, noted.agent))
+    yield from earlier or exchanges.disturbed_deliveries(evidence, update, [noted.agent])
 
 
 def _sender_of(evidence: RunEvidence, noted: Noted[Any]) -> str:
@@ -75,38 +73,31 @@ def _sender_of(evidence: RunEvidence, noted: Noted[Any]) -> str:
 
 
 def _interrupted(evidence: RunEvidence, noted: Noted[notes.Interrupted]) -> Points:
-    sim = evidence.sim
-    yield (
-        f"A new version replaces the rumour every {_format_seconds(sim.params.update_interval)}, even while it still "
-        f"spreads. {exchanges.exchange_rule(sim)}"
-    )
+    interval = exchanges.format_seconds(evidence.sim.params.update_interval)
+    yield by_rule(f"A new version replaces the rumour every {interval}, even while it still spreads.")
 
 
 def _died_out(evidence: RunEvidence, noted: Noted[notes.Cold]) -> Points:
-    sim, cold = evidence.sim, noted.data
-    if not sim.lifecycle.is_alive(noted.agent):
-        name = sim.names[noted.agent]
-        yield f"Only a live agent spreads a rumour. The last spreader, {name}, stopped at {format_moment(noted.time)}."
+    sim, cold, time = evidence.sim, noted.data, format_moment(noted.time)
+    if sim.lifecycle.is_alive(noted.agent):
+        end = f"By {time}, no live agent was spreading {cold.key}, and no message carried it."
+        yield by_rule(exchanges.interest_rule(sim), end)
     else:
-        yield (
-            f"{exchanges.interest_rule(sim)} By {format_moment(noted.time)}, no live agent was spreading {cold.key}, "
-            "and no message carried it."
-        )
+        yield by_rule(exchanges.SOURCE_RULE, f"The last spreader, {sim.names[noted.agent]}, stopped at {time}.")
     update = next((one for one in tally_of(sim).tracked if one.version[:2] == (cold.key, cold.version)), None)
     if update is not None and (missing := exchanges.lacking(sim, update)):
-        deliveries = exchanges.deliveries(evidence, update, missing, propagation.publication_time(update.receipts))
+        deliveries = exchanges.deliveries(evidence, update, missing)
         if deliveries.messages:
             yield deliveries
         elif deliveries.is_complete:
-            yield f"Peers are drawn at random, and no agent had sent it to {evidence.names(missing)}."
+            yield by_rule("Agents choose their peers at random.", f"None had sent it to {evidence.names(missing)}.")
 
 
 def _concurrent_version(evidence: RunEvidence, noted: Noted[notes.ConcurrentVersion]) -> Points:
     author, rival = evidence.sim.names[noted.agent], evidence.sim.names[noted.data.publisher]
-    yield (
-        f"An agent numbers a new version after the one that it holds, and {author} had not received that "
-        f"of {rival}. Of equal versions, agents keep the one whose publisher has the highest number."
-    )
+    rule = "An agent numbers a new version after the one that it holds."
+    yield by_rule(rule, f"{author} had not received the version of {rival}.")
+    yield by_rule("Of equal versions, agents keep the one whose publisher has the highest number.")
 
 
 # Deletion
@@ -114,34 +105,31 @@ def _concurrent_version(evidence: RunEvidence, noted: Noted[notes.ConcurrentVers
 
 def _deleted(evidence: RunEvidence, noted: Noted[notes.Deleted]) -> Points:
     if noted.data.has_certificate:
-        yield f"{CERTIFICATE_RULE} {exchanges.exchange_rule(evidence.sim)}"
+        yield by_rule(CERTIFICATE_RULE)
     else:
         holders = plural(tally_of(evidence.sim).update(noted.data.key).holders, "other live agent")
-        yield f"Without a death certificate, an agent takes a deleted update for a new one. {holders} still had it."
+        yield by_rule(RESURRECTION_RULE, f"{holders} still had it.")
 
 
 def _deleted_everywhere(evidence: RunEvidence, noted: Noted[notes.DeletedEverywhere]) -> Points:
     name = evidence.sim.names[noted.agent]
-    yield f"{CERTIFICATE_RULE} {name} was the last to store it{_sender_of(evidence, noted)}."
+    yield by_rule(CERTIFICATE_RULE, f"{name} was the last to store it{_sender_of(evidence, noted)}.")
 
 
 def _certificate_expired(evidence: RunEvidence, noted: Noted[notes.CertificateExpired]) -> Points:
-    sim = evidence.sim
-    yield (
-        f"An agent discards a death certificate {_format_seconds(sim.params.certificate_ttl)} after the deletion, by "
-        f"its own clock. {sim.names[noted.agent]} was the last to do so, at {format_moment(noted.time)}."
-    )
+    last = f"{evidence.sim.names[noted.agent]} was the last to discard it, at {format_moment(noted.time)}."
+    yield by_rule(exchanges.expiry_rule(evidence.sim), last)
 
 
 def _resurrected(evidence: RunEvidence, noted: Noted[notes.Resurrected]) -> Points:
     sim, key = evidence.sim, noted.data.key
-    name = sim.names[noted.agent]
     discards = [one for one in evidence.notes(notes.Discarded) if one.agent == noted.agent and one.data.key == key]
     what = "its expired certificate" if sim.params.death_certificates else "its copy"
     when = f" at {format_moment(discards[-1].time)}" if discards else ""
-    yield (
-        f"Without a death certificate, an agent takes a deleted update for a new one. {name} discarded {what}{when}, "
-        f"and received {key} again at {format_moment(noted.time)}{_sender_of(evidence, noted)}."
+    yield by_rule(
+        RESURRECTION_RULE,
+        f"{sim.names[noted.agent]} discarded {what}{when}, and received {key} again at {format_moment(noted.time)}"
+        f"{_sender_of(evidence, noted)}.",
     )
 
 
@@ -149,7 +137,7 @@ def _resurrected(evidence: RunEvidence, noted: Noted[notes.Resurrected]) -> Poin
 
 
 def _discovered(evidence: RunEvidence, noted: Noted[notes.Newcomer | notes.WellKnown]) -> Points:
-    yield (
+    yield by_rule(
         f"A new agent greets up to {INITIAL_GREETINGS} neighbours at once, and then another in each cycle. Each agent "
         f"that hears of it attaches its record to up to {ADVERT_FORWARDS} later messages."
     )
@@ -165,13 +153,11 @@ def _warned(evidence: RunEvidence, noted: Noted[notes.Warned]) -> Points:
 
 def _warnings_believed(evidence: RunEvidence, noted: Noted[notes.WarningsBelieved]) -> Points:
     names, data = evidence.sim.names, noted.data
-    yield f"{WARNING_RULE} The second warning, from {names[data.second]}, arrived at {format_moment(noted.time)}."
+    yield by_rule(
+        WARNING_RULE, f"The second warning, from {names[data.second]}, arrived at {format_moment(noted.time)}."
+    )
     warnings = [one for one in evidence.notes(notes.Warned) if (one.agent, one.data.peer) == (data.second, data.peer)]
     yield from warnings[-1:]
-
-
-def _format_seconds(seconds: float) -> str:
-    return brief_duration(round(seconds * SECOND))
 
 
 RULES: Mapping[type[Note], Rule] = {

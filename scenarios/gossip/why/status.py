@@ -4,23 +4,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import running
 from scenarios.gossip import cluster, notes, propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.tally import Tracked
+from scenarios.gossip.why import exchanges
 from scenarios.gossip.why.attacks import explain_attack
-from scenarios.gossip.why.exchanges import (
-    deliveries,
-    describe_publication,
-    exchange_rule,
-    if_disturbed,
-    lacking,
-    loss_rule,
-)
-from scenarios.gossip.why.obstacles import describe_heal, describe_obstacles
+from scenarios.gossip.why.obstacles import describe_obstacles
 from scenarios.gossip.why.trust import explain_distrust
 
 if TYPE_CHECKING:
@@ -31,24 +26,26 @@ if TYPE_CHECKING:
 def explain_spread(evidence: RunEvidence, update: Tracked) -> Points:
     """Yield why some live agents lack `update`."""
     sim = evidence.sim
-    missing = lacking(sim, update)
-    if not missing:
-        return
+    missing = exchanges.lacking(sim, update)
     if obstacles := list(describe_obstacles(evidence, update, missing)):
         yield from obstacles
-    else:
+    elif missing:
         yield describe_progress(evidence, update)
-        yield from describe_heal(evidence, update)
-    yield from if_disturbed(deliveries(evidence, update, missing, propagation.publication_time(update.receipts)))
+        since = propagation.publication_time(update.receipts)
+        if (cuts := sim.fault_log.spans.between(since, sim.now, FaultKind.PARTITION)) and not sim.network.cuts:
+            healed = max([span.end_time for span in cuts])
+            yield by_rule(exchanges.HEAL_RULE, f"The partition ended at {format_moment(healed)}.")
+        else:
+            yield from exchanges.disturbed_deliveries(evidence, update, missing)
 
 
-def describe_progress(evidence: RunEvidence, update: Tracked) -> str:
+def describe_progress(evidence: RunEvidence, update: Tracked) -> Statement:
     """Return the rule by which `update` spreads, and the number of agents that it has yet to reach."""
     sim = evidence.sim
-    rule = loss_rule(sim) if sim.fault_log.spans.active(FaultKind.LOSS) else exchange_rule(sim)
-    missing = lacking(sim, update)
+    rule = exchanges.loss_rule if sim.fault_log.spans.active(FaultKind.LOSS) else exchanges.exchange_rule
+    missing = exchanges.lacking(sim, update)
     agents = evidence.names(missing) if len(missing) < 3 else plural(len(missing), "agent")
-    return f"{rule} {describe_publication(sim, update)}, and it has yet to reach {agents}."
+    return by_rule(rule(sim), f"{exchanges.describe_publication(sim, update)}, and it has yet to reach {agents}.")
 
 
 def explain_silence(evidence: RunEvidence, agent: int, update: Tracked) -> Points:

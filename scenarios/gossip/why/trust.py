@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.gossip import notes
 from scenarios.gossip.gossiper import CONFLICT_PENALTY, Gossiper
 from scenarios.gossip.membership import (
@@ -16,8 +17,7 @@ from scenarios.gossip.membership import (
     reply_rate_of,
 )
 from scenarios.gossip.messages import Answer
-from scenarios.gossip.why.exchanges import requests
-from scenarios.gossip.why.obstacles import SILENCE_RULE
+from scenarios.gossip.why.exchanges import SILENCE_RULE, requests
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -37,23 +37,24 @@ def explain_distrust(evidence: RunEvidence, agent: int, peer: int) -> Points:
     missed = gossiper.missed_replies.get(peer, 0)
     starts = [one.data for one in evidence.notes(notes.Distrusts) if one.agent == agent and one.data.other == peer]
     if peer in gossiper.warned_by:
-        yield f"{WARNING_RULE} {evidence.names(gossiper.warned_by[peer])} warned {gossiper.name} about {name}."
+        yield by_rule(WARNING_RULE, f"{evidence.names(gossiper.warned_by[peer])} warned {gossiper.name} about {name}.")
     elif starts and not starts[-1].silent:
-        yield CONFLICT_RULE
+        yield by_rule(CONFLICT_RULE, f"{gossiper.name} received such a text from {name}.")
     elif starts and missed:
         rate = f", while {reply_rate_of(gossiper):.0%} of its recent requests had a reply" if evidence.is_past else ""
-        yield (
+        yield by_rule(
             f"An agent avoids a peer if at most 1 in {FALSE_POSITIVE_ODDS} healthy peers would miss as many replies in "
-            f"a row. {gossiper.name} missed {missed:,} from {name}{rate}."
+            "a row.",
+            f"{gossiper.name} missed {missed:,} from {name}{rate}.",
         )
         yield from _explain_missed_replies(evidence, agent, peer, missed)
 
 
-def describe_avoidance(peer: Gossiper, count: int) -> str:
+def describe_avoidance(peer: Gossiper, count: int) -> Statement:
     """Say that `count` agents avoid `peer`."""
-    return (
-        "An agent avoids a peer after several missed replies or a conflicting text. "
-        f"{peer.name} is avoided by {plural(count, 'agent')}."
+    return by_rule(
+        "An agent avoids a peer after several missed replies or a conflicting text.",
+        f"{peer.name} is avoided by {plural(count, 'agent') if count else 'no agent'}.",
     )
 
 
@@ -64,6 +65,6 @@ def _explain_missed_replies(evidence: RunEvidence, agent: int, peer: int, missed
     since = latest[0].sent
     yield requests(evidence, agent, since, to=peer)
     if evidence.sim.agents[peer].mode == "silent":
-        yield SILENCE_RULE
+        yield by_rule(SILENCE_RULE)
     elif any(one.outcome in DELIVERED for one in latest):
         yield evidence.fates(Answer, since=since, senders=[peer], to=agent)

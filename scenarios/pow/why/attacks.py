@@ -5,13 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.plural import plural
-from engine.simulation import Simulation
-from engine.views.behaviours import count_during_attack
+from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.pow import faults, notes
 from scenarios.pow.cluster import canonical_chain, found_blocks
 from scenarios.pow.miner import Miner
 from scenarios.pow.why.delays import ECLIPSE_RULE, describe_span, eclipses
-from scenarios.pow.why.hash_power import describe_search, format_share
+from scenarios.pow.why.hash_power import describe_share, format_share
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -34,38 +33,31 @@ def explain_attack(evidence: RunEvidence, node: Miner) -> Points:
             yield from _explain_double_spend(evidence, node, attack)
         case faults.Withholder():
             share = format_share(sim, [node.id])
-            yield f"{WITHHOLDER_RULE} So the {share} of the hash power that {node.name} has adds nothing to the chain."
-        case faults.InvalidBlocks(turn=0):
-            yield f"{node.name} spoils each block that it finds, but has found none yet. {BLOCK_CHECK}"
+            yield by_rule(WITHHOLDER_RULE, f"So the {share} of the hash power that {node.name} has adds nothing.")
         case faults.InvalidBlocks():
-            yield BLOCK_CHECK + _count_rejections(sim, node, "refused-block")
             refusals = [one.data for one in evidence.notes(notes.RefusedBlock) if one.data.maker == node.id]
-            yield from [f"Its block {one.block} was rejected because {one.why}." for one in refusals[-1:]]
+            facts = [f"Block {one.block} of {node.name} was rejected because {one.why}." for one in refusals[-1:]]
+            yield by_rule(BLOCK_CHECK, *facts)
         case faults.InvalidTransactions():
-            yield TRANSACTION_CHECK + _count_rejections(sim, node, "refused-transfer")
-            yield "Of two valid transactions with the same payer and nonce, a chain can include only one."
-
-
-def _count_rejections(sim: Simulation, node: Miner, counter: str) -> str:
-    """Return a sentence after a space, or an empty text if no node has rejected anything during the attack."""
-    count = count_during_attack(sim, node, counter)
-    return f" Since the attack of {node.name} began, nodes have recorded {plural(count, 'rejection')}." if count else ""
+            yield by_rule(TRANSACTION_CHECK)
+            yield by_rule("Of two valid transactions with the same payer and nonce, a chain can include only one.")
 
 
 def _explain_selfish_mining(evidence: RunEvidence, node: Miner, attack: faults.Selfish) -> Points:
     sim = evidence.sim
     chain = canonical_chain(sim)
     private = plural(len(node.hidden), "private block") if node.hidden else "no private block"
-    yield f"{SELFISH_RULE} {node.name} has {private} now."
+    yield by_rule(SELFISH_RULE, f"{node.name} has {private} now.")
     start = max(attack.start_height, node.tree.root.height)
     blocks = [block for block in found_blocks(sim) if start < block.height < chain.tip.height and not block.hidden]
     if stale := [block.miner for block in blocks if not chain.holds(block.id, block.height)]:
         own = stale.count(node.id)
-        yield (
-            f"A stale block earns nothing. From height {start + 1:,} to {chain.tip.height - 1:,}, the others have "
-            f"{plural(len(stale) - own, 'stale block')}, and {node.name} has {own:,}."
+        yield by_rule(
+            "A stale block earns nothing.",
+            f"From height {start + 1:,} to {chain.tip.height - 1:,}, the others have "
+            f"{plural(len(stale) - own, 'stale block')}, and {node.name} has {own:,}.",
         )
-    yield from [one for one in evidence.notes(notes.Revealed) if one.agent == node.id][-1:]
+    yield from [one for one in evidence.notes(notes.Revealed) if one.agent == node.id and not node.hidden][-1:]
 
 
 def _explain_double_spend(evidence: RunEvidence, node: Miner, attack: faults.DoubleSpender) -> Points:
@@ -74,21 +66,20 @@ def _explain_double_spend(evidence: RunEvidence, node: Miner, attack: faults.Dou
     if attack.payment is None:
         if node.wallet.outbox:
             payments = plural(len(node.wallet.outbox), "earlier payment")
-            yield f"A double spender starts only when its chain has all its payments. {node.name} waits for {payments}."
+            rule = "A double spender starts only when its chain has all its payments."
+            yield by_rule(rule, f"{node.name} waits for {payments}.")
         elif sim.params.premined:
-            yield f"{node.name} pays {merchant} only after it has mined a private block that spends the same coins."
-        yield describe_search(evidence, node)
+            yield by_rule(f"{node.name} pays {merchant} only after it has mined a private block that spends the coins.")
+        yield describe_share(evidence, node)
         return
-    yield f"{PRIVATE_BRANCH_RULE} Nodes would switch to that branch if it had more work, and so revert the payment."
+    yield by_rule(f"{PRIVATE_BRANCH_RULE} A node that switches to that branch reverts the payment.")
     public, paid_at = node.visible_tip(), attack.payment_height(node)
     confirmations = 0 if paid_at is None else public.height - paid_at + 1
     lead = node.tree.tip.height - public.height
     score = f"{plural(abs(lead), 'block')} {'ahead' if lead > 0 else 'behind'}" if lead else "tied"
-    yield (
-        f"{publication_rule(node.name, attack.confirmations)} It is {score}, and sees "
-        f"{plural(confirmations, 'confirmation')}."
-    )
-    yield describe_endurance(node, attack.confirmations)
+    race = f"It is {score}, and sees {plural(confirmations, 'confirmation')}."
+    yield by_rule(publication_rule(node.name, attack.confirmations), race)
+    yield by_rule(endurance_rule(node, attack.confirmations))
 
 
 def publication_rule(attacker: str, confirmations: int) -> str:
@@ -99,15 +90,12 @@ def publication_rule(attacker: str, confirmations: int) -> str:
     )
 
 
-def describe_endurance(node: Miner, confirmations: int) -> str:
-    """Say at which deficit the double spender `node` gives up."""
+def endurance_rule(node: Miner, confirmations: int) -> str:
+    """Return the rule by which the double spender `node` gives up."""
     share = faults.hash_power_share(node)
-    start = f"With {100 * share:.3g}% of the hash power, {node.name}"
-    if share > 0.5:
-        return f"{start} mines faster than all others together, and never gives up."
-    if share == 0.5:
-        return f"{start} never gives up."
-    return f"{start} gives up when it is {plural(faults.give_up_deficit(share, confirmations), 'block')} behind."
+    deficit = faults.give_up_deficit(share, confirmations)
+    limit = f"gives up when it is {plural(deficit, 'block')} behind" if deficit < faults.NO_LIMIT else "never gives up"
+    return f"With {100 * share:.3g}% of the hash power, {node.name} {limit}."
 
 
 def explain_eclipse(evidence: RunEvidence, node: Miner) -> Points:
@@ -115,10 +103,8 @@ def explain_eclipse(evidence: RunEvidence, node: Miner) -> Points:
     sim = evidence.sim
     for span in eclipses(sim, node.id, sim.now, sim.now)[-1:]:
         state = f"eclipsed by {evidence.names(node.eclipsed_by)}"
-        yield f"{ECLIPSE_RULE} {describe_span(evidence, node.name, state, span)}"
-        finders = [block.miner for block in found_blocks(sim) if block.time >= span.start.time]
-        own = finders.count(node.id)
+        yield by_rule(ECLIPSE_RULE, describe_span(evidence, node.name, state, span))
         yield (
-            f"It mines alone, with {format_share(sim, [node.id])} of the hash power. In that time, it has found "
-            f"{plural(own, 'block')}, and the others have found {len(finders) - own:,}."
+            f"It mines alone, with {format_share(sim, [node.id])} of the hash power. It is at height "
+            f"{node.tree.tip.height:,}, and the chain is at height {canonical_chain(sim).tip.height:,}."
         )

@@ -6,17 +6,21 @@ import math
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
-from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
-from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS, FaultKind
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
-from scenarios.pow.chain import expected_hashes
-from scenarios.pow.cluster import canonical_chain, found_blocks, hash_power_shares, running_miners, total_hash_power
+from engine.tools.explanation.reasons.statements import Statement, by_rule
+from scenarios.common.reason_facts import describe_spans, faults_of
+from scenarios.pow.cluster import hash_power_shares, miner, total_hash_power
+from scenarios.pow.forks import competing_trees, fork_height_of
 from scenarios.pow.miner import Miner
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+
+RATE_RULE = "The block rate follows the hash power of the running miners."
+PARTITION_RULE = "No block crosses the partition, so each side mines on its own branch."
 
 
 def format_share(sim: Simulation, agents: Collection[int]) -> str:
@@ -25,58 +29,29 @@ def format_share(sim: Simulation, agents: Collection[int]) -> str:
     return f"{100 * math.fsum([shares.get(agent, 0.0) for agent in agents]):.3g}%"
 
 
-def mean_search_time(node: Miner, power: float) -> int:
-    """Return the mean time (µs) in which `power`, a share of the initial hash power, finds a block on `node`'s tip."""
-    difficulty = expected_hashes(node.tree.tip.next_target) / expected_hashes(node.rules.target)
-    return round(node.rules.interval * difficulty / power)
-
-
-def describe_search(evidence: RunEvidence, node: Miner) -> str:
-    """Say how long the running miner `node` needs for a block."""
+def describe_share(evidence: RunEvidence, node: Miner) -> Statement:
+    """Say how often the running miner `node` finds a block."""
     if not node.power:
-        return f"{node.name} has no hash power, so it only validates and relays blocks."
-    slowness = node.ctx.slowness / NORMAL_SLOWNESS
-    mean = brief_duration(mean_search_time(node, node.power / slowness))
-    pace = "" if slowness == 1 else f" and {slowness:g}× the usual time for each hash"
-    return (
-        f"A block takes {expected_hashes(node.tree.tip.next_target):,} hashes on average. With "
-        f"{format_share(evidence.sim, [node.id])} of the hash power{pace}, {node.name} needs {mean} for that many."
+        return Statement(f"{node.name} has no hash power, so it only validates and relays blocks.")
+    slowdowns = [span for span in faults_of(evidence, node.id, evidence.sim.now, FaultKind.SLOWDOWN) if not span.end]
+    return by_rule(
+        "A miner finds blocks at random, at a rate that follows its hash power.",
+        f"{node.name} {'had' if evidence.is_past else 'has'} {format_share(evidence.sim, [node.id])} of the total.",
+        describe_spans(evidence, slowdowns),
     )
 
 
-def describe_block_rate(evidence: RunEvidence) -> str:
-    """Say how the hash power of the running miners sets the time between blocks."""
-    sim = evidence.sim
-    power, node = total_hash_power(sim), canonical_chain(sim).miner
-    if not power:
-        return "Only hashing finds blocks, and no running miner has any hash power."
-    mean, usual = (brief_duration(time) for time in (mean_search_time(node, power), node.rules.interval))
-    have, takes = ("had", "took") if evidence.is_past else ("have", "takes")
-    return (
-        f"The block rate follows the hash power. The running miners {have} {100 * power:,.4g}% of the initial "
-        f"total, so a block {takes} {mean} on average{'' if mean == usual else f' instead of {usual}'}."
-    )
-
-
-def describe_retargeting(sim: Simulation) -> str:
-    """Say when the difficulty adjusts to a change of the hash power."""
-    period = sim.params.retarget
-    if not period:
-        return "With retarget=0, the difficulty does not adjust to the hash power."
-    height = (canonical_chain(sim).tip.height // period + 1) * period
-    return f"The difficulty adjusts every {plural(period, 'block')}, next at height {height:,}."
+def describe_total_power(evidence: RunEvidence) -> str:
+    """Compare the hash power of the running miners with that at the start."""
+    percent = 100 * total_hash_power(evidence.sim)
+    return f"They {'had' if evidence.is_past else 'have'} {percent:,.4g}% of the initial total."
 
 
 def explain_revenue(evidence: RunEvidence, node: Miner) -> Points:
     """Yield how the hash power of the running miner `node` decides its share of the blocks."""
-    sim = evidence.sim
-    yield describe_search(evidence, node)
-    others = total_hash_power(sim) - node.power * NORMAL_SLOWNESS / node.ctx.slowness
-    if any(other.power for other in running_miners(sim) if other is not node):
-        mean = brief_duration(mean_search_time(node, others))
-        yield f"The first miner to find a block extends the chain. The others together need {mean} on average."
-    if hash_power_shares(sim).get(node.id, 0) > 0.5:
-        yield "With a majority of the hash power, a miner can outgrow any other branch, and so revert its blocks."
+    yield describe_share(evidence, node)
+    if hash_power_shares(evidence.sim).get(node.id, 0) > 0.5:
+        yield by_rule("With a majority of the hash power, a miner can outgrow any other branch, and so revert it.")
 
 
 def partition_sides(sim: Simulation) -> list[list[int]]:
@@ -85,25 +60,32 @@ def partition_sides(sim: Simulation) -> list[list[int]]:
     if params.relay == "direct" and (params.topology != "mesh" or any(cut.one_way for cut in cuts)):
         return []  # direct relay needs no reply, and ignores the topology
     sides = sim.reachability().groups if cuts else []
-    return sides if len(sides) > 1 else []
+    is_cut = any(cut.blocks(one[0], other[0]) for cut in cuts for one in sides[:2] for other in sides[:2])
+    return sides if is_cut else []
 
 
-def describe_sides(evidence: RunEvidence, agents: Collection[int] = ()) -> Iterator[str]:
-    """Yield what two sides of an active partition have found: those of the `agents`, and otherwise the largest."""
+def describe_sides(evidence: RunEvidence, agents: Collection[int] = ()) -> Iterator[Statement]:
+    """Yield the branches on two sides of an active partition: those of the `agents`, and otherwise the largest.
+
+    The lengths count from the first split, as in the block tree.
+    """
     sim = evidence.sim
-    sides = partition_sides(sim)
+    sides = sorted(partition_sides(sim), key=lambda side: not any(agent in side for agent in agents))[:2]
     if not sides:
         return
-    start = sim.fault_log.spans.active(FaultKind.PARTITION)[-1].start.time
-    finders = [block.miner for block in found_blocks(sim) if block.time >= start]
-    first, second = sorted(sides, key=lambda side: not any(agent in side for agent in agents))[:2]
-    first_count, second_count = (sum([finder in side for finder in finders]) for side in (first, second))
+    rule = PARTITION_RULE
     if any(cut.one_way for cut in sim.network.cuts):
         rule = "A download needs both directions, so no block crosses the one-way partition."
-    else:
-        rule = "No block crosses the partition, so each side mines on its own branch."
-    yield (
-        f"{rule} Since {format_moment(start)}, the side of {sim.names[first[0]]} ({format_share(sim, first)} of the "
-        f"hash power) has found {plural(first_count, 'block')}, and that of {sim.names[second[0]]} "
-        f"({format_share(sim, second)}) has found {second_count:,}."
+    trees = [max([miner(sim, agent) for agent in side], key=_public_work).tree for side in sides]
+    height = fork_height_of(competing_trees(sim) if len(competing_trees(sim)) > 1 else trees)
+    names, shares = [sim.names[side[0]] for side in sides], [format_share(sim, side) for side in sides]
+    lengths = [max(0, tree.tip.height - height) for tree in trees]
+    branches = (
+        f"Since height {height:,}, the best branch has {plural(lengths[0], 'block')} on the side of {names[0]} "
+        f"({shares[0]} of the hash power), and {lengths[1]:,} on the side of {names[1]} ({shares[1]})."
     )
+    yield by_rule(rule, branches if any(lengths) else "")
+
+
+def _public_work(node: Miner) -> tuple[bool, int]:
+    return node.public_tip is None, node.tree.tip.work

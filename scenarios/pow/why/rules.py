@@ -9,20 +9,24 @@ from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.notes import Note
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.pow import faults, notes
 from scenarios.pow.chain import MAX_RETARGET_FACTOR, BlockRecord, expected_hashes, short_id
 from scenarios.pow.cluster import miner, running_miners
-from scenarios.pow.forks import found_at
 from scenarios.pow.miner import Miner
-from scenarios.pow.tree import BlockTree
-from scenarios.pow.why import attacks
-from scenarios.pow.why.delays import ECLIPSE_RULE, announcement_rule, explain_delay, was_kept_from
-from scenarios.pow.why.hash_power import describe_block_rate, describe_retargeting, describe_search, format_share
+from scenarios.pow.why import attacks, branches, hash_power
+from scenarios.pow.why.delays import ECLIPSE_RULE, announcement_rule, explain_delay
+from scenarios.pow.why.hash_power import format_share
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points, Rule
+
+
+def explain_note(evidence: RunEvidence, noted: Noted[Any]) -> Points:
+    """Yield the note that a headline quotes, which stands for its rule."""
+    yield noted
+
 
 # Blocks
 
@@ -32,12 +36,10 @@ def _found(evidence: RunEvidence, noted: Noted[notes.Found]) -> Points:
     if noted.data.hidden:
         yield _describe_private_block(node, noted)
         return
-    block = _block_named(node.tree, noted.data.block, noted.data.height)
-    parent = node.tree.records[block.parent]
-    after = f", {brief_duration(noted.time - found_at(sim, parent))} after its parent" if parent.height else ""
-    yield (
-        f"One in {expected_hashes(block.body.header.target):,} hashes meets the target. {node.name} had "
-        f"{format_share(sim, [node.id])} of the hash power, and found one at {format_moment(noted.time)}{after}."
+    target = _latest_block(node).body.header.target
+    yield by_rule(
+        f"One in {expected_hashes(target):,} hashes meets the target.",
+        f"{node.name} had {format_share(sim, [node.id])} of the hash power when it found one.",
     )
 
 
@@ -46,97 +48,52 @@ def _fork(evidence: RunEvidence, noted: Noted[notes.Fork]) -> Points:
     if fork.hidden:
         yield _describe_private_block(node, noted)
         return
-    for tree in [other.tree for other in running_miners(sim)]:
-        if short_id(tree.id_at(fork.height) or b"") != fork.rival:
-            continue
-        rival = tree.block_at(fork.height)
-        missing = [block for block in tree.ancestors(rival) if block.id not in node.tree.records]
-        if missing:
-            first = missing[-1]
-            age = brief_duration(noted.time - found_at(sim, first))
-            yield (
-                f"A miner builds on the best block that it has. At {format_moment(noted.time)}, {node.name} still "
-                f"lacked {short_id(first.id)} (height {first.height:,}), which {sim.names[first.body.miner]} had "
-                f"found {age} earlier."
+    trees = [
+        other.tree for other in running_miners(sim) if short_id(other.tree.id_at(fork.height) or b"") == fork.rival
+    ]
+    for tree in trees[:1]:
+        if first := branches.first_missing_block(node, tree, tree.block_at(fork.height)):
+            lack = f"At {format_moment(noted.time)}, {node.name} still lacked"
+            is_ancestor = first.height < fork.height and not fork.behind  # the line then names only the rival
+            yield by_rule(
+                branches.BUILD_RULE,
+                f"{lack} {branches.describe_origin(evidence, first, noted.time)}.",
+                f"{fork.rival} builds on that block." if is_ancestor else "",
             )
-            yield from explain_delay(evidence, node, first)
-        return
+            yield from explain_delay(evidence, node, first, noted.time)
 
 
-def _describe_private_block(node: Miner, noted: Noted[Any]) -> str:
+def _describe_private_block(node: Miner, noted: Noted[Any]) -> Statement:
     if isinstance(node.strategy, faults.Withholder):
-        return f"{attacks.WITHHOLDER_RULE} {node.name} then had {plural(len(node.hidden), 'withheld block')}."
-    rule = attacks.SELFISH_RULE if isinstance(node.strategy, faults.Selfish) else attacks.PRIVATE_BRANCH_RULE
-    return f"{rule} The branch of {node.name} reached height {noted.data.height:,} at {format_moment(noted.time)}."
+        return by_rule(attacks.WITHHOLDER_RULE, f"{node.name} then had {plural(len(node.hidden), 'withheld block')}.")
+    return by_rule(attacks.SELFISH_RULE if isinstance(node.strategy, faults.Selfish) else attacks.PRIVATE_BRANCH_RULE)
 
 
 def _reorg(evidence: RunEvidence, noted: Noted[notes.Reorg]) -> Points:
-    sim, node, reorg = evidence.sim, miner(evidence.sim, noted.agent), noted.data
-    tree = node.tree
-    past = next((one for one in reversed(node.reorgs) if short_id(one.left) == reorg.left), None)
-    if past is None or past.left not in tree.records or past.joined not in tree.records:
-        return
-    left, joined = tree.records[past.left], tree.records[past.joined]
-    height = left.height - reorg.depth
-    if not reorg.has_more_work:
-        yield _describe_switch_in_tie(sim, node, joined)
-        return
-    easier = "" if joined.height > left.height else " with less work"
-    yield (
-        f"A node switches to the branch with more work. With {reorg.joined}, found at "
-        f"{format_moment(found_at(sim, joined))}, the other branch had {plural(joined.height - height, 'block')} since "
-        f"height {height:,}. {node.name} had {reorg.depth:,}{easier}, and switched at {format_moment(noted.time)}."
-    )
-    received = [
-        block
-        for block in tree.ancestors(joined, joined.height - height)
-        if block.id in node.arrivals and block.body.miner != node.id
-    ]
-    forks = [one for one in evidence.notes(notes.Fork) if one.data.height == height + 1]
-    if forks and not any(was_kept_from(evidence, node, block) for block in received):
-        yield forks[-1]
-    elif received:
-        slowest = max(received, key=lambda block: node.arrivals[block.id] - found_at(sim, block))
-        arrived = node.arrivals[slowest.id]
-        yield (
-            f"{node.name} received {short_id(slowest.id)} (height {slowest.height:,}) of that branch at "
-            f"{format_moment(arrived)}, {brief_duration(arrived - found_at(sim, slowest))} after "
-            f"{sim.names[slowest.body.miner]} had found it."
-        )
-        yield from explain_delay(evidence, node, slowest)
-
-
-def _describe_switch_in_tie(sim: Simulation, node: Miner, joined: BlockRecord) -> str:
-    finder = sim.agents[joined.body.miner]
-    if sim.params.gamma and finder.mode == "selfish":
-        return (
-            f"In a tie, a node switches to a selfish miner's block with the probability gamma={sim.params.gamma:g}. "
-            f"{node.name} drew that for {short_id(joined.id)} of {finder.name}."
-        )
-    return f"An attacker that turns honest keeps its branch only if it has more work. That of {node.name} was tied."
+    node = miner(evidence.sim, noted.agent)
+    for reorg in [one for one in node.reorgs if short_id(one.left) == noted.data.left][-1:]:
+        yield from branches.explain_reorg(evidence, node, reorg)
 
 
 def _retarget(evidence: RunEvidence, noted: Noted[notes.Retarget]) -> Points:
     node = miner(evidence.sim, noted.agent)
-    block = node.tree.records[next(reversed(node.mined_blocks))]
+    block = _latest_block(node)
     period, took = node.rules.retarget, block.body.header.time - node.tree.records[block.parent].anchor
-    yield (
+    yield by_rule(
         f"Every {plural(period, 'block')}, the difficulty adjusts so that they take "
-        f"{brief_duration(period * node.rules.interval)}, by a factor of at most {MAX_RETARGET_FACTOR}. By their "
-        f"timestamps, the last period took {brief_duration(max(0, took))}."
+        f"{brief_duration(period * node.rules.interval)}, by a factor of at most {MAX_RETARGET_FACTOR}.",
+        f"By their timestamps, the last period took {brief_duration(max(0, took))}.",
     )
 
 
 def _refusal(evidence: RunEvidence, noted: Noted[notes.Refusal]) -> Points:
     rejections = evidence.notes((notes.RefusedBlock, notes.RefusedTransfer), noted.time)
     for rejection in [one.data for one in rejections if one.serial < noted.serial][-1:]:
-        is_block = isinstance(rejection, notes.RefusedBlock)
-        check = attacks.BLOCK_CHECK if is_block else attacks.TRANSACTION_CHECK
-        yield f"{check} {evidence.sim.names[noted.agent]} was the first to reject this one."
+        yield by_rule(attacks.BLOCK_CHECK if isinstance(rejection, notes.RefusedBlock) else attacks.TRANSACTION_CHECK)
 
 
-def _block_named(tree: BlockTree, name: str, height: int) -> BlockRecord:
-    return next(one for one in reversed(tree.records.values()) if one.height == height and short_id(one.id) == name)
+def _latest_block(node: Miner) -> BlockRecord:
+    return node.tree.records[next(reversed(node.mined_blocks))]
 
 
 # Attacks
@@ -148,22 +105,21 @@ def _revealed(evidence: RunEvidence, noted: Noted[notes.Revealed]) -> Points:
     if wins:
         yield wins[-1]
     elif not isinstance(node.strategy, faults.Selfish) or not node.strategy.reveals:
-        yield f"When an attack ends, its miner publishes a private branch that has more work, as {node.name} did."
+        yield by_rule("When an attack ends, its miner publishes a private branch that has more work.")
     elif node.hidden:
-        yield (
-            "While a selfish miner is well ahead, it answers each public block with a rival, and keeps its lead. "
-            f"{node.name} kept {plural(len(node.hidden), 'block')} private at {format_moment(noted.time)}."
+        yield by_rule(
+            "While a selfish miner is well ahead, it answers each public block with a rival, and keeps its lead.",
+            f"{node.name} kept {plural(len(node.hidden), 'block')} private at {format_moment(noted.time)}.",
         )
     elif _has_rival(node, noted.data.height):
-        yield (
-            "When the others catch up with a selfish miner, it publishes its branch and starts a race. They reached "
-            f"height {noted.data.height:,}, and {node.name} learned of it at {format_moment(noted.time)}."
+        yield by_rule(
+            "When the others catch up with a selfish miner, it publishes its branch and starts a race.",
+            f"They reached height {noted.data.height:,}, and {node.name} learned of it at {format_moment(noted.time)}.",
         )
     else:
-        yield (
-            "A selfish miner publishes its whole branch when that leads a rival by one block, which makes the rival "
-            f"stale. At {format_moment(noted.time)}, {node.name} had height {noted.data.height:,} against "
-            f"{noted.data.height - 1:,}."
+        yield by_rule(
+            "A selfish miner publishes its whole branch when that leads a rival by one block, and so wins.",
+            f"{node.name} had reached height {noted.data.height:,} at {format_moment(noted.time)}.",
         )
 
 
@@ -174,33 +130,27 @@ def _has_rival(node: Miner, height: int) -> bool:
 
 
 def _double_spend(evidence: RunEvidence, noted: Noted[notes.DoubleSpend]) -> Points:
-    sim, node = evidence.sim, miner(evidence.sim, noted.agent)
-    first = " It paid as soon as it had the first block of that branch." if sim.params.premined else ""
-    yield attacks.PRIVATE_BRANCH_RULE + first
-    yield attacks.publication_rule(node.name, noted.data.confirmations)
-    yield attacks.describe_endurance(node, noted.data.confirmations)
+    node = miner(evidence.sim, noted.agent)
+    yield by_rule(attacks.PRIVATE_BRANCH_RULE)
+    yield by_rule(attacks.publication_rule(node.name, noted.data.confirmations))
+    yield by_rule(attacks.endurance_rule(node, noted.data.confirmations))
 
 
 def _double_spend_wins(evidence: RunEvidence, noted: Noted[notes.DoubleSpendWins]) -> Points:
-    sim, name, race = evidence.sim, evidence.sim.names[noted.agent], noted.data
-    score = (
+    sim, race, start = evidence.sim, noted.data, _start_of_attempt(evidence, noted)
+    name = sim.names[noted.agent]
+    yield by_rule(
+        attacks.publication_rule(name, start.data.confirmations) if start else attacks.PRIVATE_BRANCH_RULE,
         f"With {format_share(sim, [noted.agent])} of the hash power, it had {plural(race.blocks, 'block')} against "
-        f"{race.against:,} at {format_moment(noted.time)}."
+        f"{race.against:,} at {format_moment(noted.time)}.",
     )
-    start = _start_of_attempt(evidence, noted)
-    rule = attacks.publication_rule(name, start.data.confirmations) if start else attacks.PRIVATE_BRANCH_RULE
-    yield f"{rule} {score}"
-    yield "That branch spends the coins of the payment again, so a node that switches to it reverts the payment."
+    yield by_rule("That branch spends the coins of the payment again, so a switch to it reverts the payment.")
 
 
 def _double_spend_ends(evidence: RunEvidence, noted: Noted[notes.DoubleSpendEnds]) -> Points:
-    node, race = miner(evidence.sim, noted.agent), noted.data
-    start = _start_of_attempt(evidence, noted)
-    rule = attacks.describe_endurance(node, start.data.confirmations) if start else ""
-    yield (
-        f"{rule or 'A double spender gives up when it is too far behind.'} At {format_moment(noted.time)}, it had "
-        f"{plural(race.blocks, 'block')} against {race.against:,} of the others."
-    )
+    node, start = miner(evidence.sim, noted.agent), _start_of_attempt(evidence, noted)
+    rule = attacks.endurance_rule(node, start.data.confirmations) if start else ""
+    yield by_rule(rule or "A double spender gives up when it is too far behind.")
 
 
 def _start_of_attempt(evidence: RunEvidence, end: Noted[Any]) -> Noted[notes.DoubleSpend] | None:
@@ -211,10 +161,9 @@ def _start_of_attempt(evidence: RunEvidence, end: Noted[Any]) -> Noted[notes.Dou
 def _shipped(evidence: RunEvidence, noted: Noted[notes.Shipped]) -> Points:
     node = miner(evidence.sim, noted.agent)
     if sale := node.merchant.shipped.get(noted.data.transfer):
-        yield (
-            f"A merchant ships when the payment has {plural(sale.confirmations, 'confirmation')} on its own chain. "
-            f"The payment was at height {sale.height:,}, and {node.name} reached height "
-            f"{sale.height + noted.data.confirmations - 1:,} at {format_moment(noted.time)}."
+        yield by_rule(
+            f"A merchant ships when the payment has {plural(sale.confirmations, 'confirmation')} on its own chain.",
+            f"The payment was at height {sale.height:,}, and {node.name} had reached height {node.tree.tip.height:,}.",
         )
 
 
@@ -224,9 +173,9 @@ def _defrauded(evidence: RunEvidence, noted: Noted[notes.Defrauded]) -> Points:
     shipped = "had shipped"
     for one in shipments[-1:]:
         shipped = f"shipped at {format_moment(one.time)}, after {plural(one.data.confirmations, 'confirmation')}"
-    yield (
-        f"A node follows the most work, even if that reverts a confirmed payment. {name} {shipped}. At "
-        f"{format_moment(noted.time)}, it switched to a branch without the payment."
+    yield by_rule(
+        "A node follows the most work, even if that reverts a confirmed payment.",
+        f"{name} {shipped}. At {format_moment(noted.time)}, it switched to a branch without the payment.",
     )
     yield from [one for one in evidence.notes(notes.DoubleSpendWins) if one.data.payment == fraud.payment][-1:]
 
@@ -236,23 +185,21 @@ def _defrauded(evidence: RunEvidence, noted: Noted[notes.Defrauded]) -> Points:
 
 def _eclipsed(evidence: RunEvidence, noted: Noted[notes.Eclipsed]) -> Points:
     share = format_share(evidence.sim, [noted.agent])
-    yield f"{ECLIPSE_RULE} So it receives no blocks, and mines alone with {share} of the hash power."
+    yield by_rule(ECLIPSE_RULE, f"So it receives no blocks, and mines alone with {share} of the hash power.")
 
 
 def _released(evidence: RunEvidence, noted: Noted[notes.Released]) -> Points:
-    yield f"The node catches up when it hears of a better tip. {announcement_rule(evidence.sim)}"
+    yield by_rule(announcement_rule(evidence.sim))
 
 
 def _hashpower(evidence: RunEvidence, noted: Noted[notes.Hashpower]) -> Points:
     if evidence.sim.lifecycle.is_up(noted.agent):
-        yield describe_search(evidence, miner(evidence.sim, noted.agent))
-    yield describe_block_rate(evidence)
-    yield describe_retargeting(evidence.sim)
+        yield from hash_power.explain_revenue(evidence, miner(evidence.sim, noted.agent))
 
 
 def _pays(evidence: RunEvidence, noted: Noted[notes.Pays]) -> Points:
     confirmations = plural(evidence.sim.params.confirmations, "block")
-    yield (
+    yield by_rule(
         "A payment waits in the mempools until a miner includes it in a block. It counts as confirmed after "
         f"{confirmations}, counting that one."
     )

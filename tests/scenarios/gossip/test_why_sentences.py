@@ -1,14 +1,18 @@
 """The numbers in the reasons of gossip. The numbers of one sentence differ, so a test fails if two are swapped."""
 
+from collections import Counter
+
 import pytest
 
-from engine.base.duration import SECOND, brief_duration
-from engine.runtime.events import KIND, SENT, TIME, Kind
+from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.gossip import notes
-from scenarios.gossip.why.harms import explain_harm, explain_tolerance
+from scenarios.gossip.messages import Answer
+from scenarios.gossip.why.harms import explain_harm
 from tests.support.guilty_faults import history_of
+from tests.support.moments import commanded, moment_when, noted, notes_of, run_until
 from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
@@ -26,6 +30,16 @@ def moment_at(until, *script, **params):
     return Moment(history_of("gossip", 1, list(script), until, {"agents": 6, "update_interval": 0, **params}))
 
 
+def run_of(*script, **params):
+    """Return the start of the run of `moment_at`."""
+    return history_of("gossip", 1, list(script), 0, {"agents": 6, "update_interval": 0, **params})
+
+
+def receipts_of(sim, version):
+    """Return the notes of the agents that have stored this `version` of f1. The first is its publisher's."""
+    return [note for note in notes_of(sim, notes.Heard) if (note.data.key, note.data.version) == ("f1", version)]
+
+
 def times_of(moment, kind, **fields):
     """Return when each agent made its last note of this `kind` with these `fields`, in seconds."""
     found = [one for one in moment.sim.trace.notes if type(one.data) is kind]
@@ -33,54 +47,67 @@ def times_of(moment, kind, **fields):
     return {moment.sim.names[one.agent]: round(one.time / SECOND, 3) for one in found}
 
 
-def harm_of(moment, measure, start, end):
-    """Return the points about a past harm between `start` and `end` seconds."""
-    faults = moment.sim.fault_log.spans.between(0, moment.sim.now)
-    period = HarmPeriod(ReportedHarm(measure), start * SECOND, end * SECOND, faults, is_over=True)
-    return list(explain_harm(RunEvidence(moment.sim), period))
+def harm_of(sim, measure, start):
+    """Return the points about a harm that has lasted from `start` seconds until now."""
+    faults = sim.fault_log.spans.between(0, sim.now)
+    period = HarmPeriod(ReportedHarm(measure), start * SECOND, sim.now, faults, is_over=True)
+    return [getattr(point, "text", point) for point in explain_harm(RunEvidence(sim), period)]
 
 
 # Spreading
 
 
 def test_an_update_that_spreads_has_its_holders_and_the_agents_that_lack_it():
-    moment = moment_at(1.2, agents=8, interval=1.5)
+    moment = moment_when(run_of(agents=8, interval=1.5), lambda sim: len(receipts_of(sim, 1)) == 2)
     rule = "Each agent exchanges updates with one random peer every 1.5s."
-    wait = brief_duration(moment.sim.agents[1].ctx.timers["call"][TIME] - moment.sim.now)
-    assert times_of(moment, notes.Heard) == {"a-01": 0, "a-04": 0.118}
-    assert moment.status().points[0] == f"{rule} a-01 published update f1 at t=0s, and it has yet to reach 6 agents."
-    assert moment.agent("a-02").points[:2] == [
-        "a-02 gets update f1 only when it exchanges with a peer that has it. So far, 2 of 8 agents have it. "
-        f"The next exchange of a-02 is in {wait}.",
-        "Since t=0s, its requests have reached only a-07, which lacked it.",
-    ]
-    assert moment.line("A quarter").points == [
-        f"{rule} Each receiver passes the update on, so it reached 2 agents in 118ms."
-    ]
+    assert moment.agent("a-02").points[0] == f"{rule} So far, 2 of 8 agents have update f1, but a-02 does not."
+    assert moment.line("A quarter").points == [f"{rule} So each receiver also passes the update on."]
+
+
+def test_a_susceptible_agent_has_the_peers_that_it_has_asked_in_vain():
+    def replies(sim):
+        return [event for event in sim.trace.ring if event[TARGET] == 1 and isinstance(event[MESSAGE], Answer)]
+
+    moment = moment_when(run_of(agents=8, mode="pull"), replies)
+    (reply,) = replies(moment.sim)
+    assert not reply[MESSAGE].entries
+    peer = moment.sim.names[reply[SOURCE]]
+    assert moment.agent("a-02").points[1] == f"Since t=0s, its requests have reached only {peer}, which lacked it."
+
+
+def test_the_stated_cycle_and_fanout_are_those_of_the_run():
+    moment = moment_when(run_of(interval=0.7, fanout=2, mode="push"), lambda sim: sim.now > 2 * SECOND)
+    sent = Counter(
+        [event[SENT] for event in moment.sim.trace.ring if event[SOURCE] == 0 and event[KIND] == Kind.DELIVER]
+    )
+    (first, fanout), (second, _) = list(sent.items())[:2]
+    rule = f"Each agent pushes its updates to {fanout} random peers every {brief_duration(second - first)}."
+    assert moment.agent("a-01").points == [f"{rule} a-01 published update f1 at t=0s."]
 
 
 def test_a_new_version_has_its_publication_and_its_receipts():
-    moment = moment_at(9, update_interval=4, interval=0.7, fanout=2)
-    rule = "Each agent exchanges updates with 2 random peers every 700ms."
-    received = times_of(moment, notes.Heard, version=3)
-    assert (received["a-02"], received["a-01"], received["a-06"]) == (8.004, 8.098, 8.551)
+    moment = moment_when(run_of(update_interval=4), lambda sim: len(receipts_of(sim, 3)) == 6)
+    first, *_, last = receipts_of(moment.sim, 3)
+    publisher, name = moment.sim.names[first.agent], moment.sim.names[last.agent]
+    sender = moment.sim.names[moment.sim.trace.raw_event(last.index)[SOURCE]]
+    publication = f"{publisher} published version 3 of update f1 at {format_moment(first.time)}."
+    receipt = f"from {sender} at {format_moment(last.time)}."
+    assert round((first.time - receipts_of(moment.sim, 2)[0].time) / SECOND) == 4
     assert moment.line("publishes version 3").points == [
         "Every 4s (update_interval), a random running agent publishes a version of f1 that supersedes all others.",
-        f"At first, only the publisher has an update. {rule}",
+        f"{EXCHANGE} At first, only {publisher} had this one.",
     ]
-    assert moment.agent("a-02").points[0] == "a-02 published version 3 of update f1 at t=8s."
-    assert moment.agent("a-01").points[0] == (
-        "a-01 received version 3 of update f1 from a-02 at t=8.1s, 94ms after its publication."
-    )
-    assert moment.line("converged on version 3").points[0] == (
-        f"{rule} a-02 published version 3 of update f1 at t=8s. The last to store it, a-06, received it from a-05 at "
-        "t=8.55s."
-    )
+    assert moment.agent(publisher).points == [f"{EXCHANGE} {publication}"]
+    assert moment.agent(name).points == [f"{EXCHANGE} {name} received version 3 of update f1 {receipt}"]
+    assert moment.line("converged on version 3").points == [
+        f"{EXCHANGE} {publication} The last to store it, {name}, received it {receipt}"
+    ]
 
 
 def test_a_concurrent_version_names_its_author_and_its_rival():
-    moment = moment_at(5, "at 4s update a-02 f1 left", "at 4s update a-05 f1 right")
-    assert any("a-05 had not received that of a-02." in answer.text for answer in moment.everything())
+    run = run_of("at 4s update a-02 f1 left", "at 4s update a-05 f1 right")
+    answers = moment_when(run, noted(notes.ConcurrentVersion)).everything()
+    assert any("a-05 had not received the version of a-02." in answer.text for answer in answers)
 
 
 def test_a_new_agent_has_the_limits_of_its_greetings():
@@ -94,19 +121,15 @@ def test_a_new_agent_has_the_limits_of_its_greetings():
 
 
 def test_a_hot_rumour_has_its_count_and_the_time_until_its_next_version():
-    moment = moment_at(3, agents=8, update_interval=1.5, protocol="rumour", mode="push", k=3)
-    assert moment.sim.agents[0].hot == {"f1": 0}
-    assert len(times_of(moment, notes.Heard, version=2)) == 5
-    assert moment.agent("a-01").points[0] == (
+    run = run_of(agents=8, update_interval=1.5, protocol="rumour", mode="push", k=3)
+    assert moment_when(run, lambda sim: sim.agents[0].hot == {"f1": 0}).agent("a-01").points[0] == (
         "An agent stops spreading a rumour after 3 contacts in a row that told no peer anything new. "
         "a-01 still spreads f1, with a count of 0."
     )
-    assert moment.agent("a-04").points[0] == (
-        "a-04 gets version 2 of update f1 only when a peer that has it pushes to it. So far, 5 of 8 agents have it."
-    )
+    moment = moment_when(run, noted(notes.Interrupted))
+    assert round(moment.sim.now / SECOND, 1) == 1.5
     assert moment.line("Version 1 of rumour").points == [
-        "A new version replaces the rumour every 1.5s, even while it still spreads. "
-        "Each agent pushes its hot rumours to one random peer every 1s."
+        "A new version replaces the rumour every 1.5s, even while it still spreads."
     ]
 
 
@@ -132,14 +155,14 @@ def test_a_coin_has_its_probability():
 
 
 def test_a_death_certificate_expires_after_its_time_to_live():
-    during, after = (
-        moment_at(time, "at 4s delete a-02 f1", death_certificates=True, certificate_ttl=7) for time in (9, 12)
-    )
-    assert during.agent("a-03").points == [f"{CERTIFICATE} a-03 holds that of f1. It expires at t=11s."]
-    assert during.line("a-02 deletes").points == [f"{CERTIFICATE} {EXCHANGE}"]
+    run = run_of("at 4s delete a-02 f1", death_certificates=True, certificate_ttl=7)
+    during = moment_when(run, noted(notes.DeletedEverywhere))
+    assert during.agent("a-03").points == [f"{CERTIFICATE} a-03 holds one for f1."]
+    assert during.line("a-02 deletes").points == [CERTIFICATE]
+    after = moment_when(run, noted(notes.CertificateExpired))
     assert after.line("has expired").points == [
-        "An agent discards a death certificate 7s after the deletion, by its own clock. a-06 was the last to do so, "
-        "at t=11s."
+        f"An agent discards or refuses a death certificate {brief_duration(after.sim.now - 4 * SECOND)} after the "
+        "deletion, by its own clock. a-06 was the last to discard it, at t=11s."
     ]
 
 
@@ -155,52 +178,33 @@ def test_a_resurrection_follows_the_deletion():
 # Faults
 
 
-def test_a_partition_has_the_publication_that_it_holds_back():
-    script = PARTITION, "at 3s rumour a-01 hello"
-    assert moment_at(5, *script).agent("a-03").points[0] == (
-        "An update spreads only from agents that have it. a-01 published update f2 at t=3s, and the partition "
-        "separates all running agents that have it from a-03."
-    )
-    healed = moment_at(6.1, *script, "at 6s heal")
-    point = healed.agent("a-03").points[1]
-    assert point.startswith("A partition cut a-03 off from the publisher, a-01, from t=2s to t=6s.")
-    assert harm_of(healed, Measure.DELAY, 2, 6)[0].startswith("The partition blocked messages from t=2s to t=6s.")
-    assert list(explain_tolerance(RunEvidence(healed.sim)))[:2] == [
-        f"{EXCHANGE} a-01 published update f2 at t=3s, and it has yet to reach 4 agents.",
-        "The heal at t=6s sent nothing, so updates cross only in the exchanges since then.",
+def test_a_past_partition_has_the_version_that_agents_skipped():
+    run = run_of(PARTITION, "at 13s heal", update_interval=4)
+    sim = run_until(run, lambda sim: len(receipts_of(sim, 4)) == 6)
+    first, *others = receipts_of(sim, 2)
+    assert harm_of(sim, Measure.WORK, 2) == [
+        "A heal sends nothing, so updates cross only in later exchanges. The partition blocked the exchanges across "
+        "it from t=2s to t=13s.",
+        f"An agent skips a version if a newer one arrives first. {sim.names[first.agent]} published version 2 of "
+        f"update f1 at t=4s. By {format_moment(sim.now)}, that version had reached {len(others)} of 5 other agents.",
     ]
 
 
-def test_a_past_partition_has_the_skipped_version_and_the_slowest_one():
-    moment = moment_at(17, PARTITION, "at 13s heal", update_interval=4)
-    assert times_of(moment, notes.Heard, version=2) == {"a-01": 4.004, "a-02": 4.71}
-    assert times_of(moment, notes.Heard, version=3) == {"a-01": 8.012, "a-02": 12.718}
-    assert harm_of(moment, Measure.WORK, 2, 16)[1] == (
-        "An agent skips a version if a newer one arrives first. Version 2 of update f1, which a-01 published at t=4s, "
-        "reached only 1 of 5 other agents by t=16s."
-    )
-    assert harm_of(moment, Measure.DELAY, 2, 16)[1] == (
-        "Version 3 of update f1, published at t=8.01s, took 4.71s to reach 1 of 5 other agents. The last of them was "
-        "a-02."
-    )
+def test_a_skipped_first_version_is_named_by_its_number():
+    run = run_of("at 0s partition a-01,a-02 | *", "at 5s heal", update_interval=4)
+    sim = run_until(run, lambda sim: len(receipts_of(sim, 2)) == 6)
+    assert all("f1" in agent.facts for agent in sim.agents)
+    point = harm_of(sim, Measure.WORK, 0)[1]
+    assert "a-01 published version 1 of update f1 at t=0s." in point
+    assert point.endswith(f"that version had reached {len(receipts_of(sim, 1)) - 1} of 5 other agents.")
 
 
-def test_loss_counts_the_lost_messages_among_those_sent():
-    moment = moment_at(6, "at 1s loss 60%", "at 4s loss 0%")
-    messages = [event for event in moment.sim.trace.ring if event[KIND] in (Kind.DELIVER, Kind.LOST)]
-    kinds = [event[KIND] for event in messages if SECOND <= event[SENT] < 4 * SECOND]
-    assert (kinds.count(Kind.LOST), len(kinds)) == (15, 25)
-    assert harm_of(moment, Measure.DELAY, 1, 6)[0] == (
-        "A pull needs a request and a reply. A lost message is not sent again. The next try is a new exchange with a "
-        "random peer, every 1s. The network lost 15 of 25 messages from t=1s to t=4s."
-    )
-
-
-def test_an_update_that_never_left_its_publisher_has_both_times():
-    assert harm_of(moment_at(6, "at 3s rumour a-02 x", "at 3s crash a-02"), Measure.DELAY, 3, 5)[1] == (
-        "At first, only the publisher has an update. a-02 published update f2 at t=3s, and no other agent received it "
-        "by t=5s."
-    )
+def test_past_loss_has_the_slowest_update():
+    sim = run_until(run_of("at 0s loss 60%"), noted(notes.AllKnow))
+    assert harm_of(sim, Measure.DELAY, 0) == [
+        "A lost message is not sent again. The next try is a new exchange with a random peer, every 1s.",
+        f"a-01 published version 1 of update f1 at t=0s. It reached the last agent at {format_moment(sim.now)}.",
+    ]
 
 
 def test_distrust_has_the_missed_replies_and_the_second_warning():
@@ -220,9 +224,9 @@ def test_distrust_has_the_missed_replies_and_the_second_warning():
 
 
 def test_a_silent_publisher_keeps_its_update():
-    moment = moment_at(3, "at 1s byzantine a-02 silent", "at 2s rumour a-02 hello")
+    moment = moment_when(run_of("at 1s byzantine a-02 silent", "at 2s rumour a-02 hello"), commanded("rumour"))
     assert f"{SILENCE} Of the running agents, only a-02 has update f2." in moment.agent("a-03").points
-    assert harm_of(moment, Measure.DELAY, 1, 3)[0] == f"{SILENCE} a-02 has been Byzantine (silent) since t=1s."
+    assert harm_of(moment.sim, Measure.DELAY, 1)[0] == f"{SILENCE} a-02 has been Byzantine (silent) since t=1s."
 
 
 def test_a_fabricator_has_the_agents_that_store_its_update():
@@ -235,16 +239,13 @@ def test_a_fabricator_has_the_agents_that_store_its_update():
 
 
 def test_a_liar_has_the_agents_that_store_its_text():
-    moment = moment_at(4.5, "at 3s byzantine a-05 liar", trust=True)
+    moment = moment_when(run_of("at 3s byzantine a-05 liar", trust=True), noted(notes.FirstDistrust))
     fooled = [agent.name for agent in moment.sim.agents if "says" in agent.facts["f1"].text and agent.name != "a-05"]
-    assert fooled == ["a-01", "a-03", "a-06"]
-    assert times_of(moment, notes.Heard)["a-01"] == 3.237
-    assert moment.status().points[0] == (
-        f"{UNSIGNED} a-05 extended the text of update f1, and a-01 received that from a-05 at t=3.24s."
-    )
-    assert moment.agent("a-05").points[1].endswith("Its texts are stored by 3 of 5 other agents.")
-    # The penalty equals the threshold, so their order cannot matter.
-    assert moment.line("a-01 stops trusting").points == [
-        "A text that conflicts with an agent's copy costs the sender 2 points of reputation, even if it only "
-        "forwarded it. A peer is avoided at 2 points below zero."
+    victim = moment.sim.agents[notes_of(moment.sim, notes.FirstDistrust)[0].agent]
+    assert moment.agent("a-05").points[1].endswith(f"The texts of a-05 are stored by {len(fooled)} of 5 other agents.")
+    # One text has sufficed, so the penalty equals the threshold.
+    points = -victim.reputation[4]
+    assert moment.line("stops trusting").points == [
+        f"A text that conflicts with an agent's copy costs the sender {points} points of reputation, even if it only "
+        f"forwarded it. A peer is avoided at {points} points below zero. {victim.name} received such a text from a-05."
     ]

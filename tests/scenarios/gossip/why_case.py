@@ -30,7 +30,7 @@ def compare_counts(moment):
     for agent in filter(sim.lifecycle.is_up, sim.present()):
         name = sim.names[agent]
         text = moment.agent(name).text
-        for count in re.findall(rf"{name} gets {update.label} only when .*? So far, (\d+) of", text):
+        for count in re.findall(rf"So far, (\d+) of \d+ agents? ha\w+ {update.label}, but {name} does not", text):
             assert int(count) == len(informed)
             compared += 1
         for sender in re.findall(rf"{name} received [\w ]+ from (\S+) at", text):

@@ -41,7 +41,7 @@ def compare_counts(moment):
         for height in re.findall(rf"{name} is at height (\d+)", text):
             assert cells["tip"].startswith(f"#{height} ")
             compared += 1
-        for share in re.findall(rf"With ([\d.]+%) of the hash power, {name} needs", text):
+        for share in re.findall(rf"{name} has ([\d.]+%) of the total", text):
             assert cells["share"] == share
             compared += 1
     return compared
