@@ -11,6 +11,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.describe import kind_of_type
 from engine.declarations.display import AgentDisplay
 from engine.declarations.labels import fold_name, label_of_type, name_of_message, note_display_of
+from engine.declarations.message_words import message_words
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import KIND, MESSAGE, Kind
 from engine.runtime.execution.conditions import note_classes, scenario_classes
@@ -50,10 +51,12 @@ def scenario_names(kind: type[Scenario]) -> dict[str, Names]:
     return {key: dict(sorted(found.items())) for key, found in names.items()}
 
 
-def _describe(kind: type[Any], label: str) -> str:
-    """Return the first paragraph of the class's docstring, after the `label` on the screen if that is another word."""
+def _describe(kind: type[Any], *labels: str) -> str:
+    """Return the first paragraph of the class's docstring, after those `labels` on the screen that are other words."""
     summary = " ".join(inspect.cleandoc(vars(kind).get("__doc__") or "").partition("\n\n")[0].split())
-    return summary if fold_name(label) in ("", fold_name(kind_of_type(kind))) else f"({label}) {summary}".strip()
+    distinct = {fold_name(label): label for label in labels}
+    others = [label for folded, label in distinct.items() if folded not in ("", fold_name(kind_of_type(kind)))]
+    return f"({', '.join(others)}) {summary}".strip() if others else summary
 
 
 def _messages(sim: Simulation) -> Names:
@@ -62,7 +65,7 @@ def _messages(sim: Simulation) -> Names:
         return dict.fromkeys(
             [name_of_message(event[MESSAGE]) for event in sim.trace.ring if event[KIND] in ARRIVING], ""
         )
-    return {kind_of_type(one): _describe(one, label_of_type(one)) for one in spec.routes}
+    return {kind_of_type(one): _describe(one, message_words(one), label_of_type(one)) for one in spec.routes}
 
 
 def _timers(sim: Simulation) -> Names:

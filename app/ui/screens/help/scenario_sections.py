@@ -10,11 +10,14 @@ from app.ui.guides.instructions import instruction
 from app.ui.guides.markup import with_parameters
 from app.ui.screens.help.blocks import Block, Definitions, Heading, HelpSection, Paragraph
 from engine.base.commands.reference import BUILTIN
+from engine.base.commands.values import quote
 from engine.base.viewdata.chart_guides import EVERY_CHART
 from engine.base.viewdata.guide import ChartGuide, Guide
 from engine.base.viewdata.main_view import MainViewPart
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.labels import label_of_type
+from engine.declarations.message_words import message_words
 from engine.declarations.misbehaviour import describe_with_role
 from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
@@ -37,6 +40,7 @@ CONTROL_LEGEND = (
     "that it is catching up. {compare} opens it side by side. "
     "The control is one run, not an average, so a difference can be luck, above all in mining."
 )
+MESSAGE_NAMES = "These types of message have another name in the log, and in commands such as `drop` and `hold`:"
 
 
 class Topic(NamedTuple):
@@ -58,8 +62,9 @@ def guide_sections(topic: Topic) -> list[HelpSection]:
     ]
 
 
-def reference_section(kind: type[Scenario]) -> HelpSection:
+def reference_section(topic: Topic) -> HelpSection:
     """Return the commands, and the scenario's other declarations."""
+    kind = topic.kind
     tables = {
         f"{kind.title}: commands": [
             (one.syntax, _with_example(one.help, one.example)) for one in declared_by(kind).user_command_specs()
@@ -76,11 +81,21 @@ def reference_section(kind: type[Scenario]) -> HelpSection:
             "`at 4.2s` before a command to schedule it."
         )
     ]
+    if messages := _message_rows(topic.runs):
+        blocks += [Heading(f"{kind.title}: messages"), Paragraph(MESSAGE_NAMES), Definitions(messages)]
     for heading, rows in tables.items():
         blocks += [Heading(heading), Definitions(rows)] if rows else []
     if kind.sources:
         blocks += [Heading("Sources"), *map(Paragraph, kind.sources)]
     return HelpSection("Reference", "Reference", blocks)
+
+
+def _message_rows(runs: Sequence[Simulation]) -> list[tuple[str, str]]:
+    """Return the plain words and the label of each type of message that has both, in alphabetical order."""
+    protocols = filter(None, [sim.declared.protocol_spec for sim in runs])
+    names = {(message_words(kind), label_of_type(kind)) for protocol in protocols for kind in protocol.routes}
+    rows = [(words, f"`{quote(label)}`") for words, label in names if words.casefold() != label.casefold()]
+    return sorted(rows, key=lambda row: (row[0].casefold(), row))
 
 
 def _with_example(meaning: str, example: str) -> str:

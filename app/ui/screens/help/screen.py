@@ -60,7 +60,7 @@ class HelpScreen(PausingScreen[None]):
         if BY_ID["manual"] in actions:
             panes.append(PendingPane)
         keys = key_section(self.app, actions, unavailable, panes)
-        sections = [*guide_sections(topic), keys, reference_section(topic.kind)] if topic else [keys]
+        sections = [*guide_sections(topic), keys, reference_section(topic)] if topic else [keys]
         self._views = {section.label: SectionView(section) for section in sections if section.blocks}
 
     def compose(self) -> ComposeResult:

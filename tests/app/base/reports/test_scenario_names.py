@@ -23,6 +23,13 @@ def test_the_reference_has_the_names_that_the_example_exercises_use(run_cli):
     assert "left-branch" in [note["name"] for note in notes]
 
 
+@pytest.mark.integration
+def test_a_message_is_listed_with_its_other_names_on_the_screen():
+    messages = scenario_names(find("auction"))["messages"]
+    assert messages["call"].startswith("(call for proposals, cfp) ")
+    assert messages["bid"].startswith("(propose) ")
+
+
 def test_a_condition_accepts_each_listed_note_and_attribute():
     sim, listed = launch("raft", {}, 0), scenario_names(find("raft"))
     sim.run(until=0)

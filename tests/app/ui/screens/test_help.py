@@ -8,10 +8,16 @@ import pytest
 from rich.console import Console
 
 from app.ui.bindings.actions import INSPECT, LIVE
-from app.ui.screens.help.blocks import Definitions, HelpSection, SectionView
+from app.ui.screens.help.blocks import Definitions, HelpSection, Paragraph, SectionView
+from app.ui.screens.help.scenario_sections import MESSAGE_NAMES, Topic, reference_section
 from app.ui.screens.help.screen import SECTION_LABELS, HelpScreen
 from app.ui.screens.live.why.inspector import InspectScreen
 from app.ui.settings.settings import Settings
+from engine.base.commands.grammar import parse
+from engine.declarations.labels import has_fixed_label, is_named
+from engine.declarations.message_words import message_words
+from scenarios.launch import launch_sides
+from scenarios.registry import find, names
 from tests.support.app import NARROW, open_live_screen, open_menu, press, screen_text
 
 pytestmark = pytest.mark.integration
@@ -47,6 +53,26 @@ async def test_the_scenario_is_explained_before_the_keys():
         assert "Faults to try" in screen_text(screen.app).splitlines()[1]
         await press(pilot, "question_mark")
         assert screen.app.screen is screen
+
+
+async def test_the_reference_gives_both_names_of_a_message():
+    async with open_live_screen(scenario="auction") as (screen, pilot):
+        await press(pilot, "question_mark")
+        reference = sections(screen.app)["Reference"]
+        assert "call for proposals cfp" in reference and "award accept-proposal" in reference
+
+
+@pytest.mark.parametrize("name", names())
+def test_the_reference_leads_from_the_words_of_each_message_to_a_command_for_it(name):
+    _, *runs = launch_sides(find(name), {}, 0)
+    blocks = reference_section(Topic(find(name), runs)).blocks
+    rows = blocks[blocks.index(Paragraph(MESSAGE_NAMES)) + 1].rows
+    for sim in runs:
+        for kind in filter(has_fixed_label, sim.declared.protocol_spec.routes):
+            words = message_words(kind)
+            typed = [label.strip("`") for term, label in rows if term == words]
+            typed += [words] if " " not in words else []
+            assert any(is_named(kind, parse(f"hold {one}").command.target.kind) for one in typed), words
 
 
 async def test_the_help_opens_from_the_inspector_and_returns_to_it():
