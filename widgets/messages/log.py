@@ -159,7 +159,7 @@ class LogPane(LineList):
 
     def _matches_filter(self, line: LogLine) -> bool:
         texts = (line.kind, line.agent, line.peer, line.message_kind, line.short_label, line.summary, *line.fields)
-        return self._filter in " ".join(texts).casefold()
+        return self._filter in " ".join(texts).casefold() or self._filter in line.words.casefold()
 
     # Rows
 

@@ -10,6 +10,7 @@ from engine.base.commands.value_parser import EXPECTED_MESSAGE, EXPECTED_PERCENT
 from engine.base.commands.values import LinkSelector, MessagePattern, Selector, TimerPattern
 
 EXPECTED_MESSAGES = f"{EXPECTED_MESSAGE}, or a kind of message"
+_EXPECTED_RECEIVER = "' > ' and the receiver (* for any), or a kind of message in one word, as in the log"
 
 _FIELD = re.compile(r"([\w.-]+)=(?=\S)")
 _LIKE_A_NUMBER = re.compile(r"m?[-+.0-9].*|m")  # a mistyped message number is an error, and not a kind
@@ -94,7 +95,7 @@ class MessageParser(ValueParser):
         senders = self.parse_selector()
         between = self.take_mark(">", "-")
         if not between:
-            raise self.unexpected_token_error("' > ' and the receiver, or * for any", self.peek())
+            raise self.unexpected_token_error(_EXPECTED_RECEIVER, self.peek())
         self.peek(f"RECEIVER\n{senders}\n{token.text}")
         return MessagePattern(token.text, LinkSelector(senders, self.parse_selector(), both=between == "-"))
 

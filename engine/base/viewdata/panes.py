@@ -294,6 +294,7 @@ class LogLine(Struct, frozen=True):
     fields: tuple[str, ...] = ()  # of a message or a note; a narrow pane drops them from the end
     message_kind: str = ""  # the name of a message or a note in scripts, which filters also match
     short_label: str = ""  # for a pane in which the label does not fit
+    words: str = ""  # the plain name of a message, which filters also match
 
 
 class LogView(Struct, frozen=True):

@@ -11,7 +11,15 @@ from engine.base.commands.values import ANY_KIND, LinkSelector, MessagePattern, 
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError, abbreviate
 from engine.declarations.describe import kind_of_type, summary_of
-from engine.declarations.labels import fold_name, has_fixed_label, is_message_named, is_named, name_of_message
+from engine.declarations.labels import (
+    fold_name,
+    has_fixed_label,
+    is_message_named,
+    is_named,
+    label_of_type,
+    name_of_message,
+)
+from engine.declarations.message_words import message_words
 from engine.runtime.events import KIND, MESSAGE, NUMBER, SOURCE, TARGET, Event, Kind
 from engine.runtime.execution.conditions import agents_selected_by, selector_problem
 from engine.runtime.trace.timer_labels import (
@@ -136,8 +144,14 @@ def check_kind(sim: Simulation, name: str) -> None:
     """Raise CommandError if the scenario's protocol has no message with the kind or label `name`."""
     if not is_possible_kind(sim, name):
         known = list(dict.fromkeys(map(kind_of_type, declared_kinds(sim))))
-        hint = suggest(name[:40].lower(), known) or f"; its kinds are {', '.join(known)}"
+        hint = _suggest_label(sim, name) or suggest(name[:40].lower(), known) or f"; its kinds are {', '.join(known)}"
         raise CommandError(f"{sim.scenario.name} has no kind of message {abbreviate(name)!r}{hint}")
+
+
+def _suggest_label(sim: Simulation, words: str) -> str:
+    """Return the hint for the plain `words` of a type of message, or an empty string if no type has them."""
+    labels = [label_of_type(kind) for kind in declared_kinds(sim) if fold_name(message_words(kind)) == fold_name(words)]
+    return f"; commands call it {labels[0]!r}" if labels else ""
 
 
 def check_selector(sim: Simulation, selector: Selector) -> None:

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import LogLine
 from engine.declarations.describe import kind_of
+from engine.declarations.message_words import words_of
 from engine.declarations.notes import Note
 from engine.runtime.events import Event
 from engine.runtime.trace.timer_labels import format_timer
@@ -67,9 +68,13 @@ def log_line(sim: Simulation, event: TraceEvent) -> LogLine:
     )
     if event.is_message:
         message = Summary.of(sim, event.transmitted, event.agent_id)
-        kind = kind_of(event.transmitted)
         return replace(
-            line, summary=message.label, fields=message.fields, message_kind=kind, short_label=message.short_label
+            line,
+            summary=message.label,
+            fields=message.fields,
+            message_kind=kind_of(event.transmitted),
+            short_label=message.short_label,
+            words=words_of(event.transmitted),
         )
     if event.note and isinstance(event.message, Note):
         fields = note_fields(event.message, ValueFormatter.for_agent(sim, event.agent_id))

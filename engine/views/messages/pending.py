@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.viewdata.panes import PendingItem, PendingView
 from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NUMBER, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.execution.matching import pattern_of_timer, pending_messages, pending_timers, timer_label
 from engine.runtime.trace.timer_labels import format_timer
@@ -22,7 +23,7 @@ MAX_ITEMS = 500  # in one view
 def pending_view(sim: Simulation, only: str = "") -> PendingView:
     """Return what is pending, by agent: its incoming messages in the order of sending, and then its timers by name.
 
-    If `only` is given, an item's label or one of its agents must contain that text.
+    If `only` is given, an item's label, its plain words or one of its agents must contain that text.
     """
     events = [*pending_messages(sim), *pending_timers(sim, sim.present())]
     if text := only.strip().casefold():
@@ -37,7 +38,8 @@ def pending_view(sim: Simulation, only: str = "") -> PendingView:
 def _searched_text(sim: Simulation, event: Event) -> str:
     if event[KIND] == Kind.TIMER:
         return f"{sim.names[event[TARGET]]} {timer_label(sim, event)} {pattern_of_timer(sim, event).name} timer"
-    return f"{sim.names[event[TARGET]]} {sim.name_of(event[SOURCE])} {label_of(event[MESSAGE])}"
+    message = event[MESSAGE]
+    return f"{sim.names[event[TARGET]]} {sim.name_of(event[SOURCE])} {label_of(message)} {words_of(message)}"
 
 
 def _item(sim: Simulation, event: Event, formatter: ValueFormatter) -> PendingItem:

@@ -28,6 +28,7 @@ from engine.base.commands.values import (
 )
 from engine.base.errors import CommandError, ScenarioError
 
+RECEIVER_OR_KIND = "' > ' and the receiver (* for any), or a kind of message in one word, as in the log"
 OWN = {
     spec.name: spec
     for spec in (
@@ -276,7 +277,8 @@ def test_a_handler_gets_durations_as_microseconds() -> None:
         ),
         ("deliver m7 at 1s", 12, "expected 'in' and a time, or the end of the line, found 'at'"),
         ("duplicate m1x", 11, "expected a message such as m4711, found 'm1x'"),
-        ("drop vote a", 12, "expected ' > ' and the receiver, or * for any, found the end of the line"),
+        ("drop vote a", 12, f"expected {RECEIVER_OR_KIND}, found the end of the line"),
+        ("hold call for proposals", 15, f"expected {RECEIVER_OR_KIND}, found 'proposals'"),
         ("edit value=7", 6, "expected a message such as m4711, or a kind of message, found 'value=7'"),
         ("hold", 5, "expected 'timers', a message such as m4711, or a kind of message, found the end of the line"),
         ("fire 2 of a", 6, "a step cannot wait for the random agents '2 of a'; use names, a role, a title or a glob"),

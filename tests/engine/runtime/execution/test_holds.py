@@ -137,6 +137,18 @@ def test_a_kind_that_the_protocol_lacks_is_refused():
     assert not sim.pending and not sim.holds.rules
 
 
+@pytest.mark.parametrize(
+    ("scenario", "words", "label"), [("auction", '"call for proposals"', "cfp"), ("pow", "announcement", "inv")]
+)
+def test_the_plain_words_of_a_kind_are_refused_with_the_name_that_commands_accept(scenario, words, label):
+    sim = launch(scenario, {}, 0)
+    for verb in ("hold", "drop"):
+        with pytest.raises(CommandError, match=f"has no kind of message .*; commands call it '{label}'"):
+            sim.apply(f"{verb} {words}")
+    sim.apply(f"hold {label}")
+    assert sim.holds.rules
+
+
 def test_a_run_that_holds_something_is_neither_stalled_nor_finished_and_is_inconclusive():
     sim = launch(
         "pbft", {"clients": 1, "requests": 1}, 0, "hold commit\nhold timers r*\nhold timers c-1 retransmit", record=True

@@ -14,10 +14,22 @@ from engine.base.viewdata.panes import NetworkView
 def filter_view(view: Any, text: str) -> Filtered[Any]:
     """Keep the rows of `view` that contain `text`, which must be case-folded."""
     if isinstance(view, NetworkView):
-        return filter_field(view, "nodes", text)
+        return _filter_network(view, text)
     if isinstance(view, StageView):
         parts = [part.filter_rows(text) for part in view.parts]
         hidden, total = next(((part.hidden, part.total) for part in parts if part.total), (0, 0))
         return Filtered(replace(view, parts=tuple([part.view for part in parts])), hidden, total)
     rows = tuple([row for row in view if row_contains(row, text)])
     return Filtered(rows, len(view) - len(rows), len(view))
+
+
+def _filter_network(view: NetworkView, text: str) -> Filtered[NetworkView]:
+    """Keep the agents that match `text`, or if there are none, the types of message that have it in a name."""
+    agents = filter_field(view, "nodes", text)
+    lanes = [
+        lane for lane in view.lanes if any(text in name.casefold() for name in (lane.words, lane.label, lane.kind))
+    ]
+    if agents.view.nodes or not lanes:
+        return agents
+    kept, total = (len({lane.label for lane in some}) for some in (lanes, view.lanes))
+    return Filtered(replace(view, lanes=tuple(lanes)), total - kept, total)
