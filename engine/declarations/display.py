@@ -115,11 +115,12 @@ class MessageDisplay:
     """How a message class is displayed. `swarmscope check` reports a field that does not exist.
 
     Args:
-        label: The name on the screen.
+        label: The name on the screen, such as on the message's arrow in the Messages pane.
         fields: The `Field` objects, with the most important first, because a narrow pane drops fields from the end.
         rule: What the receiver does with the message. Its details show this.
-        short_label: Replaces a label that does not fit. At 80 columns, that is one of more than 11 characters.
-        meaning: Explains a label that is an abbreviation. A wide pane adds it, as in `cfp (call for bids)`.
+        short_label: Replaces a label that does not fit, as on an arrow that also shows a fault.
+        meaning: Explains a label that is an abbreviation. The zoomed Messages pane adds it, as in
+            `cfp (call for bids)`.
         about: The name of the piece of work that the message belongs to, as in `"task {task}"`. `w` then opens the
             history of that item. A placeholder is a field, a dotted path, or `{who}` for the sender. A field that is a
             tuple gives one name for each element. With several templates, the later ones are aliases for the items of

@@ -495,7 +495,7 @@ CATCH_UP = Experiment(
     ),
     params={},
     script="at 40s crash miner-5\nat 240s restart miner-5",
-    keys="{crash} crashes and {restart} restarts the selected miner; watch getheaders, headers and block in Messages",
+    keys="{crash} crashes and {restart} restarts the selected miner; the log of Messages shows getheaders and headers",
     seed=6,
     speed=10.0,
     strict=True,

@@ -82,7 +82,7 @@ KEYWORDS = {
 """The search words of the other actions, by action id."""
 
 VIEW_HELP = {
-    "network": "Show the rate of each message type, and the losses",
+    "network": "Show who sends what to whom, and the losses",
     "exchanges": "Show how many messages each pair of agents has exchanged",
     "sequence": "Show a sequence diagram of the messages",
     "log": "List every event and message",
