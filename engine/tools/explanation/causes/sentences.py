@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 from engine.base.duration import SECOND, brief_duration, format_duration
 from engine.base.plural import plural_noun
-from engine.runtime.events import SENT, SOURCE, TARGET, TIME
+from engine.declarations.message_words import words_of
+from engine.runtime.events import MESSAGE, SENT, SOURCE, TARGET, TIME
 from engine.runtime.observers.fault_kinds import LINK_COMMANDS
 from engine.simulation import Simulation
 from engine.tools.explanation.causes.recorded_messages import MissingMessage
@@ -115,7 +116,7 @@ def describe_size_without(evidence: HarmEvidence) -> str:
 
 
 def _describe_message(sim: Simulation, message: MissingMessage) -> str:
-    event, label = message.event, message.label
+    event, label = message.event, words_of(message.event[MESSAGE])
     sender, receiver = sim.name_of(event[SOURCE]), sim.name_of(event[TARGET])
     match message.fate:
         case "unsent":

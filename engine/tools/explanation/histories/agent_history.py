@@ -156,7 +156,7 @@ def _qualify_fate(messages: Sequence[SentMessage]) -> str:
 
 def _count_labels(messages: Sequence[SentMessage]) -> str:
     counts = Counter([message.label for message in messages]).most_common()
-    listed = [f"{count:,} {label}" for label, count in counts[:MAX_LABELS]]
+    listed = [f"{label} ({count:,})" for label, count in counts[:MAX_LABELS]]
     others = sum([count for _, count in counts[MAX_LABELS:]])
     return ", ".join(listed) + (f" and {plural(others, 'other')}" if others else "")
 

@@ -42,7 +42,7 @@ def finish(search):
     [
         (
             "auction", 22, LOST_REPORTS, 9, "Lease on t-04 expired",
-            "Cause: loss on the link from c-03 to m-1, since t=3.6s. c-03's interim-report did not reach m-1. "
+            "Cause: loss on the link from c-03 to m-1, since t=3.6s. c-03's progress report did not reach m-1. "
             "A replay that repairs the link at t=6.5s does not have this event by t=7.8s.",
         ),
         (
@@ -62,7 +62,7 @@ def finish(search):
         ),
         (
             "scaling", 3, "at 2s duplicate 10%; at 10s freeze w-1; at 18s thaw w-1", 30, "declares w-1 dead",
-            "Cause: the freeze of w-1, from t=10s to t=18s. w-1 sent no Heartbeat to coordinator in that time. "
+            "Cause: the freeze of w-1, from t=10s to t=18s. w-1 sent no heartbeat to coordinator in that time. "
             "A replay without that fault does not have this event by t=19s.",
         ),
     ],
@@ -78,11 +78,11 @@ def test_the_answer_names_the_fault_the_message_and_the_replay(name, seed, scrip
         (
             "scaling", 14222, "at 11.6s freeze coordinator; at 19.4s thaw coordinator", 19.41, "suspects w-5",
             "Cause: the freeze of coordinator, from t=11.6s to t=19.4s. "
-            "w-5's Heartbeat waited in the queue of coordinator, which was frozen.",
+            "w-5's heartbeat waited in the queue of coordinator, which was frozen.",
         ),
         (
             "scaling", 1, "at 10s leave w-1", 15, "suspects w-1",
-            "Cause: the departure of w-1, at t=10s. w-1 sent no Heartbeat to coordinator",
+            "Cause: the departure of w-1, at t=10s. w-1 sent no heartbeat to coordinator",
         ),
         (
             "pbft", 1, "at 5s crash r0,r1", 9, "r2 timed out waiting",

@@ -25,7 +25,7 @@ def test_a_lagging_replica_has_its_losses_and_no_other_fault():
     script = "at 1s duplicate 30% r1 > r2", "at 1s loss 100% r0 > r3"
     assert texts(history_in_demo("pbft", "r3", 4, *script)) == [
         "Loss on the link from r0 to r3, since t=1s. 48 of 48 messages from r0 to r3 were lost: "
-        "21 PRE-PREPARE, 19 COMMIT, 7 COMMITTED-BATCH, 1 CHECKPOINT."
+        "PRE-PREPARE (21), COMMIT (19), missed batch (7), CHECKPOINT (1)."
     ]
     assert_in_order(history_in_demo("pbft", "r2", 4, *script), "7 of 25 messages from r1 to r2 were duplicated")
     assert history_in_demo("pbft", "c-1", 4, *script) is None
@@ -72,7 +72,7 @@ def test_an_agent_has_its_own_faults(script, words):
 
 def test_a_thawed_worker_has_the_verdict_on_it_and_no_timers():
     history = history_in_demo("scaling", "w-2", 25, "at 10.2s freeze w-2", "at 20s thaw w-2")
-    assert texts(history)[0].endswith("1 of 1 message from coordinator to w-2 was held: 1 AssignTask.")
+    assert texts(history)[0].endswith("1 of 1 message from coordinator to w-2 was held: assigned task (1).")
     assert_in_order(history, "was frozen", "declares w-2 dead")
 
 
@@ -109,7 +109,7 @@ def test_no_fault_leaves_a_history_as_the_trace_drops_its_events(fault):
 def test_a_message_that_is_read_late_is_not_lost():
     sim = history_of("membership", 15170, ["at 4s byzantine m4 overloaded"], 30).sim
     own, peer = (texts(history_of_agent(sim, sim.ids[name]))[0] for name in ("m4", "m1"))
-    assert "69 of 75 messages to m4 were intercepted by the Byzantine mode: 30 ack" in own
+    assert "69 of 75 messages to m4 were intercepted by the Byzantine mode: ack (30)" in own
     assert "from m1 to m4 were intercepted" in peer and "lost" not in own + peer
 
 

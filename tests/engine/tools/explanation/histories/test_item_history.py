@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from engine.declarations.labels import label_of
+from engine.declarations.message_words import words_of
 from engine.protocols.ledger import Transfer
 from engine.protocols.replicated import Request, digest_of
 from engine.protocols.store import Command
@@ -99,7 +99,7 @@ def test_a_payment_in_a_reverted_block_crosses_a_partition():
     assert history.state == "in block c206 at height 11 on 8 of 8 live nodes"
     assert_in_order(
         history,
-        "inv: 25 sent, 16 lost (partition).",
+        "announcement: 25 sent, 16 lost (partition).",
         "miner-8 mines it into block f646",
         "miner-6 mines it into block c206",
         "Its block f646 is reverted in a reorg on miner-8.",
@@ -124,7 +124,9 @@ def test_a_task_keeps_the_failover_that_it_waited_for():
 def test_the_line_about_reclaimed_tasks_leads_to_a_retried_task():
     history = history_of_line(demo("scaling", 5, 40, "at 10.2s freeze w-2"), "reclaimed")
     assert re.fullmatch(r"done by w-\d+", history.state)
-    assert_in_order(history, "AssignTask from coordinator to w-2", "w-2 is frozen", "After a gap of", "AssignTask")
+    assert_in_order(
+        history, "assigned task from coordinator to w-2", "w-2 is frozen", "After a gap of", "assigned task"
+    )
     assert "scales" not in " ".join(texts(history))
 
 
@@ -138,7 +140,7 @@ def test_an_unfinished_task_names_the_fault_of_its_worker_and_a_finished_one_doe
 def test_the_line_of_submit_leads_to_its_first_task():
     history = history_of_line(demo("scaling", 5, 30, "at 10s submit 3"), "submit 3 tasks")
     assert history.item == "task 38"
-    assert_in_order(history, "from task 38 to task 40", "SubmitTask", "AssignTask", "accepts the result")
+    assert_in_order(history, "from task 38 to task 40", "new task", "assigned task", "accepts the result")
 
 
 def test_items_with_similar_names_stay_apart():
@@ -176,8 +178,8 @@ def test_a_history_that_begins_with_a_retry_says_from_when_it_counts(seconds, pa
 
 def test_a_second_execution_has_its_own_step_even_in_a_long_history(monkeypatch):
     sim = demo("scaling", 15144, 23, "at 9s crash w-1", "at 12s freeze w-2", "at 20s thaw w-2")
-    steps = "accepts the result of w-5", "w-2 thawed", "TaskResult from w-2 to coordinator: 1 sent."
-    assert_in_order(history_of_line(sim, "declares w-2 dead"), "TaskResult from w-5 to coordinator: 1 sent.", *steps)
+    steps = "accepts the result of w-5", "w-2 thawed", "result from w-2 to coordinator: 1 sent."
+    assert_in_order(history_of_line(sim, "declares w-2 dead"), "result from w-5 to coordinator: 1 sent.", *steps)
     monkeypatch.setattr(item_history, "MAX_FULL_STEPS", 5)
     assert_in_order(history_of_line(sim, "declares w-2 dead"), *steps)
 
@@ -214,7 +216,7 @@ def test_one_reason_takes_one_clause():
     script = "at 5.5s announce leader", "at 5.5s crash c-0[1-5]", "at 7.7s restart *"
     steps = texts(history_of_line(demo("auction", 15103, 12, *script), "x-01"))
     assert steps[2:4] == [
-        "cfp from m-1: 6 sent, 5 lost (c-01…c-05 were down).",
+        "call for proposals from m-1: 6 sent, 5 lost (c-01…c-05 were down).",
         "c-01 crashed and lost its volatile state (also c-02…c-05).",
     ]
     assert [text for text in steps if "restarted" in text] == [
@@ -430,12 +432,12 @@ ORACLES = {
 
 
 def counts_in_trace(sim, carries):
-    """Count the sent and the lost messages by label. A held message has a second event once it is released."""
+    """Count the sent and the lost messages by their plain words. A held message has a second event once it is released."""
     sent, lost, held = Counter(), Counter(), Counter()
     past = [event for event in sim.trace.ring if event[KIND] <= Kind.HELD]
     for position, event in enumerate([*past, *[event for event in sim.calendar if event[KIND] in IN_FLIGHT]]):
         if event[SOURCE] not in (NOBODY, event[TARGET]) and carries(event[MESSAGE], event):
-            label, key = label_of(event[MESSAGE]), (event[CAUSE], event[TARGET], repr(event[MESSAGE]))
+            label, key = words_of(event[MESSAGE]), (event[CAUSE], event[TARGET], repr(event[MESSAGE]))
             sent[label] += not held[key]
             held[key] = event[KIND] == Kind.HELD
             lost[label] += event[KIND] in LOSSES and position < len(past)
@@ -445,7 +447,7 @@ def counts_in_trace(sim, carries):
 def counts_in_history(history):
     sent, lost = Counter(), Counter()
     for text in texts(history):
-        if phase := re.search(r"(\S+)(?: from \S+)?(?: to \S+)?: ([\d,]+) sent", text):
+        if phase := re.match(r"(?:After a gap of \S+: )?([^:]+?)(?: from \S+)?(?: to \S+)?: ([\d,]+) sent", text):
             sent[phase[1]] += int(phase[2].replace(",", ""))
             lost[phase[1]] += sum(map(int, re.findall(r"(\d+) (?:lost|intercepted)", text)))
     return +sent, +lost
