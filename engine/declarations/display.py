@@ -7,7 +7,9 @@ scripts and JSON output keep the names of the code. engine/views/ formats the va
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from operator import attrgetter
+from types import MemberDescriptorType
 from typing import TYPE_CHECKING, Any, Protocol
 
 from msgspec import Struct
@@ -103,12 +105,21 @@ def arguments_of(display: object) -> DisplayArguments:
 
 
 def _store_arguments(display: object, **arguments: Any) -> None:
-    """Store the later `arguments` of `display`. Each also becomes an attribute, unless a subclass has that name."""
-    attributes = vars(display)
-    attributes[_ARGUMENTS] = DisplayArguments(**arguments)
+    """Store the later `arguments` of `display`. Each also becomes an attribute.
+
+    An empty argument, which is the default, does not replace a subclass's own definition of that name.
+    """
+    vars(display)[_ARGUMENTS] = DisplayArguments(**arguments)
     for name, value in arguments.items():
-        if not any(name in vars(base) for base in type(display).__mro__):
-            attributes.setdefault(name, value)
+        if value or not _defines(display, name):
+            with suppress(AttributeError):  # a read-only property
+                setattr(display, name, value)
+
+
+def _defines(display: object, name: str) -> bool:
+    """Return whether `display` or its class defines `name`, without calling a property. An empty slot does not."""
+    definitions = [vars(owner)[name] for owner in (display, *type(display).__mro__) if name in vars(owner)]
+    return bool(definitions) and (not isinstance(definitions[0], MemberDescriptorType) or hasattr(display, name))
 
 
 class MessageDisplay:

@@ -425,6 +425,31 @@ def test_the_arguments_of_a_display_can_be_read_as_attributes():
     assert (Own().about, Own().history) == ((), "")
 
 
+PASSED_ARGUMENTS = [
+    (MessageDisplay, "short_label", "P"),
+    (MessageDisplay, "meaning", "a greeting"),
+    (MessageDisplay, "about", ("ping {n}",)),
+    (NoteDisplay, "about", ("ping {n}",)),
+    (NoteDisplay, "history", "Sent by {who}."),
+    (AgentDisplay, "formats", {"agent": "leader"}),
+    (AgentDisplay, "timer_aliases", {"tick": "find"}),
+]
+
+
+@pytest.mark.parametrize(("base", "name", "value"), PASSED_ARGUMENTS)
+def test_a_passed_argument_replaces_the_default_of_a_subclass_and_fills_its_slot(base, name, value):
+    label = ("Ping",) if base is MessageDisplay else ()
+    for body in ({name: type(value)()}, {"__slots__": (name,)}):
+        own = type("Card", (base,), body)
+        assert getattr(own(*label, **{name: value}), name) == value
+        assert getattr(own(*label), name) == type(value)()
+
+
+def test_a_read_only_property_does_not_keep_an_argument_from_swarmscope():
+    own = type("Card", (NoteDisplay,), {"history": property(lambda self: ["v1"])})(history="Hit.")
+    assert (own.history, arguments_of(own).history) == (["v1"], "Hit.")
+
+
 def test_a_subclass_can_still_assign_its_short_label():
     class Abbreviated(MessageDisplay):
         def __init__(self, label):
