@@ -92,10 +92,7 @@ class Broker(Node):
     # Metadata
 
     def send_heartbeat(self) -> None:
-        """Renew the session. A broker that is cut off only asks for metadata, and resumes when a reply arrives.
-
-        Kafka's broker falls silent too, because it has only one heartbeat in flight (`BrokerLifecycleManager`).
-        """
+        """Renew the session. A broker that is cut off only asks for metadata, and resumes when a reply arrives."""
         version = self.metadata.version
         request = MetadataRequest(version) if self.is_cut_off else BrokerHeartbeat(self.broker_epoch, version)
         self.ctx.send(self._config.controller, request)
