@@ -23,7 +23,7 @@ def ticks(low: float, high: float, max_ticks: int) -> list[float]:
 def labels(values: list[float], percent: bool = False) -> list[str]:
     """Format evenly spaced tick `values` with the same number of decimals, or as percentages."""
     if percent:
-        return [f"{100 * value:.0f} %" for value in values]
+        return [f"{100 * value:.0f}%" for value in values]
     if not values:
         return []
     step = values[1] - values[0] if len(values) > 1 else abs(values[0]) or 1.0

@@ -49,6 +49,14 @@ class Sheet:
                 self.cells[y][x + 1 : x + width] = [""] * (width - 1)
             x += width
 
+    def put_line(self, x: int, y: int, line: Line) -> None:
+        """Write the parts of `line` from cell (x, y) on, like `put_text`."""
+        for text, ink in line:
+            width = cell_width(text)
+            put = self.put if width == len(text) else self.put_text  # `put` is faster
+            put(x, y, text, ink)
+            x += width
+
     def copy(self) -> Sheet:
         """Return a sheet with the same content."""
         copy = Sheet(self.width, 0)

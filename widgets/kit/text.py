@@ -187,4 +187,4 @@ def format_count(number: int) -> str:
 
 def format_percent(value: float) -> str:
     """Format a fraction from 0 to 1 as a whole percentage."""
-    return f"{100 * value:.0f} %"
+    return f"{100 * value:.0f}%"

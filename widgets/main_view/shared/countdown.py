@@ -41,14 +41,7 @@ def timer_line(timer: Countdown, max_duration: int, width: int) -> Line:
 
 def draw(sheet: Sheet, timer: Countdown, max_duration: int, x: int, y: int, width: int) -> None:
     """Draw `timer` in `width` cells from (x, y) on, as `timer_line` does."""
-    put_line(sheet, x, y, timer_line(timer, max_duration, width))
-
-
-def put_line(sheet: Sheet, x: int, y: int, line: Line) -> None:
-    """Write `line` from cell (x, y) on."""
-    for text, ink in line:
-        sheet.put(x, y, text, ink)
-        x += cells(text)
+    sheet.put_line(x, y, timer_line(timer, max_duration, width))
 
 
 def min_wait_width(wait: Wait) -> int:

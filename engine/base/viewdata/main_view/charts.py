@@ -85,7 +85,7 @@ class Matrix(MainViewPart, frozen=True):
         rows, columns: The headings of the rows and the columns.
         cells: One `bytes` object for each row.
         legend: The meaning of each symbol.
-        column_notes: A second heading for each column, such as "87 %".
+        column_notes: A second heading for each column, such as "87%".
         row_ids: The agent id of each row.
         min_width: The width that it keeps when another part is beside it; 0 for the default.
         fills_pane: Whether it grows into a ruled table if all rows and columns fit. Its cells then show their meanings,

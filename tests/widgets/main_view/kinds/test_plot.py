@@ -41,8 +41,8 @@ def test_a_plot_has_title_legend_axes_and_both_curves() -> None:
     assert drawn[0].startswith("informed  share")
     assert "⠤⠤ measured" in drawn[0]
     assert "┈┈ theory" in drawn[0]
-    assert any(line.startswith("100 %┤") for line in drawn)
-    assert any(line.lstrip().startswith("0 %┤") for line in drawn)
+    assert any(line.startswith("100%┤") for line in drawn)
+    assert any(line.lstrip().startswith("0%┤") for line in drawn)
     assert drawn[-2].lstrip().startswith("└")
     assert "60" in drawn[-1]
     assert "seconds" in drawn[-1]
@@ -53,7 +53,7 @@ def test_theory_is_dim_and_has_gaps_where_the_measured_curve_is_solid() -> None:
     lines = plot.draw(make.plot(30), 60, 14).lines
     inks = {ink for line in lines[1:-2] for piece, ink in line if any("⠀" < c <= "⣿" for c in piece)}
     assert inks == {"accent", "dim"}
-    top = next(line for line in lines if "100 %" in text(line))
+    top = next(line for line in lines if "100%" in text(line))
     assert " " in text(top).split("┤")[1].strip()
 
 

@@ -41,23 +41,23 @@ def draw(part: Election, width: int, height: int, viewport: Viewport) -> Picture
     sheet = Sheet(width, height)
     top = 1 + (height >= preferred_height(part))
     if top == 1:
-        _put_line(sheet, 0, 0, heading + _ballots_line(part, width - line_cells(heading)))
+        sheet.put_line(0, 0, heading + _ballots_line(part, width - line_cells(heading)))
     else:
-        _put_line(sheet, 0, 0, heading)
-        _put_line(sheet, 0, 1, _ballots_line(part, width))
+        sheet.put_line(0, 0, heading)
+        sheet.put_line(0, 1, _ballots_line(part, width))
         top += height > preferred_height(part)
     pitch = 2 if height - top >= 2 * len(part.rules) - 1 else 1
     matrix = _pairwise_matrix(part, width - MIN_WIDTH - _MATRIX_GAP, height - top)
     matrix_width = max(map(line_cells, matrix), default=-_MATRIX_GAP)
     for y, line in enumerate(matrix, top):
-        _put_line(sheet, width - matrix_width, y, line)
+        sheet.put_line(width - matrix_width, y, line)
     rows = list(part.rules)
     if len(rows) > height - top:
         rows = sorted(rows, key=lambda row: not row.is_binding)[: max(1, height - top - 1)]
         sheet.put(2, top + len(rows), f"{OMITTED} {len(part.rules) - len(rows)} more", "dim")
     items = []
     for y, row in zip(range(top, height, pitch), rows, strict=False):
-        _put_line(sheet, 0, y, _rule_line(part, row, width - matrix_width - _MATRIX_GAP))
+        sheet.put_line(0, y, _rule_line(part, row, width - matrix_width - _MATRIX_GAP))
         items.append(Hotspot(y, 2, cells(clean(row.name)), row.name))
     return Picture([fit_line(line, width) for line in sheet.lines()], items)
 
@@ -76,12 +76,6 @@ def _draw_panels(part: Election, heading: Line, width: int, height: int) -> Pict
         widths.insert(1, matrix_width)
     below = join_panels(panels, widths, max([len(panel.lines) for panel in panels], default=0))
     return join_vertically(Picture([fit_line(line, width) for line in top], []), below)
-
-
-def _put_line(sheet: Sheet, x: int, y: int, line: Line) -> None:
-    for text, ink in line:
-        sheet.put(x, y, text, ink)
-        x += len(text)
 
 
 def _ballots_line(part: Election, width: int) -> Line:

@@ -79,7 +79,7 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
             _draw_note(sheet, line, notes_x, row)
     _draw_causes(sheet, viewport, {line.id: row for row, line in zip(rows, shown, strict=True) if line.name}, axis)
     if waits:
-        countdown.put_line(sheet, 0, end_row, waits)
+        sheet.put_line(0, end_row, waits)
         end_row += 1
     x = 0
     for text, ink in footer:

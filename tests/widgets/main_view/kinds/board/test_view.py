@@ -68,7 +68,7 @@ def test_a_task_has_a_heading_and_a_bar_per_bid() -> None:
 def test_a_winner_has_a_line_with_its_progress_and_lease() -> None:
     assert drawn(Board("Tasks", (AWARDED,), 1))[1:] == [
         "· task-32  awarded  paint, size 2",
-        "  └ c-3 ▓▓▓▓▓▓▓░░░░░ 58 % ! lease ▇▁▁▁▁▁ 0.9s",
+        "  └ c-3 ▓▓▓▓▓▓▓░░░░░  58% ! lease ▇▁▁▁▁▁ 0.9s",
         "    c-3 ▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇       3  won ✓",
         "    c-9 ▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇ 4  lost",
     ]
