@@ -181,7 +181,15 @@ class Questions:
 
     @cached_property
     def _own_lines(self) -> list[ExplainedHeadline]:
-        return sorted(self._reasons.headlines(self._sim), key=lambda one: -one.headline.rank)
+        lines = sorted(self._reasons.headlines(self._sim), key=lambda one: -one.headline.rank)
+        return [line._replace(reason=self._with_gap(line.reason)) for line in lines]
+
+    def _with_gap(self, reason: Reason) -> Reason:
+        """Give `reason` the gap that Metrics shows, if that is up to date and includes every fault."""
+        snapshot = self._snapshot
+        if snapshot is None or snapshot.follows_earlier_chart or snapshot.recovery.is_final:
+            return reason
+        return lambda evidence: reason(replace(evidence, gap=snapshot.recovery.gap))
 
     @property
     def _warnings(self) -> list[ExplainedHeadline]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import islice
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
@@ -11,11 +10,12 @@ from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MessageOutcome
 from engine.tools.explanation.reasons.harms import Measure
-from engine.tools.explanation.reasons.statements import by_rule
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, messages, notes, waiting
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.invariants import EXPIRED_TASKS, LOST_LEASES, REFUSED_TASKS, SHILLED_MONEY
+from scenarios.auction.manager import Manager
 from scenarios.auction.why import agents, attacks, leadership, rounds, status, trading
 from scenarios.common.reason_facts import (
     arrival,
@@ -51,7 +51,7 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
         for manager in [one for one in cluster.managers(evidence.sim) if one.id in shills][:1]:
             yield rounds.fake_bid(manager)
     elif kind in FAILURE_NOTES and (ends := evidence.notes(FAILURE_NOTES[kind], period.start, period.end)):
-        yield ends[-1]
+        yield _ended_task(evidence, ends[-1], period)
     elif kind == LOST_LEASES and (failures := _failed_awards(evidence, period, notes.LeaseLost)):
         yield from failures
     elif evidence.sim.params.is_peer_trading:
@@ -61,8 +61,20 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     else:
         present = [] if period.is_over else list(_present_obstacles(evidence))
         if present and period.harm.measure is Measure.OUTAGE:
-            yield from _takeovers(evidence, period) or islice(_lapsed_leadership(evidence, period), 1)
+            yield from _takeovers(evidence, period) or _lapsed_leadership(evidence, period)
         yield from present or _past_obstacles(evidence, period)
+
+
+def _ended_task(evidence: RunEvidence, end: Noted[Any], period: HarmPeriod) -> Statement | Noted[Any]:
+    """Return the `end` of a task. If the status line also reports a failed award, return only its deadline.
+
+    The answer then has no room for the details, which would take a second seek.
+    """
+    manager = evidence.sim.agents[end.agent]
+    if isinstance(manager, Manager) and isinstance(end.data, notes.Expired) and end.data.task in manager.tasks:
+        is_joined = not period.is_over and any(record.failed_award for record in manager.open)
+        return rounds.missed_deadline(evidence, end, manager.tasks[end.data.task]) if is_joined else end
+    return end
 
 
 def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
@@ -128,13 +140,9 @@ def _failed_awards(evidence: RunEvidence, period: HarmPeriod, kinds: Kinds) -> l
     return list(by_faults.values())[-MAX_FAILED_AWARDS:]
 
 
-def _during(fates: Fates, period: HarmPeriod, now: int) -> Fates:
+def _during(fates: Fates, period: HarmPeriod) -> Fates:
     """Return the part of `fates` that was sent before the end of `period`."""
-    if period.end >= now:
-        return fates
-    messages = [message for message in fates.messages if message.sent <= period.end]
-    about = f"between {format_moment(fates.since)} and {format_moment(period.end)}"
-    return fates._replace(messages=messages, about=about, is_complete=True)
+    return fates._replace(messages=[message for message in fates.messages if message.sent <= period.end])
 
 
 def _lapsed_leadership(evidence: RunEvidence, period: HarmPeriod) -> Points:
@@ -161,8 +169,6 @@ def _lapsed_leadership(evidence: RunEvidence, period: HarmPeriod) -> Points:
             f"{sim.names[lapsed]} had no lease from {format_moment(start)} to {format_moment(start + duration)}, so it "
             "could announce and award nothing.",
         )
-        beats = evidence.fates((messages.Heartbeat, messages.HeartbeatAck), since=max(0, start - lease))
-        yield _during(beats, period._replace(end=start + duration), sim.now)
 
 
 def _slow_work(evidence: RunEvidence, period: HarmPeriod) -> Points:
@@ -181,9 +187,9 @@ def _slow_work(evidence: RunEvidence, period: HarmPeriod) -> Points:
 
 def _slow_rounds(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield how missing or late replies have lengthened the rounds of `period`."""
-    sim, window = evidence.sim, evidence.sim.params.reply_timeout
-    calls = _during(evidence.fates(messages.Call, since=period.start), period, sim.now)
-    replies = _during(evidence.fates(rounds.REPLIES, since=period.start), period, sim.now)
+    window = evidence.sim.params.reply_timeout
+    calls = _during(evidence.fates(messages.Call, since=period.start), period)
+    replies = _during(evidence.fates(rounds.REPLIES, since=period.start), period)
     all_rounds = {(call.message.task.id, call.message.round) for call in calls.messages}
     absent = {
         (one.message.task.id, one.message.round, one.receiver) for one in calls.messages if _is_absent(one, window)
@@ -215,10 +221,8 @@ def _window_rule(evidence: RunEvidence) -> str:
 
 
 def no_harm(evidence: RunEvidence) -> Points:
-    """Yield the rule that meets each kind of the latest active faults."""
-    spans = evidence.active_faults()
-    latest = max([span.start.time for span in spans], default=0)
-    for span in {span.kind: span for span in spans if span.start.time == latest}.values():
+    """Yield the rule that meets each kind of fault that the question is about."""
+    for span in {span.kind: span for span in evidence.active_faults()}.values():
         yield from _effect(evidence, span)
 
 

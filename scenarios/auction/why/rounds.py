@@ -275,20 +275,25 @@ def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
         )
 
 
+def missed_deadline(evidence: RunEvidence, note: Noted[notes.Expired], record: TaskRecord) -> Statement:
+    """State the rule by which the task of `record` expired in `note`, which may be long ago."""
+    task = record.task
+    failure = latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == task.id)
+    return by_rule(
+        f"A manager announces a task only within {brief_duration(task.deadline - task.released)} of its arrival.",
+        f"{task.id} arrived at {format_moment(task.released)}, and was still open at {format_moment(note.time)}, "
+        f"after {plural(record.tries, 'round')}.",
+        f"Its award to {evidence.names([failed_winner(failure)])} had failed." if failure else "",
+    )
+
+
 def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
     """Give the rule of the deadline, and what had kept the task from being done."""
     manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
     record = manager.tasks[name]
-    task = record.task
+    yield missed_deadline(evidence, note, record)
     failure = latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == name)
-    failed = f"Its award to {evidence.names([failed_winner(failure)])} had failed." if failure else ""
-    yield by_rule(
-        f"A manager announces a task only within {brief_duration(task.deadline - task.released)} of its arrival.",
-        f"{name} arrived at {format_moment(task.released)}, and was still open at {format_moment(note.time)}, "
-        f"after {plural(record.tries, 'round')}.",
-        failed,
-    )
-    takeovers = evidence.notes(notes.TookOver, since=task.released)
+    takeovers = evidence.notes(notes.TookOver, since=record.task.released)
     takeovers = [one for one in takeovers if one.agent in (manager.id, manager.partner)]
     has_discarded_refusals = record.called - len(record.awaiting) > KEPT_BIDS  # see `end_task`
     if has_discarded_refusals and not (record.bids or record.refusals or takeovers):

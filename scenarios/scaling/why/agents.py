@@ -170,13 +170,14 @@ def _manager(evidence: RunEvidence, manager: Manager) -> Points:
 def _clients(evidence: RunEvidence, clients: Client) -> Points:
     sim, params = evidence.sim, evidence.sim.params
     unaccepted = [task for task in clients.pending.values() if task.task not in cluster.coordinator(sim).accepted]
-    oldest = next(iter(unaccepted or clients.pending.values()), None)
-    if oldest and (unaccepted or params.loop == "open"):
-        submissions = evidence.fates(messages.Submit, since=oldest.arrived, senders=[clients.id])
-        acks = evidence.fates(messages.Accepted, since=oldest.arrived, to=clients.id)
-        for disturbed in islice(filter(is_disturbed, (submissions, acks)), 1):
+    if unaccepted:
+        task, since = unaccepted[0].task, unaccepted[0].arrived
+        sent = evidence.fates(
+            messages.Submit, since=since, where=lambda one: one.task == task, about=f"for task {task}"
+        )
+        if is_disturbed(sent):
             yield by_rule(tasks.client_resend_rule(evidence), f"They wait for {plural(len(clients.pending), 'task')}.")
-            yield disturbed
+            yield sent
     if clients.closed:
         yield f"The arrivals have ended, after {plural(clients.arrived, 'task')}."
     elif params.loop == "closed":

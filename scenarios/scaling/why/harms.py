@@ -99,8 +99,11 @@ def _describe_stop(span: FaultSpan) -> str:
 def _spike(evidence: RunEvidence, period: HarmPeriod) -> Points:
     """Yield the arrivals against the completions of a spike in `period`, and how slowly the pool grew."""
     for spike in evidence.notes(notes.Spike, until=period.end)[-1:]:
-        counts = load.count_flow(evidence, spike.time, min(period.end, spike.time + spike.data.length))
-        yield f"The spike multiplied the load by {spike.data.factor / 1000:g}. {counts}".rstrip()
+        if load.describe_spike(evidence) and not period.is_over:
+            yield load.recent_flow(evidence)  # as for the warning about the queue, so that an answer has it once
+        else:
+            counts = load.count_flow(evidence, spike.time, min(period.end, spike.time + spike.data.length))
+            yield f"The spike multiplied the load by {spike.data.factor / 1000:g}. {counts}".rstrip()
         for growth in evidence.notes(notes.Grows, spike.time, period.end)[-1:]:
             facts = f"The autoscaler asked for {plural(growth.data.wanted, 'worker')} at {format_moment(growth.time)}."
             yield by_rule(autoscaler.start_up_rule(evidence), facts)
@@ -135,7 +138,9 @@ def _replacement(evidence: RunEvidence, verdict: Noted[Any], period: HarmPeriod)
 
 
 def _lost_submissions(evidence: RunEvidence, period: HarmPeriod) -> Points:
-    """Yield how many submissions the network has lost in `period`."""
+    """Yield how many new tasks the network has lost in `period`."""
+    if not any(span.kind in (FaultKind.LOSS, FaultKind.PARTITION) for span in period.faults):
+        return
     submissions = evidence.fates(messages.Submit, since=period.start)
     lost = [
         one
@@ -175,10 +180,8 @@ def _present_limit(evidence: RunEvidence) -> Points:
 
 
 def no_harm(evidence: RunEvidence) -> Points:
-    """Yield the rule that meets each kind of the latest active faults."""
-    spans = evidence.active_faults()
-    latest = max([span.start.time for span in spans], default=0)
-    for span in {span.kind: span for span in spans if span.start.time == latest}.values():
+    """Yield the rule that meets each kind of fault that the question is about."""
+    for span in {span.kind: span for span in evidence.active_faults()}.values():
         yield from _effect(evidence, span)
 
 

@@ -68,7 +68,17 @@ def recent_flow(evidence: RunEvidence) -> str:
     sim, slack = evidence.sim, cluster.coordinator(evidence.sim).slack
     start = max([note.data.since for note in evidence.notes(notes.Done) if note.data.wait <= slack], default=0)
     start = min(start, _oldest_arrival(sim))
-    return f"{describe_spike(evidence)} {count_flow(evidence, start - start % (SECOND // 10), sim.now)}".strip()
+    counts = count_flow(evidence, start - start % (SECOND // 10), sim.now)
+    return " ".join(filter(None, (_share_of_load(evidence), describe_spike(evidence), counts)))
+
+
+def _share_of_load(evidence: RunEvidence) -> str:
+    """Say that a spike of the usual arrivals, and not the faults, has made most of the queue. Otherwise return ""."""
+    gap, queued = evidence.gap, cluster.count_queued(evidence.sim)
+    if gap is None or 2 * gap >= queued or evidence.notes(notes.Spike) or not describe_spike(evidence):
+        return ""
+    cost = f"put the run only {plural(gap, 'task')} behind" if gap > 0 else "not put the run behind"
+    return f"The load has made most of the queue, and the faults have {cost}."
 
 
 def shedding_rule(evidence: RunEvidence) -> str:

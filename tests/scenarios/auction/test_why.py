@@ -204,6 +204,19 @@ def test_an_outage_in_progress_starts_with_the_stops_that_make_up_most_of_it(oth
     assert election.startswith("A standby needs one more vote")
 
 
+@pytest.mark.parametrize(
+    ("fault", "words"),
+    [
+        ("latency 300ms", "have crossed the network"),
+        ("slow c-01 3x", "so a slow contractor still wins tasks"),
+        ("partition c-01,c-02 | *", "m-1 can get no reply from c-01 and c-02"),
+    ],
+)
+def test_a_new_fault_gets_its_own_rule_and_nothing_about_an_older_one(fault, words):
+    answer = moment_at(4, "at 2s crash c-04", f"at 4s {fault}").status()
+    assert words in answer.points[0] and "c-04" not in answer.text
+
+
 # Prices
 
 

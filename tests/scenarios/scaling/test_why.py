@@ -7,6 +7,7 @@ import pytest
 from engine.base.duration import SECOND, format_moment
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
 from scenarios.scaling import cluster, messages, notes
+from scenarios.scaling.headlines import headlines
 from tests.support.note_moments import After, moment_when, notes_of
 
 pytestmark = pytest.mark.integration
@@ -187,6 +188,23 @@ def test_a_dead_letter_has_the_failure_of_its_last_attempt():
     rule, failure = moment.line("dead-letters").points[:2]
     assert rule == "A task becomes a dead letter after 0 retries."
     assert failure.startswith("After 6s without a heartbeat")
+
+
+def test_the_load_gets_the_blame_for_a_queue_only_if_the_faults_have_made_less_than_half():
+    small = moment_at(After(notes.Dead), "at 10s crash w-1", seed=16240)
+    large = moment_at(After(notes.Dead, plus=4), "at 10s crash w-1,w-2,w-3", seed=16240)
+    gaps = [one.controls.snapshot(one.controls.compared[-1]).recovery.gap for one in (small, large)]
+    assert 2 * gaps[0] < cluster.count_queued(small.sim) and 2 * gaps[1] > cluster.count_queued(large.sim)
+    answers = [one.questions.about_status(next(headlines(one.sim))).points for one in (small, large)]
+    assert answers[0][0].text.startswith(
+        f"The load has made most of the queue, and the faults have put the run only {gaps[0]} tasks behind."
+    )
+    assert answers[1] and not any("most of the queue" in point.text for point in answers[1])
+
+
+def test_a_new_fault_gets_its_own_rule_and_nothing_about_an_older_one():
+    answer = moment_at(4, "at 2s crash w-1", "at 4s latency 300ms").status()
+    assert answer.points == ["A worker gets no new task while its result is over 420ms late."]
 
 
 # The size of the pool

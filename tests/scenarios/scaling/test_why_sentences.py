@@ -134,8 +134,9 @@ STATUS_LINES = [
     ),
     (
         "spike", After(notes.Ready, plus=0.5), STATUS,
-        "The spike multiplied the load by 6. From t=1s to t=6s, the clients submitted 38 tasks, and the pool "
-        "completed 6. A worker takes no task during its start-up of 2.5s. The autoscaler asked for 5 workers at t=4s.",
+        "The oldest waiting task arrived at 6× the usual load. Since t=1.2s, the clients submitted 38 tasks, and the "
+        "pool completed 7. A worker takes no task during its start-up of 2.5s. The autoscaler asked for 5 workers at "
+        "t=4s.",
     ),
     ("rate limit", 5, STATUS, "Now the rate limit is 7 (4 more than the 3 workers of 9s ago)."),
     (
@@ -206,7 +207,10 @@ AGENTS = [
     ),
 ]  # fmt: skip
 LINES = [
-    ("impatient clients", 4.6, "times out", "A client waits 3.5s for a result. At t=4.5s, task 4 was at w-1."),
+    (
+        "impatient clients", After(notes.TimedOut, task=7), "times out",
+        "A client waits 3.5s for a result. At t=4.5s, task 7 was still queued.",
+    ),
     (
         "crash", After(notes.Suspected), "suspects w-1",
         "The coordinator suspects a worker after 3s without a heartbeat. No heartbeat of w-1 arrived from t=0.74s to "
@@ -408,7 +412,7 @@ def test_a_utilization_is_that_in_the_records_of_the_coordinator():
 
 
 def test_a_count_is_that_of_the_clients_and_the_results():
-    sim = history_at("spike", After(notes.Spike, plus=5)).sim
-    done = RunEvidence(sim).notes(notes.Done, since=SECOND)
-    assert (cluster.clients(sim).arrived - cluster.clients(history_at("spike", 0.99).sim).arrived, len(done)) == (38, 6)
+    earlier, sim = (history_at("spike", when).sim for when in (1.2, After(notes.Ready, plus=0.5)))
+    done = RunEvidence(sim).notes(notes.Done, since=earlier.now)
+    assert (cluster.clients(sim).arrived - cluster.clients(earlier).arrived, len(done)) == (38, 7)
     assert len(cluster.clients(history_at("closed loop", 1).sim).pending) == 3

@@ -98,7 +98,8 @@ def _first_of_each(groups: Sequence[Sequence[PointT]], count: int) -> list[Point
     ranked = [(rank, point) for group in groups for rank, point in enumerate(group)]
     points = [point for _, point in ranked]
     new = [position for position, point in enumerate(points) if point not in points[:position]]
-    return [points[position] for position in sorted(sorted(new, key=lambda position: ranked[position][0])[:count])]
+    new.sort(key=lambda position: min([rank for rank, point in ranked if point == points[position]]))
+    return [points[position] for position in sorted(new[:count])]
 
 
 def _without_repeated_rules(statements: Sequence[Statement]) -> list[Statement]:

@@ -28,11 +28,13 @@ class RunEvidence:
 
     The trace has only the latest events and notes. What it lacks may still have happened.
     `fault` is the event that started the one fault which the question is about, or 0.
+    `gap` is the work by which the run is behind one without any fault, or None if that has not been measured.
     """
 
     sim: Simulation
     is_past: bool = False
     fault: int = 0
+    gap: int | None = None
     named_faults: set[int] = field(default_factory=set)
     """The events that started the faults which the next point tells of. `AnswerWriter` moves them to that point."""
 
