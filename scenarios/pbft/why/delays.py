@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import format_moment
-from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.quorum_reasons import (
@@ -140,7 +139,5 @@ def _slow_steps(evidence: RunEvidence, slow: SlowRequest) -> Points:
         yield by_rule(ordering.status_rule(evidence), completion)
         yield votes
     else:
-        causes = [one.fault for one in (*delayed(own), *delayed(votes)) if one.fault is not None]
-        slowdowns = {span.number: span for span in causes if span.kind is FaultKind.SLOWDOWN}
-        yield by_rule(requests.DELAY_RULE, completion, describe_spans(evidence, slowdowns.values()))
+        yield by_rule(requests.DELAY_RULE, completion)
         yield votes if delayed(votes) else own

@@ -59,16 +59,16 @@ def late_request(evidence: RunEvidence, late: list[Client]) -> Points:
         return
     backups = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id) and not one.is_primary]
     timing = [(one.ctx.timers["progress"][SENT], one.id) for one in backups if "progress" in one.ctx.timers]
-    obstacle = list(requests.obstacle(evidence, client))
     if waits := delays.waits_so_far(evidence, client.sent_at):
-        yield from (*waits, *obstacle)
-    elif timing:
-        start, first = min(timing)
-        timer = view_changes.request_timer(evidence, cluster.replicas(sim)[first])
-        resends = evidence.notes(notes.AsksAll, since=client.sent_at + 1, until=start)[:1]
-        yield from (*resends, *timer, *obstacle) if resends else (*obstacle, *timer)
+        yield from waits
+    elif not timing:
+        yield requests.client_wait(evidence, client)
     else:
-        yield from (requests.client_wait(evidence, client), *obstacle)
+        start, first = min(timing)
+        if resends := evidence.notes(notes.AsksAll, since=client.sent_at + 1, until=start):
+            yield resends[0]
+            yield from view_changes.request_timer(evidence, cluster.replicas(sim)[first])
+    yield from requests.obstacle(evidence, client)
 
 
 def tolerated_attack(evidence: RunEvidence, attackers: list[Agent]) -> Points:

@@ -10,6 +10,7 @@ from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, HONEST
+from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import (
     be,
@@ -233,13 +234,14 @@ def _missing_votes(
 
 
 def _split_vote(evidence: RunEvidence, term: int) -> list[Statement]:
-    """Say that several servers have voted for themselves in `term`, if they hear each other and none has won."""
+    """Say that several servers have voted for themselves in `term`, if none has won although the network works."""
     starts = [note for note in evidence.notes(notes.Stands) if note.data.term == term and not note.data.tentative]
     rivals = {note.agent for note in starts}
     if len(rivals) < 2 or leaders_by_term(evidence.sim).get(term, (NOBODY,)) != (NOBODY,):
         return []
     first, last = starts[0].time, starts[-1].time
-    if troubled(evidence.fates(m.RequestVote, since=first, to=rivals, where=lambda request: request.term == term)):
+    requests = evidence.fates(m.RequestVote, since=first, where=lambda request: request.term == term)
+    if any(one.outcome not in (MessageOutcome.RECEIVER_DOWN, MessageOutcome.QUEUED) for one in troubled(requests)):
         return []
     start = f"{evidence.names(rivals)} became candidates for term {term} {describe_period(first, last)}"
     return [by_rule(ONE_VOTE_RULE, f"{start}, and split the vote: each voted for itself.")]
@@ -252,8 +254,8 @@ def slow_round_trip(evidence: RunEvidence, server: Server, *directions: Fates) -
     )
     if 2 * delay < server.min_election_timeout:
         return []
-    verb = "took" if evidence.is_past else "takes"
-    return [by_rule(round_trip_rule(server), f"A message {verb} {brief_duration(delay)} one way.")]
+    facts = f"The last election's messages had a delay of {brief_duration(delay)} one way."
+    return [by_rule(round_trip_rule(server), facts)]
 
 
 def _refusals(evidence: RunEvidence, requests: dict[int, MessageFate], answers: list[MessageFate]) -> list[Statement]:

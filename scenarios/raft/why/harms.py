@@ -61,8 +61,9 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
     oldest = min(waiting, key=lambda client: client.issued_at, default=None)
     is_slow = slow is not None and slow.answer.data.waited > USUAL_DELAYS * sim.params.latency * SECOND
     limit = min(slow.answer.data.waited, sim.params.request_timeout) if slow and is_slow else 0
-    if not period.is_over and (blockage := list(_blockage(evidence))):
-        yield from blockage
+    leader = cluster.current_leader(sim)
+    if not period.is_over and (leader is None or not cluster.can_commit(sim, leader)):
+        yield from _blockage(evidence)
     elif oldest and not period.is_over and (measure is Measure.OUTAGE or sim.now - oldest.issued_at > limit):
         yield from _leaderless_waits(evidence, oldest.id, oldest.issued_at, sim.now)
         yield from clients.pending_request(evidence, oldest)
@@ -77,35 +78,29 @@ def no_harm(evidence: RunEvidence) -> Points:
     for span in evidence.active_faults():
         if span.kind is FaultKind.BYZANTINE:
             yield from attacks.attack(evidence, sim.agents[span.target])
-        elif span.kind in (*ABSENT_KINDS, FaultKind.PARTITION):
-            is_leading = leader is not None and cluster.can_commit(sim, leader)
-            yield from (
-                [replication.remaining_voters(evidence, leader)] if leader and is_leading else _blockage(evidence)
-            )
         elif span.kind in (FaultKind.LATENCY, FaultKind.SLOWDOWN):
             server = leader or cluster.servers_ever(sim)[0]
             if cluster.slow_network_advice(sim):
-                yield by_rule(
-                    elections.round_trip_rule(server), "A round trip to a majority now takes too long for that."
-                )
-            quorum = replication.describe_quorum(server.members)
-            yield by_rule(
-                f"A commit waits for a round trip from the leader, until the fastest {quorum} have the entry."
-            )
+                yield by_rule(elections.round_trip_rule(server))
+            yield by_rule("A commit takes a round trip between the leader and the fastest majority of the voters.")
             yield by_rule(elections.timeout_rule(server))
-        else:
+        elif span.kind not in (*ABSENT_KINDS, FaultKind.PARTITION):
             yield by_rule(TOLERANCES.get(span.kind, ""))
+        elif leader is not None and cluster.can_commit(sim, leader):
+            yield replication.remaining_voters(evidence, leader)
+        else:
+            yield from _blockage(evidence)
 
 
 def _blockage(evidence: RunEvidence) -> Points:
-    """Say why the cluster cannot commit. Say nothing if it can."""
+    """Say why the cluster cannot commit."""
     sim = evidence.sim
     leader = cluster.current_leader(sim)
     if leader is None or not sim.lifecycle.is_up(leader.id):
         yield from status.no_leader(evidence)
     elif leader.transfer_target != NOBODY:
         yield from status.transfer(evidence, leader)
-    elif not cluster.can_commit(sim, leader):
+    else:
         yield from status.no_quorum(evidence, leader)
 
 

@@ -58,6 +58,19 @@ def test_a_running_timer_has_the_figure_of_the_status_line():
     assert f"its timer has {answer.question.split()[-1]} left." in answer.text
 
 
+def test_an_answer_that_names_the_crash_needs_no_line_about_its_cause():
+    moment = moment_of(16230, CRASH, After(notes.AsksAll, plus=0.5))
+    [crash] = moment.sim.fault_log.spans.active()
+    reason = moment.questions.about_status(moment.headline)
+    assert reason.points[-1].facts == "r0 has been down since t=3s." and reason.faults == {crash.start.event}
+
+
+def test_a_new_partition_says_nothing_about_the_earlier_crash():
+    script = [*CRASH, "at 5.2s restart r0", "at 5.2s partition r0,r1,c-1 | *", "at 5.2s pay c-1 c-2 5"]
+    text = moment_of(16002, script, 5.2).status().text
+    assert "With the partition, no replica can get more than 2." in text and "r0" not in text
+
+
 def test_a_request_to_a_crashed_primary_waits_for_the_client():
     moment = moment_of(16230, CRASH, After(notes.Asked, plus=0.5, since=3))
     client = requests.longest_waiting(waiting.late_clients(moment.sim))

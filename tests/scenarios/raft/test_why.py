@@ -75,8 +75,9 @@ def test_an_election_after_a_split_vote_names_it():
     assert f"candidates for term {term - 1} " in election and "split the vote: each voted for itself." in election
 
 
-def test_candidates_on_two_sides_of_a_partition_have_not_split_the_vote():
-    script = ["at 1s crash s2", "at 1s partition s1,s3 | *", "at 1.05s campaign s1", "at 1.05s campaign s4"]
+@pytest.mark.parametrize("rival", ["s3", "s4"])
+def test_candidates_that_a_partition_keeps_from_a_majority_have_not_split_the_vote(rival):
+    script = ["at 1s crash s2", "at 1s partition s1,s3 | *", "at 1.05s campaign s1", f"at 1.05s campaign {rival}"]
     moment = moment_of(5, script, After(notes.Stands, plus=0.05, since=1))
     assert "split" not in moment.status().text and "lost in the partition" in moment.agent("s1").text
 
@@ -149,8 +150,15 @@ def test_a_slow_network_lets_no_election_finish():
     moment = moment_of(6, ["at 1s latency 400ms"], After(notes.Stands, plus=0.01, since=3))
     candidate = cluster.leading_candidate(cluster.running_candidates(moment.sim))
     round_trip, votes = moment.status().points
-    assert round_trip.endswith("at most 300ms. A message takes 400ms one way.")
+    assert round_trip.endswith("at most 300ms. The last election's messages had a delay of 400ms one way.")
     assert votes.endswith(f"3 of the 5 voters. {candidate.name} has only its own.")
+
+
+def test_a_new_latency_says_nothing_about_older_faults():
+    script = ["at 0.3s byzantine s1 forgets-log", "at 1s crash leader", "at 1.3s latency 400ms"]
+    answer = moment_of(16251, script, 1.3).status()
+    assert "latency 400ms" in answer.question and answer.text.startswith("An election needs a round trip")
+    assert not re.search(r"forgets|down|c-\d", answer.text)
 
 
 def test_a_server_that_returns_with_a_high_term_deposes_the_leader():

@@ -124,7 +124,7 @@ AGENTS = [
     ),
     (
         "slow votes", After(notes.Stands, plus=0.1), "s1",
-        "the election timeout, which is at most 600ms. A message takes 250ms one way.",
+        "the election timeout, which is at most 600ms. The last election's messages had a delay of 250ms one way.",
     ),
     (
         "s5 lags", After(notes.Elected, plus=0.025, count=2), "s5",
