@@ -8,7 +8,6 @@ from functools import cached_property, partial
 
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import REPAIRED
-from app.runs.control_run.sentences import describe_beside_badges
 from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.questions.searches import gauges_of_recovery, is_about_command, reports_recovery, stall_gauge
 from app.runs.rewinding.history import History
@@ -71,9 +70,8 @@ class Questions:
             return self._answer(parts)
         for fault in reversed(faults_before(self._sim, index + 1)):  # a fault that starts comes before one that it ends
             if index in [change.event for span in fault.spans for change in (span.start, span.end) if change]:
-                parts = self._affected_agent(fault)
-                if self._is_alone(fault):  # the harm of several faults together is left to the status line
-                    parts += self._harm(self._snapshot) or ([] if parts else self._no_harm())
+                harm = self._harm(self._snapshot) if self._is_alone(fault) else []
+                parts = [*self._affected_agent(fault), *harm] or [self._rule_for(fault)]
                 return self._about_fault([*parts, partial(count_affected_messages, fault=fault)])
         return self._answer(self._first_action(index))
 
@@ -96,7 +94,8 @@ class Questions:
             self._new_fault,
             self._waiting_attack,
             self._event,
-            self._hidden_line,
+            self._split,
+            self._hidden_warning,
         )
         return next((reason for answer in answers if (reason := answer(headline)).points), NO_REASON)
 
@@ -125,7 +124,7 @@ class Questions:
         return self._answer([one.reason for one in self._own_lines if one.headline == headline][:1])
 
     def _repair(self, headline: Headline) -> ReasonText:
-        """Say what the repaired agent does now, or else explain the warning that is left after the last fault."""
+        """Say what the repaired agent does now, or else explain the warning or the harm that outlasts all faults."""
         spans = self._sim.fault_log.spans.between(0, self._sim.now) if is_about_command(self._sim, headline) else []
         repaired = [span for span in spans if span.end is not None and span.end.event == headline.index]
         if not repaired or any(span.start.event == headline.index for span in spans):
@@ -134,6 +133,8 @@ class Questions:
         parts = [self._running_agent(agent) for agent in agents if self._sim.lifecycle.is_up(agent)]
         if all(span.end is not None or span.is_setup for span in spans):
             parts += [warning.reason for warning in self._warnings]
+            if self._snapshot and self._snapshot.is_harmed:
+                parts += self._harm(self._snapshot)
         return self._about_fault(parts[:1])
 
     def _new_fault(self, headline: Headline) -> ReasonText:
@@ -154,7 +155,7 @@ class Questions:
         yield self._warning_since(fault)
         if self._snapshot and self._snapshot.has_had_effect and self._is_alone(fault):
             yield self._harm(self._snapshot)
-        yield [lambda evidence: self._reasons.no_harm(replace(evidence, fault=fault.start_event))]
+        yield [self._rule_for(fault)]
         yield [partial(count_affected_messages, fault=fault)]
 
     def _waiting_attack(self, headline: Headline) -> ReasonText:
@@ -167,15 +168,15 @@ class Questions:
         attack = self._first_action(headline.index) if headline.rank == ACTED else []
         return self._answer([*attack, *self._note(headline.index)]) if attack else self.about_event(headline.index)
 
-    def _hidden_line(self, headline: Headline) -> ReasonText:
-        """Explain the harm behind a split by crashes. One that a command's line hides gets a title of its own."""
-        if headline.rank == SPLIT:
-            return self._answer(self._harm(self._snapshot) or self._no_harm())
-        if not (is_about_command(self._sim, headline) and self._snapshot and self._snapshot.is_harmed):
+    def _split(self, headline: Headline) -> ReasonText:
+        """Explain the harm of the crashes that have split the network."""
+        return self._answer(self._harm(self._snapshot) or self._no_harm()) if headline.rank == SPLIT else NO_REASON
+
+    def _hidden_warning(self, headline: Headline) -> ReasonText:
+        """Explain the warning that the line about a command hides, under the title of that warning."""
+        if not (self._warnings and is_about_command(self._sim, headline)):
             return NO_REASON
-        for warning in self._warnings[:1]:
-            return self._answer([warning.reason])._replace(title=title_of(warning.headline))
-        return self._answer(self._harm(self._snapshot))._replace(title=describe_beside_badges(self._snapshot)[0])
+        return self._answer([self._warnings[0].reason])._replace(title=title_of(self._warnings[0].headline))
 
     # The scenario's lines, notes and faults
 
@@ -215,6 +216,10 @@ class Questions:
 
     def _about_fault(self, parts: Sequence[Reason]) -> ReasonText:
         return self._answer(parts)._replace(is_about_fault=True)
+
+    def _rule_for(self, fault: RecordedFault) -> Reason:
+        is_active = fault.end_time > self._sim.now
+        return lambda evidence: self._reasons.no_harm(replace(evidence, fault=fault.start_event)) if is_active else ()
 
     def _affected_agent(self, fault: RecordedFault) -> list[Reason]:
         """Return the reason for the first agent that `fault` keeps stopped or Byzantine."""

@@ -17,20 +17,14 @@ MAX_SENTENCES = 3
 MAX_ROUTE_NAMES = 3
 SENDER_FAULT_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE, FaultKind.BYZANTINE, FaultKind.SLOWDOWN)
 """The faults that can keep an agent from sending, the most severe first."""
-DISTURBANCES = (
-    MISSED,
-    (MessageOutcome.LATE, MessageOutcome.SLOW),
-    (MessageOutcome.INTERCEPTED,),
-    (MessageOutcome.QUEUED,),
-    (MessageOutcome.HELD,),
-)
+DELAYED = (MessageOutcome.LATE, MessageOutcome.SLOW)
+DISTURBANCES = (MISSED, DELAYED, (MessageOutcome.INTERCEPTED,), (MessageOutcome.QUEUED,), (MessageOutcome.HELD,))
 """The outcomes that a sentence counts together."""
 
 
 def describe_fates(evidence: RunEvidence, fates: Fates) -> str:
     """Return the sentences about `fates`. The text is empty if no sender has stopped and all messages came on time."""
     telling = _most_telling(evidence, fates)
-    evidence.named_faults.update([message.fault.start.event for message in telling if message.fault])
     sentences = [_describe_messages(evidence, fates, telling)] if telling else []
     stopped = [sender for sender in fates.senders if not evidence.sim.lifecycle.is_up(sender)]
     senders = _describe_senders(evidence, fates, sorted({*stopped, *fates.silent}))
@@ -142,6 +136,8 @@ def _predicate(evidence: RunEvidence, messages: Sequence[MessageFate]) -> str:
     outcome = messages[0].outcome
     if any(message.outcome is not outcome for message in messages):
         return "were lost" if outcome in MISSED else f"had a delay of {_delay(messages)}"
+    if outcome not in DELAYED and (outcome is not MessageOutcome.LOST or _loss_rate(messages)):
+        evidence.named_faults.update([message.fault.start.event for message in messages if message.fault])
     match outcome:
         case MessageOutcome.LATE:
             return f"took {_delay(messages)} to arrive"
