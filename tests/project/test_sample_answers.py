@@ -1,7 +1,7 @@
 """The manual's samples of `W` and `w` are the answers of real runs.
 
-test_docs.py compares the explanations that `hunt` prints. tests/app/ui/screens/live/why/ compares the dialogs in
-interface.md and node.md.
+test_docs.py compares the explanations that `hunt` prints. tests/app/ui/screens/live/why/ compares the dialog in
+node.md.
 """
 
 import re
@@ -64,11 +64,29 @@ async def test_the_history_of_a_pbft_request_has_exactly_the_steps_of_its_sample
     assert shown[shown.index("History of") :].split() == sample.split()
 
 
-async def test_the_sentence_that_names_a_cause_is_that_of_a_crashed_primary():
-    [sample] = re.findall(r"`(Cause: .+?)`", section("reference/explanations.md", "Reasons"))
-    async with demo_at("pbft", 1, "at 3s crash r0", 8) as (_, pilot):
+@pytest.mark.parametrize("position", range(3))
+async def test_the_samples_of_reasons_are_whole_answers(position):
+    pattern = r"In `(\w+)` with `(.+?)`, at `(\d+)s`.*?```text\n(Why: (.+?)\n.*?)```"
+    samples = re.findall(pattern, section("reference/explanations.md", "Reasons"), re.DOTALL)
+    name, script, seconds, sample, title = samples[position]
+    async with demo_at(name, 1, script, int(seconds)) as (screen, pilot):
+        if (agent := screen.sim.ids.get(title.split()[0])) is not None:
+            screen.selection.select_agent(agent)
+            await press(pilot, "2", "w")
+        elif title in screen.renderer.headline.texts:
+            await press(pilot, "W")
+        else:
+            await select_sentence(screen, pilot, lambda line: title in line.text)
+            await press(pilot, "w")
+        assert re.sub("[─╭╮╰╯]", " ", await answer(pilot)).split() == sample.split()
+
+
+async def test_the_interface_page_quotes_the_real_answer():
+    [sample] = re.findall(r"```text\n(.*?)```", section("interface.md", "Causal traces"), re.DOTALL)
+    async with demo_at("pbft", 1, "at 3.004s crash r0", 8) as (_, pilot):
         await press(pilot, "W")
-        assert sample in await answer(pilot)
+        text = await answer(pilot)
+        assert [line for line in sample.splitlines() if line not in text] == [] != sample.split()
 
 
 async def test_the_sentence_that_the_interface_page_asks_about_opens_a_history():

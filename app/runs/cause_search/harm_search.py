@@ -21,7 +21,7 @@ from engine.base.plural import plural
 from engine.tools.explanation.causes.sentences import (
     HarmEvidence,
     Quantity,
-    describe_cause_of_harm,
+    describe_causes_of_harms,
     describe_harm_evidence,
     describe_size_without,
 )
@@ -69,9 +69,9 @@ class HarmSearch:
         return [*paragraphs, self.replays.failure] if self.replays.failure else paragraphs
 
     def name_causes(self, known: Set[int]) -> list[str]:
-        """Return a sentence for each cause, except those whose faults all started in the `known` events."""
+        """Return a sentence for each harm with its causes, except those that started in the `known` events."""
         news = [one for one in self._evidence if any(fault.start_event not in known for fault in one.faults)]
-        return [describe_cause_of_harm(self._sim, evidence) for evidence in news]
+        return describe_causes_of_harms(self._sim, news)
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield periodically.

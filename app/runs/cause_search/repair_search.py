@@ -8,6 +8,9 @@ random draws, so a long replay can lose the note by luck. A fault is therefore n
 
 - the replay that repairs it lacks the note, and delivers a message that the fault really withheld, and
 - with other seeds, the repair always removes the note, and most replays with the fault have a more similar note.
+
+A fault of an agent is left out as a whole, because a restart sends other messages. A message is named only if the note
+comes back when the replay withholds its type, or stays away when the replay withholds only the other types.
 """
 
 from __future__ import annotations

@@ -30,7 +30,10 @@ class _Stage(NamedTuple):
 
 
 _STAGES = (_Stage(4, 8.0, 1.2), _Stage(6, 5.0, 1.6), _Stage(8, 4.2, 2.0), _Stage(12, 3.3, math.inf))
-"""By Student's distribution, chance reaches each `clear_from` in two to four of 1,000 comparisons."""
+"""By Student's distribution, chance reaches each `clear_from` in two to four of 1,000 comparisons.
+
+So it reaches one of them in at most 1% of comparisons.
+"""
 
 MIN_REPLAYS = 2 * _STAGES[0].seeds + 1  # to name one fault: the pairs, and one replay with the user's seed
 

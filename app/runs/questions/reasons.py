@@ -14,6 +14,7 @@ from app.runs.rewinding.history import History
 from engine.base.viewdata.countdown_text import has_bar
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import HONEST
+from engine.runtime.observers.fault_spans import FaultSpan
 from engine.tools.explanation.causes.suspects import faults_before
 from engine.tools.explanation.reasons.answers import NO_REASON, AnswerWriter, ReasonText
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages, describe_stop
@@ -134,7 +135,7 @@ class Questions:
         if all(span.end is not None or span.is_setup for span in spans):
             parts += [warning.reason for warning in self._warnings]
             if self._snapshot and self._snapshot.is_harmed:
-                parts += self._harm(self._snapshot)
+                parts += self._harm(self._snapshot, repaired)
         return self._about_fault(parts[:1])
 
     def _new_fault(self, headline: Headline) -> ReasonText:
@@ -264,13 +265,15 @@ class Questions:
         """Return whether the latest comparison with the control run has no other fault than `fault`."""
         return self._snapshot is not None and {span.start.event for span in self._snapshot.spans} == {fault.start_event}
 
-    def _harm(self, snapshot: RecoverySnapshot | None, *, is_over: bool = False) -> list[Reason]:
-        """Return the reason for the worst harm that `snapshot` reports, if it reports any."""
+    def _harm(
+        self, snapshot: RecoverySnapshot | None, faults: Sequence[FaultSpan] = (), *, is_over: bool = False
+    ) -> list[Reason]:
+        """Return the reason for the worst harm that `snapshot` reports, if any. By default, all its `faults` count."""
         if snapshot is None or not (gauges := gauges_of_recovery(snapshot)):
             return []
         harm, start, end = gauges[0]
         has_ended = is_over or harm.is_past or snapshot.recovery.is_final or snapshot.has_recovered
-        return [self._harm_in(HarmPeriod(harm, start, end, snapshot.spans, has_ended))]
+        return [self._harm_in(HarmPeriod(harm, start, end, faults or snapshot.spans, has_ended))]
 
     def _harm_in(self, period: HarmPeriod) -> Reason:
         return lambda evidence: self._reasons.harm(evidence, period)

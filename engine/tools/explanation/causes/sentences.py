@@ -88,15 +88,17 @@ def describe_causes(sim: Simulation, faults: Sequence[RecordedFault]) -> str:
     return f"Cause: {'; '.join(dict.fromkeys([name_with_period(sim, fault) for fault in faults]))}."
 
 
-def describe_cause_of_harm(sim: Simulation, evidence: HarmEvidence) -> str:
-    """Return a sentence such as `Cause of the backlog: the crash of w-1, since t=3s.`
+def describe_causes_of_harms(sim: Simulation, found: Sequence[HarmEvidence]) -> list[str]:
+    """Return a sentence for each harm, such as `Cause of the backlog: the crash of w-1, since t=3s.`
 
     If most of a count remains without the faults, a second sentence gives that rest.
     """
-    names = "; or ".join([name_with_period(sim, fault) for fault in evidence.faults])
-    if evidence.quantity.noun and 0 < evidence.size_in_run < 2 * evidence.size_without:
-        return f"Cause of a part of {evidence.effect}: {names}. {describe_size_without(evidence)}"
-    return f"Cause of {evidence.effect}: {names}."
+    causes: dict[tuple[str, str], list[str]] = {}
+    for one in found:
+        is_part = bool(one.quantity.noun) and 0 < one.size_in_run < 2 * one.size_without
+        key = (f"a part of {one.effect}", f" {describe_size_without(one)}") if is_part else (one.effect, "")
+        causes.setdefault(key, []).append("; or ".join([name_with_period(sim, fault) for fault in one.faults]))
+    return [f"Cause of {effect}: {'; '.join(names)}.{rest}" for (effect, rest), names in causes.items()]
 
 
 def describe_harm_evidence(sim: Simulation, evidence: HarmEvidence) -> str:

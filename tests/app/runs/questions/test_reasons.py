@@ -56,6 +56,12 @@ def test_work_that_comes_with_a_fault_does_not_give_the_answer_its_title():
     assert "partition" in answer.points[0].text and answer.is_about_fault
 
 
+def test_a_repair_gets_nothing_about_an_earlier_fault():
+    script = "at 10s partition a-01,a-02,a-03,a-04 | *; at 25s heal; at 27s loss 80%; at 42s loss 0%"
+    answer = after("gossip", 7, script, 42)[0].status()
+    assert "loss 0%" in answer.question and "lost" in answer.text and "partition" not in answer.text
+
+
 def test_a_line_finds_its_note_whatever_its_text(monkeypatch):
     moment, _ = after("pbft", 1, "at 3s crash r0", 6)
     started = next(note for note in moment.sim.trace.notes if isinstance(note.data, notes.NewView))

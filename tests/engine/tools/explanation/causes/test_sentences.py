@@ -9,8 +9,8 @@ from engine.tools.explanation.causes.sentences import (
     HarmEvidence,
     Quantity,
     RepairEvidence,
-    describe_cause_of_harm,
     describe_causes,
+    describe_causes_of_harms,
     describe_harm_evidence,
     describe_repair_evidence,
 )
@@ -122,4 +122,12 @@ def test_a_fault_that_causes_less_than_half_of_a_count_is_the_cause_of_a_part(si
     sim, faults = faults_of("at 3s crash p1")
     queued = Quantity(noun="task", after="queued")
     evidence = HarmEvidence(faults, queued, 26, size_without, has_other_faults=False, effect="the backlog")
-    assert describe_cause_of_harm(sim, evidence) == sentence
+    assert describe_causes_of_harms(sim, [evidence]) == [sentence]
+
+
+def test_the_causes_of_one_harm_share_a_sentence():
+    sim, faults = faults_of("at 3s crash p1\nat 4s crash p2")
+    found = [HarmEvidence([fault], Quantity(), 9, 1, has_other_faults=True, effect="the outage") for fault in faults]
+    assert describe_causes_of_harms(sim, found) == [
+        "Cause of the outage: the crash of p1, since t=3s; the crash of p2, since t=4s."
+    ]
