@@ -114,8 +114,7 @@ class Framer:
         self.raised: dict[str, BaseException] = {}
         """The first exception that `narrate` raised for each note kind."""
         self._attributes = AttributeTable(sim)
-        self._draws_network = False  # whether the latest main view did
-        self._colours_agents = False
+        self._colours_agents = False  # whether the latest main view did
         self._network: NetworkView | None = None
         self._checks: dict[str, Any] = {}
         self.causes: tuple[Cause, ...] = ()
@@ -260,6 +259,7 @@ class Framer:
         news = reusable.news if reusable else sim.declared.news(sim)  # its count has to agree with the main view's
         moving = without_past_drops(sim, in_flight(sim, SHOWN_MESSAGES))
         lanes = self._lane_builder.lanes(moving)
+        hubs = reusable.hubs if reusable else self._lane_builder.hubs(moving) if inputs.is_zoomed else ()  # for the map
         seats = before.newcomer_seats if before and before.layout is layout else newcomer_seats(sim)
         self._network = NetworkView(
             layout=layout,
@@ -270,14 +270,13 @@ class Framer:
             causes=self._causes_so_far(),
             news=news,
             faults=self._lane_builder.faults,
-            is_picture_in_main_view=self._draws_network and not inputs.is_zoomed and all(inputs.main_view_size),
             colours_agents=self._colours_agents,
             lanes=lanes,
             arrows=self._arrow_builder.arrows(lanes, self._lane_builder.nouns, layout.version),
             roles=self._lane_builder.nouns,
             retained_from=self._lane_builder.retained_from,
             declared_kinds=len(sim.declared.message_kinds),
-            hubs=reusable.hubs if reusable else self._lane_builder.hubs(moving),
+            hubs=hubs,
             founders=len(sim.names) - len(sim.lifecycle.joined),
             newcomer_seats=seats,
             default_speed=sim.declared.default_speed,
@@ -317,7 +316,6 @@ class Framer:
         secondary sequence diagrams, unless a causal trace is shown.
         """
         view = self._scenario_main_view(inputs) or self._default_main_view(inputs)
-        self._draws_network = any(part.draws_network for part in view.parts)
         self._colours_agents = any(part.colours_agents for part in view.parts[:1])
         detail = self._details(view, chosen) if chosen else None
         broken = counterexample_view(self.sim)

@@ -1,4 +1,4 @@
-"""Measures the CPU time and bytes of a frame of the network pane, with 200 messages in flight, at 120×40.
+"""Measures the CPU time and bytes of a frame of the zoomed network pane, with 200 messages in flight, at 120×40.
 
     python -m tests.benchmarks.network_pane [--json]
 
@@ -76,6 +76,7 @@ async def _measure(agents: int, frames: int) -> dict[str, Any]:
         driver = app._driver
         assert isinstance(driver, BufferDriver)
         pane = app.query_one(NetworkPane)
+        pane.is_zoomed = True
         for number, view in enumerate(views):
             app.drawn.clear()
             bytes_before, before = driver.written, time.process_time()

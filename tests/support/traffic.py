@@ -9,6 +9,7 @@ from engine.base.tone import Health
 from engine.base.viewdata.panes import NetworkNode, NetworkView
 from engine.base.viewdata.passages import DeliveryFaults, Passage
 from engine.runtime.topology.topology import make_topology
+from engine.views.frame_inputs import FrameInputs
 from engine.views.placement.layout import make_layout
 from engine.views.placement.partition_layout import partitioned_layout
 from tests.support.views import traffic_of
@@ -18,6 +19,7 @@ from widgets.messages.traffic.playback import Playback
 
 PANE_SIZES = {(120, 40): (35, 9), (80, 24): (26, 6), (200, 55): (68, 13)}
 """The smallest size of the view in the default layout, for each size of the terminal."""
+ZOOMED = FrameInputs(is_zoomed=True)
 MS = 1_000
 DEFAULT_SPEED = object()  # None is max speed
 _RIGHTWARD = re.compile("├ (?P<label>[^─●]+) (?P<track>[─●]+)(?P<mark>[^─●]*)▶│")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from operator import attrgetter
 from typing import NamedTuple
 
 from engine.base.duration import NEVER
@@ -53,13 +54,14 @@ def latest_exchanges(
     Background traffic such as heartbeats gets only the rows that other recent messages leave.
     """
     old_before = window.tick - OLD_BARS * window.bar
-    exchanges = [
-        exchange
-        for lane in lanes
-        if lane.ended and lane.ended[-1].due >= since
-        for exchange in _merged(list(_sendings(view, lane, window, agent, rows)), window.bar)
-        if exchange.last.due >= since
-    ]
+    exchanges: list[Exchange] = []
+    for lane in sorted(lanes, key=attrgetter("is_background")):
+        recent_steps = [one for one in exchanges if not one.lane.is_background and one.last.due >= old_before]
+        if lane.is_background and len(recent_steps) >= rows:
+            break
+        if lane.ended and lane.ended[-1].due >= since:
+            merged = _merged(list(_sendings(view, lane, window, agent, rows)), window.bar)
+            exchanges += [one for one in merged if one.last.due >= since]
     exchanges.sort(key=lambda one: (one.last.due < old_before, one.lane.is_background, -one.last.index))
     return sorted(exchanges[:rows], key=lambda one: one.last.index)
 

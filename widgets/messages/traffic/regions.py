@@ -16,7 +16,7 @@ from widgets.messages.traffic.placement import EMPTY_PLACEMENT, Placement, place
 
 PICTURE_MIN_WIDTH = 36
 PICTURE_MIN_HEIGHT = 14
-_TEXT_MIN_WIDTH = 64  # beside a picture
+_TEXT_MIN_WIDTH = 70  # beside a picture
 GAP = 3  # columns between the lanes and the picture beside them
 _BESIDE_MIN_WIDTH = _TEXT_MIN_WIDTH + GAP + PICTURE_MIN_WIDTH  # a narrower pane has the picture below the lanes
 _TEXT_WIDTH_SHARE = 0.48  # beside a picture
@@ -43,7 +43,7 @@ class Regions(NamedTuple):
 def divide(view: NetworkView, width: int, height: int) -> Regions:
     """Give the picture its place, if the lanes leave the room and the traffic can be untangled in it."""
     only_text = Regions(Region(0, 0, width, height))
-    if width < PICTURE_MIN_WIDTH or height < PICTURE_MIN_HEIGHT or view.is_picture_in_main_view:
+    if width < PICTURE_MIN_WIDTH or height < PICTURE_MIN_HEIGHT:
         return only_text
     if width >= _BESIDE_MIN_WIDTH:
         text = Region(0, 0, max(_TEXT_MIN_WIDTH, round(_TEXT_WIDTH_SHARE * width)), height)
@@ -62,7 +62,7 @@ def divide(view: NetworkView, width: int, height: int) -> Regions:
 def division_key(view: NetworkView) -> object:
     """Return what `divide` reads from a view. Views with equal keys share their regions."""
     labels = [node.id if view.layout.clusters else (node.id, node.label) for node in view.nodes]
-    return view.layout, labels, view.is_picture_in_main_view, view.hubs, _text_rows(view)
+    return view.layout, labels, view.hubs, _text_rows(view)
 
 
 def _text_rows(view: NetworkView) -> int:

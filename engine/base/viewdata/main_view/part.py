@@ -41,7 +41,7 @@ class MainViewPart(Struct, frozen=True):
 
     @property
     def draws_network(self) -> bool:
-        """Whether this part draws the agents with their moving messages, so that Messages needs no picture of them."""
+        """Whether this part draws the agents with their moving messages."""
         return False
 
     def has_item(self, key: str) -> bool:

@@ -7,11 +7,11 @@ from engine.views.framing import Framer
 from engine.views.messages.lanes import typical_flight_time_s
 from engine.views.messages.roles import role_nouns
 from tests.support.demos import demo, partition_command, watch
-from tests.support.traffic import ended_messages
+from tests.support.traffic import ZOOMED, ended_messages
 
 
 def traffic(framer):
-    view = framer.network()
+    view = framer.network(ZOOMED)
     return view.lanes, view.hubs, view.faults, view.retained_from, view.newcomer_seats
 
 
@@ -81,7 +81,7 @@ def test_a_message_that_was_held_and_released_counts_once():
 def test_hubs_are_found_in_the_traffic(name, hubs):
     sim = demo(name)
     watch(sim, 4)
-    view = Framer(sim).network()
+    view = Framer(sim).network(ZOOMED)
     assert [sim.names[agent] for agent in view.hubs] == hubs
 
 

@@ -11,11 +11,10 @@ from msgspec.structs import replace
 from engine.base.tone import Health
 from engine.base.viewdata.panes import News
 from engine.base.viewdata.passages import Cause
-from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from tests.support import views as make
 from tests.support.demos import demo, watch
-from tests.support.traffic import broadcast, drawn_lines, lane_rows, message, network
+from tests.support.traffic import ZOOMED, broadcast, drawn_lines, lane_rows, message, network
 from widgets.kit.text import line_cells
 from widgets.messages.traffic.composition import Composition
 from widgets.messages.traffic.placement import nearest_towards
@@ -67,7 +66,7 @@ def test_an_agent_keeps_its_place_while_it_exists(name, fault):
         if second == 4 and fault:
             sim.apply(fault)
         watch(sim, 1)
-        _, picture, placement = divide(framer.network(), 70, 40)
+        _, picture, placement = divide(framer.network(ZOOMED), 70, 40)
         assert len(set(placement.positions.values())) == len(sim.present())
         for agent, cell in placement.positions.items():
             assert places.setdefault(agent, (picture, cell)) == (picture, cell)
@@ -79,20 +78,10 @@ def test_an_agent_keeps_its_place_while_it_exists(name, fault):
 def test_the_picture_gets_only_the_rows_that_the_lanes_leave(name):
     sim = demo(name)
     watch(sim, 8)
-    view = Framer(sim).network()
+    view = Framer(sim).network(ZOOMED)
     sizes = [size for size in product((71, 90), range(5, 41)) if divide(view, *size).picture]
     assert sizes and not divide(view, 28, 40).picture
     assert all(len(lane_rows(drawn_lines(view, size))) == len(view.lanes) for size in sizes)
-
-
-def test_there_is_no_picture_beside_a_main_view_that_has_one():
-    sim = demo("gossip")
-    watch(sim, 2)
-    framer, has_picture = Framer(sim), []
-    for size, is_zoomed in ((118, 18), False), ((0, 0), False), ((118, 18), True):
-        frame = framer.frame(["main_view", "network"], FrameInputs(main_view_size=size, is_zoomed=is_zoomed))
-        has_picture.append(bool(divide(frame.network, *LARGE).picture))
-    assert has_picture == [False, True, True]
 
 
 def test_a_trace_replaces_the_lanes_and_is_numbered_in_the_picture():
@@ -152,10 +141,10 @@ def test_the_nearest_agent_in_a_direction():
 def test_the_mark_of_a_selected_agent_loses_its_highlight_when_it_crashes():
     sim = demo("pow")
     framer = Framer(sim)
-    composition = Composition(framer.network(), *LARGE)
+    composition = Composition(framer.network(ZOOMED), *LARGE)
 
     def filled_marks():
-        lines = composition.lines(framer.network(), 0, Playback())
+        lines = composition.lines(framer.network(ZOOMED), 0, Playback())
         return [text for line in lines for text, ink in line if ink.endswith("/reverse")]
 
     assert filled_marks() == ["●"]
@@ -166,7 +155,7 @@ def test_the_mark_of_a_selected_agent_loses_its_highlight_when_it_crashes():
 @pytest.mark.parametrize("topology", ["star", "ring", "tree", "hybrid", "mesh"])
 def test_the_picture_draws_the_links_unless_they_form_a_mesh(topology):
     sim = demo("gossip", topology=topology, agents=12)
-    view = Framer(sim).network()
+    view = Framer(sim).network(ZOOMED)
     _, picture, placement = divide(view, *LARGE)
     lines = [line[picture.x :] for line in drawn_lines(view, LARGE)]
     for one, other in sim.topology.edges():

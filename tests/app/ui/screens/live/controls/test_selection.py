@@ -57,7 +57,7 @@ async def test_a_key_typed_right_after_an_arrow_acts_on_the_new_selection() -> N
 @pytest.mark.integration
 async def test_a_click_on_an_agent_selects_it() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "f2", "f2")  # the layout with a large Messages pane
+        await press(pilot, "3", "z")  # the zoomed pane has the map
         network = screen.query_one(NetworkPane)
         await click_network(pilot, network.positions[3])
         assert screen.selection.agent == 3

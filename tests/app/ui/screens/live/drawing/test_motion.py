@@ -39,13 +39,14 @@ async def test_slow_motion_starts_anew_after_another_change_of_speed():
         assert screen.driver.speed_label == "1/20×"
 
 
-async def test_max_speed_has_rates_and_the_list_returns_when_it_ends():
+async def test_max_speed_has_dots_and_a_rate_and_the_list_returns_when_it_ends():
     async with demo_screen("pbft", 1, WIDE) as (screen, pilot):
         await play_to(screen, pilot, 6, everything=True)
         before = network_lines(screen)
         screen.driver._paused = False
         screen.playback.set_speed(None)
-        assert len(re.findall(r"\d/s", "".join(network_lines(screen)))) >= 5 and network_lines(screen) != before
+        assert "→" in "".join(before) and "→" not in "".join(network_lines(screen))
+        assert "●" in "".join(network_lines(screen)) and re.search(r"\d/s", screen.panes.messages.corner)
         screen.playback.set_speed(screen.run.scenario.default_speed)
         assert network_lines(screen) == before
 
@@ -59,7 +60,7 @@ async def test_a_rewind_shows_the_same_picture():
             await settle(pilot)
             pictures.append(network_lines(screen))
         assert pictures[0] == pictures[2] != pictures[1]
-        assert re.search(r"\d/s", "".join(pictures[0]))
+        assert "call for proposals" in "".join(pictures[0])
 
 
 @pytest.mark.parametrize("speed", [None, 0.25])

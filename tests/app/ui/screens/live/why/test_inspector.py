@@ -244,7 +244,7 @@ async def test_the_inspector_closes_when_its_agent_is_gone() -> None:
 @pytest.mark.integration
 async def test_a_double_click_on_an_agent_inspects_it() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "f2", "f2")  # the layout with a large Messages pane
+        await press(pilot, "3", "z")  # the zoomed pane has the map
         network = screen.query_one(NetworkPane)
         await click_network(pilot, network.positions[3], times=2)
         assert isinstance(screen.app.screen, InspectScreen)
