@@ -198,7 +198,7 @@ class TransferRequested(Note, CreatesItem):
     def get_event_text(self) -> str:
         """Say so if the client cannot send the request yet."""
         if self.is_queued:
-            return "{who} is busy: its request to pay {amount:,} to {payee} is queued."
+            return "{who} is busy and queues a request: pay {amount:,} to {payee}."
         return self.event_text
 
 

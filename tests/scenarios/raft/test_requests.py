@@ -108,9 +108,7 @@ def test_a_follower_that_stores_it_after_its_restart_stands_below_the_restart():
 
 def test_a_follower_whose_log_does_not_match_rejects_it_first():
     script = "at 1s crash leader", "at 1s loss 20%", "at 1.1s cas c-1 tea 5 6", "at 3s restart *"
-    assert_in_order(
-        history_of_line(demo(2, 5, *script), "is queued"), "Rejected by s4, s5: the previous entry does not"
-    )
+    assert_in_order(history_of_line(demo(2, 5, *script), "queues"), "Rejected by s4, s5: the previous entry does not")
 
 
 def test_a_snapshot_that_replaces_the_entry_is_a_step():

@@ -75,7 +75,7 @@ def test_a_command_stays_for_three_seconds_at_the_speed_of_the_run():
     demo = Demo("raft", 11)
     demo.play(6)
     demo.give("put c-1 tea 5")
-    assert demo.events()[-1] == "c-1 is busy: request 2 (write 5 to tea) is queued."
+    assert demo.events()[-1] == "c-1 is busy and queues request 2: write 5 to tea."
     demo.play(2.9)
     assert demo.status().startswith("c-1 is busy")
     demo.play(0.2)

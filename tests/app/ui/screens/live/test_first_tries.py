@@ -88,7 +88,7 @@ async def test_the_form_of_a_write_lists_each_clients_state_and_side():
         assert re.search(r"c-1 +waiting +side A, with s1, s4", screen_text(pilot.app))
         assert re.search(r"c-2 +waiting +side B, with s2, s3, s5", screen_text(pilot.app))
         await press(pilot, "enter")
-        assert "c-1 is busy: request 23 (write 5 to tea) is queued" in screen_text(pilot.app)
+        assert "c-1 is busy and queues request 23" in screen_text(pilot.app)
 
 
 async def test_an_idle_client_writes_to_the_isolated_leader():
@@ -109,4 +109,4 @@ def test_a_payment_of_a_busy_client_says_that_it_waits():
     sim = demo_with("pbft", 1, ["at 1s crash r0,r1", "at 3s pay c-1 c-2 5"], {}, record=True)
     sim.run(until=3.1)
     texts = [line.text for line in Framer(sim).event_lines()]
-    assert "c-1 is busy: its request to pay 5 to c-2 is queued." in texts
+    assert "c-1 is busy and queues a request: pay 5 to c-2." in texts

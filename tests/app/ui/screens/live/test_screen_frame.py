@@ -343,7 +343,7 @@ async def test_the_narrowest_footer_keeps_the_main_keys():
 async def test_the_small_panes_show_the_selected_side():
     async with open_live_screen({}, scenario="finality", size=NARROW) as (screen, pilot):
         await advance(screen, pilot, 10)
-        assert "mining" in pane_text(screen, AGENTS) and "stale rate" in pane_text(screen, METRICS)
+        assert "node-1 #1 " in pane_text(screen, AGENTS) and "stale rate" in pane_text(screen, METRICS)
         await press(pilot, "down", "1", "1")
         for number in (AGENTS, MESSAGES, METRICS):
             assert f"{TITLES[number]}: PBFT" in pane_lines(screen, number)[0]

@@ -82,9 +82,9 @@ def test_a_request_without_a_quorum_is_unfinished():
 
 def test_the_line_of_pay_leads_to_its_request_even_behind_others():
     script = "at 1s crash r0", "at 1.5s pay c-1 c-2 111", "at 1.5s pay c-1 c-2 222"
-    waiting = history_of_line(demo("pbft", 5, 2, *script), "to pay 222")
+    waiting = history_of_line(demo("pbft", 5, 2, *script), "pay 222")
     assert waiting.state == "not sent: it waits at c-1 behind request 5"
-    assert_in_order(history_of_line(demo("pbft", 5, 6, *script), "to pay 222"), "transfer 222 from c-1 to c-2")
+    assert_in_order(history_of_line(demo("pbft", 5, 6, *script), "pay 222"), "transfer 222 from c-1 to c-2")
 
 
 def test_requests_in_one_batch_share_its_votes():
