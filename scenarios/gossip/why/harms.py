@@ -74,6 +74,7 @@ def _explain_faults(evidence: RunEvidence, faults: Sequence[FaultSpan]) -> Itera
         return [span for span in faults if span.kind in kinds]
 
     for span in of_kind(FaultKind.PARTITION)[-1:]:
+        evidence.named_faults.add(span.start.event)
         start = format_moment(span.start.time)
         if span.end is None:
             yield by_rule(
@@ -110,15 +111,16 @@ def _explain_worst_spread(evidence: RunEvidence, period: HarmPeriod) -> Points:
 
     for worst in sorted(spreads, key=waiting_time)[-1:]:
         key, number, origin = worst.version
-        start = f"{sim.names[origin]} published version {number} of update {key} at {format_moment(worst.published)}."
+        later = [one for one in spreads if one.version.key == key and one.version.version > number]
+        label = f"version {number} of update {key}" if later else worst.version.label
+        start = f"{sim.names[origin]} published {label} at {format_moment(worst.published)}."
         if len(worst.received) == others > 0:
             yield f"{start} It reached the last agent at {format_moment(max(worst.received.values()))}."
             continue
-        later = [one for one in spreads if one.version.key == key and one.version.version > number]
         is_skipped = any(one.received.keys() - worst.received.keys() - {origin} for one in later)
         rule = "An agent skips a version if a newer one arrives first." if is_skipped else ""
         count = f"{len(worst.received):,} of {plural(others, 'other agent')}"
-        yield by_rule(rule, start, f"By {format_moment(period.end)}, that version had reached {count}.")
+        yield by_rule(rule, start, f"By {format_moment(period.end)}, it had reached {count}.")
 
 
 def _spreads(evidence: RunEvidence, period: HarmPeriod) -> list[_Spread]:

@@ -107,6 +107,7 @@ def describe_earlier_obstacles(evidence: RunEvidence, update: Tracked, agent: in
         )
     cuts = [span for span in ended if span.kind is FaultKind.PARTITION and span.target.blocks(publisher, agent)]
     for span in cuts[-1:]:
+        evidence.named_faults.add(span.start.event)
         yield by_rule(
             exchanges.HEAL_RULE,
             f"A partition cut {sim.names[agent]} off from the publisher, {sim.names[publisher]}, from "

@@ -99,6 +99,7 @@ def timestamp_rule(node: Miner) -> str:
 
 def describe_span(evidence: RunEvidence, subject: str, state: str, span: FaultSpan) -> str:
     """Return a sentence such as `miner-4 has been eclipsed since t=5s.`"""
+    evidence.named_faults.add(span.start.event)
     start = format_moment(span.start.time)
     if span.end is not None:
         return f"{subject} was {state} from {start} to {format_moment(span.end.time)}."
@@ -189,6 +190,7 @@ def describe_delaying_fault(evidence: RunEvidence, spans: Sequence[FaultSpan]) -
     fault = faults_by_start(evidence.sim).get(spans[-1].start.event) if spans else None
     if fault is None:
         return ""
+    evidence.named_faults.add(fault.start_event)
     verb = "were" if evidence.is_past or spans[-1].end else "are"
     return f"Messages {verb} delayed by {name_with_period(evidence.sim, fault)}."
 

@@ -162,7 +162,9 @@ def explain_tolerance(evidence: RunEvidence) -> Points:
     if active(FaultKind.PARTITION):
         sides = list(hash_power.describe_sides(evidence))
         yield from sides or [by_rule("A node that lacks a block can get it from any peer that it still reaches.")]
-    if any(span.kind in POWER_KINDS or span.noun == "hashpower" for span in active()):
+    changes = [span.start.time for span in active() if span.noun == "hashpower"]
+    yield from evidence.notes(notes.Hashpower, changes[-1])[-1:] if changes else []
+    if changes or active(*POWER_KINDS):
         yield by_rule(hash_power.RATE_RULE, hash_power.describe_total_power(evidence))
     for span in active(*LINK_KINDS)[-1:]:
         yield from _explain_bad_links(evidence, span, sim.now)

@@ -186,7 +186,7 @@ def test_a_past_partition_has_the_version_that_agents_skipped():
         "A heal sends nothing, so updates cross only in later exchanges. The partition blocked the exchanges across "
         "it from t=2s to t=13s.",
         f"An agent skips a version if a newer one arrives first. {sim.names[first.agent]} published version 2 of "
-        f"update f1 at t=4s. By {format_moment(sim.now)}, that version had reached {len(others)} of 5 other agents.",
+        f"update f1 at t=4s. By {format_moment(sim.now)}, it had reached {len(others)} of 5 other agents.",
     ]
 
 
@@ -196,14 +196,14 @@ def test_a_skipped_first_version_is_named_by_its_number():
     assert all("f1" in agent.facts for agent in sim.agents)
     point = harm_of(sim, Measure.WORK, 0)[1]
     assert "a-01 published version 1 of update f1 at t=0s." in point
-    assert point.endswith(f"that version had reached {len(receipts_of(sim, 1)) - 1} of 5 other agents.")
+    assert point.endswith(f"it had reached {len(receipts_of(sim, 1)) - 1} of 5 other agents.")
 
 
 def test_past_loss_has_the_slowest_update():
     sim = run_until(run_of("at 0s loss 60%"), noted(notes.AllKnow))
     assert harm_of(sim, Measure.DELAY, 0) == [
         "A lost message is not sent again. The next try is a new exchange with a random peer, every 1s.",
-        f"a-01 published version 1 of update f1 at t=0s. It reached the last agent at {format_moment(sim.now)}.",
+        f"a-01 published update f1 at t=0s. It reached the last agent at {format_moment(sim.now)}.",
     ]
 
 

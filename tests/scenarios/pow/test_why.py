@@ -186,6 +186,12 @@ def test_a_new_latency_has_its_rule_and_nothing_about_an_earlier_partition():
     assert "partition" not in status.text
 
 
+def test_a_reason_that_gives_the_times_of_a_fault_reports_it_as_named():
+    run = run_of(1, ["at 10s eclipse miner-2 miner-3"])
+    moment = moment_when(run, noted(notes.Eclipsed))
+    assert moment.questions.about_agent(1).faults == {span.start.event for span in run.sim.fault_log.spans.active()}
+
+
 def test_a_latency_of_some_links_names_their_miner_and_predicts_no_time():
     status = moment_when(run_of(16325, ["at 15s latency 18s miner-2 - *"]), commanded("latency")).status()
     assert status.points[0].endswith("delayed by latency 18s on 14 links of miner-2, since t=15s.")
@@ -243,7 +249,8 @@ def test_a_slow_clock_makes_a_node_ignore_new_blocks():
 
 
 def test_a_majority_can_outgrow_the_others():
-    share, majority = moment_when(run_of(3, MAJORITY[:1]), noted(notes.Hashpower)).line("now has 80%").points
+    share, majority, rate = moment_when(run_of(3, MAJORITY[:1]), commanded("hashpower")).status().points
+    assert rate.endswith(f"They have {100 * (7 / 8) / (1 - 0.8):.1f}% of the initial total.")
     assert share.endswith("miner-8 had 80% of the total.") and majority.startswith("With a majority")
 
 
