@@ -53,7 +53,7 @@ def _describe_missing_source(evidence: RunEvidence, update: Tracked, agents: Seq
         yield by_rule(exchanges.SILENCE_RULE, f"Of the running agents, {only} {update.label}.")
     else:
         stops = [span for span in sim.fault_log.spans.active(*STOP_KINDS) if span.agent in update.receipts]
-        yield by_rule(exchanges.SOURCE_RULE, f"None has {update.label}.", describe_spans(evidence, stops))
+        yield by_rule(exchanges.SOURCE_RULE, f"No running agent has {update.label}.", describe_spans(evidence, stops))
 
 
 def _is_in_flight(evidence: RunEvidence, update: Tracked) -> bool:

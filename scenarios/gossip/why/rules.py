@@ -90,7 +90,7 @@ def _died_out(evidence: RunEvidence, noted: Noted[notes.Cold]) -> Points:
         if deliveries.messages:
             yield deliveries
         elif deliveries.is_complete:
-            yield by_rule("Agents choose their peers at random.", f"None had sent it to {evidence.names(missing)}.")
+            yield by_rule("Agents choose their peers at random.", f"No agent had sent it to {evidence.names(missing)}.")
 
 
 def _concurrent_version(evidence: RunEvidence, noted: Noted[notes.ConcurrentVersion]) -> Points:

@@ -106,7 +106,7 @@ def test_a_new_fault_has_its_rule_and_nothing_about_an_older_one(fault, words):
 def test_an_update_waits_at_its_crashed_publisher():
     run = run_of(4, ["at 3s rumour a-02 x", "at 3s crash a-02"])
     assert moment_when(run, commanded("crash")).agent("a-01").points == [
-        "Only a running agent can pass on an update. None has update f2. a-02 has been down since t=3s."
+        "Only a running agent can pass on an update. No running agent has update f2. a-02 has been down since t=3s."
     ]
 
 
@@ -149,7 +149,7 @@ def test_a_rumour_dies_out_by_the_rule_of_its_parameters():
     missed = [agent.name for agent in moment.sim.agents if not agent.facts]
     rule, residue = moment.line("died out").points
     assert rule.startswith("An agent stops spreading a rumour after 1 contact")
-    assert f"None had sent it to {missed[0]}" in residue
+    assert f"No agent had sent it to {missed[0]}" in residue
     stop = notes_of(moment, notes.LostInterest)[0]
     assert f"stopped spreading f1 at {format_moment(stop.time)}" in moment.agent(moment.sim.names[stop.agent]).text
 
