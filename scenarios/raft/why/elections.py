@@ -43,6 +43,8 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
 
 ONE_VOTE_RULE = "A server votes only once in each term."
+SETTLED_OUTCOMES = (MessageOutcome.ARRIVED, MessageOutcome.RECEIVER_DOWN, MessageOutcome.QUEUED)
+"""The outcomes of an election's messages with which neither the network nor a wait explains a missing vote."""
 
 
 def describe_timeout(server: Server) -> str:
@@ -234,14 +236,14 @@ def _missing_votes(
 
 
 def _split_vote(evidence: RunEvidence, term: int) -> list[Statement]:
-    """Say that several servers have voted for themselves in `term`, if none has won although the network works."""
+    """Say that several servers have voted for themselves in `term`, if all votes have arrived and none has won."""
     starts = [note for note in evidence.notes(notes.Stands) if note.data.term == term and not note.data.tentative]
     rivals = {note.agent for note in starts}
     if len(rivals) < 2 or leaders_by_term(evidence.sim).get(term, (NOBODY,)) != (NOBODY,):
         return []
     first, last = starts[0].time, starts[-1].time
-    requests = evidence.fates(m.RequestVote, since=first, where=lambda request: request.term == term)
-    if any(one.outcome not in (MessageOutcome.RECEIVER_DOWN, MessageOutcome.QUEUED) for one in troubled(requests)):
+    sent = evidence.fates((m.RequestVote, m.Vote), since=first, where=lambda message: message.term == term).messages
+    if any(one.outcome not in SETTLED_OUTCOMES for one in sent):
         return []
     start = f"{evidence.names(rivals)} became candidates for term {term} {describe_period(first, last)}"
     return [by_rule(ONE_VOTE_RULE, f"{start}, and split the vote: each voted for itself.")]

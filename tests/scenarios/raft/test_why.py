@@ -68,6 +68,12 @@ def test_a_narrow_range_of_timeouts_splits_the_vote():
     )
 
 
+def test_two_candidates_have_not_split_the_vote_while_their_requests_are_in_flight():
+    moment = moment_of(17305, [], After(notes.Stands, count=2))
+    assert len(cluster.running_candidates(moment.sim)) == 2
+    assert not any("split" in answer.text for answer in moment.everything())
+
+
 def test_an_election_after_a_split_vote_names_it():
     script = ["at 1s crash leader", *[f"at 1.05s campaign {name}" for name in ("s1", "s3", "s4", "s5")]]
     moment = moment_of(5, script, After(notes.Elected, since=1))
