@@ -36,7 +36,7 @@ def describe_mode(agent: Agent, mode: str) -> Statement | str:
 
 
 def _contractor_attack(agent: Contractor, mode: str) -> Statement | str:
-    params, cheat = agent.params, f"In the mode {mode}, {agent.name}"
+    params, cheat = agent.params, f"In the mode {mode}, a contractor"
     underbids = "bids the highest price" if params.is_sale else f"bids {UNDERCUT_RATIO:.0%} of its cost"
     unconfirmed = "A manager resends an award until the winner confirms it, or its lease expires."
     match mode:
@@ -70,7 +70,7 @@ def _contractor_attack(agent: Contractor, mode: str) -> Statement | str:
 
 
 def _trader_attack(agent: Trader, mode: str) -> Statement | str:
-    cheat = f"In the mode {mode}, {agent.name}"
+    cheat = f"In the mode {mode}, a trader"
     underbids = f"quotes at most {UNDERCUT_RATIO:.0%} of the holder's cost"
     match mode:
         case "silent":

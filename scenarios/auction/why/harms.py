@@ -52,6 +52,7 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
             yield rounds.fake_bid(manager)
     elif kind in FAILURE_NOTES and (ends := evidence.notes(FAILURE_NOTES[kind], period.start, period.end)):
         yield _ended_task(evidence, ends[-1], period)
+        yield from _cheats(evidence, period)
     elif kind == LOST_LEASES and (failures := _failed_awards(evidence, period, notes.LeaseLost)):
         yield from failures
     elif evidence.sim.params.is_peer_trading:

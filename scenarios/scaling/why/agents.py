@@ -172,9 +172,7 @@ def _clients(evidence: RunEvidence, clients: Client) -> Points:
     unaccepted = [task for task in clients.pending.values() if task.task not in cluster.coordinator(sim).accepted]
     if unaccepted:
         task, since = unaccepted[0].task, unaccepted[0].arrived
-        sent = evidence.fates(
-            messages.Submit, since=since, where=lambda one: one.task == task, about=f"for task {task}"
-        )
+        sent = evidence.fates(messages.Submit, since=since, where=lambda one: one.task == task, about=f"(task {task})")
         if is_disturbed(sent):
             yield by_rule(tasks.client_resend_rule(evidence), f"They wait for {plural(len(clients.pending), 'task')}.")
             yield sent

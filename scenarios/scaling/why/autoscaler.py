@@ -122,7 +122,7 @@ def scale_up(evidence: RunEvidence, note: Noted[notes.Grows]) -> Points:
     yield by_rule(policy_rule(manager))
     liars = [one.id for one in active_attackers(evidence.sim) if one.mode == "liar" and one.id in manager.records]
     if liars and uses_reports:
-        yield by_rule(REPORT_RULE, f"It believed the 100% of the lying {evidence.names(liars)}.")
+        yield by_rule(REPORT_RULE, f"It believed the 100% of the Byzantine {evidence.names(liars)}.")
     yield load.describe_spike(evidence)
 
 

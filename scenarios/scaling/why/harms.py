@@ -195,9 +195,7 @@ def _effect(evidence: RunEvidence, span: FaultSpan) -> Points:
     elif kind is FaultKind.SKEW:
         yield by_rule("Heartbeats and leases are timed on monotonic clocks, which a skew does not move.")
     elif kind is FaultKind.DUPLICATE:
-        yield by_rule(
-            "The coordinator accepts each task and its result once, and a worker ignores a second assignment."
-        )
+        yield by_rule("The coordinator accepts each task and its result once, and a worker ignores a second copy.")
     elif kind is FaultKind.LOSS:
         yield by_rule(tasks.resend_rule(manager))
         yield by_rule(tasks.client_resend_rule(evidence))

@@ -77,7 +77,7 @@ def _share_of_load(evidence: RunEvidence) -> str:
     gap, queued = evidence.gap, cluster.count_queued(evidence.sim)
     if gap is None or 2 * gap >= queued or evidence.notes(notes.Spike) or not describe_spike(evidence):
         return ""
-    cost = f"put the run only {plural(gap, 'task')} behind" if gap > 0 else "not put the run behind"
+    cost = f"put the run {plural(gap, 'task')} behind" if gap > 0 else "not put the run behind"
     return f"The load has made most of the queue, and the faults have {cost}."
 
 

@@ -138,11 +138,11 @@ def network_delays(evidence: RunEvidence, start: int, end: int) -> Points:
         one.delay for one in messages_of_tasks.with_outcome(MessageOutcome.LATE, MessageOutcome.SLOW) if one.sent <= end
     ]
     if delays and sim.fault_log.spans.between(start, end, FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
-        yield by_rule(delay_rule(manager), f"Assignments and results took up to {brief_duration(max(delays))}.")
+        yield by_rule(delay_rule(manager), f"Assigned tasks and results took up to {brief_duration(max(delays))}.")
 
 
 def delay_rule(manager: Manager) -> str:
     """State what a slow network does to the tasks of `manager`."""
     if manager.has_central_queue:
         return f"A worker gets no new task while its result is over {brief_duration(manager.slack)} late."
-    return "Each task crosses the network to the coordinator, then as an assignment and as a result."
+    return "Each task crosses the network as a new task, as an assigned task and as a result."

@@ -39,7 +39,7 @@ def _task_fates(evidence: RunEvidence, kind: type, task: int, sender: int, recei
         senders=[sender],
         to=receiver,
         where=lambda one: one.task == task,
-        about=f"for task {task}",
+        about=f"(task {task})",
     )
 
 
@@ -89,8 +89,8 @@ def overdue_result(evidence: RunEvidence, manager: Manager, record: WorkerRecord
 
 def resend_rule(manager: Manager) -> str:
     """State how `manager` recovers a lost assignment or result."""
-    effect = "blocks its worker" if manager.has_central_queue else "delays its task"
-    return f"A lost assignment or result {effect} until repeated heartbeats omit the task, and it is resent."
+    effect = "blocks the worker" if manager.has_central_queue else "delays the task"
+    return f"Losing an assigned task or a result {effect} until repeated heartbeats omit the task, and it is resent."
 
 
 def client_resend_rule(evidence: RunEvidence) -> str:

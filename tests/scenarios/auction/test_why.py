@@ -274,6 +274,14 @@ def test_a_violation_is_explained_by_the_attack(mode, words):
     assert "violated" in moment.status().question and words in moment.status().points[0]
 
 
+def test_a_violation_by_one_of_two_cheats_does_not_name_the_other():
+    moment = moment_at(
+        After(notes.Began, load=2), "at 3.74s byzantine c-01,c-02 greedy", seed=74000, contractors=3, window=0.2
+    )
+    answer = moment.status()
+    assert "c-02 works on 2 tasks" in answer.question and "greedy" in answer.text and "c-01" not in answer.text
+
+
 def test_two_holders_of_a_task_are_explained_by_their_clocks():
     answer = moment_at(9, "at 2s skew contractor -60%", "at 4s partition c-0[1-5] | *", capacity=4).status()
     assert "one-award violated" in answer.question and "only if both run at the same rate" in answer.points[0]

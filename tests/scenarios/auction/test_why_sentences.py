@@ -333,7 +333,8 @@ def test_a_defaulter_keeps_its_lease_until_its_work_is_overdue():
         for when in (After(notes.Began, plus=3), After(notes.LeaseLost))
     )
     assert during.agent("c-01").points[0] == (
-        f"{OVERDUE} In the mode defaulter, c-01 bids 50% of its cost to win, and reports progress without finishing."
+        f"{OVERDUE} In the mode defaulter, a contractor bids 50% of its cost to win, and reports progress without "
+        "finishing."
     )
     assert during.agent("m-1").points[0] == (f"{OVERDUE} c-01 has held t-01 since t=1.1s.")
     # The work is overdue from t=7.66s, so the report that arrives at t=7.2s is the last to renew the lease.
@@ -371,8 +372,8 @@ def test_an_overbidder_fails_a_task_without_its_skill():
 def test_a_buyer_that_defaults_gets_the_award_until_its_first_lease_expires():
     moment = moment_at(0, "at 0s byzantine c-01 defaulter", mode="single-item", stated_costs="")
     assert moment.agent("c-01").points[0] == (
-        "A manager resends an award until the winner confirms it, or its lease expires. In the mode defaulter, c-01 "
-        "bids the highest price to win, and then ignores the award."
+        "A manager resends an award until the winner confirms it, or its lease expires. In the mode defaulter, a "
+        "contractor bids the highest price to win, and then ignores the award."
     )
 
 
@@ -406,8 +407,8 @@ def test_an_owner_stops_waiting_for_a_defaulter():
     script = "at 0s byzantine c-01 defaulter", "at 1s announce c-03 1 weld"
     moment = moment_at(After(notes.Expired), *script, mode="neighbours", deadline=2.5)
     assert moment.agent("c-01").points[0] == (
-        "An owner stops trading with a neighbour that has failed 2 of its tasks. In the mode defaulter, c-01 quotes "
-        "at most 50% of the holder's cost, and never finishes a task."
+        "An owner stops trading with a neighbour that has failed 2 of its tasks. In the mode defaulter, a trader "
+        "quotes at most 50% of the holder's cost, and never finishes a task."
     )
     # The slowest possible trader needs 1.67s, and 3 times that is 5s.
     assert moment.line("timed out waiting").points[0] == (

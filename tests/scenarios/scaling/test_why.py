@@ -163,7 +163,7 @@ def test_loss_does_its_harm_by_blocking_workers_until_a_resend(seed, until, scri
     moment = moment_at(until, *script, seed=seed)
     resends = notes_of(moment, notes.Resent)
     first = moment.status().points[0]
-    assert first.startswith("A lost assignment or result blocks its worker")
+    assert first.startswith("Losing an assigned task or a result blocks the worker")
     assert first.endswith(f"{len(resends)} times from {format_moment(resends[0].time)} on.")
 
 
@@ -197,7 +197,7 @@ def test_the_load_gets_the_blame_for_a_queue_only_if_the_faults_have_made_less_t
     assert 2 * gaps[0] < cluster.count_queued(small.sim) and 2 * gaps[1] > cluster.count_queued(large.sim)
     answers = [one.questions.about_status(next(headlines(one.sim))).points for one in (small, large)]
     assert answers[0][0].text.startswith(
-        f"The load has made most of the queue, and the faults have put the run only {gaps[0]} tasks behind."
+        f"The load has made most of the queue, and the faults have put the run {gaps[0]} tasks behind."
     )
     assert answers[1] and not any("most of the queue" in point.text for point in answers[1])
 

@@ -119,7 +119,7 @@ STATUS_LINES = [
     ),
     (
         "slow network", After(notes.Done, count=7), STATUS,
-        "A worker gets no new task while its result is over 100ms late. Assignments and results took up to 300ms.",
+        "A worker gets no new task while its result is over 100ms late. Assigned tasks and results took up to 300ms.",
     ),
     (
         "overload", After(notes.Grows, plus=1), STATUS,
@@ -412,7 +412,7 @@ def test_a_utilization_is_that_in_the_records_of_the_coordinator():
 
 
 def test_a_count_is_that_of_the_clients_and_the_results():
-    earlier, sim = (history_at("spike", when).sim for when in (1.2, After(notes.Ready, plus=0.5)))
+    earlier, sim = (history_at("spike", when).sim for when in (1.199, After(notes.Ready, plus=0.5)))
     done = RunEvidence(sim).notes(notes.Done, since=earlier.now)
     assert (cluster.clients(sim).arrived - cluster.clients(earlier).arrived, len(done)) == (38, 7)
     assert len(cluster.clients(history_at("closed loop", 1).sim).pending) == 3
