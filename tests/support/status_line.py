@@ -83,9 +83,9 @@ def _false_claims(sim, framer, headline):
     if "Partitioned:" in text and len(sim.reachability().groups) < 2:
         yield "all agents are connected"
     work = work_of(sim)
-    if work and (found := re.match(rf"([\d,]+) {work.noun}s? {work.verb} so far", text)):
-        if found[1] != f"{work.done:,}":
-            yield f"{work.done} are done"
-    if sim.scenario.name == "scaling" and (found := re.search(r"(\d+) tasks queued", text)):
-        if int(found[1]) != count_queued(sim):
-            yield f"{count_queued(sim)} are queued"
+    done = work and re.match(rf"([\d,]+) {work.noun}s? {work.verb} so far", text)
+    if done and done[1] != f"{work.done:,}":
+        yield f"{work.done} are done"
+    queued = sim.scenario.name == "scaling" and re.search(r"(\d+) tasks queued", text)
+    if queued and int(queued[1]) != count_queued(sim):
+        yield f"{count_queued(sim)} are queued"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from engine.base.commands.completion import complete
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
-from engine.views.headline import headline
 from scenarios.launch import launch
 from swarmscope import CommandError, Scenario, Simulation, arg, command, simulate
 from tests.engine.declarations.compliance.support import Store, Undeclared
@@ -69,7 +69,7 @@ def test_mixed_versions_are_shown() -> None:
     sim.run(10)
     view = Framer(sim).agents()
     assert (view.columns[0].title, [row.cells[0] for row in view.rows]) == ("version", ["v1", "v2", "v1"])
-    assert headline(sim, ignore_end=True).texts[0] == "Mixed versions: 2 on v1, 1 on v2"
+    assert Framer(sim).headline(FrameInputs(has_tutorial=True)).texts[0] == "Mixed versions: 2 on v1, 1 on v2"
 
 
 @pytest.mark.parametrize(
