@@ -171,20 +171,18 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield the status line: whether the replicas have the same value."""
+    """Yield the status line: how many replicas have another value than the reference."""
     replicas, divergent = replicas_of(sim), [replica.name for replica in divergent_replicas(sim)]
     stopped = [replica.name for replica in replicas if not sim.lifecycle.is_up(replica.id)]
     verb = "differs" if len(divergent) == 1 else "differ"
     if divergent and set(divergent) <= set(stopped) and len(replicas) - len(stopped) > 1:
         brief = "The running replicas have converged"
         yield Headline((f"{brief}; only {abbreviate_list(divergent)} {verb}", brief), "accent", STATUS_RANK)
-    elif divergent:
+    else:
         text = f"{len(divergent)} of {len(replicas)} replicas {verb} from {reference_replica(sim).name}"
         texts = [text, f"{len(divergent)} divergent"]
-        if stopped:
+        if divergent and stopped:
             texts.insert(0, f"{text}; no update reaches {abbreviate_list(stopped)}")
-        elif sim.network.cuts:
+        elif divergent and sim.network.cuts:
             texts.insert(0, f"{text}; updates cannot cross the partition")
         yield Headline(tuple(texts), "accent", STATUS_RANK)
-    else:
-        yield Headline(("All replicas have the same value", "Converged"), "good", STATUS_RANK)

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
-from engine.base.tone import Health, Tone
+from engine.base.tone import Tone
 from engine.base.viewdata.main_view import FactGraph, FactStatus, GraphFact, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
@@ -247,9 +247,9 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 
 def _why_behind(sim: Simulation) -> str:
-    """Say why some agents lack statements, or return "" if a Byzantine agent may be the cause."""
+    """Name the partition or the frozen agents that keep statements from spreading; empty if there are none."""
     if sim.network.cuts:
         return "statements cannot cross the partition"
     if frozen := _frozen_agents(sim):
         return f"gossip does not reach frozen {abbreviate_list(frozen)}"
-    return "" if Health.BYZANTINE in map(sim.health, sim.present()) else "gossip is spreading new statements"
+    return ""
