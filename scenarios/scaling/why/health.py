@@ -79,6 +79,7 @@ def _silence(evidence: RunEvidence, manager: Manager, worker: int, since: int) -
     if outcome in SILENCE_CAUSES and not (outcome is MessageOutcome.SLOW and faults):
         cause = f", because {SILENCE_CAUSES[outcome]}"
     elif faults:
+        evidence.named_faults.add(faults[0].start.event)
         has_restarted = faults[0].kind in DOWN_KINDS and faults[0].end is not None and not manager.has_leads
         cause = f", because of its {faults[0].noun}{' and the start-up after it' if has_restarted else ''}"
     else:

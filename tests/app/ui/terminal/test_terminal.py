@@ -104,6 +104,8 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
     here.press("escape")
     here.wait_for("1 Block tree", gone="branch 1: Block tree")
     here.press("w")
+    here.wait_for("Show events")
+    here.press("j")
     here.wait_for("What the faults did to ")
     here.press("escape")
     here.wait_for("1 Block tree", gone="What the faults did to ")

@@ -84,7 +84,7 @@ async def test_a_reason_that_names_the_cause_replaces_the_other_faults():
         line = await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
         text = await answer(pilot)
         assert f"Why: {line.text.removesuffix('.')} After 6s without a heartbeat" in text
-        assert "w-1 had been down since t=8s." in text and "Cause" not in text
+        assert "because of its crash." in text and "Cause" not in text
         assert "duplicate" not in text and "w-2" not in text
 
 
