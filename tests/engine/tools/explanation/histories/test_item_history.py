@@ -432,7 +432,7 @@ ORACLES = {
 
 
 def counts_in_trace(sim, carries):
-    """Count the sent and the lost messages by their plain words. A held message has a second event once it is released."""
+    """Count the sent and the lost messages by name. A held message has a second event once it is released."""
     sent, lost, held = Counter(), Counter(), Counter()
     past = [event for event in sim.trace.ring if event[KIND] <= Kind.HELD]
     for position, event in enumerate([*past, *[event for event in sim.calendar if event[KIND] in IN_FLIGHT]]):
