@@ -4,7 +4,7 @@ Any other scenario gets its arrows from `engine/views/messages/arrows.py`, which
 
     @diagram_for(VotingParams)
     def _arrows(params):
-        yield from between(Party("chair"), Party("voter"), Proposal, Ballot, Arrow(Result, Priority.STEP))
+        yield from between(Party("chair"), Party("voter"), Proposal, Ballot, MessageArrow(Result, Priority.STEP))
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ class Party(NamedTuple):
     is_title: bool = False
 
 
-class Arrow(NamedTuple):
+class MessageArrow(NamedTuple):
     """A message class. `FlowArrow` describes most of the other fields.
 
     The protocol gives the direction. Within one role, its replies point left. If it lets two roles send the class to
@@ -47,17 +47,17 @@ class PlacedArrow(NamedTuple):
 
     left: Party
     right: Party
-    arrow: Arrow
+    arrow: MessageArrow
 
 
 F = TypeVar("F", bound=Callable[[Any], Iterable[PlacedArrow]])
 _DIAGRAMS: dict[type, Callable[[Any], Iterable[PlacedArrow]]] = {}
 
 
-def between(left: Party, right: Party, *arrows: Arrow | type) -> Iterator[PlacedArrow]:
+def between(left: Party, right: Party, *arrows: MessageArrow | type) -> Iterator[PlacedArrow]:
     """Yield the `arrows` between two parties. A message class stands for a main arrow."""
     for arrow in arrows:
-        yield PlacedArrow(left, right, arrow if isinstance(arrow, Arrow) else Arrow(arrow))
+        yield PlacedArrow(left, right, arrow if isinstance(arrow, MessageArrow) else MessageArrow(arrow))
 
 
 def diagram_for(params_class: type) -> Callable[[F], F]:

@@ -19,7 +19,7 @@ from engine.declarations.messages import Wrapped
 C = TypeVar("C", bound=type)
 
 
-class Words(NamedTuple):
+class MessageWords(NamedTuple):
     """The `name` of a type of message, a `short` one for a narrow pane, and the template or function for its `item`."""
 
     name: str
@@ -27,7 +27,7 @@ class Words(NamedTuple):
     item: str | Callable[[Any], str] = ""
 
 
-_DECLARED: dict[type, Words] = {}  # not an attribute of the class, whose subclasses may use any name
+_DECLARED: dict[type, MessageWords] = {}  # not an attribute of the class, whose subclasses may use any name
 
 
 def called(name: str = "", *, short: str = "", item: str | Callable[[Any], str] = "") -> Callable[[C], C]:
@@ -38,23 +38,23 @@ def called(name: str = "", *, short: str = "", item: str | Callable[[Any], str] 
     """
 
     def declare(kind: C) -> C:
-        default = Words(name, name) if name else declared_words(kind)
-        _DECLARED[kind] = Words(default.name, short or default.short, item)
+        default = MessageWords(name, name) if name else declared_words(kind)
+        _DECLARED[kind] = MessageWords(default.name, short or default.short, item)
         return kind
 
     return declare
 
 
-def declared_words(kind: type[Any]) -> Words:
+def declared_words(kind: type[Any]) -> MessageWords:
     """Return the words of the message class `kind`. A class that declares none has its label."""
     hashable: Any = kind
     return _DECLARED.get(kind) or _words_of_display(hashable)
 
 
 @lru_cache(maxsize=512)
-def _words_of_display(kind: Any) -> Words:
+def _words_of_display(kind: Any) -> MessageWords:
     label = label_of_type(kind)
-    return Words(label, arguments_of(display_of(kind)).short_label or label)
+    return MessageWords(label, arguments_of(display_of(kind)).short_label or label)
 
 
 def message_words(kind: type[Any]) -> str:

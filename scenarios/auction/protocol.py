@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.auction import messages as m
 from scenarios.auction.params import AuctionParams
 
@@ -40,11 +40,13 @@ def _arrows(params: AuctionParams) -> Iterator[PlacedArrow]:
         manager = Party(MANAGERS)
     yield from between(manager, contractors, m.Call)
     if params.rule == "english":
-        yield from between(manager, contractors, Arrow(m.Price, Priority.STEP))
-    yield from between(manager, contractors, Arrow(m.Bid, is_awaited=True), Arrow(m.Refusal, Priority.RARE), m.Award)
+        yield from between(manager, contractors, MessageArrow(m.Price, Priority.STEP))
+    yield from between(
+        manager, contractors, MessageArrow(m.Bid, is_awaited=True), MessageArrow(m.Refusal, Priority.RARE), m.Award
+    )
     if params.mode != "single-item":
-        yield from between(manager, contractors, Arrow(m.Progress, Priority.RARE), m.Result)
-    yield from between(manager, contractors, Arrow(m.Payment, Priority.SIDE))
+        yield from between(manager, contractors, MessageArrow(m.Progress, Priority.RARE), m.Result)
+    yield from between(manager, contractors, MessageArrow(m.Payment, Priority.SIDE))
     if params.mode == "neighbours":
-        trading = [Arrow(kind, Priority.STEP) for kind in (m.Offer, m.Quote, m.Transfer)]
+        trading = [MessageArrow(kind, Priority.STEP) for kind in (m.Offer, m.Quote, m.Transfer)]
         yield from between(contractors, contractors, *trading)

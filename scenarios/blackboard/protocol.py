@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.blackboard import messages as m
 from scenarios.blackboard.params import BlackboardParams
 from scenarios.common.topics import Backlog, Fetch, Record
@@ -26,5 +26,5 @@ PROTOCOL = ProtocolSpec(
 def _arrows(_: BlackboardParams) -> Iterator[PlacedArrow]:
     board, controller, sources = Party("board"), Party("controller"), Party("source")
     yield from between(board, sources, m.Change)
-    yield from between(controller, sources, Arrow(m.Offer, Priority.STEP), m.Activation)
+    yield from between(controller, sources, MessageArrow(m.Offer, Priority.STEP), m.Activation)
     yield from between(board, sources, m.Contribution)

@@ -71,7 +71,12 @@ MEMBER = Field(
 CARRIED_UPDATES = "update {entries.key} v{entries.version}"
 
 
-@called("push")
+def _only_update(message: Push | Answer) -> str:
+    """Name the update in `message`, unless it has none or several."""
+    return f"with {message.entries[0].key} v{message.entries[0].version}" if len(message.entries) == 1 else ""
+
+
+@called("push", item=_only_update)
 class Push(Message):
     """The sender's database (anti-entropy) or hot rumours (rumour mongering). `asks` requests an answer (push-pull)."""
 
@@ -111,11 +116,7 @@ class Pull(Message):
     )
 
 
-def _only_update(answer: Answer) -> str:
-    return f"with {answer.entries[0].key}" if len(answer.entries) == 1 else ""
-
-
-@called("pull reply", short="reply", item=_only_update)
+@called("reply", item=_only_update)
 class Answer(Message):
     """The reply to a pull or push-pull: updates that the requester may lack."""
 
@@ -132,7 +133,7 @@ class Answer(Message):
     )
 
 
-@called("pull reply of version 2", short="reply v2")
+@called("reply of version 2", short="reply v2")
 class AnswerV2(Answer):
     """An answer of version 2. It also carries the advertisement of its sender; version 1 ignores that field."""
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import Change, ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, between, diagram_for
 from scenarios.gossip import messages as m
 from scenarios.gossip.params import GossipParams
 
@@ -29,4 +29,4 @@ def _arrows(params: GossipParams) -> Iterator[PlacedArrow]:
     if params.mode != "push":
         yield from between(agent, peer, m.Answer)
     if params.protocol == "rumour" and params.feedback:
-        yield from between(agent, peer, Arrow(m.Feedback, is_leftward=True))
+        yield from between(agent, peer, MessageArrow(m.Feedback, is_leftward=True))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.hierarchy import messages as m
 from scenarios.hierarchy.params import HierarchyParams
 
@@ -22,8 +22,8 @@ PROTOCOL = ProtocolSpec(
 @diagram_for(HierarchyParams)
 def _arrows(_: HierarchyParams) -> Iterator[PlacedArrow]:
     root, leads, workers = Party("root"), Party("lead"), Party("worker")
-    orders = Arrow(m.Order, is_leftward=False)
-    reports = Arrow(m.Progress, Priority.SIDE, is_leftward=True, is_awaited=True)
-    results = Arrow(m.Result, is_leftward=True)
+    orders = MessageArrow(m.Order, is_leftward=False)
+    reports = MessageArrow(m.Progress, Priority.SIDE, is_leftward=True, is_awaited=True)
+    results = MessageArrow(m.Result, is_leftward=True)
     yield from between(root, leads, orders, reports, results._replace(priority=Priority.STEP))
     yield from between(leads, workers, orders, reports, results)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.protocols.embedding import Hosted
 from engine.protocols.ledger import Transfer
 from scenarios.hybrid.casper import Vote
@@ -32,10 +32,12 @@ PROTOCOL = PROOF_OF_WORK.extended(
 def _arrows(params: HybridParams) -> Iterator[PlacedArrow]:
     node, peers = Party(f"{NODES} node", "a node"), Party(f"{NODES} node")
     if params.relay == "inventory":
-        yield from between(node, peers, Inv, Arrow(GetData, is_leftward=True))
+        yield from between(node, peers, Inv, MessageArrow(GetData, is_leftward=True))
     yield from between(node, peers, Block)
     if params.mode == "gadget":
         yield from between(node, peers, Vote)
     else:
-        yield from between(node, peers, *[Arrow(kind, Priority.STEP) for kind in (PrePrepare, Prepare, Commit)], Entry)
-    yield from between(node, peers, Arrow(Transfer, Priority.SIDE))
+        yield from between(
+            node, peers, *[MessageArrow(kind, Priority.STEP) for kind in (PrePrepare, Prepare, Commit)], Entry
+        )
+    yield from between(node, peers, MessageArrow(Transfer, Priority.SIDE))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.common.topics import Backlog, Fetch, Record
 from scenarios.market import messages as m
 from scenarios.market.params import MarketParams
@@ -27,5 +27,5 @@ def _arrows(_: MarketParams) -> Iterator[PlacedArrow]:
     maker, solvers = Party("maker"), Party("solver")
     yield from between(Party("buyer seller", "traders"), maker, m.Bid, m.Ask, m.Trade)
     yield from between(Party("aggregator"), solvers, m.Question)
-    yield from between(solvers, solvers, Arrow(m.Opinion, Priority.STEP))
-    yield from between(Party("aggregator"), solvers, m.Answer, Arrow(m.Verdict, Priority.STEP))
+    yield from between(solvers, solvers, MessageArrow(m.Opinion, Priority.STEP))
+    yield from between(Party("aggregator"), solvers, m.Answer, MessageArrow(m.Verdict, Priority.STEP))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.membership import messages as m
 from scenarios.membership.params import MembershipParams
 
@@ -25,13 +25,13 @@ PROTOCOL = ProtocolSpec(
 def _arrows(params: MembershipParams) -> Iterator[PlacedArrow]:
     member = Party("member")
     if params.detector in ("swim", "lifeguard"):
-        yield from between(member, member, m.Ping, m.Ack, Arrow(m.PingReq, is_recovery=True))
+        yield from between(member, member, m.Ping, m.Ack, MessageArrow(m.PingReq, is_recovery=True))
     else:
         yield from between(member, member, m.Heartbeat)
     calls = [
-        Arrow(m.Lookup, Priority.RARE),
-        Arrow(m.Instances, Priority.RARE),
-        Arrow(m.Call, Priority.STEP),
-        Arrow(m.Result, Priority.STEP),
+        MessageArrow(m.Lookup, Priority.RARE),
+        MessageArrow(m.Instances, Priority.RARE),
+        MessageArrow(m.Call, Priority.STEP),
+        MessageArrow(m.Result, Priority.STEP),
     ]
     yield from between(Party("client"), member, *calls)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from engine.declarations.compliance.declaration import Change, ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.messaging import messages as m
 from scenarios.messaging.params import MessagingParams
 
@@ -46,13 +46,18 @@ def _arrows(params: MessagingParams) -> Iterator[PlacedArrow]:
     if params.steps:
         stages = [Party(role) for role in ("endpoint", *STAGES.split(), "endpoint")]
         for stage, next_stage in pairwise(stages):
-            yield from between(stage, next_stage, Arrow(m.Letter, is_leftward=False))
+            yield from between(stage, next_stage, MessageArrow(m.Letter, is_leftward=False))
     elif params.pattern == "request":
         yield from between(
-            endpoint, peers, m.Question, m.Answer, Arrow(m.WhoKnows, Priority.SIDE), Arrow(m.IKnow, Priority.SIDE)
+            endpoint,
+            peers,
+            m.Question,
+            m.Answer,
+            MessageArrow(m.WhoKnows, Priority.SIDE),
+            MessageArrow(m.IKnow, Priority.SIDE),
         )
     elif params.pattern == "queue":
-        yield from between(endpoint, broker, Arrow(m.Letter, is_leftward=False), m.Task, m.Done)
+        yield from between(endpoint, broker, MessageArrow(m.Letter, is_leftward=False), m.Task, m.Done)
     elif params.pattern == "pubsub":
         yield from between(endpoint, broker, m.Letter, *batches, *acks)
     else:

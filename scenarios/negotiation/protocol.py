@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.negotiation import messages as m
 from scenarios.negotiation.bargaining import Agree, Offer
 from scenarios.negotiation.params import NegotiationParams
@@ -42,9 +42,9 @@ def _arrows(_: NegotiationParams) -> Iterator[PlacedArrow]:
         Party("owner"),
         m.Acquire,
         m.Grant,
-        Arrow(m.CounterOffer, Priority.SIDE, is_recovery=True),
-        Arrow(m.Deny, is_recovery=True),
-        Arrow(m.Renew, Priority.SIDE, is_awaited=True),
+        MessageArrow(m.CounterOffer, Priority.SIDE, is_recovery=True),
+        MessageArrow(m.Deny, is_recovery=True),
+        MessageArrow(m.Renew, Priority.SIDE, is_awaited=True),
         m.Release,
-        Arrow(m.Probe, Priority.RARE, is_recovery=True),
+        MessageArrow(m.Probe, Priority.RARE, is_recovery=True),
     )

@@ -147,7 +147,7 @@ class Accepted(BallotMessage):
     )
 
 
-@called("rejection")
+@called("Nack (rejection)", short="Nack")
 class Refuse(BallotMessage):
     """A rejection of `ballot`, because the acceptor has promised a higher one."""
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.declarations.profile_spec import ProfileSpec
 from scenarios.paxos import messages as m
 from scenarios.paxos.notes import Done
@@ -48,6 +48,6 @@ def _arrows(_: PaxosParams) -> Iterator[PlacedArrow]:
         m.Promise,
         m.Accept,
         m.Accepted,
-        Arrow(m.Refuse, Priority.STEP, is_recovery=True),
+        MessageArrow(m.Refuse, Priority.STEP, is_recovery=True),
     )
-    yield from between(Party("learner"), acceptors, Arrow(m.Accepted, Priority.SIDE))
+    yield from between(Party("learner"), acceptors, MessageArrow(m.Accepted, Priority.SIDE))

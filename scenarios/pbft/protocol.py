@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.declarations.profile_spec import ProfileSpec
 from engine.protocols.replicated import Request
 from scenarios.pbft import messages as m
@@ -37,14 +37,14 @@ PROFILE = ProfileSpec(
 def _arrows(_: PbftParams) -> Iterator[PlacedArrow]:
     clients, replicas = Party("client"), Party("replica node", "replicas")
     replica, peers = Party("replica node", "a replica"), Party("replica node")
-    yield from between(clients, replicas, Arrow(Request, Priority.STEP))
+    yield from between(clients, replicas, MessageArrow(Request, Priority.STEP))
     yield from between(
         replica,
         peers,
-        Arrow(m.PrePrepare, has_one_sender=True),
+        MessageArrow(m.PrePrepare, has_one_sender=True),
         m.Prepare,
         m.Commit,
-        Arrow(m.ViewChange, is_recovery=True),
-        Arrow(m.NewView, Priority.RARE, is_recovery=True, shares_row=True, has_one_sender=True),
+        MessageArrow(m.ViewChange, is_recovery=True, has_one_sender=True),
+        MessageArrow(m.NewView, Priority.RARE, is_recovery=True, shares_row=True, has_one_sender=True),
     )
-    yield from between(clients, replicas, Arrow(m.Reply, Priority.STEP, is_awaited=True))
+    yield from between(clients, replicas, MessageArrow(m.Reply, Priority.STEP, is_awaited=True))

@@ -32,9 +32,9 @@ PAYMENT_NAMES = "payment {transfers:.8}"  # four digits would soon give two paym
 
 
 def _only_item(word: str, message: Inv | GetData) -> str:
-    """Return `word` and the block or transaction of `message`; nothing if it has several."""
+    """Return `word` and the id of the block or transaction of `message`; nothing if it has several."""
     items = [short_id(one) for one in message.blocks]
-    items += [f"transaction {one[:4]}" for one in message.transfers]
+    items += [one[:4] for one in message.transfers]
     return f"{word} {items[0]}" if len(items) == 1 else ""
 
 

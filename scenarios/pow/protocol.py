@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.protocols.ledger import Transfer
 from scenarios.pow import messages as m
 from scenarios.pow.chain import Block
@@ -25,5 +25,5 @@ PROTOCOL = ProtocolSpec(
 def _arrows(params: PowParams) -> Iterator[PlacedArrow]:
     miner, peers = Party("miner node", "a miner"), Party("miner node")
     if params.relay == "inventory":
-        yield from between(miner, peers, m.Inv, Arrow(m.GetData, is_leftward=True))
-    yield from between(miner, peers, Block, Arrow(Transfer, Priority.STEP))
+        yield from between(miner, peers, m.Inv, MessageArrow(m.GetData, is_leftward=True))
+    yield from between(miner, peers, Block, MessageArrow(Transfer, Priority.STEP))

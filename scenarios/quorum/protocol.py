@@ -22,7 +22,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.quorum import messages as m
 from scenarios.quorum.params import QuorumParams
 
@@ -47,9 +47,9 @@ def _arrows(params: QuorumParams) -> Iterator[PlacedArrow]:
     clients, nodes = Party("client"), Party("node")
     yield from between(clients, nodes, m.Write, m.WriteAck, m.Read, m.ReadReply)
     if params.read_repair:
-        yield from between(clients, nodes, Arrow(m.ReadRepair, Priority.STEP, is_recovery=True))
+        yield from between(clients, nodes, MessageArrow(m.ReadRepair, Priority.STEP, is_recovery=True))
     if params.sloppy:
-        yield from between(nodes, nodes, Arrow(m.Handoff, Priority.SIDE, is_recovery=True))
+        yield from between(nodes, nodes, MessageArrow(m.Handoff, Priority.SIDE, is_recovery=True))
     yield from between(
-        nodes, nodes, Arrow(m.SyncRoot, Priority.SIDE), Arrow(m.SyncKeys, Priority.RARE, is_recovery=True)
+        nodes, nodes, MessageArrow(m.SyncRoot, Priority.SIDE), MessageArrow(m.SyncKeys, Priority.RARE, is_recovery=True)
     )

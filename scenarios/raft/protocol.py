@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.declarations.profile_spec import ProfileSpec
 from scenarios.raft import messages as m
 from scenarios.raft.params import RaftParams
@@ -40,10 +40,18 @@ def _arrows(_: RaftParams) -> Iterator[PlacedArrow]:
     leader, followers = Party("server", "leader", is_title=True), Party("server", "followers")
     candidate, voters = Party("server", "candidate", is_title=True), Party("server", "other servers")
     yield from between(
-        candidate, voters, Arrow(m.RequestVote, is_recovery=True), Arrow(m.Vote, Priority.STEP, is_recovery=True)
+        candidate,
+        voters,
+        MessageArrow(m.RequestVote, is_recovery=True),
+        MessageArrow(m.Vote, Priority.STEP, is_recovery=True),
     )
-    yield from between(clients, servers, Arrow(Ask, Priority.SIDE))
+    yield from between(clients, servers, MessageArrow(Ask, Priority.SIDE))
     yield from between(
-        leader, followers, m.AppendEntries, Arrow(m.Appended, Priority.STEP), m.Heartbeat, Arrow(m.Heard, Priority.RARE)
+        leader,
+        followers,
+        m.AppendEntries,
+        MessageArrow(m.Appended, Priority.STEP),
+        m.Heartbeat,
+        MessageArrow(m.Heard, Priority.RARE),
     )
-    yield from between(clients, servers, Arrow(Answer, Priority.SIDE))
+    yield from between(clients, servers, MessageArrow(Answer, Priority.SIDE))

@@ -32,7 +32,7 @@ KIND = Field("taskType", "workers that specialize in this type are preferred", "
 SESSION = Field("registrationNumber", "counts the worker's registrations", "session")
 
 
-@called("new task", item="{.task}")
+@called("new task", short="task", item="{.task}")
 class Submit(Message):
     """A new task. It was due at time `arrived`, and had `waited` at the client before this attempt."""
 

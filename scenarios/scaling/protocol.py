@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.scaling import messages as m
 from scenarios.scaling.params import ScalingParams
 
@@ -26,13 +26,13 @@ PROTOCOL = ProtocolSpec(
 @diagram_for(ScalingParams)
 def _arrows(params: ScalingParams) -> Iterator[PlacedArrow]:
     clients, coordinator, workers, leads = Party("client"), Party("coordinator"), Party("worker"), Party("lead")
-    work = m.Assign, m.Result, Arrow(m.Heartbeat, Priority.STEP, is_awaited=True)
-    yield from between(clients, coordinator, Arrow(m.Submit, Priority.STEP))
+    work = m.Assign, m.Result, MessageArrow(m.Heartbeat, Priority.STEP, is_awaited=True)
+    yield from between(clients, coordinator, MessageArrow(m.Submit, Priority.STEP))
     yield from between(coordinator, leads, *work)
     yield from between(
         leads if params.teams > 1 else coordinator,
         workers,
         *work,
-        Arrow(m.Hello, Priority.RARE, is_recovery=True),
-        Arrow(m.Retire, Priority.RARE, is_recovery=True),
+        MessageArrow(m.Hello, Priority.RARE, is_recovery=True),
+        MessageArrow(m.Retire, Priority.RARE, is_recovery=True),
     )

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.security import messages as m
 from scenarios.security.params import SecurityParams
 
@@ -35,8 +35,8 @@ PROTOCOL = ProtocolSpec(
 @diagram_for(SecurityParams)
 def _arrows(_: SecurityParams) -> Iterator[PlacedArrow]:
     callers, broker, responders = Party(CALLERS), Party("broker"), Party(RESPONDERS)
-    handshake = Arrow(m.Handshake, Priority.SIDE, is_leftward=False, is_recovery=True)
-    call, response = Arrow(m.Call, is_leftward=False), Arrow(m.Response, is_leftward=True)
+    handshake = MessageArrow(m.Handshake, Priority.SIDE, is_leftward=False, is_recovery=True)
+    call, response = MessageArrow(m.Call, is_leftward=False), MessageArrow(m.Response, is_leftward=True)
     yield from between(callers, broker, handshake, call)
     yield from between(broker, responders, call, response._replace(priority=Priority.STEP))
     yield from between(callers, broker, response)

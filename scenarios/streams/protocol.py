@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, Priority, between, diagram_for
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.streams import messages as m
 from scenarios.streams.params import StreamsParams
 
@@ -35,13 +35,13 @@ PROTOCOL = ProtocolSpec(
 @diagram_for(StreamsParams)
 def _arrows(_: StreamsParams) -> Iterator[PlacedArrow]:
     brokers, consumers = Party("broker"), Party("consumer")
-    yield from between(Party("orchestrator"), brokers, m.Produce, Arrow(m.ProduceResponse, Priority.RARE))
-    yield from between(consumers, brokers, m.Fetch, m.FetchResponse, Arrow(m.Produce, Priority.SIDE))
+    yield from between(Party("orchestrator"), brokers, m.Produce, MessageArrow(m.ProduceResponse, Priority.RARE))
+    yield from between(consumers, brokers, m.Fetch, m.FetchResponse, MessageArrow(m.Produce, Priority.SIDE))
     yield from between(
         consumers,
         Party("coordinator"),
-        Arrow(m.Heartbeat, Priority.STEP, is_awaited=True),
-        Arrow(m.JoinGroup, Priority.STEP, is_recovery=True),
-        Arrow(m.Assignment, Priority.SIDE, is_recovery=True, shares_row=True),
+        MessageArrow(m.Heartbeat, Priority.STEP, is_awaited=True),
+        MessageArrow(m.JoinGroup, Priority.STEP, is_recovery=True),
+        MessageArrow(m.Assignment, Priority.SIDE, is_recovery=True, shares_row=True),
     )
-    yield from between(brokers, Party("controller"), Arrow(m.BrokerHeartbeat, Priority.SIDE, is_awaited=True))
+    yield from between(brokers, Party("controller"), MessageArrow(m.BrokerHeartbeat, Priority.SIDE, is_awaited=True))

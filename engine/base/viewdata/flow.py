@@ -48,7 +48,7 @@ class FlowArrow(Struct, frozen=True):
         tone: The colour of the type in the main view.
         is_recovery: Whether it is sent only when something has gone wrong, so that its silence is normal.
         shares_row: Whether it takes turns with the previous arrow if it gets no row of its own.
-        has_one_sender: Whether one agent of its role sends it at a time, whom the label then names.
+        has_one_sender: Whether only some agents of its role send it. The label names a single one.
         is_awaited: Whether the others notice a stopped agent by missing this message.
     """
 

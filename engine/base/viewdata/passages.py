@@ -112,7 +112,7 @@ class ActiveCause(Struct, frozen=True):
     texts: tuple[str, ...]
 
 
-class Delay(Struct, frozen=True):
+class DelayFault(Struct, frozen=True):
     """A fault that has delayed messages `since` a time (µs): those of one `sender`, on some `links`, or else all."""
 
     since: int
@@ -135,7 +135,7 @@ class DeliveryFaults(Struct, frozen=True):
     is_network_lossy: bool = False  # whether the other links lose messages
     has_recovered: bool = False  # whether the control run has shown that the faults no longer do harm
     causes: tuple[ActiveCause, ...] = ()
-    delays: tuple[Delay, ...] = ()
+    delays: tuple[DelayFault, ...] = ()
 
 
 class Cause(Struct, frozen=True):

@@ -13,7 +13,7 @@ from engine.base.viewdata.flow import FlowArrow, FlowEnd, Priority
 from engine.base.viewdata.passages import Lane, Passage
 from engine.declarations.compliance.declaration import ProtocolSpec
 from engine.declarations.describe import kind_of_type
-from engine.declarations.diagram import Arrow, Party, PlacedArrow, declared_arrows
+from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, declared_arrows
 from engine.declarations.labels import has_fixed_label, label_of, label_of_type
 from engine.declarations.message_words import declared_words
 from engine.runtime.events import MESSAGE, SOURCE
@@ -108,7 +108,7 @@ class ArrowBuilder:
                 parties = Party(first_roles[senders]), Party(first_roles[receivers])
                 left, right = headings.setdefault(frozenset((senders, receivers)), parties)
                 least = Priority.SIDE if number else Priority.STEP if len(placed) >= MAIN_ARROWS else Priority.MAIN
-                placed.append(PlacedArrow(left, right, Arrow(kind, max(priority, least))))
+                placed.append(PlacedArrow(left, right, MessageArrow(kind, max(priority, least))))
         return placed
 
     def _ranked_kinds(self, protocol: ProtocolSpec) -> list[tuple[type, Priority]]:

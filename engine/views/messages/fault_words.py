@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from engine.base.agent_names import format_agents, format_one_way
 from engine.base.commands.values import format_percent
 from engine.base.duration import brief_duration
-from engine.base.viewdata.passages import ActiveCause, Delay, Obstacle
+from engine.base.viewdata.passages import ActiveCause, DelayFault, Obstacle
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.connectivity import Cut
@@ -33,13 +33,13 @@ def active_causes(sim: Simulation) -> tuple[ActiveCause, ...]:
     )
 
 
-def active_delays(sim: Simulation) -> tuple[Delay, ...]:
+def active_delays(sim: Simulation) -> tuple[DelayFault, ...]:
     """Return the faults that make messages take longer."""
     return tuple(
         [
-            Delay(span.start.time, sender=span.target)
+            DelayFault(span.start.time, sender=span.target)
             if span.kind is FaultKind.SLOWDOWN
-            else Delay(span.start.time, links=span.target)
+            else DelayFault(span.start.time, links=span.target)
             for span in sim.fault_log.spans.active(*_DELAYING_KINDS)
         ]
     )
@@ -71,7 +71,10 @@ def _partition_texts(sim: Simulation, cut: Cut) -> tuple[str, ...]:
     sizes = f"partition: {len(parts[0]):,} and {len(parts[1]):,} agents"
     if is_complete:
         sides = f"{smaller} cut off from the rest"
-        return f"partition: {sides}", sides, f"{smaller} cut off", sizes, "partition"
+        if min(map(len, parts)) == 1:
+            return f"partition: {sides}", sides, f"{smaller} cut off", "partition"
+        both = f"partition: {smaller} | {larger}", f"partition: {smaller} | the rest", f"partition: {smaller} | rest"
+        return f"partition: {smaller} cut off from {larger}", *both, f"{smaller} cut off", sizes, "partition"
     sides = f"{smaller} cut off from {larger}"
     return f"partition: {sides}", sides, sizes, "partition"
 
@@ -97,7 +100,7 @@ def _loss_causes(sim: Simulation) -> Iterator[ActiveCause]:
             links_by_rate.setdefault(link.loss, []).append(pair)
     for rate, links in links_by_rate.items():
         share, (place, short_place) = format_percent(rate), _places(sim, links)
-        texts = f"{share} packet loss {place}", f"{share} loss {place}", f"{share} loss {short_place}", "packet loss"
+        texts = f"{share} packet loss {place}", f"{share} loss {place}", f"{share} loss {short_place}", "link loss"
         yield ActiveCause(Obstacle.LOSS, texts)
     if network.default_link.loss:
         share = format_percent(network.default_link.loss)

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from engine.base.viewdata.passages import Passage
 from widgets.kit.text import Line, cells, clip
 from widgets.messages.flow.dots import Dot
-from widgets.messages.flow.marks import Mark
+from widgets.messages.flow.marks import IDLE, STOPPED, ArrowMark
 
 DOT = "●"
 _FRAME_WIDTH = len("├  ▶│")
@@ -29,13 +29,15 @@ class DrawnArrow(NamedTuple):
 
 
 def arrow_line(
-    labels: tuple[str, ...], label_ink: str, mark: Mark, dots: Sequence[Dot], width: int, *, is_leftward: bool
+    labels: tuple[str, ...], label_ink: str, mark: ArrowMark, dots: Sequence[Dot], width: int, *, is_leftward: bool
 ) -> DrawnArrow:
     """Draw an arrow with the fullest of its `labels` and marks that fit. It is dim unless it has `dots`."""
     label, mark_text, length = _fit(labels, mark.texts, width)
+    if mark is IDLE and (label != labels[0] or length < _MIN_TRACK):  # it is not worth a shorter label
+        label, mark_text, length = _fit(labels, (), width)
     gap = " " if length or not mark_text else ""  # a full arrow gives the space at its head to the track
     length += not gap
-    ink = "accent" if dots else "faint"
+    ink = "accent" if dots else "faint" if mark in (IDLE, STOPPED) else "dim"
     columns = {round((1 - dot.position if is_leftward else dot.position) * (length - 1)): dot for dot in dots}
     track: Line = []
     drawn = 0

@@ -9,7 +9,7 @@ from engine.base.viewdata.flow import FlowArrow
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Obstacle
 from widgets.kit.text import Line, clean, clip, first_fitting
-from widgets.messages.flow.marks import STOPPED, Mark, missed_messages
+from widgets.messages.flow.marks import STOPPED, ArrowMark, missed_messages
 from widgets.messages.traffic.causes import cause_texts, obstacle_of
 from widgets.messages.traffic.readings import outcome_ink
 from widgets.messages.traffic.window import RateWindow
@@ -20,7 +20,7 @@ _LOSING = frozenset(Obstacle) - {Obstacle.FROZEN, Obstacle.HOLD_COMMAND, Obstacl
 
 def cause_lines(
     view: NetworkView,
-    drawn: Sequence[tuple[FlowArrow, Mark]],
+    drawn: Sequence[tuple[FlowArrow, ArrowMark]],
     hidden: Sequence[Lane],
     window: RateWindow,
     width: int,
@@ -54,8 +54,9 @@ def cause_lines(
         return [_fitting(causes, width, ink), _fitting([*listed, counted], width, outcome_ink(outcome))]
     whole_causes = causes[:3]
     joined = [f"{cause}; {rest}" for rest in listed for cause in whole_causes]
-    short_forms = counted, f"other types {outcome}", f"more {outcome}"
-    joined += [f"{cause}; {rest}" for cause in causes for rest in short_forms]
+    shortest = f"more types {outcome}"
+    joined += [f"{cause}; {rest}" for cause in causes for rest in (counted, f"other types {outcome}", shortest)]
+    joined.append(f"{clip(causes[-1], max(1, width - len(shortest) - 2))}; {shortest}")
     return [_fitting(joined, width, ink)]
 
 

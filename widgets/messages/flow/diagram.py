@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from engine.base.duration import NEVER
 from engine.base.viewdata.flow import FlowArrow, FlowEnd
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Passage
@@ -21,13 +22,13 @@ from widgets.messages.flow.arrow_traffic import ArrowTraffic, traffic_of
 from widgets.messages.flow.cause_lines import cause_lines
 from widgets.messages.flow.dots import Dot, dots_of, sweeping_dot
 from widgets.messages.flow.headings import heading_line, latest_senders
-from widgets.messages.flow.marks import Mark, marks_of
+from widgets.messages.flow.marks import IDLE, ArrowMark, marks_of
 from widgets.messages.flow.rows import Section, choose_sections, height_of
 from widgets.messages.flow.total import total_captions
 from widgets.messages.traffic.lanes import key_ink
 from widgets.messages.traffic.message_list import NO_MESSAGES, MessageList, stepped_message, trace_lines
 from widgets.messages.traffic.playback import Playback, visible_lanes
-from widgets.messages.traffic.window import BARS, RateWindow
+from widgets.messages.traffic.window import RateWindow
 
 
 class FlowDiagram:
@@ -91,14 +92,13 @@ class FlowDiagram:
         return self._sections[height]
 
     def _arrow_line(
-        self, view: NetworkView, row: ArrowTraffic, mark: Mark, window: RateWindow, playback: Playback, y: int
+        self, view: NetworkView, row: ArrowTraffic, mark: ArrowMark, window: RateWindow, playback: Playback, y: int
     ) -> Line:
         arrow = row.arrow
         labels = clean(arrow.words), clean(arrow.short_words)
         senders = latest_senders([row], view, window) if arrow.has_one_sender else []
         named = [f"{labels[0]} from {clean(view.names[agent])}" for agent in senders if len(senders) == 1]
-        is_unused = not mark.texts and row.last_time < window.tick - BARS * window.bar
-        ink = "dim" if is_unused else key_ink(arrow.tone) if view.colours_kinds else "plain"
+        ink = "dim" if mark is IDLE and arrow.is_recovery else key_ink(arrow.tone) if view.colours_kinds else "plain"
         dots = self._dots(view, row, window, playback)
         line, messages = arrow_line((*named, *labels), ink, mark, dots, self._width, is_leftward=arrow.is_leftward)
         self._drawn[y] = row, messages
@@ -138,5 +138,17 @@ def _turn_of(sharing: Sequence[ArrowTraffic], window: RateWindow) -> ArrowTraffi
 
 
 def _holders(end: FlowEnd, every: Sequence[ArrowTraffic], view: NetworkView, window: RateWindow) -> list[int]:
-    """Return the agents that hold the title of `end`, if it has one."""
-    return latest_senders([one for one in every if one.arrow.senders == end], view, window) if end.is_title else []
+    """Return the agents that hold the title of `end`, if it has one.
+
+    A title of recovery, such as `candidate`, ends when its agent sends under another title.
+    """
+    if not end.is_title:
+        return []
+    own = [one for one in every if one.arrow.senders == end]
+    holders = latest_senders(own, view, window)
+    if not holders or not all(one.arrow.is_recovery for one in own):
+        return holders
+    since = max([message.sent for one in own for message in (*one.moving, one.last) if message])
+    others = [one for one in every if one.arrow.senders.is_title and one.arrow.senders != end]
+    later = [message for one in others for message in (*one.ended_between(since, NEVER), *one.moving)]
+    return sorted({*holders} - {message.source for message in later if message.sent > since})

@@ -18,14 +18,13 @@ from widgets.messages.traffic.causes import obstacle_of
 from widgets.messages.traffic.readings import MIN_FOR_SHARE, RECENT_BARS, format_share, has_stopped, outcome_ink
 from widgets.messages.traffic.window import RateWindow, between, two_digit_duration
 
-STOPPED_TEXT = "stopped"
 _SILENT_BARS = 2  # after which a step has stopped if an earlier one has
 _MAX_NAMES = 2
 _MIN_LOSSES_AMONG_PEERS = 3  # for each agent that a mark names
 _DELAY_SAMPLE = 100  # messages of one lane
 
 
-class Mark(NamedTuple):
+class ArrowMark(NamedTuple):
     """The `texts` on an arrow, the longest first, and the `obstacles` that they show."""
 
     texts: tuple[str, ...] = ()
@@ -34,18 +33,25 @@ class Mark(NamedTuple):
     has_missed: bool = False  # whether it reports lost or held messages
 
 
-NO_MARK = Mark()
+NO_MARK = ArrowMark()
 _SILENCING = frozenset(Obstacle) - {Obstacle.DROP_COMMAND, Obstacle.HOLD_COMMAND, Obstacle.DISCARDED}
-STOPPED = Mark((STOPPED_TEXT,), obstacles=_SILENCING)
+IDLE = ArrowMark(("idle",), "dim")
+STOPPED = ArrowMark(("stopped",), obstacles=_SILENCING)
 
 
-def marks_of(rows: Sequence[ArrowTraffic], view: NetworkView, window: RateWindow) -> list[Mark]:
-    """Return the mark of each of the drawn arrows."""
+def marks_of(rows: Sequence[ArrowTraffic], view: NetworkView, window: RateWindow) -> list[ArrowMark]:
+    """Return the mark of each of the drawn arrows. One that has none, and no recent message either, is idle."""
+    marks = _fault_marks(rows, view, window)
+    return [mark if mark.texts or row.is_in_use(window) else IDLE for row, mark in zip(rows, marks, strict=True)]
+
+
+def _fault_marks(rows: Sequence[ArrowTraffic], view: NetworkView, window: RateWindow) -> list[ArrowMark]:
     marks = [_flow_mark(row, view, window) for row in rows]
     if window.disturbed_at == NEVER:
         return marks
     for index in _stopped_rows(rows, marks, view, window):
-        marks[index] = STOPPED
+        if not _all_lost(rows[index], window):  # which would explain the silence
+            marks[index] = STOPPED
     if stopped := view.faults.down | view.faults.frozen:
         awaited = [index for index, row in enumerate(rows) if _is_awaited_from(row.arrow, stopped)]
         for index in sorted(awaited, key=lambda index: not rows[index].arrow.is_awaited)[:1]:
@@ -66,9 +72,17 @@ def missed_messages(lanes: Sequence[Lane], view: NetworkView, window: RateWindow
     return missed
 
 
-def _flow_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> Mark:
+def _all_lost(row: ArrowTraffic, window: RateWindow) -> list[Passage]:
+    """Return the messages of the `window` if an active fault has lost them all, which then remains the latest news."""
+    if row.arrow.is_recovery or not row.last or row.last.fate not in DROPPED:
+        return []
+    counted = [one for lane in row.lanes for one in window.select(lane.ended)]
+    return counted if _count_lost(counted) == len(counted) else []
+
+
+def _flow_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> ArrowMark:
     """Return the mark for messages that are sent, but do not arrive in time."""
-    missed = missed_messages(row.lanes, view, window)
+    missed = missed_messages(row.lanes, view, window) or _all_lost(row, window)
     loss = _loss_mark(row, missed, view, window) if missed else NO_MARK
     delay = _delay_mark(row, view, window) if view.faults.delays else NO_MARK
     if not (loss.texts and delay.texts):
@@ -77,7 +91,7 @@ def _flow_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> Mark
     return loss._replace(texts=(both, *loss.texts), obstacles=loss.obstacles | delay.obstacles)
 
 
-def _loss_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, window: RateWindow) -> Mark:
+def _loss_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, window: RateWindow) -> ArrowMark:
     """Name the agents that miss all of their messages, or else give the share since the last fault or repair."""
     lost = [one for one in missed if one.fate != "held"]
     outcome, failed = ("lost", lost) if lost else ("held", missed)
@@ -86,27 +100,29 @@ def _loss_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, 
         receivers = _names(view, {one.target for one in failed})
         count = f"{len(failed):,} held"
         texts = (f"{count} for {receivers}", f"held for {receivers}") if Obstacle.FROZEN in obstacles else ()
-        return Mark((*texts, count, "held"), outcome_ink(outcome), obstacles, has_missed=True)
+        return ArrowMark((*texts, count, "held"), outcome_ink(outcome), obstacles, has_missed=True)
     first_sent = min([one.sent for one in lost])
     since_first = [one for one in row.ended_between(first_sent, window.end) if one.sent >= first_sent]
     counted = [one for lane in row.lanes for one in window.select(lane.ended)]
     count_lost = _count_lost(counted)
     if not count_lost:  # the last fault is newer than these losses
         counted, count_lost = since_first, _count_lost(since_first)
-    amount = _amount(count_lost, len(counted))
+    amounts = _amounts(count_lost, len(counted))
     is_random = view.faults.is_network_lossy and Obstacle.LOSS in obstacles
     named = () if is_random else _named_losses(row.arrow, view, lost, since_first)
-    return Mark((*named, f"{amount} lost", "lost"), outcome_ink(outcome), obstacles, has_missed=True)
+    return ArrowMark(
+        (*named, *[f"{amount} lost" for amount in amounts], "lost"), outcome_ink(outcome), obstacles, has_missed=True
+    )
 
 
 def _count_lost(messages: Sequence[Passage]) -> int:
     return sum([one.fate in DROPPED and not one.is_past for one in messages])
 
 
-def _amount(lost: int, total: int) -> str:
+def _amounts(lost: int, total: int) -> tuple[str, ...]:
     if total >= MIN_FOR_SHARE:
-        return format_share(lost, total)
-    return str(lost) if lost == total else f"{lost} of {total}"
+        return (format_share(lost, total),)
+    return (str(lost),) if lost == total else (f"{lost} of {total}", f"{lost}/{total}")
 
 
 def _named_losses(
@@ -133,7 +149,7 @@ def _named_losses(
     return ()
 
 
-def _delay_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> Mark:
+def _delay_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> ArrowMark:
     """Give the median flight time of the recent messages that a fault delays, including those in flight."""
     since, delays = active_since(window), view.faults.delays
     recent = [
@@ -154,11 +170,11 @@ def _delay_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> Mar
         for word, agents, end in (("to", receivers, row.arrow.receivers), ("from", senders, row.arrow.senders)):
             if len(agents) == 1 and len(end.agents) > 1 and not end.is_title:
                 texts = (f"takes {time} {word} {_names(view, agents)}", f"{time} {word} {_names(view, agents)}", *texts)
-    return Mark(texts, obstacles=frozenset([Obstacle.DELAY]))
+    return ArrowMark(texts, obstacles=frozenset([Obstacle.DELAY]))
 
 
 def _stopped_rows(
-    rows: Sequence[ArrowTraffic], marks: Sequence[Mark], view: NetworkView, window: RateWindow
+    rows: Sequence[ArrowTraffic], marks: Sequence[ArrowMark], view: NetworkView, window: RateWindow
 ) -> list[int]:
     """Return the arrows without a running sender or with an unusual silence, and those that fell silent with them."""
     idle = {
@@ -169,7 +185,7 @@ def _stopped_rows(
     first = [
         index
         for index, row in idle.items()
-        if _has_no_sender(row, view, window)
+        if _has_no_sender(row, rows, view, window)
         or (not marks[index].texts and all(has_stopped(lane, window) for lane in row.lanes))
     ]
     if not first:
@@ -180,12 +196,13 @@ def _stopped_rows(
     return [index for index, row in idle.items() if index in first or earliest <= row.last_time <= latest]
 
 
-def _has_no_sender(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> bool:
-    """Return whether all agents that send on this arrow are down or frozen."""
+def _has_no_sender(row: ArrowTraffic, rows: Sequence[ArrowTraffic], view: NetworkView, window: RateWindow) -> bool:
+    """Return whether all agents that send on this one of the `rows` are down or frozen."""
     arrow, stopped = row.arrow, view.faults.down | view.faults.frozen
     if not stopped:
         return False
-    senders = latest_senders([row], view, window) if _has_holder(arrow) else arrow.senders.agents
+    alike = [one for one in rows if one.arrow.senders == arrow.senders] if arrow.senders.is_title else [row]
+    senders = latest_senders(alike, view, window) if _has_holder(arrow) else arrow.senders.agents
     return bool(senders) and stopped.issuperset(senders)
 
 
@@ -201,12 +218,12 @@ def _is_awaited_from(arrow: FlowArrow, stopped: frozenset[int]) -> bool:
     return is_expected and is_usual and not stopped.isdisjoint(arrow.senders.agents)
 
 
-def _absence_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow, stopped: frozenset[int]) -> Mark:
+def _absence_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow, stopped: frozenset[int]) -> ArrowMark:
     """Name the `stopped` agents among the senders of an arrow that others still use, if that fits."""
     absent = (stopped & row.arrow.senders.agents) - {one.source for one in row.moving}
     if not absent or not row.is_in_use(window):
         return NO_MARK
-    return Mark((f"none from {_names(view, absent)}", ""), obstacles=frozenset([Obstacle.DOWN, Obstacle.FROZEN]))
+    return ArrowMark((f"none from {_names(view, absent)}", ""), obstacles=frozenset([Obstacle.DOWN, Obstacle.FROZEN]))
 
 
 def _names(view: NetworkView, agents: Collection[int]) -> str:

@@ -10,7 +10,7 @@ from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import DROPPED, Passage
 from widgets.kit.text import Line, cells, clean, clip, clip_line, fitting_fields, format_seconds, shorten
 from widgets.messages.traffic.lanes import ARROW, label_ink
-from widgets.messages.traffic.latest import Exchange
+from widgets.messages.traffic.latest import ListedExchange
 from widgets.messages.traffic.readings import outcome_ink
 
 _MIN_WORDS_WITH_TIME = 24  # cells beside two names, below which rows have no time
@@ -41,7 +41,9 @@ def has_room_for_times(view: NetworkView, width: int) -> bool:
     return width >= _MIN_WORDS_WITH_TIME + len(ARROW) + sum(nlargest(2, map(len, view.names)))
 
 
-def exchange_line(view: NetworkView, exchange: Exchange, selected: int | None, until: int, width: int) -> ExchangeLine:
+def exchange_line(
+    view: NetworkView, exchange: ListedExchange, selected: int | None, until: int, width: int
+) -> ExchangeLine:
     """Draw the fullest form that fits, with the agent `selected` highlighted. Losses count before `until` (µs)."""
     lane, last = exchange.lane, exchange.last
     time = time_text(view, last.due) if has_room_for_times(view, width) else ""
@@ -74,7 +76,7 @@ def time_text(view: NetworkView, time: int) -> str:
     return f"{format_seconds(time, 1 if view.default_speed >= 1 else 2)}s "
 
 
-def _routes(view: NetworkView, exchange: Exchange, until: int, room: int) -> Iterator[list[_Piece]]:
+def _routes(view: NetworkView, exchange: ListedExchange, until: int, room: int) -> Iterator[list[_Piece]]:
     """Yield the ways to say who sent to whom and what did not arrive, the longest first. The last one clips names."""
     lane = exchange.lane
     senders = _groups(view, exchange.senders, lane.senders)
@@ -100,7 +102,7 @@ def _groups(view: NetworkView, agents: Sequence[int], role: str) -> list[list[_P
     return [names] * (len(agents) <= _MAX_NAMES) + counted[: 1 + (len(role) > len("agents"))]
 
 
-def _outcomes(view: NetworkView, exchange: Exchange, until: int) -> list[list[_Piece]]:
+def _outcomes(view: NetworkView, exchange: ListedExchange, until: int) -> list[list[_Piece]]:
     """Return the ways to say which messages were lost or held."""
     failed = [one for one in exchange.messages if one.index and one.due < until and one.fate != "arrived"]
     lost = [one for one in failed if one.fate in DROPPED]
@@ -116,7 +118,7 @@ def _outcomes(view: NetworkView, exchange: Exchange, until: int) -> list[list[_P
     return [[_Piece(f", {outcome} {'to' if lost else 'for'} {clean(view.names[min(receivers)])}", ink)], counted]
 
 
-def _fields(exchange: Exchange, width: int) -> str:
+def _fields(exchange: ListedExchange, width: int) -> str:
     """Return the leading fields that fit in `width` cells, and that the exchange's first and last messages share."""
     first, last = exchange.messages[0].summary, exchange.last.summary
     if first is None or last is None or len(exchange.senders) > 1:

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from engine.base.duration import NEVER
 from engine.base.viewdata.panes import NetworkView
-from engine.base.viewdata.passages import Lane, Passage
+from engine.base.viewdata.passages import DROPPED, Lane, Passage
 from widgets.messages.traffic.readings import RECENT_BARS
 from widgets.messages.traffic.window import RateWindow, between
 
@@ -19,7 +19,7 @@ _GAPS_PER_BAR = 10  # messages without an item are joined only if they are sent 
 _MIN_FOR_ALL = 3  # fewer receivers are named
 
 
-class Exchange(NamedTuple):
+class ListedExchange(NamedTuple):
     """Some `messages` of one `lane` that are about the same `item`, and the `last` of them that has ended.
 
     `is_to_all` means that each sender has sent to all other agents of the receivers' role. An exchange `is_repeated` if
@@ -34,8 +34,12 @@ class Exchange(NamedTuple):
     is_repeated: bool = False
 
     @classmethod
-    def of_one(cls, lane: Lane, message: Passage) -> Exchange:
+    def of_one(cls, lane: Lane, message: Passage) -> ListedExchange:
         return cls(lane, _item_of(message), (message,), message)
+
+    def has_loss(self, until: int) -> bool:
+        """Return whether one of its messages was lost before the time `until` (µs)."""
+        return any(one.fate in DROPPED and one.index and one.due < until for one in self.messages)
 
     @property
     def senders(self) -> list[int]:
@@ -48,25 +52,33 @@ class Exchange(NamedTuple):
 
 def latest_exchanges(
     view: NetworkView, lanes: Sequence[Lane], window: RateWindow, agent: int | None, rows: int, since: int
-) -> list[Exchange]:
+) -> list[ListedExchange]:
     """Return the last `rows` exchanges that ended from `since` (µs) on, oldest first; only those of `agent`, if given.
 
-    Background traffic such as heartbeats gets only the rows that other recent messages leave.
+    Background traffic such as heartbeats gets only the rows that other recent messages leave. The last exchange with a
+    loss keeps a row, unless there is only one, because it shows what a fault does.
     """
     old_before = window.tick - OLD_BARS * window.bar
-    exchanges: list[Exchange] = []
+    has_faults = bool(view.faults.causes)
+    exchanges: list[ListedExchange] = []
     for lane in sorted(lanes, key=attrgetter("is_background")):
         recent_steps = [one for one in exchanges if not one.lane.is_background and one.last.due >= old_before]
-        if lane.is_background and len(recent_steps) >= rows:
+        if lane.is_background and len(recent_steps) >= rows and not has_faults:
             break
         if lane.ended and lane.ended[-1].due >= since:
             merged = _merged(list(_sendings(view, lane, window, agent, rows)), window.bar)
             exchanges += [one for one in merged if one.last.due >= since]
     exchanges.sort(key=lambda one: (one.last.due < old_before, one.lane.is_background, -one.last.index))
-    return sorted(exchanges[:rows], key=lambda one: one.last.index)
+    chosen = exchanges[:rows]
+    losing = [one for one in exchanges if one.has_loss(window.tick) and one.last.due >= window.start]
+    if rows > 1 and losing and not any(one.has_loss(window.tick) for one in chosen):
+        chosen[-1] = losing[0]
+    return sorted(chosen, key=lambda one: one.last.index)
 
 
-def _sendings(view: NetworkView, lane: Lane, window: RateWindow, agent: int | None, rows: int) -> Iterator[Exchange]:
+def _sendings(
+    view: NetworkView, lane: Lane, window: RateWindow, agent: int | None, rows: int
+) -> Iterator[ListedExchange]:
     """Yield the messages that one event sent about one item, for the last events of `lane`, in the order of sending."""
     by_cause: dict[tuple[int, int], list[Passage]] = {}
     for message in (*between(lane.ended, window.tick - RECENT_BARS * window.bar, NEVER), *lane.moving):
@@ -85,13 +97,13 @@ def _sendings(view: NetworkView, lane: Lane, window: RateWindow, agent: int | No
             routes = {(item, source, receiver) for receiver in receivers if item}
             if ended:
                 is_to_all = len(receivers) >= _MIN_FOR_ALL and receivers | {source} == role | {source}
-                yield Exchange(lane, item, tuple(messages), ended[-1], is_to_all, not told.isdisjoint(routes))
+                yield ListedExchange(lane, item, tuple(messages), ended[-1], is_to_all, not told.isdisjoint(routes))
             told |= routes
 
 
-def _merged(sendings: Sequence[Exchange], bar: int) -> list[Exchange]:
+def _merged(sendings: Sequence[ListedExchange], bar: int) -> list[ListedExchange]:
     """Join the sendings about one item that began within a `bar` (µs), and have the same receivers or sender."""
-    merged: list[Exchange] = []
+    merged: list[ListedExchange] = []
     for sending in sendings:
         gap = bar if sending.item else bar // _GAPS_PER_BAR
         for position in reversed(range(len(merged))):
@@ -108,7 +120,7 @@ def _merged(sendings: Sequence[Exchange], bar: int) -> list[Exchange]:
     return merged
 
 
-def _can_join(earlier: Exchange, sending: Exchange) -> bool:
+def _can_join(earlier: ListedExchange, sending: ListedExchange) -> bool:
     """Return whether each sender of both exchanges has sent once to each of their receivers."""
     if (earlier.item, earlier.is_repeated, earlier.is_to_all) != (sending.item, sending.is_repeated, sending.is_to_all):
         return False

@@ -11,7 +11,7 @@ from widgets.kit.text import Line, cells, clean, fit, fit_line, line_cells
 from widgets.kit.viewport import CAUSE_INK
 from widgets.messages.traffic.exchange_line import ExchangeLine, exchange_line, has_room_for_times, time_text
 from widgets.messages.traffic.lanes import ARROW
-from widgets.messages.traffic.latest import OLD_BARS, Exchange, latest_exchanges
+from widgets.messages.traffic.latest import OLD_BARS, ListedExchange, latest_exchanges
 from widgets.messages.traffic.playback import Playback
 from widgets.messages.traffic.readings import RECENT_BARS
 from widgets.messages.traffic.window import RateWindow, between, two_digit_duration
@@ -76,7 +76,7 @@ class MessageList:
             exchanges = [*[one for one in exchanges if step.last not in one.messages], step][-count:]
         lines: list[Line] = []
 
-        def add(exchange: Exchange) -> None:
+        def add(exchange: ListedExchange) -> None:
             drawn = self._rows[rows[len(lines)]] = exchange_line(view, exchange, agent, window.tick, self._width)
             lines.append([(text, "dim") for text, _ in drawn.line] if exchange.last.due < old_before else drawn.line)
 
@@ -101,14 +101,14 @@ class MessageList:
         return self._rows[y].message if y in self._rows else None
 
 
-def stepped_message(view: NetworkView, lanes: Sequence[Lane], playback: Playback) -> Exchange | None:
+def stepped_message(view: NetworkView, lanes: Sequence[Lane], playback: Playback) -> ListedExchange | None:
     """Return the message that has ended at this very moment of a paused run, as after a step."""
     if playback.is_playing:
         return None
     newest = max([lane for lane in lanes if lane.ended], key=lambda lane: lane.ended[-1].index, default=None)
     if newest is None or newest.ended[-1].due != view.now or newest.ended[-1].is_past:
         return None
-    return Exchange.of_one(newest, newest.ended[-1])
+    return ListedExchange.of_one(newest, newest.ended[-1])
 
 
 def _title(view: NetworkView, agent: int | None, age: int, width: int) -> str:

@@ -66,9 +66,10 @@ class RateWindow(NamedTuple):
         """The time at which each bar starts, oldest first."""
         return range(self.tick - BARS * self.bar, self.tick, self.bar)
 
-    def across_changes(self) -> RateWindow:
-        """Return the window of all bars, including those before the last fault or repair."""
-        start = _oldest_time(self.tick, self.bar, self.retained_from, is_truncated=self.is_truncated)
+    def across_changes(self, bars: int) -> RateWindow:
+        """Return the window of the last `bars`, including those before the last fault or repair."""
+        oldest = _oldest_time(self.tick, self.bar, self.retained_from, is_truncated=self.is_truncated)
+        start = max(oldest, self.tick - bars * self.bar)
         return self._replace(start=start, end=self.tick if self.tick > start else self.end, changed_at=0)
 
     def after(self, time: int) -> RateWindow:

@@ -62,7 +62,8 @@ def check_mark(moment, arrow, row):
     """Check one arrow, and return the kind of its mark."""
     sim = moment.sim
     ended, moving = moment.on_arrow(arrow, moment.ended), moment.on_arrow(arrow, moment.moving)
-    lost = [one for one in moment.recent(ended) if one[KIND] in LOSSES]
+    is_all_lost = bool(ended) and ended[-1][KIND] in LOSSES  # such a loss stays for as long as the table's window
+    lost = [one for one in moment.recent(ended, 10 if is_all_lost else RECENT_S) if one[KIND] in LOSSES]
     assert not row.dots or moving or ended[-1][TIME] == sim.now
     assert row.dots or not [one for one in moving if one[KIND] in ARRIVALS] or len(moment.moving) > 400
     mark = re.sub(r", (some|takes) .*", "", row.mark)
@@ -71,6 +72,10 @@ def check_mark(moment, arrow, row):
         assert not [one for one in moving if one[KIND] in ARRIVALS]
         assert not moment.recent(ended, 1.99) or ended[-1][SOURCE] in stopped
         return "stopped"
+    if mark == "idle":
+        assert not moment.recent(ended) and not [one for one in moving if one[KIND] in ARRIVALS]
+        return "idle"
+    mark = re.sub(r"^(\d)/(\d)", r"\1 of \2", mark)
     assert "lost" in mark or not moment.new_losses(ended)
     if match := re.fullmatch("lost (to and from|to|from) (.+)", mark):
         agents, ends = agents_in(sim, match[2]), {"to": [TARGET], "from": [SOURCE]}.get(match[1], [SOURCE, TARGET])
@@ -117,7 +122,7 @@ def check_moment(moment, size):
             raise AssertionError(f"{row} at {sim.now}\n" + "\n".join(lines)) from error
         named = {sim.ids[word] for word in row.senders.replace(",", "").split() if word in sim.ids}
         senders = {one[SOURCE] for one in moment.on_arrow(arrow, moment.moving) if sim.lifecycle.is_up(one[SOURCE])}
-        assert not named or senders <= named, lines
+        assert not named or senders <= named or arrow.is_recovery, lines
     text = " ".join(below_arrows(lines)[:2])
     shown_words = {arrow.words for arrow, row in zip(drawn, rows, strict=True) if "lost" in row.mark}
     shown_labels = {label for arrow in view.arrows if arrow.words in shown_words for label in arrow.labels}
@@ -127,9 +132,9 @@ def check_moment(moment, size):
         for one in moment.new_losses(moment.ended)
         if one not in on_rows and label_of(one[MESSAGE]) not in shown_labels
     ]:
-        assert re.search("lost:|(types?|more) lost", text), lines
+        assert re.search("lost:|types? lost", text), lines
         seen["hidden"] += 1
-    if any(row.mark for row in rows):
+    if any(row.mark not in ("", "idle") for row in rows):
         assert re.search("down|cut off|partition|hears? |loss|latency|faults|discarded|Byzantine", text), lines
     return seen
 

@@ -91,7 +91,7 @@ def test_a_view_change_moves_no_row():
     ("params", "labels"),
     [
         ({"mode": "push"}, ["push"]),
-        ({"mode": "pull"}, ["pull", "pull reply"]),
+        ({"mode": "pull"}, ["pull", "reply"]),
         ({"mode": "push", "protocol": "rumour"}, ["push", "feedback"]),
     ],
 )
@@ -105,7 +105,7 @@ def test_the_arrows_follow_the_parameters(params, labels):
 def test_the_steps_of_pbft_stop_with_the_primary():
     lines = diagram_lines(view_at("pbft", 3, "at 2s crash r0"), (28, 9))
     stopped = dict.fromkeys(["REPLY", "PRE-PREPARE", "PREPARE", "COMMIT"], "stopped")
-    assert marks(lines) == {"REQUEST": "lost to r0", **stopped, "VIEW-CHANGE": ""}
+    assert marks(lines) == {"REQUEST": "lost to r0", **stopped, "VIEW-CHANGE": "idle"}
     assert lines[-1] == "r0 is down"
 
 
@@ -116,7 +116,7 @@ def test_the_steps_of_pbft_stop_with_the_primary():
             "partition c-01,c-02 | *",
             "call for proposals",
             "lost to c-01, c-02",
-            "partition: c-01, c-02 cut off from the rest",
+            "partition: c-01, c-02 cut off from c-03…c-06, m-1, s-1, w-1",
         ),
         ("partition m-1 | c-01", "call for proposals", "lost to c-01", "partition: m-1 cut off from c-01"),
         ("partition * > c-01", "call for proposals", "lost to c-01", "one-way partition: c-01 hears nothing"),
@@ -135,12 +135,27 @@ def test_a_fault_shows_on_its_arrow_with_its_cause(script, label, mark, cause):
 def test_a_small_pane_has_the_word_lost_the_cause_and_a_word_about_its_hidden_types():
     lines = diagram_lines(view_at("scaling", 9, "at 3s loss 30%"), (27, 6))
     assert all(re.fullmatch(r"\d\d% lost", mark) for mark in marks(lines).values())
-    assert below_arrows(lines) == ["30% packet loss; more lost"]
+    assert below_arrows(lines) == ["30% loss; other types lost"]
 
 
 def test_a_type_without_a_row_is_named_if_it_loses_messages():
     lines = diagram_lines(view_at("auction", 8, "at 3s crash w-1"), MEDIUM)
     assert below_arrows(lines)[:2] == ["w-1 is down", "lost: heartbeat"]
+
+
+def test_requests_that_were_all_lost_are_not_called_stopped():
+    lines = diagram_lines(view_at("pbft", 3.05, "at 2s crash r0", seed=27103), LARGE)
+    assert marks(lines)["REQUEST"] == "lost to r0" and marks(lines)["COMMIT"] == "stopped"
+
+
+def test_the_list_keeps_the_last_loss_among_newer_messages():
+    lines = diagram_lines(view_at("scaling", 7.7, "at 5s crash w-2", seed=27109), (35, 9))
+    assert re.fullmatch(r"(assigned )?task \d+ +coordinator → w-2 lost", lines[-2]) and "lost" not in lines[-1]
+
+
+def test_a_candidate_that_has_won_is_no_longer_named():
+    rows = arrow_rows(diagram_lines(view_at("raft", 0.93, "at 0.6s partition leader | *", seed=27105), MEDIUM))
+    assert (rows[0].senders, rows[0].mark, rows[2].senders) == ("candidate", "lost to s1", "leaders s1, s3")
 
 
 def test_a_lying_primary_is_named_only_if_messages_have_stopped():
@@ -176,7 +191,7 @@ def test_a_paused_arrow_is_lit_only_while_its_message_travels():
             network(message(1, 0, 1, took=1_000, fate="moving" if now < 1_000 else "arrived"), now=now), Playback()
         )
 
-    assert [at(0), at(500), at(1_001)] == [(6, {"accent"}), (21, {"accent"}), (-1, {"faint"})]
+    assert [at(0), at(500), at(1_001)] == [(6, {"accent"}), (21, {"accent"}), (-1, {"dim"})]
 
 
 @pytest.mark.parametrize("speed", [0.1, 1, 4])
@@ -202,10 +217,10 @@ def test_at_max_speed_a_dot_sweeps_along_the_arrows_in_use():
 
 def test_the_title_gives_the_rate_of_its_window_across_a_fault():
     sim = demo("pbft")
-    sim.schedule("at 5s crash r3")
+    sim.schedule("at 5.5s crash r3")
     sim.run(until=6)
-    count = sum(one.is_message and one.time > 3_000_000 for one in sim.trace.events())
-    assert captions(Framer(sim).network())[0] == f"{count / 3:.0f}/s in the last 3s"
+    count = sum(one.is_message and one.time > 5_100_000 for one in sim.trace.events())
+    assert captions(Framer(sim).network())[0] == f"{count / 0.9:.0f}/s in the last 0.9s"
 
 
 @pytest.mark.parametrize("name", ["auction", "pow", "gossip", "scaling"])

@@ -18,7 +18,7 @@ from widgets.messages.traffic.composition import Composition
 from widgets.messages.traffic.playback import Playback
 
 MEDIUM, TALL = (58, 9), (102, 40)
-CAUSES = {"cut": "cut off", "lost": "loss", "dropped": "down"}
+CAUSES = {"cut": "partition", "lost": "loss", "dropped": "down"}
 
 
 def rows(*messages, size=MEDIUM, **fields):
