@@ -56,7 +56,7 @@ def cause_lines(
     joined = [f"{cause}; {rest}" for rest in listed for cause in whole_causes]
     shortest = f"more types {outcome}"
     joined += [f"{cause}; {rest}" for cause in causes for rest in (counted, f"other types {outcome}", shortest)]
-    joined.append(f"{clip(causes[-1], max(1, width - len(shortest) - 2))}; {shortest}")
+    joined += [f"{cause}; more {outcome}" for cause in causes]
     return [_fitting(joined, width, ink)]
 
 

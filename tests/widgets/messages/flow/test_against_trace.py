@@ -132,7 +132,7 @@ def check_moment(moment, size):
         for one in moment.new_losses(moment.ended)
         if one not in on_rows and label_of(one[MESSAGE]) not in shown_labels
     ]:
-        assert re.search("lost:|types? lost", text), lines
+        assert re.search("lost:|(types?|more) lost", text), lines
         seen["hidden"] += 1
     if any(row.mark not in ("", "idle") for row in rows):
         assert re.search("down|cut off|partition|hears? |loss|latency|faults|discarded|Byzantine", text), lines
