@@ -13,14 +13,14 @@ pytestmark = pytest.mark.integration
 CRASH = "at 1s crash r0"
 
 
-async def test_a_warning_opens_its_history_below_its_cause_and_a_step_opens_its_chain():
+async def test_a_warning_opens_its_history_below_its_reason_and_a_step_opens_its_chain():
     async with demo_at("pbft", 5, CRASH, 6) as (screen, pilot):
         await select_sentence(screen, pilot, lambda line: "timed out on request 5" in line.text)
         assert "w History" in selection_line(pilot.app)
         await press(pilot, "w")
         text = await answer(pilot)
         assert "History of request 5 of c-1 · now (t=6s): completed" in text
-        assert text.index("Cause: the crash of r0") < text.index("c-1 sends request 5")
+        assert text.index("r0 had been down since t=1s.") < text.index("c-1 sends request 5")
         await press(pilot, "down", "down", "w")
         assert isinstance(pilot.app.screen, WhyScreen)
         assert "Why: View 1 started with primary r1" in dialog_text(pilot)
