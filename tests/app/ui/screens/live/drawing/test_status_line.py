@@ -65,6 +65,6 @@ async def test_why_returns_to_the_frame_of_a_state_that_has_ended_since():
         assert shown == "no leader for 0.10 s" and any(note.kind == "elected" for note in screen.sim.trace.notes)
         screen.action_explain_status_line()
         await press(pilot, "down")
-        assert f"Why: {shown}" in dialog_text(pilot) and "s4 times out first" in dialog_text(pilot)
+        assert f"Why: {shown}" in dialog_text(pilot) and "s4 has no recent message" in dialog_text(pilot)
         assert screen.sim.now == SECOND // 10 and screen.renderer.headline.texts[0] == shown
         assert screen.driver.is_waiting and not screen.driver.has_rewound
