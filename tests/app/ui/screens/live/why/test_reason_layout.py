@@ -1,4 +1,4 @@
-"""What the dialog with a reason draws, at each size of the terminal."""
+"""The dialog with a reason, as it is drawn at each size of the terminal."""
 
 import pytest
 
