@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 READING_TIME_S = 2.0  # real seconds
 MAX_SPEEDUP = 8  # beyond this multiple of the default speed the hold shortens, since each frame reads the notes in it
 _SEVERITY = {"bad": 2, "warn": 1}
-_identity = attrgetter("rank", "tone", "answer", "index", "time")  # the figures in the texts may change
+_identity = attrgetter("rank", "tone", "answer", "index", "time")  # the numbers in the texts may change
 
 
 class RunHeadline(NamedTuple):
@@ -64,7 +64,7 @@ class HeadlineHold:
 
 
 def _current_form(shown: RunHeadline, candidates: Sequence[Headline]) -> Headline | None:
-    """Return the `shown` headline with the figures of the present `candidates`, or None if it has ended."""
+    """Return the `shown` headline with the numbers of the present `candidates`, or None if it has ended."""
     sim, headline = shown
     if headline.time is None:
         return next((one for one in candidates if _identity(one) == _identity(headline)), None)

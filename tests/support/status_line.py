@@ -31,11 +31,11 @@ def frames(name, seed, seconds, per_second, *, with_faults=False):
 
 
 def stays(headlines, per_second):
-    """Return the real seconds for which each sentence stayed. New figures do not make a new sentence."""
-    return [len(list(same)) / per_second for _, same in groupby(headlines, _without_figures)]
+    """Return the real seconds for which each sentence stayed. New numbers do not make a new sentence."""
+    return [len(list(same)) / per_second for _, same in groupby(headlines, _without_numbers)]
 
 
-def _without_figures(headline):
+def _without_numbers(headline):
     words = re.sub(r"(?<![\w-])\d[\d.,]*( ?m?s\b)?|[━╸─]+|s\b", "", headline.texts[0])
     return words, headline.index
 
