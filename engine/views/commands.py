@@ -13,6 +13,7 @@ from engine.declarations.theory import verb_of
 from engine.runtime.observers.active_faults import asks_for_fault, link_setting
 from engine.runtime.observers.meters import UserCommand
 from engine.runtime.trace.trace import Noted
+from engine.views.behaviours import describe_intent
 from engine.views.events import lines_of_event
 from engine.views.headline import COMMANDED, DISPLAY_TIME_S, note_texts
 
@@ -50,7 +51,14 @@ def command_headline(sim: Simulation, speed: float, *, is_playing: bool = False)
     if others := sum([other.kind == note.kind for other, _ in described[1:]]):
         texts = (*[f"{text} (and {others:,} more)" for text in texts], texts[-1])
     tone = "accent" if line.tone == "plain" else line.tone
-    return Headline(texts, tone, COMMANDED, index=given.index, time=given.time)
+    return Headline(texts, tone, COMMANDED, index=given.index, time=None if _is_intent(sim, note) else given.time)
+
+
+def _is_intent(sim: Simulation, note: Noted) -> bool:
+    """Return whether the status line for `note` says what a running Byzantine agent will do, which is not past."""
+    if note.kind != "byzantine" or note.agent in sim.lifecycle.left or not sim.lifecycle.is_up(note.agent):
+        return False
+    return bool(describe_intent(sim, sim.names[note.agent], note.data.get("mode", "")))
 
 
 def _command_to_answer(sim: Simulation, *, is_playing: bool) -> UserCommand | None:

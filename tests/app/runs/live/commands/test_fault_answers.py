@@ -132,7 +132,8 @@ def test_work_that_comes_with_a_fault_does_not_hide_it():
     demo.play(2)
     demo.give("byzantine r0 equivocator")
     demo.give("pay c-1 c-2 5")
-    assert demo.status() == "c-1 asks to pay 5 to c-2"
+    assert demo.framer.headline().texts[0] == "c-1 asks to pay 5 to c-2"  # while paused
+    assert demo.status().startswith("r0 will send conflicting messages")
     demo.play(0.2)
     assert demo.status().startswith("r0 will send conflicting messages")
 
