@@ -30,7 +30,7 @@ ENTRIES = Field(
 )
 
 
-@called("read", item="of {.key}")
+@called("get", item="of {.key}")
 class Read(Message):
     """Asks a node for its versions of a key."""
 
@@ -46,7 +46,7 @@ class Read(Message):
     )
 
 
-@called("read reply", short="reply")
+@called("get reply", short="reply")
 class ReadReply(Message):
     """Answers a `Read`. A node that does not have the key replies with no versions."""
 
@@ -62,7 +62,7 @@ class ReadReply(Message):
     )
 
 
-@called("write", item="of {.key}")
+@called("put", item="of {.key}")
 class Write(Message):
     """Asks a node to store a new version. `hint` is the replica that it stands in for, if any (§4.6)."""
 
@@ -105,7 +105,7 @@ class ReadRepair(Message):
     )
 
 
-@called("write ack", short="ack")
+@called("put ack", short="ack")
 class WriteAck(Message):
     """Confirms that a `Write` or `ReadRepair` is stored."""
 

@@ -54,7 +54,8 @@ def _fault_marks(rows: Sequence[ArrowTraffic], view: NetworkView, window: RateWi
             marks[index] = STOPPED
     if stopped := view.faults.down | view.faults.frozen:
         awaited = [index for index, row in enumerate(rows) if _is_awaited_from(row.arrow, stopped)]
-        for index in sorted(awaited, key=lambda index: not rows[index].arrow.is_awaited)[:1]:
+        awaited.sort(key=lambda index: (not rows[index].arrow.is_awaited, not (index and marks[index - 1].has_missed)))
+        for index in awaited[:1]:  # by default, the reply to a message that is lost
             if not marks[index].texts:
                 marks[index] = _absence_mark(rows[index], view, window, stopped)
     return marks

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from operator import attrgetter
 from typing import NamedTuple
@@ -23,7 +24,7 @@ class ListedExchange(NamedTuple):
     """Some `messages` of one `lane` that are about the same `item`, and the `last` of them that has ended.
 
     `is_to_all` means that each sender has sent to all other agents of the receivers' role. An exchange `is_repeated` if
-    the same sender has sent the same item to one of its receivers before.
+    it is a retry.
     """
 
     lane: Lane
@@ -55,8 +56,8 @@ def latest_exchanges(
 ) -> list[ListedExchange]:
     """Return the last `rows` exchanges that ended from `since` (µs) on, oldest first; only those of `agent`, if given.
 
-    Background traffic such as heartbeats gets only the rows that other recent messages leave. The last exchange with a
-    loss keeps a row, unless there is only one, because it shows what a fault does.
+    Background traffic such as heartbeats gets only the rows that other recent messages leave. The type with the most
+    losses keeps a row for its last one, unless there is only one row, because that shows what a fault does.
     """
     old_before = window.tick - OLD_BARS * window.bar
     has_faults = bool(view.faults.causes)
@@ -70,9 +71,11 @@ def latest_exchanges(
             exchanges += [one for one in merged if one.last.due >= since]
     exchanges.sort(key=lambda one: (one.last.due < old_before, one.lane.is_background, -one.last.index))
     chosen = exchanges[:rows]
-    losing = [one for one in exchanges if one.has_loss(window.tick) and one.last.due >= window.start]
-    if rows > 1 and losing and not any(one.has_loss(window.tick) for one in chosen):
-        chosen[-1] = losing[0]
+    losing = [one for one in exchanges if one.last.due >= window.start and one.has_loss(window.tick)]
+    if rows > 1 and losing:
+        ((worst, _),) = Counter([one.lane.label for one in losing]).most_common(1)
+        if not any(one.lane.label == worst and one.has_loss(window.tick) for one in chosen):
+            chosen[-1] = next(one for one in losing if one.lane.label == worst)
     return sorted(chosen, key=lambda one: one.last.index)
 
 
@@ -86,7 +89,7 @@ def _sendings(
             by_cause.setdefault((message.cause, message.source), []).append(message)
     begun = [(cause, sent) for cause, sent in by_cause.items() if sent[0].index and sent[0].due < window.tick]
     role = {one for one in view.layout.positions if one < len(view.roles) and view.roles[one] == lane.receivers}
-    told: set[tuple[str, int, int]] = set()
+    earlier: dict[tuple[str, int, int], Passage] = {}  # by item, sender and receiver
     for (_, source), sent in sorted(begun[-_SENDINGS_PER_ROW * rows :], key=lambda pair: pair[0]):
         by_item: dict[str, list[Passage]] = {}
         for message in sent:
@@ -94,11 +97,18 @@ def _sendings(
         for item, messages in by_item.items():
             ended = [one for one in messages if one.index and one.due < window.tick]
             receivers = {one.target for one in messages}
-            routes = {(item, source, receiver) for receiver in receivers if item}
+            routes = {(item, source, one.target): one for one in messages if item}
+            is_retry = any(route in earlier and _is_retry(lane, earlier[route], one) for route, one in routes.items())
             if ended:
                 is_to_all = len(receivers) >= _MIN_FOR_ALL and receivers | {source} == role | {source}
-                yield ListedExchange(lane, item, tuple(messages), ended[-1], is_to_all, not told.isdisjoint(routes))
-            told |= routes
+                yield ListedExchange(lane, item, tuple(messages), ended[-1], is_to_all, is_retry)
+            earlier |= routes
+
+
+def _is_retry(lane: Lane, earlier: Passage, message: Passage) -> bool:
+    """Return whether `message` repeats an `earlier` one about its item. Peers also repeat themselves without a loss."""
+    was_lost = earlier.fate in DROPPED and earlier.due < message.due
+    return was_lost or (lane.senders != lane.receivers and earlier.summary == message.summary)
 
 
 def _merged(sendings: Sequence[ListedExchange], bar: int) -> list[ListedExchange]:

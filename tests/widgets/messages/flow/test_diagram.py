@@ -153,6 +153,16 @@ def test_the_list_keeps_the_last_loss_among_newer_messages():
     assert re.fullmatch(r"(assigned )?task \d+ +coordinator → w-2 lost", lines[-2]) and "lost" not in lines[-1]
 
 
+def test_a_stopped_agent_is_missed_on_the_reply_to_what_it_has_lost():
+    drawn = marks(diagram_lines(view_at("quorum", 3.21, "at 1s crash n2", seed=27210), LARGE))
+    assert [drawn[label] for label in ("put", "put ack", "get", "get reply")] == ["", "", "lost to n2", "none from n2"]
+
+
+def test_the_list_shows_the_announcements_that_a_partition_stops():
+    lines = diagram_lines(view_at("pow", 43.3, "at 15s partition miner-[1-4] | *", seed=27206), (39, 13))
+    assert any(re.fullmatch("announcement .* lost", line) for line in below_arrows(lines))
+
+
 def test_a_candidate_that_has_won_is_no_longer_named():
     rows = arrow_rows(diagram_lines(view_at("raft", 0.93, "at 0.6s partition leader | *", seed=27105), MEDIUM))
     assert (rows[0].senders, rows[0].mark, rows[2].senders) == ("candidate", "lost to s1", "leaders s1, s3")

@@ -83,6 +83,14 @@ def test_a_retry_says_so():
     assert rows[1:3] == ["REQUEST 1 c-1 → r0 lost", "REQUEST 1 again c-1 → all, lost to r0"]
 
 
+def test_peers_that_repeat_themselves_without_a_loss_do_not_retry():
+    sim = demo("gossip", agents=4)
+    watch(sim, 8)
+    rows = listed(Framer(sim).network(), (68, 24))
+    pushes = [row.partition(" ")[2] for row in rows if "push with" in row]
+    assert len(set(pushes)) < len(pushes) and "again" not in "".join(rows)
+
+
 def test_old_messages_are_dim_and_the_title_gives_their_age():
     def draw(now):
         view = network(message(1, 4, 6), now=now)
