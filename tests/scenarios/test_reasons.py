@@ -9,7 +9,6 @@ A scenario with reasons has a `why_case.py` beside its tests, which has:
   returns how many it has compared.
 """
 
-import re
 from importlib import import_module
 from random import Random
 
@@ -19,16 +18,11 @@ from engine.base.duration import SECOND
 from engine.declarations.notes import Note
 from engine.views.events import never_narrated
 from scenarios.reasons import reasons_of
-from scenarios.registry import find, names
+from scenarios.registry import find
 from tests.support.guilty_faults import demo_with, history_of, warnings_of
-from tests.support.paths import ROOT
 from tests.support.questions import Moment
-from widgets.kit.text import wrap
+from tests.support.readable_reasons import EXPLAINED, assert_is_readable
 
-EXPLAINED = [name for name in names() if (ROOT / "scenarios" / name / "why").is_dir()]
-DIALOG_CELLS = 76  # at 80×24
-MAX_POINT_ROWS = 4
-MAX_ROWS = 10  # of all points, which leaves the title, the cause and a part of the list their rows
 SCREEN_SECONDS = 24
 MOMENTS = 3  # of each run
 
@@ -85,15 +79,6 @@ def sweep(name, seed):
     unasked = history_of(name, seed, script, times[-1], params)
     assert history.sim.digest == unasked.sim.digest, place
     return points, compared
-
-
-def assert_is_readable(asked, place):
-    context = f"{place}: {asked}"
-    rows = [len(wrap(point, DIALOG_CELLS)) for point in asked.points]
-    assert not asked.has_failed, context
-    assert len(rows) <= 3 and max(rows, default=0) <= MAX_POINT_ROWS and sum(rows) <= MAX_ROWS, context
-    assert all(point.endswith((".", ".”")) for point in asked.points), context
-    assert not re.search(r"chance|unknown|None|  | [.,]|\.\.|−\d", asked.text), context
 
 
 @pytest.mark.integration

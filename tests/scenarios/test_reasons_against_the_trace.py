@@ -15,9 +15,9 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fates import MISSED
 from engine.tools.explanation.reasons.fault_effects import count_affected_messages
 from scenarios.registry import find
-from tests.scenarios.test_reasons import EXPLAINED, assert_is_readable
 from tests.support.guilty_faults import demo_with, history_of
 from tests.support.questions import Moment
+from tests.support.readable_reasons import EXPLAINED, assert_is_readable
 
 PRUNING = {"pow": {"retain": 6, "mining": "sampled"}}
 ARRIVALS = (Kind.DELIVER, Kind.ENVELOPE)

@@ -69,7 +69,7 @@ def warnings_of(sim, since=0):
 
 def finished_search(history, note, line):
     """Return the search of the dialog for `note` once it has ended, or None."""
-    search = search_for_line(history, note.index, line.text)
+    search = search_for_line(history, note.index, note.serial)
     for _ in search.steps() if search else ():
         pass
     return search

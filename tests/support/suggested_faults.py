@@ -85,7 +85,7 @@ class Demo:
             is_long = (work_of(self.sim).fork_length or 0) >= LONG_FORK
             has_harm = is_long if search is not None else line.tone == "bad" and not self._control_has(line.index)
             if search is None and line.rank < STALLED:
-                search = search_for_line(self.history, line.index, line.texts[0])
+                search = search_for_line(self.history, line.index, 0)
         else:
             has_harm = line.rank == STALLED or (snapshot is not None and snapshot.has_had_effect)
         if search is None:

@@ -32,10 +32,10 @@ MIN_RATE_RATIO = 4
 UNKNOWN_CAUSE = "The cause is unknown: no replay showed that one fault was needed."
 
 
-def search_for_event(history: History, index: int, text: str) -> EventSearch | None:
+def search_for_event(history: History, index: int, serial: int = 0) -> EventSearch | None:
     """Return the search for the event `index`. Return None if it is a command, or precedes the first fault.
 
-    `text` is the title of the dialog, which may add words to a line. It selects that line if the event has several.
+    `serial` is that of a note, and selects its line if the event has several.
     Two kinds of the scenario's lines get a search: a warning, and a highlighted line, such as a state transfer, if the
     trace shows that its kind did not occur before the first fault. Return None for all other lines.
     """
@@ -50,7 +50,7 @@ def search_for_event(history: History, index: int, text: str) -> EventSearch | N
         lines = lines_of_event(sim, index)
     except SCENARIO_ERRORS:  # the Events pane reports a failing `narrate`
         return None
-    lines = [(note, line) for note, line in lines if text.startswith(line.text.removesuffix("."))] or lines
+    lines = [(note, line) for note, line in lines if note.serial == serial] or lines
     lines = [(note, line) for note, line in lines if note.kind not in ENGINE_NOTE_KINDS]
     for note, line in lines:
         if line.tone in ("warn", "bad"):

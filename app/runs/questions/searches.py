@@ -88,14 +88,14 @@ def stall_gauge(sim: Simulation) -> Gauge | None:
     return stall and Gauge(ReportedHarm(Measure.OUTAGE), _rounded_down(sim.now - stall.duration), sim.now)
 
 
-def search_for_line(history: History, index: int, text: str) -> EventSearch | HarmSearch | None:
+def search_for_line(history: History, index: int, serial: int) -> EventSearch | HarmSearch | None:
     """Return the search for a line of Events, or None. See `search_for_event`.
 
     One case is treated as a harm. After a partition heals, its fork stays open until a reorg ends it. Healthy runs have
     reorgs too, so counting them would show little. Such a warning therefore gets the cause of the fork's length.
     """
     sim = history.sim
-    search = search_for_event(history, index, text) if has_control_runs(sim) else None
+    search = search_for_event(history, index, serial) if has_control_runs(sim) else None
     work = work_of(sim) if search and isinstance(search.note.data, Note) else None
     if search is None or work is None or tone_of(search.note.data) != "warn":
         return search

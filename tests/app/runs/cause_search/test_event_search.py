@@ -28,7 +28,7 @@ def search_of(name, seed, script, until, words, params=None):
     """Return the history of a demo, and the search for the first line with these `words`."""
     history = history_of(name, seed, script.split("; ") if script else [], until, params)
     note, line = next(pair for pair in lines_of(history.sim) if words in pair[1].text)
-    return history, note, search_for_event(history, note.index, line.text)
+    return history, note, search_for_event(history, note.index, note.serial)
 
 
 def finish(search):
@@ -130,7 +130,7 @@ def ask_about_reorg_after_heal(seed, params):
     if not reorgs:
         return None
     note, line = max(reorgs, key=lambda pair: pair[0].data.depth)
-    search = search_for_event(history, note.index, line.text)
+    search = search_for_event(history, note.index, note.serial)
     finish(search)
     if evidence := search.repair_evidence:
         repaired = demo_with("pow", seed, script_with_repair(script, evidence, "heal"), params)
@@ -158,7 +158,7 @@ def test_the_same_reorg_on_another_miner_has_not_gone():
     earlier = demo_with("pow", 14, ["at 20s partition 50% | 50%", "at 67s heal"], {"mining": "sampled"})
     earlier.run(until=90)
     assert has_outcome(earlier, note, 67 * SECOND)
-    answer = finish(search_for_event(history, note.index, line.text))
+    answer = finish(search_for_event(history, note.index, note.serial))
     assert answer.startswith("Cause: the partition") and "t=67s" not in answer
 
 
@@ -187,7 +187,9 @@ def test_a_fault_that_was_typed_after_other_events_of_its_time_is_found(script):
     crash = next(span for span in history.sim.fault_log.spans.active() if span.agent is not None)
     assert history.event(crash.start.event - 1).time == crash.start.time
     note, line = next(pair for pair in lines_of(history.sim) if "declares w-2 dead" in pair[1].text)
-    assert finish(search_for_event(history, note.index, line.text)).startswith("Cause: the crash of w-2, since t=10s.")
+    assert finish(search_for_event(history, note.index, note.serial)).startswith(
+        "Cause: the crash of w-2, since t=10s."
+    )
 
 
 def test_a_message_that_had_arrived_by_the_warning_is_not_named_as_late():
@@ -234,7 +236,7 @@ def test_a_fork_is_not_blamed_on_a_fault_that_only_changed_the_miners_luck():
 def test_a_routine_event_has_no_search(script, words):
     history = history_of("auction", 22, script.split("; ") if script else [], 12)
     lines = [pair for pair in lines_of(history.sim, since=4) if words in pair[1].text]
-    assert lines and not any(search_for_event(history, note.index, line.text) for note, line in lines)
+    assert lines and not any(search_for_event(history, note.index, note.serial) for note, line in lines)
 
 
 def test_the_search_leaves_the_run_and_its_branches_as_they_were():
