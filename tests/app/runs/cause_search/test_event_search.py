@@ -27,7 +27,7 @@ LOST_REPORTS = "at 3.6s crash s-1; at 3.6s loss 100% c-03 > m-1"
 def search_of(name, seed, script, until, words, params=None):
     """Return the history of a demo, and the search for the first line with these `words`."""
     history = history_of(name, seed, script.split("; ") if script else [], until, params)
-    note, line = next(pair for pair in lines_of(history.sim) if words in pair[1].text)
+    note, _ = next(pair for pair in lines_of(history.sim) if words in pair[1].text)
     return history, note, search_for_event(history, note.index, note.serial)
 
 
@@ -154,7 +154,7 @@ def test_reorgs_after_a_heal_get_the_partition_with_real_mining():
 def test_the_same_reorg_on_another_miner_has_not_gone():
     script = "at 20s partition 50% | 50%; at 70s heal"
     history = history_of("pow", 14, script.split("; "), 90, {"mining": "sampled"})
-    note, line = next(pair for pair in warnings_of(history.sim, 70) if "on miner-2: a043 → 0cc7" in pair[1].text)
+    note, _ = next(pair for pair in warnings_of(history.sim, 70) if "on miner-2: a043 → 0cc7" in pair[1].text)
     earlier = demo_with("pow", 14, ["at 20s partition 50% | 50%", "at 67s heal"], {"mining": "sampled"})
     earlier.run(until=90)
     assert has_outcome(earlier, note, 67 * SECOND)
@@ -186,7 +186,7 @@ def test_a_fault_that_was_typed_after_other_events_of_its_time_is_found(script):
     history = history_of("scaling", 47, script.split("; "), 18, is_typed=True)
     crash = next(span for span in history.sim.fault_log.spans.active() if span.agent is not None)
     assert history.event(crash.start.event - 1).time == crash.start.time
-    note, line = next(pair for pair in lines_of(history.sim) if "declares w-2 dead" in pair[1].text)
+    note, _ = next(pair for pair in lines_of(history.sim) if "declares w-2 dead" in pair[1].text)
     assert finish(search_for_event(history, note.index, note.serial)).startswith(
         "Cause: the crash of w-2, since t=10s."
     )

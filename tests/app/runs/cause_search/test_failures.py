@@ -111,7 +111,7 @@ def harm_answer(history):
 
 
 def event_answer(history):
-    note, line = next(pair for pair in warnings_of(history.sim) if isinstance(pair[0].data, Missed))
+    note, _ = next(pair for pair in warnings_of(history.sim) if isinstance(pair[0].data, Missed))
     return answer_of(search_for_event(history, note.index, note.serial))
 
 
