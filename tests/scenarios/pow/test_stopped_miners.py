@@ -25,7 +25,7 @@ def test_the_longer_chain_of_stopped_miners_is_not_canonical(command, word):
     sim = simulate("pow", SMALL, 1, 200, script=f"at 0s partition miner-4 | *\nat 199s {command} miner-[1-3]")
     stopped, running = sim.agents[0], sim.agents[3]
     assert stopped.tree.tip.height > running.tree.tip.height == sim.metrics()["height"]
-    assert views.agent_row(sim, running).state == "mining"
+    assert views.agent_row(sim, running).state == "main chain"
 
 
 def test_the_default_partition_counts_frozen_miners_so_that_scripts_repeat():
