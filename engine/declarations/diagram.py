@@ -16,7 +16,7 @@ from engine.base.viewdata.flow import Priority as Priority
 
 
 class Party(NamedTuple):
-    """One end of some arrows: the `roles`, separated by spaces, and a `name` that replaces theirs in the heading.
+    """An end of some arrows: the `roles`, separated by spaces, and a `name` that replaces theirs in the heading.
 
     A name that `is_title`, such as `leader`, is followed by the agents that have lately sent from this end.
     """

@@ -73,7 +73,7 @@ class Summary(Struct, eq=False):
 
     @property
     def item(self) -> str:
-        """What the message is about, such as `for t-07`, if its class says so."""
+        """The subject of the message, such as `for t-07`, if its class says so."""
         return printable(item_of(self.message))
 
     @property

@@ -19,7 +19,7 @@ class Priority(IntEnum):
 
 
 class FlowEnd(Struct, frozen=True):
-    """One end of an arrow.
+    """An end of an arrow.
 
     Attributes:
         name: Its word in the heading, such as `contractors`.

@@ -1,7 +1,7 @@
 """Finds the arrows of a run's diagram: those chosen by hand, or else those of its protocol, or else of its messages.
 
 The arrows of a declared protocol depend only on the parameters and the roles, so that rows stay still. Other types of
-message join the diagram when they are first seen, and never leave it.
+message join the diagram when they are first seen, and one that falls silent for long gives its row to any other.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.viewdata.flow import FlowArrow, FlowEnd, Priority
-from engine.base.viewdata.passages import Lane, Passage
+from engine.base.viewdata.passages import LANE_EVENTS, Lane, Passage
 from engine.declarations.compliance.declaration import ProtocolSpec
 from engine.declarations.describe import kind_of_type
 from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, declared_arrows
@@ -45,6 +45,7 @@ class ArrowBuilder:
         self._declared_labels = {label_of_type(kind) for kind in (protocol.routes if protocol else ())}
         self._tones = {style.kind: style.tone for style in kinds_of(sim)}
         self._seen: dict[tuple[str, str, str], _SeenType] = {}  # by label and singular roles, in the order of sending
+        self._rare: set[tuple[str, str, str]] = set()  # those that have once left the lanes, such as a handshake
         self._nouns: Sequence[str] = ()
         self._roles: Sequence[str] = ()
         self._built_from: object = None
@@ -58,24 +59,29 @@ class ArrowBuilder:
         if nouns is not self._nouns:
             self._nouns, self._roles, self._built_from = nouns, singular_roles(self._sim), None
         self._add_new_types(lanes)
-        built_from = self._sim.current_params, membership, len(self._seen)
+        built_from = self._sim.current_params, membership, len(self._seen), len(self._rare)
         if built_from != self._built_from:
             self._built_from, self._arrows = built_from, self._build()
         return self._arrows
 
     def _add_new_types(self, lanes: Sequence[Lane]) -> None:
         unknown = [((lane.ended or lane.moving)[0], lane) for lane in lanes if lane.label not in self._declared_labels]
+        present = set()
         for first, lane in sorted(unknown, key=lambda pair: pair[0].cause):
             key = lane.label, self._roles[first.source], self._roles[first.target]
+            present.add(key)
             if key not in self._seen:
                 bare_lane = Lane(lane.kind, lane.label, lane.words, lane.short_words, "", "", tone=lane.tone)
                 self._seen[key] = _SeenType(bare_lane, first.source, first.target, self._is_reply(first))
+        if self._sim.trace.total > LANE_EVENTS:
+            self._rare |= self._seen.keys() - present
 
     def _is_reply(self, message: Passage) -> bool:
         """Return whether `message` went back to the sender of another type of message, which was not a reply."""
         cause = self._sim.trace.ring.at(message.cause)
         if cause is None or not ends_message(cause, len(self._roles)):
-            return message.kind.startswith(("reply ", "ack"))
+            is_named_after_request = any(message.label.startswith(f"{label}_") for label, _, _ in self._seen)
+            return is_named_after_request or message.kind.startswith(("reply ", "ack"))  # such as a node's `read_ok`
         if cause[SOURCE] != message.target or label_of(cause[MESSAGE]) == message.label:
             return False
         request = self._seen.get((label_of(cause[MESSAGE]), self._roles[message.target], self._roles[message.source]))
@@ -89,8 +95,8 @@ class ArrowBuilder:
             if all(placed.arrow.kind in protocol.routes for placed in by_hand):
                 arrows = list(self._resolved(protocol, by_hand))
             arrows = arrows or list(self._resolved(protocol, self._derived(protocol)))
-        for seen in self._seen.values():
-            arrows.append(self._seen_arrow(seen, arrows))
+        for key, seen in self._seen.items():
+            arrows.append(self._seen_arrow(seen, arrows, is_rare=key in self._rare))
         return tuple(arrows)
 
     # Arrows of a protocol
@@ -178,7 +184,7 @@ class ArrowBuilder:
 
     # Arrows of other messages
 
-    def _seen_arrow(self, seen: _SeenType, earlier: Sequence[FlowArrow]) -> FlowArrow:
+    def _seen_arrow(self, seen: _SeenType, earlier: Sequence[FlowArrow], *, is_rare: bool) -> FlowArrow:
         """Return the arrow of `seen`, under the heading of any `earlier` arrow between the same roles."""
         senders, receivers = frozenset([self._nouns[seen.source]]), frozenset([self._nouns[seen.target]])
         alike = (one for one in earlier if {one.left.roles, one.right.roles} == {senders, receivers})
@@ -194,7 +200,7 @@ class ArrowBuilder:
             left,
             right,
             is_leftward=seen.is_reply if senders == receivers else left.roles != senders,
-            priority=Priority.MAIN if len(earlier) < MAIN_ARROWS else Priority.STEP,
+            priority=Priority.SIDE if is_rare else Priority.MAIN if len(earlier) < MAIN_ARROWS else Priority.STEP,
             tone=lane.tone,
         )
 

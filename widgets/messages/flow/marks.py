@@ -1,4 +1,4 @@
-"""What a fault does to each arrow: its messages are lost, held or late, or they have stopped."""
+"""The mark of a fault on each arrow: its messages are lost, held or late, or they have stopped."""
 
 from __future__ import annotations
 

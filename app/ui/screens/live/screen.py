@@ -669,7 +669,7 @@ class LiveScreen(SizedScreen):
         self.causes.explain_selection()
 
     def action_explain_status_line(self) -> None:
-        if self.driver.is_seeking:  # the frames of a seek show moments on its way
+        if self.driver.is_seeking:  # the frames of a seek show other moments than its target
             self.draw(everything=True)
         else:
             self.renderer.return_to_status_line()

@@ -1,4 +1,4 @@
-"""One point of an answer: a rule of the protocol, the facts of this run, or both."""
+"""A point of an answer: a rule of the protocol, the facts of this run, or both."""
 
 from __future__ import annotations
 

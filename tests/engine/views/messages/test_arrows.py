@@ -55,7 +55,7 @@ class Pings(Scenario):
 
 
 class DeclaredPings(Pings):
-    """The same with a protocol."""
+    """Pings with a declared protocol."""
 
     protocol_spec = ProtocolSpec(
         "Pings",
@@ -89,6 +89,38 @@ def test_without_a_protocol_the_arrows_are_added_in_the_order_of_sending():
         seen.append(routes(framer.network()))
     assert seen[-1] == ARROWS and all(earlier == ARROWS[: len(earlier)] for earlier in seen)
     assert routes(Framer(sim).network()) == ARROWS
+
+
+class Reader(Agent):
+    """Answers from a timer, as a real program's output is not caused by its input."""
+
+    def on_start(self):
+        self.ctx.send(1 - self.id, ("hello",))
+        self.ctx.set_timer("read", 200_000)
+
+    def on_timer(self, name):
+        self.ctx.send(1 - self.id, (name,))
+        self.ctx.set_timer("read_ok" if name == "read" else "read", 200_000)
+
+    def on_message(self, sender, message):
+        pass
+
+
+class Readers(Scenario):
+    """Two agents greet once, and then read."""
+
+    name, title = "readers", "Readers"
+    roles = (Role("r{}", Reader, 2),)
+
+
+def test_a_reply_is_known_by_its_name_and_a_greeting_gives_way():
+    sim = launch(Readers, {}, 1)
+    framer, seen = Framer(sim), []
+    for seconds in (1, 250):
+        sim.run(until=seconds)
+        seen.append([(one.words, one.is_leftward, one.priority.name) for one in framer.network().arrows])
+    reads = [("read", False, "MAIN"), ("read_ok", True, "MAIN")]
+    assert seen == [[("hello", False, "MAIN"), *reads], [("hello", False, "SIDE"), *reads]]
 
 
 @pytest.mark.integration

@@ -1,4 +1,4 @@
-"""What each arrow says agrees with the trace, in all demos under stacked faults and repairs."""
+"""The mark on each arrow agrees with the trace, in all demos under stacked faults and repairs."""
 
 import re
 from collections import Counter
