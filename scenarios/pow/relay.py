@@ -38,6 +38,11 @@ RECENT_REORGS = 8  # remembered per node
 SYNC_INTERVALS = 2  # block intervals between a node's periodic tip announcements
 
 
+def max_timestamp_lead(node: FullNode) -> int:
+    """Return by how many µs the timestamp of a block may be ahead of the clock of `node`."""
+    return MAX_FUTURE_INTERVALS * node.rules.interval
+
+
 def sync_interval(params: PowParams) -> int:
     """Return the time (µs) between a node's periodic tip announcements."""
     return max(SYNC_INTERVALS * round(params.interval * SECOND), round(16 * params.latency * SECOND))
@@ -236,7 +241,7 @@ class FullNode(Agent):
 
     def is_from_future(self, header: Header) -> bool:
         """Return whether the timestamp is too far ahead of the local clock. Such a block may be accepted later."""
-        return header.time > self.ctx.now + MAX_FUTURE_INTERVALS * self.rules.interval
+        return header.time > self.ctx.now + max_timestamp_lead(self)
 
     def store_block(self, record: BlockRecord) -> None:
         """Store a valid block and its arrival time, without changing the tip."""

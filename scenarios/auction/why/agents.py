@@ -187,7 +187,7 @@ def _trust(evidence: RunEvidence, contractor: Contractor) -> Points:
         trust = cluster.next_trust(manager, contractor.id)
         if manager.ctx.steady < manager.barred.get(contractor.id, 0):
             end = clock_moment(evidence, manager, manager.barred[contractor.id])
-            yield by_rule(leases.bar_rule(manager.params), f"{manager.name} bars {contractor.name} until {end}.")
+            yield by_rule(leases.bar_rule(manager), f"{manager.name} bars {contractor.name} until {end}.")
             yield from failures[-1:]
             return
         if trust < 1 and evidence.sim.current_params.rule != "english":

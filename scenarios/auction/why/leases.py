@@ -16,7 +16,8 @@ from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, contractor, messages, notes
 from scenarios.auction.contractor import Contractor
-from scenarios.auction.manager import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR, Manager
+from scenarios.auction.manager import FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR, Manager, bar_length
+from scenarios.auction.participant import bid_validity
 from scenarios.auction.why import leadership
 from scenarios.auction.why.rounds import FAILED_AWARDS, failed_winner
 from scenarios.common.reason_facts import (
@@ -73,11 +74,11 @@ def overdue_rule() -> str:
     return f"A manager stops renewing a lease after {OVERDUE_FACTOR} times the promised time, plus one lease."
 
 
-def bar_rule(params: AuctionParams) -> str:
+def bar_rule(manager: Manager) -> str:
     """State how failed awards lead to a bar."""
     return (
         f"Each failed award multiplies trust by {FAILURE_TRUST_FACTOR:g}, and below {MIN_TRUST:.0%} a manager ignores "
-        f"the bids for {brief_duration(BAR_LEASES * lease_length(params))}."
+        f"the bids for {brief_duration(bar_length(manager))}."
     )
 
 
@@ -252,7 +253,7 @@ def _expired_bid(evidence: RunEvidence, manager: Manager, award: TaskAward) -> P
             rule, f"A bid rejection had closed its bid for {award.task} at {format_moment(arrival(rejection))}."
         )
     else:
-        validity = brief_duration(manager.leases.length + manager.params.reply_timeout + delivered.message.extension)
+        validity = brief_duration(bid_validity(manager) + delivered.message.extension)
         yield by_rule(
             f"A bid is binding for {validity}, and a later award is returned.",
             f"{evidence.names([award.holder])} bid for {award.task} at {format_moment(bids[-1].sent)}, and got the "
@@ -268,7 +269,7 @@ def _missing_skill(winner: str, task: str) -> Statement:
 
 def lowered_trust(evidence: RunEvidence, note: Noted[notes.TrustLowered]) -> Points:
     """Give the rule of trust, and the failure that led to it."""
-    yield by_rule(bar_rule(evidence.sim.params))
+    yield by_rule(bar_rule(one_of(Manager, evidence.sim, note.agent)))
     if failure := latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == note.data.task):
         yield failure
 
@@ -279,7 +280,7 @@ def bar(evidence: RunEvidence, note: Noted[notes.Barred]) -> Points:
     failures = latest_failures(evidence, note.agent, barred)
     listed = join_with_and([f"{one.data.task} at {format_moment(one.time)}" for one in failures])
     facts = f"{evidence.names([barred])} failed {listed}, which left {note.data.trust:.0%}." if failures else ""
-    yield by_rule(bar_rule(evidence.sim.params), facts)
+    yield by_rule(bar_rule(one_of(Manager, evidence.sim, note.agent)), facts)
     yield from failures[-1:]
 
 
@@ -339,7 +340,7 @@ def _expired_at_contractor(evidence: RunEvidence, note: Noted[notes.GaveUp], beg
     rule = f"A contractor stops {brief_duration(length)} after its last confirmed progress report"
     if delivered := last_delivered(award.fates(evidence, messages.Award, to=worker.id)):
         bid = true_time(evidence, worker, delivered.message.sent)
-        validity = length + worker.params.reply_timeout + delivered.message.extension
+        validity = bid_validity(worker) + delivered.message.extension
         if confirmed is None or confirmed + length < bid + validity:
             rule = f"A contractor stops {brief_duration(validity)} after its bid, unless a renewal extends its lease"
             steps = [f"bid for {name} at {format_moment(bid)}"]

@@ -13,6 +13,7 @@ from engine.tools.explanation.reasons.fates import DELIVERED, MISSED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.auction import messages, notes
 from scenarios.auction.manager import KEPT_BIDS, Manager
+from scenarios.auction.participant import bid_validity
 from scenarios.auction.reasons import RoundReasons
 from scenarios.common.reason_facts import (
     arrival,
@@ -121,7 +122,7 @@ def missing_replies(evidence: RunEvidence, manager: Manager, record: TaskRecord,
 
 def _slots_held_by_lost_bids(evidence: RunEvidence, manager: Manager, bidders: set[int], time: int) -> Points:
     """Yield why the `bidders` had no free slot at `time` (µs), if their earlier bids had been lost."""
-    validity = manager.leases.length + manager.params.reply_timeout
+    validity = bid_validity(manager)
     bids = evidence.fates(messages.Bid, since=max(0, time - validity), senders=bidders, to=manager.id)
     if lost := {one.sender for one in bids.with_outcome(*MISSED) if one.sent < time}:
         rule = f"A bid holds a slot until it is answered, or for {brief_duration(validity)}."

@@ -26,7 +26,7 @@ from scenarios.pow.cluster import FoundBlock, canonical_chain, found_blocks, min
 from scenarios.pow.forks import found_at
 from scenarios.pow.messages import GetData, Inv
 from scenarios.pow.miner import Miner
-from scenarios.pow.relay import MAX_FUTURE_INTERVALS, sync_interval
+from scenarios.pow.relay import max_timestamp_lead, sync_interval
 from scenarios.pow.requests import MAX_ATTEMPTS
 
 if TYPE_CHECKING:
@@ -93,7 +93,7 @@ def retry_rule(node: Miner) -> str:
 
 def timestamp_rule(node: Miner) -> str:
     """Return the rule by which `node` ignores blocks from the future."""
-    limit = brief_duration(MAX_FUTURE_INTERVALS * node.rules.interval)
+    limit = brief_duration(max_timestamp_lead(node))
     return f"A node ignores a block that is dated more than {limit} ahead of its clock."
 
 

@@ -21,7 +21,7 @@ from scenarios.common.reason_facts import (
     true_time,
 )
 from scenarios.scaling import messages, notes
-from scenarios.scaling.manager import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK, Manager
+from scenarios.scaling.manager import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK, Manager, overdue_limit
 from scenarios.scaling.records import LASTING_SAMPLES
 from scenarios.scaling.why import autoscaler, tasks
 from scenarios.scaling.why.names import manager_name
@@ -124,7 +124,7 @@ def ejection_rule(manager: Manager, why: str) -> str:
     if why == "hoards":
         return (
             f"A worker that sends heartbeats is ejected after {MAX_OVERDUE_STREAK} tasks in a row that are "
-            f"{brief_duration(tasks.overdue_limit(manager))} overdue."
+            f"{brief_duration(overdue_limit(manager))} overdue."
         )
     if why == "link":
         return (

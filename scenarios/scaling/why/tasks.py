@@ -15,7 +15,7 @@ from scenarios.common.reason_facts import faults_of, is_disturbed, latest_note, 
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.client import resend_timeout
 from scenarios.scaling.faults import SLOWDOWN
-from scenarios.scaling.manager import Manager
+from scenarios.scaling.manager import Manager, overdue_limit
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
@@ -23,11 +23,6 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.scaling.records import WorkerRecord
-
-
-def overdue_limit(manager: Manager) -> int:
-    """Return by how many µs a task must miss its planned end for `manager` to take it back."""
-    return manager.leases.length + manager.slack
 
 
 def _task_fates(evidence: RunEvidence, kind: type, task: int, sender: int, receiver: int) -> Fates:
