@@ -1,0 +1,51 @@
+"""Compares the figures that a rule states with those that a test has measured in a run."""
+
+import re
+
+import pytest
+
+from engine.base.duration import MILLISECOND, SECOND
+from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
+from engine.tools.explanation.reasons.evidence import RunEvidence
+from engine.tools.explanation.reasons.statements import Statement
+from scenarios.reasons import reasons_of
+from tests.support.moments import noted, notes_of, run_until
+
+FIGURE = r"(\d+(?:\.\d+)?)(ms|s|%|)"
+UNITS = {"ms": MILLISECOND, "s": SECOND, "%": 0.01, "": 1}
+ROUNDING = 0.005  # a sentence gives three significant digits
+
+
+def next_note(history, kind, where=lambda note: True):
+    """Advance `history` to the next note of this `kind` for which `where` is true, and return that note."""
+    return [note for note in notes_of(run_until(history, noted(kind, where)), kind) if where(note)][-1]
+
+
+def rule_of(sim, note):
+    """Return the sentences with which the scenario explains `note`, which the latest event has recorded."""
+    points = reasons_of(sim.scenario).rules[type(note.data)](RunEvidence(sim), note)
+    return " ".join([point.text for point in points if isinstance(point, Statement)])
+
+
+def arrivals(sim, kind, to):
+    """Return the events in which a message of this `kind` reached the agent `to`, oldest first."""
+    events = [event for event in sim.trace.ring if (event[KIND], event[TARGET]) == (Kind.DELIVER, to)]
+    return [event for event in events if isinstance(event[MESSAGE], kind)]
+
+
+def count_senders(sim, kind, to):
+    """Return the number of agents from which `to` has received a message of this `kind`."""
+    return len({event[SOURCE] for event in arrivals(sim, kind, to)})
+
+
+def assert_states(text, rule, *measured, within=0):
+    """Check that `text` states `rule`, with the `measured` figures in place of each `{}`. Durations are in µs.
+
+    `within` is the error of the measurement, such as the interval at which an agent checks a deadline.
+    """
+    match = re.search(FIGURE.join(map(re.escape, rule.split("{}"))), text)
+    assert match, f"“{text}” does not state the rule “{rule}”"
+    numbers, units = match.groups()[::2], match.groups()[1::2]
+    stated = [float(number) * UNITS[unit] for number, unit in zip(numbers, units, strict=True)]
+    is_true = list(measured) == pytest.approx(stated, rel=ROUNDING, abs=within)
+    assert is_true, f"A reason says “{match[0]}”, but the run has {list(measured)}"
