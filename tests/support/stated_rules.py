@@ -9,7 +9,7 @@ from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.statements import Statement
 from scenarios.reasons import reasons_of
-from tests.support.moments import noted, notes_of, run_until
+from tests.support.moments import After, notes_of, run_until
 
 FIGURE = r"(\d+(?:\.\d+)?)(ms|s|%|)"
 UNITS = {"ms": MILLISECOND, "s": SECOND, "%": 0.01, "": 1}
@@ -18,7 +18,7 @@ ROUNDING = 0.005  # a sentence gives three significant digits
 
 def next_note(history, kind, where=lambda note: True):
     """Advance `history` to the next note of this `kind` for which `where` is true, and return that note."""
-    return [note for note in notes_of(run_until(history, noted(kind, where)), kind) if where(note)][-1]
+    return [note for note in notes_of(run_until(history, After(kind, where)), kind) if where(note)][-1]
 
 
 def rule_of(sim, note):

@@ -10,7 +10,8 @@ from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kin
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.auction import messages, notes
 from scenarios.auction.headlines import explained_headlines
-from tests.support.note_moments import After, moment_when, notes_of
+from tests.support.guilty_faults import history_of
+from tests.support.moments import After, moment_when, notes_of
 
 pytestmark = pytest.mark.integration
 
@@ -18,7 +19,7 @@ CHEATS = ["at 5s byzantine c-01,c-02 defaulter", *4 * ["at 5s announce leader"]]
 
 
 def moment_at(when, *script, seed=1, **params):
-    return moment_when("auction", seed, list(script), when, params)
+    return moment_when(history_of("auction", seed, list(script), 0, params), when)
 
 
 def deliveries(moment, kind, source, target):
@@ -34,11 +35,11 @@ def deliveries(moment, kind, source, target):
 @pytest.mark.parametrize("seed", [1, 2])
 def test_the_lease_of_a_crashed_contractor_ends_for_lack_of_reports(seed):
     moment = moment_at(After(notes.LeaseLost, plus=0.5), "at 5.5s crash state:working", "at 7.7s restart *", seed=seed)
-    for lost in notes_of(moment, notes.LeaseLost):
+    for lost in notes_of(moment.sim, notes.LeaseLost):
         holder, task = moment.sim.names[lost.data.holder], lost.data.task
         rule, cause = moment.line(f"Lease on {task}").points
         reports = [one for one in deliveries(moment, messages.Progress, holder, "m-1") if one[MESSAGE].task == task]
-        award = next(note for note in notes_of(moment, notes.Awarded) if note.data.task == task)
+        award = next(note for note in notes_of(moment.sim, notes.Awarded) if note.data.task == task)
         assert rule.endswith(f"the lease ended at {format_moment(lost.time)}, after {holder}'s crash.")
         if lost.time == reports[-1][TIME] + 3_000_000:
             assert rule.startswith("A lease ends 3s after the last progress report.")
@@ -60,7 +61,7 @@ def test_a_thawed_manager_ends_only_its_stale_lease():
 def test_a_slow_contractor_loses_its_lease_by_its_timer_and_not_by_a_late_message():
     script = "at 4s slow c-01,c-02,c-03 6x", "at 5s skew w-1 +100ms"
     moment = moment_at(After(notes.LeaseLost), *script, seed=15116)
-    holder = moment.sim.names[notes_of(moment, notes.LeaseLost)[0].data.holder]
+    holder = moment.sim.names[notes_of(moment.sim, notes.LeaseLost)[0].data.holder]
     assert moment.line("Lease on").points[1:] == [
         f"{holder} had been 6× slower since t=4s, which also delays its progress reports."
     ]
@@ -68,8 +69,8 @@ def test_a_slow_contractor_loses_its_lease_by_its_timer_and_not_by_a_late_messag
 
 def test_a_bar_names_the_awards_that_failed():
     moment = moment_at(After(notes.Barred), "at 5s loss 30%", "at 5s slow c-03 10x", seed=15812)
-    [bar] = notes_of(moment, notes.Barred)
-    first, second = [note for note in notes_of(moment, notes.LeaseLost) if note.data.holder == bar.data.contractor]
+    [bar] = notes_of(moment.sim, notes.Barred)
+    first, second = [note for note in notes_of(moment.sim, notes.LeaseLost) if note.data.holder == bar.data.contractor]
     name = moment.sim.names[bar.data.contractor]
     failures = " and ".join([f"{note.data.task} at {format_moment(note.time)}" for note in (first, second)])
     assert f"{name} failed {failures}, which left 25%." in moment.line(f"bars {name}").points[0]
@@ -103,7 +104,7 @@ def test_the_figures_of_an_abandoned_task_add_up(seed, script):
 
 def test_a_past_delay_is_explained_by_the_rounds_that_waited_for_a_frozen_contractor():
     moment = moment_at(22, "at 5s freeze c-04", "at 15s thaw c-04", seed=16005)
-    rounds = [note.time for note in notes_of(moment, notes.Announced) if note.time >= 5_000_000]
+    rounds = [note.time for note in notes_of(moment.sim, notes.Announced) if note.time >= 5_000_000]
     waited = sum([time < 15_000_000 - moment.sim.params.reply_timeout for time in rounds])
     assert moment.status().points[0] == (
         "A round stays open until all contractors have replied, or for 850ms. "
@@ -116,8 +117,8 @@ def test_an_award_counts_the_replies_and_names_the_missing_one():
     price, replies = moment.line("awarded to").points
     start = [
         one
-        for one in notes_of(moment, notes.Announced)
-        if one.data.task == notes_of(moment, notes.Awarded)[-1].data.task
+        for one in notes_of(moment.sim, notes.Announced)
+        if one.data.task == notes_of(moment.sim, notes.Awarded)[-1].data.task
     ]
     assert price == "The lowest bid wins, and sets the price."
     assert f"or for {brief_duration(moment.sim.now - start[-1].time)}. Of 6 contractors" in replies
@@ -126,7 +127,7 @@ def test_an_award_counts_the_replies_and_names_the_missing_one():
 
 def test_an_expired_task_has_its_deadline_and_its_last_round():
     moment = moment_at(16, contractors=2, deadline=3.0)
-    expired = notes_of(moment, notes.Expired)[-1]
+    expired = notes_of(moment.sim, notes.Expired)[-1]
     task = moment.sim.agents[expired.agent].tasks[expired.data.task].task
     rule, last_round = moment.line("expired").points
     assert f"within 3s of its arrival. {task.id} arrived at {format_moment(task.released)}" in rule
@@ -170,7 +171,7 @@ def test_a_leader_that_receives_nothing_prevents_an_election_until_its_renew_dea
     during, after = (moment_at(when, "at 5s partition * > m-1") for when in (9, After(notes.TookOver)))
     _, acks, deadline = during.agent("m-1").points
     assert "heartbeat ack" in acks and "lost in the partition" in acks
-    [stop] = notes_of(after, notes.StoppedRenewing)
+    [stop] = notes_of(after.sim, notes.StoppedRenewing)
     last_acked = deliveries(after, messages.HeartbeatAck, "w-1", "m-1")[-1][MESSAGE].sent
     limit = brief_duration(stop.time - last_acked)
     assert (
@@ -242,8 +243,8 @@ def test_the_price_of_a_shill_is_its_fake_bid():
 
 def test_the_lease_of_a_defaulter_ends_after_its_promised_time():
     moment = moment_at(26, *CHEATS)
-    lost = notes_of(moment, notes.LeaseLost)[0]
-    began = next(note for note in notes_of(moment, notes.Began) if note.data.task == lost.data.task)
+    lost = notes_of(moment.sim, notes.LeaseLost)[0]
+    began = next(note for note in notes_of(moment.sim, notes.Began) if note.data.task == lost.data.task)
     rule, cause = moment.line(f"Lease on {lost.data.task}", 0).points
     assert rule.startswith("A manager stops renewing a lease after 3 times the promised time")
     assert f"with a promise of {brief_duration(began.data.lasts)}" in rule

@@ -14,7 +14,8 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.auction import messages, notes
 from scenarios.auction.why.harms import harm, no_harm
-from tests.support.note_moments import After, moment_when, notes_of
+from tests.support.guilty_faults import history_of
+from tests.support.moments import After, moment_when, notes_of
 
 pytestmark = pytest.mark.integration
 
@@ -34,12 +35,12 @@ QUOTES = "A trader waits up to 850ms for the quotes of its neighbours, and then 
 
 
 def moment_at(when, *script, **params):
-    return moment_when("auction", 1, list(script), when, {**MARKET, **params})
+    return moment_when(history_of("auction", 1, list(script), 0, {**MARKET, **params}), when)
 
 
 def takeover_time(moment):
     """Return the time (µs) of the only takeover, which depends on a random timeout."""
-    [takeover] = notes_of(moment, notes.TookOver)
+    [takeover] = notes_of(moment.sim, notes.TookOver)
     return takeover.time
 
 
@@ -160,7 +161,7 @@ def test_an_english_auction_has_its_step():
 def test_a_bid_for_an_earlier_price_is_late_in_an_open_round():
     # Step 1 waits for c-03 from t=1.1s to t=1.95s, and its bid takes 1.02s. Each later step takes 100ms.
     moment = moment_at(2.2, SHORT, "at 1.12s latency 1.02s c-03 > m-1", rule="english", capacity=4)
-    assert not notes_of(moment, notes.Awarded)
+    assert not notes_of(moment.sim, notes.Awarded)
     assert moment.line("late bid").points == [
         "A manager rejects a bid that arrives after the price has moved. c-03's bid for step 1 arrived at t=2.17s, "
         "when t-01 was at step 4."
@@ -180,7 +181,7 @@ def test_a_lease_ends_after_its_last_renewal():
     renewal = "A lease ends 3s after the last progress report. m-1 last renewed t-01 for c-01 at t=2.2s"
     assert during.agent("m-1").points[0] == f"{renewal}, and the lease ends at {format_moment(after.sim.now)}."
     assert after.line("Lease on t-01").points[0] == f"{renewal}, and the lease ended at t=5.2s, in a partition."
-    [stop] = notes_of(after, notes.GaveUp)
+    [stop] = notes_of(after.sim, notes.GaveUp)
     assert during.agent("c-01").points[0].endswith(f"its lease lasts until {format_moment(stop.time)}.")
     assert after.line("abandons").points[0] == (
         "A contractor stops 3s after its last confirmed progress report. c-01 sent that report on t-01 at t=2.15s, "
@@ -313,7 +314,7 @@ def test_a_thawed_leader_ends_a_stale_lease_and_steps_down():
 
 def test_a_manager_counts_only_the_failures_that_it_has_seen():
     moment = moment_at(After(notes.LeaseLost, count=2, plus=1), LONG, "at 3s freeze m-1", "at 10s thaw m-1")
-    assert [moment.sim.names[note.agent] for note in notes_of(moment, notes.LeaseLost)] == ["s-1", "m-1"]
+    assert [moment.sim.names[note.agent] for note in notes_of(moment.sim, notes.LeaseLost)] == ["s-1", "m-1"]
     assert moment.agent("c-01").points[0] == f"{TRUST} s-1 has a trust of 50% in c-01, after the failed award of t-01."
 
 
@@ -345,7 +346,7 @@ def test_a_defaulter_keeps_its_lease_until_its_work_is_overdue():
 
 def test_a_new_leader_counts_the_time_of_a_defaulter_from_its_takeover():
     moment = moment_at(17, SHORT, "at 0s byzantine c-01 defaulter", "at 1.3s crash m-1", lease=6)
-    [cancelled] = notes_of(moment, notes.GaveUp)
+    [cancelled] = notes_of(moment.sim, notes.GaveUp)
     assert moment.line("abandons").points[0] == (
         f"{OVERDUE} s-1 inherited t-01 and counted that time from {format_moment(takeover_time(moment))}, and the "
         f"cancellation arrived at {format_moment(cancelled.time)}."

@@ -8,7 +8,7 @@ from engine.base.duration import SECOND, format_moment
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 from scenarios.gossip import notes, propagation
 from tests.support.guilty_faults import history_of
-from tests.support.moments import commanded, moment_when, noted, run_until
+from tests.support.moments import After, commanded, moment_when, run_until
 from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
@@ -25,7 +25,7 @@ def run_of(seed, script, **params):
 
 
 def published(version, key="f1"):
-    return noted(notes.Rumour, lambda note: (note.data.key, note.data.version) == (key, version))
+    return After(notes.Rumour, lambda note: (note.data.key, note.data.version) == (key, version))
 
 
 def notes_of(moment, kind, **fields):
@@ -45,7 +45,7 @@ def test_a_frozen_agent_lacks_the_newest_version_until_it_reads_its_messages():
         "With trust=no, agents keep choosing a peer that does not reply.",
         "a-05 lacks version 2 of update f1.",
     ]
-    thawed = run_until(run, noted(notes.Heard, lambda note: note.agent == 4))
+    thawed = run_until(run, After(notes.Heard, lambda note: note.agent == 4))
     assert thawed.now == 30 * SECOND
 
 
@@ -145,7 +145,7 @@ def test_a_pull_cannot_cross_a_one_way_partition():
 
 
 def test_a_rumour_dies_out_by_the_rule_of_its_parameters():
-    moment = moment_when(run_of(1, [], protocol="rumour", mode="push", k=1, update_interval=0), noted(notes.Cold))
+    moment = moment_when(run_of(1, [], protocol="rumour", mode="push", k=1, update_interval=0), After(notes.Cold))
     missed = [agent.name for agent in moment.sim.agents if not agent.facts]
     rule, residue = moment.line("died out").points
     assert rule.startswith("An agent stops spreading a rumour after 1 contact")
@@ -169,8 +169,8 @@ def test_a_deleted_update_returns_without_a_certificate():
 
 def test_an_agent_that_has_deleted_an_update_says_so_until_the_update_returns():
     run = run_of(4, ["at 4s delete a-02 f1"], update_interval=0)
-    assert moment_when(run, noted(notes.Discarded)).agent("a-02").points[0] == "a-02 discarded its copy of f1 at t=4s."
-    assert "discarded" not in moment_when(run, noted(notes.Resurrected)).agent("a-02").text
+    assert moment_when(run, After(notes.Discarded)).agent("a-02").points[0] == "a-02 discarded its copy of f1 at t=4s."
+    assert "discarded" not in moment_when(run, After(notes.Resurrected)).agent("a-02").text
 
 
 def test_a_clock_that_is_ahead_can_bring_a_deleted_update_back():
@@ -180,6 +180,6 @@ def test_a_clock_that_is_ahead_can_bring_a_deleted_update_back():
         "An agent discards or refuses a death certificate 5s after the deletion, by its own clock. So a clock that is "
         "ahead can bring a deleted update back."
     )
-    moment = moment_when(run, noted(notes.Resurrected))
+    moment = moment_when(run, After(notes.Resurrected))
     assert {note.time for note in notes_of(moment, notes.Discarded)} == {(5 + 5) * SECOND}
     assert moment.line("resurrected").text.endswith("from a-03.")

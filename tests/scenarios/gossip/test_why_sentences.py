@@ -12,7 +12,7 @@ from scenarios.gossip import notes
 from scenarios.gossip.messages import Answer
 from scenarios.gossip.why.harms import explain_harm
 from tests.support.guilty_faults import history_of
-from tests.support.moments import commanded, moment_when, noted, notes_of, run_until
+from tests.support.moments import After, commanded, moment_when, notes_of, run_until
 from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
@@ -106,7 +106,7 @@ def test_a_new_version_has_its_publication_and_its_receipts():
 
 def test_a_concurrent_version_names_its_author_and_its_rival():
     run = run_of("at 4s update a-02 f1 left", "at 4s update a-05 f1 right")
-    answers = moment_when(run, noted(notes.ConcurrentVersion)).everything()
+    answers = moment_when(run, After(notes.ConcurrentVersion)).everything()
     assert any("a-05 had not received the version of a-02." in answer.text for answer in answers)
 
 
@@ -126,7 +126,7 @@ def test_a_hot_rumour_has_its_count_and_the_time_until_its_next_version():
         "An agent stops spreading a rumour after 3 contacts in a row that told no peer anything new. "
         "a-01 still spreads f1, with a count of 0."
     )
-    moment = moment_when(run, noted(notes.Interrupted))
+    moment = moment_when(run, After(notes.Interrupted))
     assert round(moment.sim.now / SECOND, 1) == 1.5
     assert moment.line("Version 1 of rumour").points == [
         "A new version replaces the rumour every 1.5s, even while it still spreads."
@@ -156,10 +156,10 @@ def test_a_coin_has_its_probability():
 
 def test_a_death_certificate_expires_after_its_time_to_live():
     run = run_of("at 4s delete a-02 f1", death_certificates=True, certificate_ttl=7)
-    during = moment_when(run, noted(notes.DeletedEverywhere))
+    during = moment_when(run, After(notes.DeletedEverywhere))
     assert during.agent("a-03").points == [f"{CERTIFICATE} a-03 holds one for f1."]
     assert during.line("a-02 deletes").points == [CERTIFICATE]
-    after = moment_when(run, noted(notes.CertificateExpired))
+    after = moment_when(run, After(notes.CertificateExpired))
     assert after.line("has expired").points == [
         f"An agent discards or refuses a death certificate {brief_duration(after.sim.now - 4 * SECOND)} after the "
         "deletion, by its own clock. a-06 was the last to discard it, at t=11s."
@@ -200,7 +200,7 @@ def test_a_skipped_first_version_is_named_by_its_number():
 
 
 def test_past_loss_has_the_slowest_update():
-    sim = run_until(run_of("at 0s loss 60%"), noted(notes.AllKnow))
+    sim = run_until(run_of("at 0s loss 60%"), After(notes.AllKnow))
     assert harm_of(sim, Measure.DELAY, 0) == [
         "A lost message is not sent again. The next try is a new exchange with a random peer, every 1s.",
         f"a-01 published update f1 at t=0s. It reached the last agent at {format_moment(sim.now)}.",
@@ -239,7 +239,7 @@ def test_a_fabricator_has_the_agents_that_store_its_update():
 
 
 def test_a_liar_has_the_agents_that_store_its_text():
-    moment = moment_when(run_of("at 3s byzantine a-05 liar", trust=True), noted(notes.FirstDistrust))
+    moment = moment_when(run_of("at 3s byzantine a-05 liar", trust=True), After(notes.FirstDistrust))
     fooled = [agent.name for agent in moment.sim.agents if "says" in agent.facts["f1"].text and agent.name != "a-05"]
     victim = moment.sim.agents[notes_of(moment.sim, notes.FirstDistrust)[0].agent]
     assert moment.agent("a-05").points[1].endswith(f"The texts of a-05 are stored by {len(fooled)} of 5 other agents.")

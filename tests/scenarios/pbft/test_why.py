@@ -12,7 +12,8 @@ from scenarios.pbft import notes, waiting
 from scenarios.pbft.faults import MISBEHAVIOURS
 from scenarios.pbft.why import requests
 from scenarios.pbft.why.hooks import REASONS
-from tests.support.note_moments import After, history_when, moment_when, notes_of
+from tests.support.guilty_faults import history_of
+from tests.support.moments import After, moment_when, notes_of, run_until
 
 pytestmark = pytest.mark.integration
 
@@ -21,13 +22,13 @@ CRASH = ["at 3s crash primary", "at 3s pay c-1 c-2 5"]
 
 
 def moment_of(seed, script, when, **params):
-    return moment_when("pbft", seed, script, when, params)
+    return moment_when(history_of("pbft", seed, script, 0, params), when)
 
 
 def assert_names_both_timeouts(moment, client, backup):
     """Compare the points about the waits of a `client` and of a `backup` with the timers that expired in the run."""
     for point, kind in ((client, notes.AsksAll), (backup, notes.WantsView)):
-        note = next(one for one in notes_of(moment, kind) if f" {moment.sim.names[one.agent]} " in point)
+        note = next(one for one in notes_of(moment.sim, kind) if f" {moment.sim.names[one.agent]} " in point)
         start = moment.sim.trace.raw_event(note.index)[SENT]
         assert f" {brief_duration(note.time - start)}" in point
         assert re.findall(r"t=[\d.]+s", point) == [format_moment(start), format_moment(note.time)]
@@ -36,7 +37,7 @@ def assert_names_both_timeouts(moment, client, backup):
 @pytest.mark.parametrize(("seed", "timeout"), [(16230, 1.0), (2, 0.6)])
 def test_the_delays_after_a_crash_of_the_primary_add_up(seed, timeout):
     moment = moment_of(seed, CRASH, After(notes.NewView, plus=2), timeout=timeout)
-    start = format_moment(notes_of(moment, notes.NewView)[0].time)
+    start = format_moment(notes_of(moment.sim, notes.NewView)[0].time)
     assert "outage" in moment.status().question
     client, backup, new_view = moment.status().points
     assert_names_both_timeouts(moment, client, backup)
@@ -96,12 +97,12 @@ def test_a_partition_leaves_too_few_votes_until_it_heals():
     healed = moment_of(2, [PARTITION, "at 6s heal"], After(notes.NewView, plus=3))
     lost, start, *_ = healed.status().points
     assert lost.endswith("From t=2s to t=6s, only 2 could exchange messages.")
-    assert start.endswith(f"for view 1 at {format_moment(notes_of(healed, notes.NewView)[0].time)}.")
+    assert start.endswith(f"for view 1 at {format_moment(notes_of(healed.sim, notes.NewView)[0].time)}.")
 
 
 def test_a_replica_in_a_view_change_names_the_frozen_primary_and_why_it_left():
     moment = moment_of(15833, ["at 5s loss 30%", "at 5s freeze r1"], After(notes.WantsView, plus=0.2, count=15))
-    left = [note for note in notes_of(moment, notes.WantsView) if not note.data.joins][-1]
+    left = [note for note in notes_of(moment.sim, notes.WantsView) if not note.data.joins][-1]
     started = moment.sim.trace.raw_event(left.index)[SENT]
     wait, departure, _ = moment.agent(moment.sim.names[left.agent]).points
     assert wait.startswith("View 5 starts when its primary r1") and wait.endswith("r1 has been frozen since t=5s.")
@@ -112,7 +113,10 @@ def test_a_replica_in_a_view_change_names_the_frozen_primary_and_why_it_left():
 def test_a_view_with_a_crashed_primary_is_skipped():
     moment = moment_of(4, ["at 1s crash r0,r1"], After(notes.NewView, plus=2), f=2)
     waits, timeout, primary = moment.status().points
-    assert f"a client's timeout at {format_moment(notes_of(moment, notes.AsksAll)[0].time)} and 2 view changes" in waits
+    assert (
+        f"a client's timeout at {format_moment(notes_of(moment.sim, notes.AsksAll)[0].time)} and 2 view changes"
+        in waits
+    )
     assert timeout.startswith("Once 5 replicas have asked for a view") and "waited for view 1" in timeout
     assert primary.endswith("r1 had been down since t=1s.")
 
@@ -140,9 +144,9 @@ def test_a_restarted_replica_says_how_it_catches_up():
     rule, fate = moment.line("State transfer").points
     assert f"only up to seq {own} " in rule and fate.endswith("lost because r2 was down.")
     assert rule in moment.agent("r2").points
-    later = history_when(
-        "pbft", 16761, script, After(notes.Final, count=moment.sim.params.log_size + 1, since=9), {}
-    ).sim
+    later = run_until(
+        history_of("pbft", 16761, script, 0), After(notes.Final, count=moment.sim.params.log_size + 1, since=9)
+    )
     assert not any(isinstance(point, Noted) for point in REASONS.agent(RunEvidence(later), later.agents[2]))
 
 
@@ -163,7 +167,7 @@ def test_an_equivocating_primary_splits_the_votes_and_is_replaced():
     later = moment_of(3, script, After(notes.NewView, plus=2))
     assert later.agent("r0").text.startswith("r0 is a backup")
     assert (
-        f"r1 replaced it as primary at {format_moment(notes_of(later, notes.NewView)[0].time)}"
+        f"r1 replaced it as primary at {format_moment(notes_of(later.sim, notes.NewView)[0].time)}"
         in later.agent("r0").text
     )
 

@@ -19,7 +19,7 @@ from scenarios.pbft import cluster, notes
 from scenarios.pbft.why import status, view_changes
 from scenarios.pbft.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
-from tests.support.note_moments import After, history_when, notes_of
+from tests.support.moments import After, notes_of, run_until
 from tests.support.questions import Moment
 
 PARAMS = {"f": 2, "rate": 0.0, "latency": 0.02, "latency_model": "constant", "timeout": 0.8, "checkpoint_interval": 4}
@@ -272,7 +272,9 @@ CASES = sorted([*STATUS_LINES, *AGENTS, *LINES, *ATTACKS], key=lambda case: case
 
 def history_at(name, when):
     script, params = RUNS[name]
-    return history_when("pbft", 1, script, when, params)
+    history = history_of("pbft", 1, script, 0, params)
+    run_until(history, when)
+    return history
 
 
 @lru_cache(maxsize=1)
@@ -310,7 +312,7 @@ def test_an_idle_client_has_the_time_until_its_next_request():
 @pytest.mark.integration
 def test_a_longer_timeout_is_the_one_that_the_replica_has_waited():
     moment = moment_at("three primaries down", VIEW_STARTED)
-    left = next(note for note in notes_of(moment, notes.WantsView) if note.data.view == 3)
+    left = next(note for note in notes_of(moment.sim, notes.WantsView) if note.data.view == 3)
     start = moment.sim.trace.raw_event(left.index)[SENT]
     assert left.time - start > moment.sim.params.timeout_us
     assert moment.line("View 3 started").points[1] == (

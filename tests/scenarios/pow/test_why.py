@@ -17,7 +17,7 @@ from scenarios.pow.messages import GetData, Inv
 from scenarios.reasons import reasons_of
 from scenarios.registry import find
 from tests.support.guilty_faults import history_of
-from tests.support.moments import commanded, moment_when, noted, run_until
+from tests.support.moments import After, commanded, moment_when, run_until
 from tests.support.questions import Moment
 from widgets.main_view.kinds.chain.forks import find_fork
 
@@ -89,7 +89,7 @@ def test_a_third_branch_on_two_sides_is_a_fork_within_one_side():
 def test_a_reorg_says_how_its_own_two_branches_began(seed, script):
     run = run_of(seed, script, latency=1.5)
     for _ in range(4):
-        moment = moment_when(run, noted(notes.Reorg))
+        moment = moment_when(run, After(notes.Reorg))
         reorg = notes_of(moment, notes.Reorg)[-1].data
         left = branch_of(moment, reorg.left, reorg.depth)[0]
         joined = branch_of(moment, reorg.joined, reorg.height - left.data.height + 1)[0]
@@ -105,19 +105,19 @@ def test_a_reorg_says_how_its_own_two_branches_began(seed, script):
 
 def test_a_miner_has_its_reorg_until_it_has_a_later_block():
     run = run_of(1, [])
-    moment = moment_when(run, noted(notes.Reorg))
+    moment = moment_when(run, After(notes.Reorg))
     reorg = notes_of(moment, notes.Reorg)[-1]
     name = moment.sim.names[reorg.agent]
     switch = f"At {format_moment(reorg.time)}, {name} switched to the branch of {reorg.data.joined}"
     assert switch in moment.agent(name).points[0]
     assert (
-        "switched" not in moment_when(run, noted(notes.Adopted, lambda one: one.agent == reorg.agent)).agent(name).text
+        "switched" not in moment_when(run, After(notes.Adopted, lambda one: one.agent == reorg.agent)).agent(name).text
     )
 
 
 def test_a_tie_has_no_messages_that_an_unrelated_crash_has_lost():
     run = run_of(16722, ["at 1s crash miner-3"])
-    moment = moment_when(run, noted(notes.Aside))
+    moment = moment_when(run, After(notes.Aside))
     answers = [moment.agent(name) for name in moment.sim.names if name != "miner-3"]
     tied = [answer.text for answer in answers if answer.text.startswith("In a tie")]
     assert tied and not re.search("lost|miner-3", " ".join(tied))
@@ -125,7 +125,7 @@ def test_a_tie_has_no_messages_that_an_unrelated_crash_has_lost():
 
 def test_a_fork_says_how_the_rival_in_its_line_depends_on_the_missing_block():
     run = run_of(15823, ["at 0s partition miner-[1-4] | *"])
-    moment = moment_when(run, noted(notes.Fork, lambda one: one.data.height > 1 and not one.data.behind))
+    moment = moment_when(run, After(notes.Fork, lambda one: one.data.height > 1 and not one.data.behind))
     fork = notes_of(moment, notes.Fork)[-1].data
     first = branch_of(moment, fork.rival, fork.height)[0].data.block
     point = moment.line(f"competing with {fork.rival}").points[0]
@@ -166,8 +166,8 @@ def test_a_past_fork_has_the_partition_and_its_reorg_after_its_blocks_are_pruned
 
 def test_a_partition_that_other_nodes_bridge_is_not_blamed_for_a_missing_block():
     run = run_of(1, ["at 0s partition miner-1 | miner-2"])
-    run_until(run, noted(notes.Mined, lambda one: one.agent == 1))
-    answer = moment_when(run, noted(notes.Adopted, lambda one: one.agent > 1)).agent("miner-1")
+    run_until(run, After(notes.Mined, lambda one: one.agent == 1))
+    answer = moment_when(run, After(notes.Adopted, lambda one: one.agent > 1)).agent("miner-1")
     assert "lacks" in answer.points[0] and "cut by the partition" not in answer.text
 
 
@@ -188,7 +188,7 @@ def test_a_new_latency_has_its_rule_and_nothing_about_an_earlier_partition():
 
 def test_a_reason_that_gives_the_times_of_a_fault_reports_it_as_named():
     run = run_of(1, ["at 10s eclipse miner-2 miner-3"])
-    moment = moment_when(run, noted(notes.Eclipsed))
+    moment = moment_when(run, After(notes.Eclipsed))
     assert moment.questions.about_agent(1).faults == {span.start.event for span in run.sim.fault_log.spans.active()}
 
 
@@ -234,7 +234,7 @@ def test_loss_names_the_lost_announcement():
         return [one for one in events if block.data.block in map(short_id, one[MESSAGE].blocks)]
 
     run = run_of(5, ["at 0s loss 60%"])
-    block = notes_of(moment_when(run, noted(notes.Mined)), notes.Mined)[0]
+    block = notes_of(moment_when(run, After(notes.Mined)), notes.Mined)[0]
     moment = moment_when(run, lost)
     finder, name = moment.sim.names[block.agent], moment.sim.names[lost(moment.sim)[-1][TARGET]]
     point = moment.agent(name).points[1]
@@ -275,7 +275,7 @@ def test_a_successful_double_spend_has_the_shipment_and_the_winning_branch():
 
 def test_a_weak_double_spender_gives_up_at_its_deficit():
     run = run_of(7, [], attacker="double-spend", premined=0, attacker_share=0.1)
-    moment = moment_when(run, noted(notes.DoubleSpendEnds))
+    moment = moment_when(run, After(notes.DoubleSpendEnds))
     end = notes_of(moment, notes.DoubleSpendEnds)[-1].data
     assert moment.line("Double spend failed").points == [
         f"With 10% of the hash power, miner-8 gives up when it is {end.against - end.blocks} blocks behind."
@@ -321,6 +321,6 @@ def test_the_scenarios_that_reuse_the_miners_have_no_reasons(name):
 def test_a_reorg_after_a_heal_says_what_the_node_waited_for():
     run = run_of(33202, ["at 15s partition miner-1,miner-2,miner-3 | *", "at 65s heal"])
     run_until(run, commanded("heal"))
-    _, link, rule = moment_when(run, noted(notes.Reorg)).line("Reorg on").points
+    _, link, rule = moment_when(run, After(notes.Reorg)).line("Reorg on").points
     assert link.endswith("was cut by the partition from t=15s to t=65s.")
     assert rule.startswith("A node that has missed a block waits for a later one")

@@ -20,7 +20,7 @@ from scenarios.pow.cluster import canonical_chain
 from scenarios.pow.messages import GetData
 from scenarios.pow.why.harms import explain_harm
 from tests.support.guilty_faults import history_of
-from tests.support.moments import commanded, moment_when, noted
+from tests.support.moments import After, commanded, moment_when
 from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
@@ -61,7 +61,7 @@ def harm_of(moment, measure, start):
 
 
 def adopted(agent, height):
-    return noted(notes.Adopted, lambda one: (one.agent, one.data.height) == (agent, height))
+    return After(notes.Adopted, lambda one: (one.agent, one.data.height) == (agent, height))
 
 
 # Mining
@@ -94,7 +94,7 @@ def test_a_crash_lowers_the_hash_power_and_leaves_the_miner_behind():
 
 def test_a_retarget_has_its_period_and_the_change_of_hash_power():
     run = run_of("at 3s hashpower miner-4 0.4", retarget=3, latency=0.001)
-    moment = moment_when(run, noted(notes.Retarget, lambda one: one.data.height == 6))
+    moment = moment_when(run, After(notes.Retarget, lambda one: one.data.height == 6))
     first, second = notes_of(moment, notes.Retarget)
     took = second.time - first.time
     assert second.data.after / second.data.before == pytest.approx(15 * SECOND / took, rel=0.01)
@@ -160,7 +160,7 @@ def test_loss_counts_the_requests_for_a_block_and_has_their_timeout():
 
 def test_a_slow_clock_sees_a_block_in_the_future_until_the_stated_limit():
     run = run_of("at 0s skew miner-1 -70s")
-    moment = moment_when(run, noted(notes.Mined))
+    moment = moment_when(run, After(notes.Mined))
     block = notes_of(moment, notes.Mined)[0]
     assert moment.agent("miner-1").points[1] == f"{TIMESTAMP} For miner-1, {block.data.block} is 70s ahead."
     later = moment_when(run, lambda sim: sim.now > block.time + (70 - 60) * SECOND)
@@ -181,7 +181,7 @@ def test_a_withholder_counts_its_blocks():
 
 def test_a_selfish_miner_that_is_well_ahead_keeps_its_lead():
     run = run_of(attacker="selfish", attacker_share=0.45)
-    moment = moment_when(run, noted(notes.Revealed, lambda _: len(run.sim.agents[3].hidden) > 1))
+    moment = moment_when(run, After(notes.Revealed, lambda _: len(run.sim.agents[3].hidden) > 1))
     count = len(moment.sim.agents[3].hidden)
     assert moment.line("withholds").points == [SELFISH]
     assert moment.line("publishes").text.endswith(
@@ -205,7 +205,7 @@ def test_a_selfish_miner_wins_a_race():
 
 def test_a_selfish_miner_overrides_a_rival():
     moment = moment_when(
-        run_of(seed=4, attacker="selfish", attacker_share=0.35), noted(notes.Mined, lambda one: one.data.height == 2)
+        run_of(seed=4, attacker="selfish", attacker_share=0.35), After(notes.Mined, lambda one: one.data.height == 2)
     )
     assert [(name, height) for _, name, height in blocks_of(moment)] == [("miner-4", 1), ("miner-1", 1), ("miner-4", 2)]
     assert moment.line("publishes").text.endswith(
@@ -215,7 +215,7 @@ def test_a_selfish_miner_overrides_a_rival():
 
 def test_a_double_spend_succeeds():
     run = run_of("at 0s hashpower miner-4 0.6", "at 1s double-spend miner-4 miner-1 2")
-    moment = moment_when(run, noted(notes.Defrauded))
+    moment = moment_when(run, After(notes.Defrauded))
     (shipped,), (win,) = notes_of(moment, notes.Shipped), notes_of(moment, notes.DoubleSpendWins)
     paid = next(
         one.data.height for one in notes_of(moment, notes.Included) if shipped.data.transfer in one.data.transfers

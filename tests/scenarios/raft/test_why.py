@@ -12,13 +12,13 @@ from scenarios.raft.faults import MISBEHAVIOURS
 from scenarios.raft.headlines import headlines
 from scenarios.raft.stores import Answered, Asked
 from tests.support.guilty_faults import history_of
-from tests.support.note_moments import After, moment_when, notes_of
+from tests.support.moments import After, moment_when, notes_of
 
 pytestmark = pytest.mark.integration
 
 
 def moment_of(seed, script, when, **params):
-    return moment_when("raft", seed, script, when, params)
+    return moment_when(history_of("raft", seed, script, 0, params), when)
 
 
 def agent_of(moment, name):
@@ -46,7 +46,7 @@ def test_a_leader_that_hears_nothing_is_not_replaced():
     assert "The heartbeats of s1 were still arriving at" in election
     healed = moment_of(15773, ["at 2s partition * > s1", "at 4s heal"], After(Answered, plus=0.5, since=4))
     assert "The heartbeats of s1 were still arriving at" in healed.status().text
-    assert len(notes_of(healed, notes.Elected)) == 1
+    assert len(notes_of(healed.sim, notes.Elected)) == 1
 
 
 def test_delayed_heartbeats_are_not_said_to_prevent_an_election():
@@ -59,7 +59,7 @@ def test_delayed_heartbeats_are_not_said_to_prevent_an_election():
 
 def test_a_narrow_range_of_timeouts_splits_the_vote():
     moment = moment_of(16253, [], After(notes.Stands, plus=0.1, since=2.8), election_timeout="150ms-152ms")
-    term = notes_of(moment, notes.Stands)[-1].data.term
+    term = notes_of(moment.sim, notes.Stands)[-1].data.term
     assert all(server.voted_for == server.id for server in cluster.servers(moment.sim))
     assert re.fullmatch(
         rf"A server votes only once in each term\. s1, s2, s3 and 2 more became candidates for term {term} .*, and "
@@ -94,7 +94,7 @@ def test_a_deposed_leader_has_its_conflicting_entry_and_its_step_down():
     conflict, step_down, _ = moment.agent("s1").points
     assert "s1's entry 13 was never committed. It is from term 2, and that of the leader s5 is from term 3" in conflict
     assert step_down.startswith("A leader steps down when any message has a higher term")
-    [deletion] = notes_of(moment_of(16251, script, After(notes.Overwrites)), notes.Overwrites)
+    [deletion] = notes_of(moment_of(16251, script, After(notes.Overwrites)).sim, notes.Overwrites)
     assert (deletion.agent, deletion.data.first) == (moment.sim.ids["s1"], 13)
 
 
@@ -109,7 +109,7 @@ def test_a_follower_whose_acknowledgements_are_lost_is_not_said_to_conflict():
 
 def test_a_client_that_wrote_to_a_crashed_leader_waits_for_its_timeout():
     moment = moment_of(15870, ["at 0.35s crash leader"], After(Asked, plus=0.1, since=0.35))
-    asked = notes_of(moment, Asked)[-1]
+    asked = notes_of(moment.sim, Asked)[-1]
     client = moment.sim.agents[asked.agent]
     remaining = format_remaining(client.ctx.timers["retry"][TIME] - moment.sim.now)
     rule, fate, *_ = moment.agent(client.name).points
@@ -120,7 +120,7 @@ def test_a_client_that_wrote_to_a_crashed_leader_waits_for_its_timeout():
 def test_an_election_in_progress_starts_with_the_timeout_that_came_before_it():
     moment = moment_of(16251, ["at 1s crash leader"], After(notes.Stands, plus=0.002, since=1))
     timeout, votes, *_ = moment.status().points
-    assert timeout.endswith(f"timed out at {format_moment(notes_of(moment, notes.Stands)[-1].time)}.")
+    assert timeout.endswith(f"timed out at {format_moment(notes_of(moment.sim, notes.Stands)[-1].time)}.")
     assert votes.endswith("has only its own.")
 
 
@@ -129,8 +129,8 @@ def test_an_outage_passes_through_the_timeout_the_election_and_the_retry(seed, f
     moment = moment_of(
         seed, [f"at 1s {fault}"], After(notes.Elected, plus=0.55, since=1), election_timeout="200ms-350ms"
     )
-    campaign = next(note for note in notes_of(moment, notes.Stands) if note.time > SECOND)
-    elected, leader = notes_of(moment, notes.Elected)[-1], cluster.current_leader(moment.sim)
+    campaign = next(note for note in notes_of(moment.sim, notes.Stands) if note.time > SECOND)
+    elected, leader = notes_of(moment.sim, notes.Elected)[-1], cluster.current_leader(moment.sim)
     timeout, election, retry = moment.status().points
     assert (
         f"after a random 200ms to 350ms without a message from a leader. {moment.sim.names[campaign.agent]} " in timeout
@@ -138,7 +138,7 @@ def test_an_outage_passes_through_the_timeout_the_election_and_the_retry(seed, f
     assert timeout.endswith(f"timed out at {format_moment(campaign.time)}.")
     assert f"{leader.name} won term {leader.term} at {format_moment(elected.time)}," in election
     assert retry.startswith("A client waits 350ms for a reply")
-    assert any(retry.endswith(f"reply at {format_moment(note.time)}.") for note in notes_of(moment, Answered))
+    assert any(retry.endswith(f"reply at {format_moment(note.time)}.") for note in notes_of(moment.sim, Answered))
 
 
 def test_an_isolated_leader_learns_of_its_successor_after_the_heal():
@@ -148,7 +148,7 @@ def test_an_isolated_leader_learns_of_its_successor_after_the_heal():
     moment = moment_of(5, script, After(notes.StepsDown))
     rule, successor, fate = moment.line("s2 steps down").points
     assert rule.endswith(f"term 2 in the heartbeat from s5 at {format_moment(moment.sim.now)}.")
-    assert successor == f"s5 had led term 2 since {format_moment(notes_of(moment, notes.Elected)[-1].time)}."
+    assert successor == f"s5 had led term 2 since {format_moment(notes_of(moment.sim, notes.Elected)[-1].time)}."
     assert "lost in the partition" in fate
 
 
@@ -172,7 +172,7 @@ def test_a_server_that_returns_with_a_high_term_deposes_the_leader():
     refused = moment_of(3, script, After(notes.Stands, plus=0.05, since=1.5))
     assert "log is less up-to-date than its own. s2, s3, s4 and s5 gave it no vote." in refused.agent("s1").text
     moment = moment_of(3, script, After(notes.Elected, plus=0.6, since=1.5))
-    term = notes_of(moment, notes.StepsDown)[0].data.term
+    term = notes_of(moment.sim, notes.StepsDown)[0].data.term
     assert f"s5 got term {term} in the heartbeat reply from s1" in moment.status().points[0]
     assert moment.status().points[0].endswith(f"{term - 1} elections without a winner had raised the term.")
 

@@ -20,7 +20,7 @@ from scenarios.raft.stores import Answered, Asked
 from scenarios.raft.views import election_timer
 from scenarios.raft.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
-from tests.support.note_moments import After, moment_when, notes_of
+from tests.support.moments import After, moment_when, notes_of
 from tests.support.questions import Moment
 
 PARAMS = {
@@ -183,7 +183,7 @@ CASES = sorted([*STATUS_LINES, *AGENTS, *LINES], key=lambda case: case[0])
 @lru_cache(maxsize=1)
 def moment_at(name, when):
     script, params = RUNS[name]
-    return moment_when("raft", 1, script, when, params)
+    return moment_when(history_of("raft", 1, script, 0, params), when)
 
 
 def sentences_about_delay(moment, start):
@@ -218,7 +218,7 @@ def test_the_followers_of_a_crashed_leader_have_their_last_contact_and_their_tim
 
 def test_an_outage_has_the_times_of_the_timeout_the_election_and_each_attempt():
     moment = moment_at("leader down", After(Answered, count=2))
-    campaign = notes_of(moment, notes.Stands)[1]
+    campaign = notes_of(moment.sim, notes.Stands)[1]
     name, asked = moment.sim.names[campaign.agent], format_moment(campaign.time)
     assert moment.line("candidate for term 2").points[0] == (
         f"{TIMEOUT_RULE} {name} last heard from s1 at t=0.48s, and timed out at {asked}."
@@ -234,7 +234,7 @@ def test_an_outage_has_the_times_of_the_timeout_the_election_and_each_attempt():
 
 def test_a_repeated_campaign_has_the_term_and_the_time_of_the_previous_one():
     moment = Moment(history_of("raft", 1, ["at 0s partition s1 | *", "at 0.1s campaign s1"], 0.71, PARAMS))
-    [_, second] = [note for note in notes_of(moment, notes.Stands) if note.agent == moment.sim.ids["s1"]]
+    [_, second] = [note for note in notes_of(moment.sim, notes.Stands) if note.agent == moment.sim.ids["s1"]]
     assert moment.line("s1 becomes a candidate for term 2").points[0] == (
         "A server tries again if it has not won within a random 400ms to 600ms. s1 asked for votes for term 1 at "
         f"t=0.1s, and timed out at {format_moment(second.time)}."
@@ -251,6 +251,6 @@ def test_a_slow_commit_has_the_latency_of_its_request_and_the_rule_that_it_waite
 
 
 def test_an_idle_client_has_the_time_until_its_next_request():
-    moment = moment_when("raft", 1, [], 0.001, PARAMS | {"rate": 0.25})
+    moment = moment_when(history_of("raft", 1, [], 0, PARAMS | {"rate": 0.25}), 0.001)
     due = moment.sim.agents[moment.sim.ids["c-1"]].ctx.timers["next"][TIME] - moment.sim.now
     assert moment.agent("c-1").text.endswith(f"c-1 has none pending, and its timer has {format_remaining(due)} left.")

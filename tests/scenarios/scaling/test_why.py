@@ -8,7 +8,8 @@ from engine.base.duration import SECOND, format_moment
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.headlines import headlines
-from tests.support.note_moments import After, moment_when, notes_of
+from tests.support.guilty_faults import history_of
+from tests.support.moments import After, moment_when, notes_of
 
 pytestmark = pytest.mark.integration
 
@@ -16,7 +17,7 @@ IGNORES_QUEUE = "The autoscaler ignores the queue, and scales up only above 77% 
 
 
 def moment_at(when, *script, seed=1, **params):
-    return moment_when("scaling", seed, list(script), when, params)
+    return moment_when(history_of("scaling", seed, list(script), 0, params), when)
 
 
 def deliveries(moment, kind, source):
@@ -44,7 +45,7 @@ def test_a_crashed_worker_keeps_its_tasks_until_its_lease_expires(seed):
 def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
     moment = moment_at(26, "at 10s slow w-1 10x", "at 12s loss 30%", seed=40505)
     heard = deliveries(moment, (messages.Heartbeat, messages.Hello), "w-1")[-1][TIME]  # both start the lease anew
-    dead = notes_of(moment, notes.Dead)[-1].time
+    dead = notes_of(moment.sim, notes.Dead)[-1].time
     assert any(heard < event[TIME] < dead for event in deliveries(moment, messages.Result, "w-1"))
     answer = moment.line("declares w-1 dead").text
     assert f"No heartbeat of w-1 arrived from {format_moment(heard)} to {format_moment(dead)}" in answer
@@ -53,7 +54,7 @@ def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
 
 def test_a_queue_after_the_coordinators_restart_is_traced_to_the_scale_down():
     moment = moment_at(24, "at 12s crash coordinator", "at 18s restart coordinator", seed=40503)
-    shrinks = notes_of(moment, notes.Shrinks)[-1]
+    shrinks = notes_of(moment.sim, notes.Shrinks)[-1]
     sentence = f"At {format_moment(shrinks.time)}, the autoscaler shrank the pool from {shrinks.data.before} to"
     assert sentence in moment.status().text and sentence in moment.agent("coordinator").text
 
@@ -65,7 +66,7 @@ def test_a_harm_before_the_lease_expires_says_why_no_replacement_started():
 def test_the_harm_of_a_crash_passes_through_the_lease_and_the_start_of_a_replacement():
     moment = moment_at(17, "at 2s crash w-1")
     heard = deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME]
-    [dead], [decision], ready = (notes_of(moment, kind) for kind in (notes.Dead, notes.Reconciled, notes.Ready))
+    [dead], [decision], ready = (notes_of(moment.sim, kind) for kind in (notes.Dead, notes.Reconciled, notes.Ready))
     lease, replacement = moment.status().points[:2]
     assert lease.endswith(f"from {format_moment(heard)} to {format_moment(dead.time)}, because of its crash.")
     assert replacement.endswith(
@@ -87,7 +88,7 @@ def test_a_suspicion_names_what_kept_the_heartbeats_away(fault, cause):
     [rule] = moment.line("suspects w-1, silent").points
     assert rule.startswith("The coordinator suspects a worker after 3s without a heartbeat.")
     assert rule.endswith(f"because {cause}.")
-    assert 0 <= notes_of(moment, notes.Suspected)[0].data.silence - 3 * SECOND <= SECOND // 2
+    assert 0 <= notes_of(moment.sim, notes.Suspected)[0].data.silence - 3 * SECOND <= SECOND // 2
 
 
 def test_a_worker_that_has_just_crashed_has_missed_no_heartbeat():
@@ -124,7 +125,7 @@ def test_an_ejection_for_a_slow_link_compares_the_heartbeats():
 
 def test_an_ejection_for_slow_tasks_has_the_average_that_decided_it():
     moment = moment_at(After(notes.Ejected), "at 4.08s byzantine w-1 slow", seed=3)
-    [ejected] = notes_of(moment, notes.Ejected)
+    [ejected] = notes_of(moment.sim, notes.Ejected)
     rule, mode = moment.line("ejects w-1").points
     limit, pace = map(float, re.findall(r"([\d.]+)×", rule))
     assert limit == 4 <= pace == pytest.approx(ejected.data.pace / 1000, abs=0.05)
@@ -150,7 +151,7 @@ def test_a_queue_under_a_load_spike_has_the_measured_arrivals_and_completions():
     [flow] = [point for point in moment.agent("coordinator").points if "the clients submitted" in point]
     earlier = moment_at(float(re.search(r"Since t=([\d.]+)s", flow)[1]), "at 2s crash w-1")
     arrived = cluster.clients(moment.sim).arrived - cluster.clients(earlier.sim).arrived
-    done = len(notes_of(moment, notes.Done)) - len(notes_of(earlier, notes.Done))
+    done = len(notes_of(moment.sim, notes.Done)) - len(notes_of(earlier.sim, notes.Done))
     assert "3× the usual" in flow and flow.endswith(f"submitted {arrived} tasks, and the pool completed {done}.")
     assert abs(arrived - done - cluster.count_queued(moment.sim)) <= cluster.pool_size(moment.sim)
 
@@ -161,7 +162,7 @@ def test_a_queue_under_a_load_spike_has_the_measured_arrivals_and_completions():
 )
 def test_loss_does_its_harm_by_blocking_workers_until_a_resend(seed, until, script):
     moment = moment_at(until, *script, seed=seed)
-    resends = notes_of(moment, notes.Resent)
+    resends = notes_of(moment.sim, notes.Resent)
     first = moment.status().points[0]
     assert first.startswith("Losing an assigned task or a result blocks the worker")
     assert first.endswith(f"{len(resends)} times from {format_moment(resends[0].time)} on.")
@@ -169,7 +170,7 @@ def test_loss_does_its_harm_by_blocking_workers_until_a_resend(seed, until, scri
 
 def test_an_overload_is_explained_by_the_threshold_of_shedding_and_the_limit_of_the_pool():
     moment = moment_at(After(notes.Degraded, plus=4), "at 2s spike x10 for 15s")
-    [saturated] = notes_of(moment, notes.Degraded)
+    [saturated] = notes_of(moment.sim, notes.Degraded)
     answer = moment.status()
     assert "above 2 queued tasks per worker" in answer.points[0] and saturated.data.waiting > 2 * saturated.data.workers
     assert answer.points[0].endswith(f"limit of 8 workers, with {saturated.data.waiting} queued.")

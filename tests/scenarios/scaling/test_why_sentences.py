@@ -15,7 +15,8 @@ from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, Reported
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.headlines import headlines
 from scenarios.scaling.why.hooks import REASONS
-from tests.support.note_moments import After, history_when
+from tests.support.guilty_faults import history_of
+from tests.support.moments import After, run_until
 from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
@@ -118,7 +119,7 @@ STATUS_LINES = [
         "messages from t=1s on.",
     ),
     (
-        "slow network", After(notes.Done, count=7), STATUS,
+        "slow network", After(notes.Done, count=7, plus=0.001), STATUS,
         "A worker gets no new task while its result is over 100ms late. Assigned tasks and results took up to 300ms.",
     ),
     (
@@ -334,7 +335,9 @@ CASES = [*STATUS_LINES, *AGENTS, *LINES, *ATTACKS]
 
 def history_at(name, when):
     script, params = RUNS[name]
-    return history_when("scaling", 1, script, when, params)
+    history = history_of("scaling", 1, script, 0, params)
+    run_until(history, when)
+    return history
 
 
 @pytest.mark.parametrize(
