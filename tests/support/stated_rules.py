@@ -1,4 +1,4 @@
-"""Compares the figures that a rule states with those that a test has measured in a run."""
+"""Compares the numbers that a rule states with those that a test has measured in a run."""
 
 import re
 
@@ -11,7 +11,7 @@ from engine.tools.explanation.reasons.statements import Statement
 from scenarios.reasons import reasons_of
 from tests.support.moments import After, notes_of, run_until
 
-FIGURE = r"(\d+(?:\.\d+)?)(ms|s|%|)"
+NUMBER = r"(\d+(?:\.\d+)?)(ms|s|%|)"
 UNITS = {"ms": MILLISECOND, "s": SECOND, "%": 0.01, "": 1}
 ROUNDING = 0.005  # a sentence gives three significant digits
 
@@ -39,11 +39,11 @@ def count_senders(sim, kind, to):
 
 
 def assert_states(text, rule, *measured, within=0):
-    """Check that `text` states `rule`, with the `measured` figures in place of each `{}`. Durations are in µs.
+    """Check that `text` states `rule`, with the `measured` numbers in place of each `{}`. Durations are in µs.
 
     `within` is the error of the measurement, such as the interval at which an agent checks a deadline.
     """
-    match = re.search(FIGURE.join(map(re.escape, rule.split("{}"))), text)
+    match = re.search(NUMBER.join(map(re.escape, rule.split("{}"))), text)
     assert match, f"“{text}” does not state the rule “{rule}”"
     numbers, units = match.groups()[::2], match.groups()[1::2]
     stated = [float(number) * UNITS[unit] for number, unit in zip(numbers, units, strict=True)]

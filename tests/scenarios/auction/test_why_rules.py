@@ -1,4 +1,4 @@
-"""Each rule that a reason of the auction states has the figures that a run shows."""
+"""Each rule that a reason of the auction states has the numbers that a run shows."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Each rule that a reason of proof of work states has the figures that a run shows."""
+"""Each rule that a reason of proof of work states has the numbers that a run shows."""
 
 import pytest
 
@@ -25,7 +25,7 @@ def test_the_period_and_the_largest_factor_of_a_retarget(change):
 
 @pytest.mark.parametrize("confirmations", [2, 3])
 def test_the_confirmations_after_which_a_merchant_ships(confirmations):
-    run = run_of("at 0s hashpower miner-4 0.6", f"at 1s double-spend miner-4 miner-1 {confirmations}")
+    run = run_of("at 0s hashpower miner-4 0.01", f"at 1s double-spend miner-4 miner-1 {confirmations}", premined=0)
     shipped = next_note(run, notes.Shipped)
     paid = next(one for one in notes_of(run.sim, notes.Included) if shipped.data.transfer in one.data.transfers)
     depth = run.sim.agents[shipped.agent].tree.tip.height - paid.data.height + 1
