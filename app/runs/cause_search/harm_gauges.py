@@ -127,7 +127,7 @@ class Gauge(NamedTuple):
         return {
             Measure.VIOLATION: f"the violation of {self.harm.invariant}",
             Measure.FAILURES: f"the {plural_noun(noun)} {verb}",
-            Measure.OUTAGE: "the outage",
+            Measure.OUTAGE: "the earlier outage" if self.harm.is_past else "the outage",
             Measure.FORK: "the long fork",
             Measure.BACKLOG: "the backlog",
             Measure.DELAY: "the slower spread" if work.spread_time else "the longer delay",

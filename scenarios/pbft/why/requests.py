@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from engine.base.duration import brief_duration, format_moment
 from engine.protocols.replicated import Request
 from engine.runtime.observers.fault_kinds import HONEST, FaultKind
+from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import (
     delayed,
@@ -135,8 +136,7 @@ def no_quorum(evidence: RunEvidence) -> Statement:
 
 
 def _missing_replies(evidence: RunEvidence, client: Client, executed: list[int]) -> Points:
-    yield f"{evidence.names(executed)} {has(evidence, len(executed))} executed the request."
-    yield evidence.fates(
+    replies = evidence.fates(
         m.Reply,
         since=0,
         senders=[replica for replica in executed if replica not in client.results] or executed,
@@ -144,3 +144,5 @@ def _missing_replies(evidence: RunEvidence, client: Client, executed: list[int])
         where=lambda reply: reply.timestamp == client.timestamp,
         about=f"for request {client.timestamp}",
     )
+    execution = f"{evidence.names(executed)} {has(evidence, len(executed))} executed the request."
+    yield f"{execution} {describe_fates(evidence, replies)}".strip()  # one point, so that neither is left out

@@ -52,7 +52,11 @@ def describe_spike(evidence: RunEvidence) -> str:
     """Say that the load is a spike, or was one when the oldest waiting task arrived. Otherwise return ""."""
     sim, oldest = evidence.sim, _oldest_arrival(evidence.sim)
     if factor := spike_factor(sim, sim.now):
-        return f"The load {'was' if evidence.is_past else 'is'} {round(factor, 1):g}× the usual one."
+        spikes = [
+            note.data.factor / 1000 for note in evidence.notes(notes.Spike) if sim.now < note.time + note.data.length
+        ]
+        why = ", because overlapping spikes multiply" if spikes and factor >= SPIKE_FACTOR * max(spikes) else ""
+        return f"The load {'was then' if evidence.is_past else 'is now'} {round(factor, 1):g}× the usual one{why}."
     if not evidence.notes(notes.Spike, oldest + 1) and (factor := spike_factor(sim, oldest)):
         return f"The oldest waiting task arrived at {round(factor, 1):g}× the usual load."
     return ""

@@ -320,3 +320,9 @@ def test_a_contractor_that_gets_no_announcement_is_not_explained_by_its_trust():
     script = "at 6s partition c-01,c-02,c-03 | *"
     answer = moment_at(After(notes.TrustLowered, plus=5), script, seed=40204, lease=2).agent("c-01")
     assert "call for proposals" in answer.text and "trust" not in answer.text
+
+
+def test_a_message_in_flight_is_not_counted_as_one_that_arrived():
+    script = ["at 5s crash s-1", "at 7s partition * > m-1"]
+    text = moment_when(history_of("auction", 31008, script, 0), 18).status().text
+    assert "All 22 heartbeat messages from m-1 to s-1" in text

@@ -216,3 +216,9 @@ def test_an_outage_under_loss_has_the_votes_that_were_missing():
     script = ["at 3s loss 40%", "at 9s loss 0%"]
     text = moment_of(40404, script, After(notes.Answered, plus=4, since=9), timeout=2).status().text
     assert re.search(r"Seq \d+ (needs|executes after) 3 matching", text)
+
+
+def test_a_request_that_has_been_executed_says_where_its_replies_are():
+    script = ["at 2s byzantine r0 slow", "at 3s freeze r2"]
+    text = moment_when(history_of("pbft", 31015, script, 0), 9).status().text
+    assert re.search(r"executed the request\. .*REPLY.* in flight", text)

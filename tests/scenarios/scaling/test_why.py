@@ -271,3 +271,9 @@ def test_each_attack_has_its_mechanism(mode, params, words):
 def test_every_agent_of_a_healthy_run_has_an_answer(params):
     moment = moment_at(9, **params)
     assert all(moment.agent(moment.sim.names[agent]).points for agent in moment.sim.present())
+
+
+def test_a_spike_on_top_of_another_says_why_the_load_is_higher_than_asked():
+    sentence = "The load is now 18× the usual one, because overlapping spikes multiply."
+    assert sentence in moment_at(11.5, "at 8s spike x6 for 30s", seed=31017).status().text
+    assert "The load is now 6× the usual one. " in moment_at(28, "at 8s spike x6 for 30s", seed=31017).status().text

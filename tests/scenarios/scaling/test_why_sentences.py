@@ -191,7 +191,7 @@ AGENTS = [
     ),
     (
         "spike", After(notes.Spike), "clients",
-        "The load is 6× the usual one.",
+        "The load is now 6× the usual one.",
     ),
     (
         "idle pool", 9, "coordinator",

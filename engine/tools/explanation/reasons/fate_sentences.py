@@ -115,6 +115,11 @@ def _describe_messages(evidence: RunEvidence, fates: Fates, telling: Sequence[Me
     """Return a sentence such as `3 of 5 COMMIT messages from r1 to r2 for seq 7 were lost.`"""
     troubled = {message.sender for message in telling}
     messages = [message for message in fates.messages if message.sender in troubled or not fates.senders]
+    if len(fates.receivers) > 1:
+        missing = {message.receiver for message in telling}
+        messages = [message for message in messages if message.receiver in missing]
+    if telling[0].is_disturbed:  # one that is still in flight would seem to have arrived
+        messages = [message for message in messages if message.outcome is not MessageOutcome.IN_FLIGHT]
     senders, receivers = {message.sender for message in messages}, {message.receiver for message in messages}
     route = f" from {evidence.names(senders)}" if fates.senders or len(senders) <= MAX_ROUTE_NAMES else ""
     route += f" to {evidence.names(receivers)}" if fates.receivers or len(receivers) <= MAX_ROUTE_NAMES else ""
