@@ -13,7 +13,6 @@ from unittest.mock import patch
 from textual.pilot import Pilot
 
 from app.ui.screens.live.screen import LiveScreen
-from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import StoryScreen
 from engine.base.duration import NEVER
 from engine.runtime.trace.ring import CAPACITY
@@ -26,7 +25,7 @@ from scenarios.registry import find
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio
 from tests.support.app import open_live_screen, press
 from tests.support.guilty_faults import demo_with
-from widgets.kit.text import Line
+from widgets.kit.line_list import LineList
 
 DEMOS = (*FEATURED, "raft")
 SEED = 1
@@ -72,19 +71,17 @@ async def _opening_times(name: str, events: int, repetitions: int) -> dict[str, 
 
 
 async def _open(screen: LiveScreen, pilot: Pilot[Any]) -> float:
-    """Press `w` until the history opens, and close it. Return the CPU ms from the last press to the frame with it."""
-    rows, frames = [], []
-    draw_row = CauseList.draw_row
+    """Press `w` until the history opens, and close it. Return the CPU ms from the last press to its first frame.
 
-    def note_row(*arguments: Any) -> Line:
-        rows.append(draw_row(*arguments))
-        return rows[-1]
+    The frame shows the list, or the reason that stands before it.
+    """
+    frames = []
 
     def note_frame() -> None:
-        if rows:
+        if pilot.app.screen is not screen and any(all(part.size) for part in pilot.app.screen.query(LineList)):
             frames.append(time.process_time())
 
-    with patch.object(CauseList, "draw_row", note_row), patch.object(pilot.app, "post_display_hook", note_frame):
+    with patch.object(pilot.app, "post_display_hook", note_frame):
         while pilot.app.screen is screen:
             began = time.process_time()
             await press(pilot, "w")

@@ -20,7 +20,7 @@ async def test_a_larger_run_keeps_all_votes_and_a_lane_for_each_agent(f, clients
         await play_to(screen, pilot, 6, everything=True)
         text = screen_text(pilot.app)
     assert len(re.findall(r"^│ r\d+ [♛ ]+[■□·]", text, re.MULTILINE)) == 3 * f + 1
-    assert len(re.findall(r" (?:r|c-)\d+ +[┈─●▶✓]", text)) == 3 * f + 1 + clients
+    assert len(re.findall(r"(?<!from) (?:r|c-)\d+ +[┈─●▶✓]", text)) == 3 * f + 1 + clients
 
 
 def test_the_rows_of_one_side_of_a_comparison_keep_the_quorum_and_the_phases():

@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.declarations.message_words import message_words
 from engine.runtime.events import MESSAGE, TARGET
 from engine.tools.explanation.histories.created_items import item_created_by
 from engine.tools.explanation.histories.item_entries import mention_in_message
@@ -29,13 +30,13 @@ def test_a_write_is_appended_stored_committed_and_answered():
     assert texts(history) == [
         "c-1 asks to write 5 to tea (request 7).",
         "c-1 sends request 7: write tea.",
-        "ClientRequest from c-1 to s2: 1 sent.",
+        "request from c-1 to s2: 1 sent.",
         "s2 appends it to its log, as leader of term 1.",
         "AppendEntries from s2: 4 sent.",
         "Stored by s3, s4, s1, s5 in term 1.",
-        "AppendEntriesReply to s2: 4 sent.",
+        "AppendEntries reply to s2: 4 sent.",
         "s2 marks it as committed, as leader of term 1.",
-        "ClientReply from s2 to c-1: 1 sent.",
+        "answer from s2 to c-1: 1 sent.",
         "c-1 has the answer to request 7: tea is written.",
     ]
 
@@ -128,7 +129,7 @@ def test_a_reply_leads_to_its_request_and_a_heartbeat_to_none():
         event = events[kind]
         history = history_of_item(sim, mention_in_message(sim, event))
         assert history.item == f"request {event[MESSAGE].serial} of {sim.names[event[TARGET]]}"
-        assert kind.display.label in texts(history)[history.position]
+        assert message_words(kind) in texts(history)[history.position]
     history = history_of_item(sim, mention_in_message(sim, events[Appended]))
     assert texts(history)[history.position].startswith("Stored by")
     assert [mention_in_message(sim, events[kind]) for kind in (Heartbeat, Heard)] == [None, None]

@@ -208,6 +208,7 @@ async def test_a_click_on_a_delivered_trail_opens_the_dialog_of_its_link() -> No
         network = screen.query_one(NetworkPane)
         lines = [network.draw_line(y).text for y in range(network.size.height)]
         cells = [(x, y) for y, text in enumerate(lines) for x in range(len(text))]
+        cells = [cell for cell in cells if network._composition.agent_at(cell) is None]  # a name comes first
         cell, message = next(
             (cell, hit) for cell in cells if (hit := network._composition.message_at(cell)) and hit.fate != "moving"
         )

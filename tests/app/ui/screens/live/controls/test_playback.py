@@ -382,7 +382,7 @@ async def test_key_noted_next_counts_what_it_skips() -> None:
     async with open_live_screen({}) as (screen, pilot):
         screen.driver.go_to(184)
         await press(pilot, "o")
-        step = "PullReply from a-04 to a-09: received f1; sends nothing"
+        step = "reply from a-04 to a-09: received f1; sends nothing"
         assert status_line_text(screen) == f"{step} · 7 quiet events skipped"
 
 

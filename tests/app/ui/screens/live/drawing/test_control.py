@@ -155,7 +155,7 @@ async def test_messages_has_no_mark_once_the_run_has_recovered_from_a_fault_that
         for seconds, state in ((5.4, "degraded"), (6, "recovered")):
             frame = await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
             assert state in frame.metrics[0]
-            assert ("new·" in screen_text(pilot.app)) == (state == "degraded")
+            assert ("none from r0" in screen_text(pilot.app)) == (state == "degraded")
 
 
 async def test_the_chart_stays_with_the_focus_and_v_reaches_the_other_views():

@@ -234,12 +234,12 @@ async def test_pbft_shows_the_effect_of_latency_until_its_repair_has_settled(siz
 
         healthy = await frame_at(18, "latency 200ms")
         assert healthy.rows["latency p50"] == ("0.24s", "", False)
-        assert healthy.rows["committed"].is_whole_run is (size == WIDE)  # a narrow title gives a window only to rates
+        assert healthy.rows["answered"].is_whole_run is (size == WIDE)  # a narrow title gives a window only to rates
         for frame in (await frame_at(22), await frame_at(36, "latency 50ms")):
             assert size == NARROW or len(frame.rows) == len(healthy.rows)  # the fault takes no row
             assert frame.rows["latency p50"].number == pytest.approx(1, abs=0.02)  # five delays
             assert 0.2 <= float(frame.rows["latency p50"].control.removesuffix("s")) < 0.3
-            assert int(frame.rows["committed"].control) > frame.rows["committed"].number
+            assert int(frame.rows["answered"].control) > frame.rows["answered"].number
         await frame_at(50, "crash r0,r1")
         assert (await frame_at(54, "restart r0,r1")).rows["latency p50"].number is None
 

@@ -11,11 +11,11 @@ pytestmark = pytest.mark.integration
 
 # A fault, its time and a later one in seconds, and the agents and message types that the screen then lists.
 FEATURED = {
-    "gossip": ("partition a-0[1-8] | *", 4, 11.2, 10, "Push PullReply"),
-    "auction": ("crash m-1", 8, 12, 9, "cfp propose accept result new-leader"),
-    "pow": ("partition miner-[1-4] | *", 20, 62, 8, "inv getdata block tx"),
+    "gossip": ("partition a-0[1-8] | *", 4, 11.2, 10, "push reply"),
+    "auction": ("crash m-1", 8, 12, 9, "call bid award result payment"),
+    "pow": ("partition miner-[1-4] | *", 20, 62, 8, "announcement request block transaction"),
     "pbft": ("crash r0", 1.5, 1.7, 6, "REQUEST PRE-PREPARE PREPARE COMMIT REPLY"),
-    "scaling": ("crash w-2", 5, 11.9, 6, "SubmitTask AssignTask TaskResult Heartbeat"),
+    "scaling": ("crash w-2", 5, 11.9, 6, "new assigned result heartbeat"),
 }
 
 

@@ -79,8 +79,10 @@ async def test_a_click_on_the_label_of_a_listed_message_opens_it():
         forward(screen, 40)
         await settle(pilot)
         lines = screen_text(pilot.app).splitlines()
-        y, row = next((y, row) for y, line in enumerate(lines) if (row := re.search(r"(a-\d+ → a-\d+) (\w+)", line)))
-        await pilot.click(offset=(row.start(2), y))
+        y, row = next(
+            (y, row) for y, line in enumerate(lines) if (row := re.search(r"s (push) .* (a-\d+ → a-\d+) ", line))
+        )
+        await pilot.click(offset=(row.start(1), y))
         await settle(pilot)
         assert isinstance(pilot.app.screen, MessageScreen)
-        assert f"{row[2]}  {row[1]}  delivered" in screen_text(pilot.app)
+        assert f"Push  {row[2]}  delivered" in screen_text(pilot.app)
