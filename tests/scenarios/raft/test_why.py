@@ -12,7 +12,7 @@ from scenarios.raft.faults import MISBEHAVIOURS
 from scenarios.raft.headlines import headlines
 from scenarios.raft.stores import Answered, Asked
 from tests.support.guilty_faults import history_of
-from tests.support.moments import After, moment_when, notes_of
+from tests.support.moments import After, commanded, moment_when, notes_of, run_until
 
 pytestmark = pytest.mark.integration
 
@@ -26,17 +26,21 @@ def agent_of(moment, name):
 
 
 @pytest.mark.parametrize(
-    ("fault", "until", "cause"),
+    ("fault", "when", "cause"),
     [
-        ("partition * > s1", 2.1, "it reaches 5/5 voters, but hears from none"),
-        ("partition s2,s3,s4 > s1", 2.1, "it reaches 5/5 voters, but hears from only 1"),
-        ("partition s1 > *", 2.05, "it reaches 1/5 voters and needs 3"),
-        ("partition s1,s2 | *", 2.05, "it reaches 2/5 voters and needs 3"),
-        ("latency 400ms", 2.35, "4/5 voters are in a later term"),
+        ("partition * > s1", commanded("partition"), "it reaches 5/5 voters, but hears from none"),
+        ("partition s2,s3,s4 > s1", commanded("partition"), "it reaches 5/5 voters, but hears from only 1"),
+        ("partition s1 > *", commanded("partition"), "it reaches 1/5 voters and needs 3"),
+        ("partition s1,s2 | *", commanded("partition"), "it reaches 2/5 voters and needs 3"),
+        (
+            "latency 400ms",
+            lambda sim: sum(server.term > 1 for server in cluster.servers(sim)) == 4,
+            "4/5 voters are in a later term",
+        ),
     ],
 )
-def test_the_status_line_names_the_direction_that_fails(fault, until, cause):
-    [headline] = headlines(history_of("raft", 15773, [f"at 2s {fault}"], until).sim)
+def test_the_status_line_names_the_direction_that_fails(fault, when, cause):
+    [headline] = headlines(run_until(history_of("raft", 15773, [f"at 2s {fault}"], 1.9), when))
     assert headline.texts[0].startswith("leader s1 cannot commit") and headline.texts[0].endswith(f": {cause}")
 
 
@@ -162,7 +166,7 @@ def test_a_slow_network_lets_no_election_finish():
 
 def test_a_new_latency_says_nothing_about_older_faults():
     script = ["at 0.3s byzantine s1 forgets-log", "at 1s crash leader", "at 1.3s latency 400ms"]
-    answer = moment_of(16251, script, 1.3).status()
+    answer = moment_of(16251, script, commanded("latency")).status()
     assert "latency 400ms" in answer.question and answer.text.startswith("An election needs a round trip")
     assert not re.search(r"forgets|down|c-\d", answer.text)
 
@@ -178,7 +182,7 @@ def test_a_server_that_returns_with_a_high_term_deposes_the_leader():
 
 
 def test_an_outage_without_a_majority_blames_no_earlier_election():
-    moment = moment_of(1, ["at 0.5s crash s1,s2,s3", "at 1.5s restart s1"], 2.4)
+    moment = moment_of(1, ["at 0.5s crash s1,s2,s3", "at 1.5s restart s1"], After(Answered, plus=0.5, since=1.5))
     assert moment.status().points[0].endswith("3 of the 5 voters. From t=0.5s to t=1.5s, only 2 were running.")
     assert "candidate" not in moment.status().text
 
@@ -201,12 +205,11 @@ def test_a_restarted_follower_gets_a_snapshot():
 
 def test_a_stale_read_names_the_server_that_answered_alone():
     script = ["at 0.4s byzantine s1 answers-alone", "at 0.4s partition s1,c-1 | *"]
-    moment = moment_of(2, script, 6, rate=30.0, keys=1, write_share=0.1)
-    assert moment.sim.invariant_checker.broken
+    moment = moment_of(2, script, lambda sim: sim.invariant_checker.broken, rate=30.0, keys=1, write_share=0.1)
     assert "s1 answers reads from its own state" in moment.status().points[0]
 
 
 @pytest.mark.parametrize("mode", MISBEHAVIOURS, ids=lambda mode: mode.name)
 def test_every_mode_names_the_rule_that_it_breaks(mode):
-    first = moment_of(1, [f"at 0.01s byzantine s1 {mode.name}"], 0.02).agent("s1").points[0]
+    first = moment_of(1, [f"at 0.01s byzantine s1 {mode.name}"], commanded("byzantine")).agent("s1").points[0]
     assert "s1" in first and not first.startswith("A follower starts")
