@@ -31,7 +31,7 @@ def servers_ever(sim: Simulation) -> list[Server]:
 
 
 def running_candidates(sim: Simulation) -> list[Server]:
-    """Return the running servers that have started an election. A pre-vote is none."""
+    """Return the running servers that have started an election. A pre-vote is not an election."""
     return [server for server in servers(sim) if server.raft_state == "candidate" and sim.lifecycle.is_up(server.id)]
 
 

@@ -173,12 +173,15 @@ class Server(Agent):
             can_vote = request.term > self.term
         else:
             can_vote = request.term >= self.term and self.voted_for in (NOBODY, candidate)
-        is_up_to_date = (request.last_term, request.last_index) >= (self.log.term_at(self.log.last), self.log.last)
-        granted = can_vote and is_up_to_date and not is_disruptive
+        granted = can_vote and self.is_up_to_date(request) and not is_disruptive
         if granted and not request.tentative:
             self.voted_for = candidate
             self.reset_election_timer()
         self.ctx.send(candidate, Vote(request.term if granted else self.term, granted, request.tentative))
+
+    def is_up_to_date(self, request: RequestVote) -> bool:
+        """Return whether the log of the candidate that sent `request` is at least as up-to-date as ours (§5.4.1)."""
+        return (request.last_term, request.last_index) >= (self.log.term_at(self.log.last), self.log.last)
 
     def is_disruptive(self, candidate: int, request: RequestVote) -> bool:
         """Return whether to disregard `request` because the current leader is active.

@@ -80,7 +80,8 @@ def _leader(evidence: RunEvidence, leader: Server) -> Points:
             "A leader learns of its successor only from a message with a higher term.",
             f"{leader.name} is still in term {leader.term}, although {current.name} leads term {current.term}.",
         )
-        yield evidence.fates(m.Heartbeat, since=replication.recent_start(evidence, current), to=leader.id)
+        heartbeats = evidence.fates(m.Heartbeat, since=replication.recent_start(evidence, current), to=leader.id)
+        yield replication.with_recent_period(evidence, current, heartbeats)
         yield from replication.conflict(evidence, current, leader)
     elif leader.transfer_target != NOBODY:
         yield from status.transfer(evidence, leader)
@@ -104,7 +105,7 @@ def _follower(evidence: RunEvidence, server: Server) -> Points:
     if leader is not None:
         since = replication.recent_start(evidence, leader)
         if troubled(replies := evidence.fates(m.Appended, since=since, senders=[server.id], to=leader.id)):
-            yield with_exact_label(replies)
+            yield replication.with_recent_period(evidence, leader, with_exact_label(replies))
         if server.commit_index < server.log.last and server.leader == leader.id:
             yield by_rule(
                 "A follower commits an entry only when the leader says so.",

@@ -92,10 +92,7 @@ def _held_request(evidence: RunEvidence, client: Client, server: Server) -> Poin
     if server.raft_state != "leader":
         yield by_rule("Only a leader replies.", f"{server.name} accepted the request as leader, but no longer leads.")
     elif any(read.command.client == client.id for read in server.pending_reads):
-        yield by_rule(
-            f"A leader answers a read only when {replication.describe_quorum(server.members)} have confirmed that it "
-            "leads, and its first entry is committed."
-        )
+        yield by_rule(replication.read_rule(server.members))
         yield from replication.exchange(evidence, server, replication.other_voters(server), client.issued_at)
     else:
         yield from replication.commit_wait(evidence, server)

@@ -189,7 +189,7 @@ def _election_timeout(evidence: RunEvidence, server: Server, previous: Noted[not
             yield with_exact_label(sent)
     elif start:
         votes = evidence.fates(m.Vote, since=start, senders=[server.id])
-        yield from slow_round_trip(evidence, server, votes) or _split_vote(evidence, server.term - 1)
+        yield from slow_round_trip(evidence, server, votes) or _previous_split_vote(evidence, server)
 
 
 def candidacy(evidence: RunEvidence, candidate: Server) -> Points:
@@ -202,7 +202,7 @@ def candidacy(evidence: RunEvidence, candidate: Server) -> Points:
     yield by_rule(vote_rule(candidate), f"{candidate.name} has {count}.")
     yield from details
     if not causes:
-        yield from _split_vote(evidence, candidate.term - 1)
+        yield from _previous_split_vote(evidence, candidate)
 
 
 def _missing_votes(
@@ -233,6 +233,12 @@ def _missing_votes(
         return cause, [describe_absence(evidence, absent)]
     refusals = _refusals(evidence, {one: request for one, request in received.items() if one not in absent}, answers)
     return [], [*filter(troubled, (requests, replies)), *refusals, describe_absence(evidence, absent)]
+
+
+def _previous_split_vote(evidence: RunEvidence, candidate: Server) -> list[Statement]:
+    """Name the split vote, if any, of the term before the one for which `candidate` last asked for votes."""
+    campaigns = own_notes(evidence, notes.Stands, candidate.id)
+    return _split_vote(evidence, campaigns[-1].data.term - 1) if campaigns else []
 
 
 def _split_vote(evidence: RunEvidence, term: int) -> list[Statement]:
@@ -276,7 +282,7 @@ def _refusals(evidence: RunEvidence, requests: dict[int, MessageFate], answers: 
             rule = "A server refuses a candidate whose term is out of date."
         elif not request.tentative and _has_voted(evidence, voter, request.term, arrival(delivery)):
             rule = ONE_VOTE_RULE
-        elif cluster.last_entry(server) > (request.last_term, request.last_index):
+        elif not server.is_up_to_date(request):
             rule = "A server refuses a candidate whose log is less up-to-date than its own."
         else:
             continue

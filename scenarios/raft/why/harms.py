@@ -134,8 +134,16 @@ def _past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
     if missed(own) and unanswered and not evidence.notes(notes.Stands, start, end):
         yield elections.kept_leader(evidence, unanswered[-1])
     elif troubled(replicated) and not troubled(own):
-        yield by_rule("A leader replies only once a majority has acknowledged the entry.")
+        yield by_rule(_reply_rule(evidence, slow))
         yield with_exact_label(replicated)
+
+
+def _reply_rule(evidence: RunEvidence, request: SlowRequest) -> str:
+    """Return the sentence about what the leader needed before it answered `request`."""
+    sim = evidence.sim
+    if request.answer.data.call == "read" and sim.params.reads != "log":
+        return replication.read_rule(max(cluster.servers_ever(sim), key=cluster.last_entry).members)
+    return "A leader replies only once a majority has acknowledged the entry."
 
 
 def _leaderless_waits(evidence: RunEvidence, client: int, start: int, end: int) -> list[Statement | Noted[Any]]:

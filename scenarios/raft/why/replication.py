@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
+from engine.base.duration import brief_duration
 from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import (
@@ -25,6 +26,7 @@ from scenarios.raft.server import Server
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
+    from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
 
 
@@ -46,6 +48,14 @@ def commit_rule(members: Membership) -> str:
     return f"A leader commits an entry once it is stored on {describe_quorum(members)}."
 
 
+def read_rule(members: Membership) -> str:
+    """Return the sentence about a read that bypasses the log."""
+    return (
+        f"A leader answers a read only when {describe_quorum(members)} have confirmed that it leads, and its first "
+        "entry is committed."
+    )
+
+
 def remaining_voters(evidence: RunEvidence, leader: Server) -> Statement:
     """Give the rule for a commit, and name the voters that `leader` can still use."""
     voters = [one for one in cluster.supporters(evidence.sim, leader) if leader.members.has_vote(one)]
@@ -61,8 +71,21 @@ def other_voters(server: Server) -> list[int]:
 
 def recent_start(evidence: RunEvidence, leader: Server) -> int:
     """Return the time (µs) from which the messages of `leader` show the present state of its links."""
-    window = max(RECENT_HEARTBEATS * leader.heartbeat_interval, leader.max_election_timeout)
+    window = _recent_window(leader)
     return max(0, evidence.sim.now - window, *[note.time for note in own_notes(evidence, notes.Elected, leader.id)])
+
+
+def with_recent_period(evidence: RunEvidence, leader: Server, fates: Fates) -> Fates:
+    """Return `fates` with the length of their period in place of its start, if no event marks that start."""
+    window = _recent_window(leader)
+    if fates.since != evidence.sim.now - window:
+        return fates
+    return fates._replace(about=f"in the {'previous' if evidence.is_past else 'last'} {brief_duration(window)}")
+
+
+def _recent_window(leader: Server) -> int:
+    """Return the duration (µs) for which a message of `leader` counts as recent."""
+    return max(RECENT_HEARTBEATS * leader.heartbeat_interval, leader.max_election_timeout)
 
 
 def commit_wait(evidence: RunEvidence, leader: Server) -> Points:
@@ -88,7 +111,8 @@ def exchange(evidence: RunEvidence, leader: Server, peers: Collection[int], sinc
     requests = evidence.fates(m.AppendEntries, since=since, to=up, where=lambda request: request.term == leader.term)
     replies = evidence.fates(m.Appended, since=since, senders=up, to=leader.id)
     directions = to_disturbed_receivers(requests), from_disturbed_senders(replies)
-    yield with_exact_label(max(directions, key=lambda fates: (len(missed(fates)), len(troubled(fates)))))
+    worse = max(directions, key=lambda fates: (len(missed(fates)), len(troubled(fates))))
+    yield with_recent_period(evidence, leader, with_exact_label(worse))
     if later := [peer for peer in up if one_of(Server, sim, peer).term > leader.term]:
         yield later_term(evidence, later)
 
@@ -122,17 +146,17 @@ def follower_lag(evidence: RunEvidence, leader: Server, follower: Server) -> Poi
     since = recent_start(evidence, leader)
     answers = delivered(evidence.fates(m.Appended, since=since, senders=[peer], to=leader.id))
     position = f"{follower.name}'s log ends at index {follower.log.last:,}, and {leader.name}'s at {leader.log.last:,}."
-    limit = 1 if peer in leader.probing else leader.params.pipeline
     if conflicting := conflict(evidence, leader, follower):
         yield from conflicting
     elif peer in leader.snapshot_timeout:
         yield by_rule("A leader sends its snapshot if it has compacted the entries that a follower needs.", position)
-        yield evidence.fates(m.InstallSnapshot, since=since, to=peer)
+        yield with_recent_period(evidence, leader, evidence.fates(m.InstallSnapshot, since=since, to=peer))
     elif answers and not answers[-1].message.success:
         rule = "A follower rejects entries unless it has the one before them."
         yield by_rule(rule, position, f"So {leader.name} resends from index {leader.next_index[peer]:,}.")
-    elif len(leader.inflight[peer]) >= limit:
-        awaited = "its last request" if limit == 1 else f"its last {limit} requests"
+    elif leader.next_index[peer] <= leader.log.last:  # Otherwise the leader has sent all its entries.
+        count = len(leader.inflight[peer])
+        awaited = "its last request" if count == 1 else f"its last {count} requests"
         yield by_rule(f"A leader sends no more entries to a follower that has not acknowledged {awaited}.", position)
     else:
         yield by_rule("A follower gets each new entry from the leader in an AppendEntries request.", position)

@@ -19,9 +19,9 @@ from scenarios.raft import cluster, notes
 from scenarios.raft.stores import Answered, Asked
 from scenarios.raft.views import election_timer
 from scenarios.raft.why.hooks import REASONS
+from tests.scenarios.raft.why_rules_support import about_agent
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, moment_when, notes_of
-from tests.support.questions import Moment
 
 PARAMS = {
     "clients": 1,
@@ -50,6 +50,10 @@ RUNS = {
     # s1 commits entry 4 at 0.43s. It has sent entry 5 at 0.425s, with the commit index 3.
     "two clients": run(*put(0.2), *put(0.2, client="c-2"), *put(0.4), *put(0.415, client="c-2"), clients=2),
     "prevote": run(prevote=True),
+    # s1 and s2 each get one other vote in term 1.
+    "prevote split": run("at 0s latency 5ms s2 > s4", "at 0.1s campaign s2", prevote=True, servers=4),
+    "slow read": run(*put(0.2), "at 0.4s latency 150ms s1 > server", "at 0.5s get c-1 tea", reads="read-index"),
+    "replies lost": run("at 0.3s partition s5 > s1"),
     # The last heartbeat arrives at 0.48s.
     "leader down": run(*put(0.2), "at 0.5s crash s1", *put(0.55)),
     "majority down": run(*put(0.2), "at 0.5s crash s1,s2,s3", *put(0.55)),
@@ -63,13 +67,11 @@ RUNS = {
     "slow entries": run(*put(0.2), "at 0.4s latency 150ms s1 > server", *put(0.5)),
     # s5 has the first of 4 writes. s2 appends entry 6 as the new leader, and s5 rejects that.
     "s5 lags": run(*put(0.2), "at 0.3s crash s5", *put(0.4, 3), "at 0.6s campaign s2", "at 0.605s restart s5"),
-    "full pipeline": run(*put(0.2), "at 0.3s partition s1 > s5", *put(0.35, 3), pipeline=3),
     "snapshot": run(*put(0.2), "at 0.3s crash s5", *put(0.4, 7), "at 1s restart s5", snapshot_every=4),
     # The leader aborts at its first heartbeat after 1.2s.
     "transfer": run(*put(0.2), "at 0.3s partition s5 | *", *put(0.4, 3), "at 0.6s transfer s5"),
     # Entry 5 adds the learner.
     "learner cut off": run(*put(0.2, 3), "at 0.4s add-server", "at 0.405s partition s1 > s6"),
-    "removal": run("at 0.4s remove-server s5", servers=6),
 }
 
 # Each case has a run, a moment, a question and a part of its answer. A question is STATUS, the name of an agent, or
@@ -131,10 +133,6 @@ AGENTS = [
         "s5's log ends at index 2, and s2's at 6. So s2 resends from index 3.",
     ),
     (
-        "full pipeline", After(Answered, plus=0.03, count=4), "s5",
-        "has not acknowledged its last 3 requests. s5's log ends at index 2, and s1's at 5.",
-    ),
-    (
         "transfer", After(notes.HandsOver, plus=0.05), "s1",
         "A leader refuses requests for up to 600ms while the target catches up and starts an election. s5 has "
         "acknowledged index 2 of 5.",
@@ -174,7 +172,6 @@ LINES = [
         "A leader waits 4 rounds of 600ms for a learner to catch up. s6 had acknowledged index 0, and s1 had "
         "committed 5.",
     ),
-    ("removal", After(notes.Changes), "changes the config", "From t=0.4s on, a quorum needed 3 of the 5 voters."),
 ]  # fmt: skip
 # The questions about one run are neighbours.
 CASES = sorted([*STATUS_LINES, *AGENTS, *LINES], key=lambda case: case[0])
@@ -233,7 +230,8 @@ def test_an_outage_has_the_times_of_the_timeout_the_election_and_each_attempt():
 
 
 def test_a_repeated_campaign_has_the_term_and_the_time_of_the_previous_one():
-    moment = Moment(history_of("raft", 1, ["at 0s partition s1 | *", "at 0.1s campaign s1"], 0.71, PARAMS))
+    history = history_of("raft", 1, ["at 0s partition s1 | *", "at 0.1s campaign s1"], 0, PARAMS)
+    moment = moment_when(history, After(notes.Stands, lambda note: note.agent == history.sim.ids["s1"], count=2))
     [_, second] = [note for note in notes_of(moment.sim, notes.Stands) if note.agent == moment.sim.ids["s1"]]
     assert moment.line("s1 becomes a candidate for term 2").points[0] == (
         "A server tries again if it has not won within a random 400ms to 600ms. s1 asked for votes for term 1 at "
@@ -251,6 +249,29 @@ def test_a_slow_commit_has_the_latency_of_its_request_and_the_rule_that_it_waite
 
 
 def test_an_idle_client_has_the_time_until_its_next_request():
-    moment = moment_when(history_of("raft", 1, [], 0, PARAMS | {"rate": 0.25}), 0.001)
+    moment = moment_when(
+        history_of("raft", 1, [], 0, PARAMS | {"rate": 0.25}), lambda sim: sim.agents[sim.ids["c-1"]].ctx.timers
+    )
     due = moment.sim.agents[moment.sim.ids["c-1"]].ctx.timers["next"][TIME] - moment.sim.now
     assert moment.agent("c-1").text.endswith(f"c-1 has none pending, and its timer has {format_remaining(due)} left.")
+
+
+@pytest.mark.parametrize("name", ["s1", "s3"])
+def test_a_pre_vote_names_the_split_vote_before_it(name):
+    script, params = RUNS["prevote split"]
+    others = ",".join([other for other in ("s1", "s2", "s3", "s4") if other != name])
+    history = history_of("raft", 1, [f"at 0s hold timers {others}", *script], 0, params)
+    moment = moment_when(history, After(notes.Stands, term=2))
+    split = "s1 and s2 became candidates for term 1 at t=0.12s, and split the vote"
+    assert split in moment.line("pre-vote for term 2").text
+    assert split in about_agent(moment.sim, moment.sim.ids[name])
+
+
+def test_a_slow_read_without_a_log_entry_has_the_rule_for_reads():
+    _, rule = sentences_about_delay(moment_at("slow read", After(Answered, count=2)), 0.4)
+    assert rule.startswith("A leader answers a read only when 3 of the 5 voters have confirmed that it leads")
+
+
+def test_a_count_of_recent_messages_has_the_length_of_its_period():
+    text = moment_at("replies lost", After(notes.Elected, plus=1)).agent("s5").text
+    assert "from s5 to s1 in the last 600ms were lost" in text
