@@ -80,21 +80,20 @@ def test_a_view_change_with_a_crashed_primary(request: pytest.FixtureRequest, f:
 
 @pytest.mark.parametrize("timeout", [0.5, 1.0])
 def test_the_timeout_doubles_for_each_view_that_fails(request: pytest.FixtureRequest, timeout: float) -> None:
-    params = {"f": 3, "requests": 0, "timeout": timeout, "latency_model": "constant"}
+    """Three views fail, because a linear backoff gives the same first two timeouts."""
+    params = {"f": 4, "requests": 0, "timeout": timeout, "latency_model": "constant"}
     rows = []
     for seed in range(3):
-        sim = simulate("pbft", params=params, seed=seed, script="at 3s crash r0,r1,r2", until=3 + 10 * timeout)
+        sim = simulate("pbft", params=params, seed=seed, script="at 3s crash r0,r1,r2,r3", until=3 + 14 * timeout)
         first = {
             note.data["view"]: note.time / SECOND
             for note in reversed(sim.trace.notes)
             if note.kind == "view-change" and note.data["count"] == 1
         }
-        assert sorted(first) == [1, 2, 3]
-        waits = [first[2] - first[1] - DELAY_S, first[3] - first[2] - DELAY_S]
-        rows += [
-            Row(f"timeout of view 1, seed {seed}", timeout, waits[0], 1e-6, 1),
-            Row(f"timeout of view 2, seed {seed}", 2 * timeout, waits[1], 1e-6, 1),
-        ]
+        assert sorted(first) == [1, 2, 3, 4]
+        for view, factor in ((1, 1), (2, 2), (3, 4)):
+            wait = first[view + 1] - first[view] - DELAY_S
+            rows.append(Row(f"timeout of view {view}, seed {seed}", factor * timeout, wait, 1e-6, 1))
     agree(request, f"timeout {timeout}", rows)
 
 
