@@ -27,7 +27,7 @@ def running_agent(evidence: RunEvidence, agent: Agent) -> Points:
         return
     assert isinstance(agent, Replica)
     if not agent.is_member:
-        yield by_rule(f"The group of {agent.n} replicas is fixed.", f"{agent.name} joined later, so it takes no part.")
+        yield attacks.non_member(agent)
     elif agent.view_pending:
         yield from _changing_replica(evidence, agent)
     else:

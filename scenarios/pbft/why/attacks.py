@@ -12,6 +12,7 @@ from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import be
 from scenarios.common.reason_facts import describe_spans, faults_of
 from scenarios.pbft import cluster, notes
+from scenarios.pbft.replica import Replica
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -54,9 +55,16 @@ PRIMARY_DEFENCES = {
 
 def attack(evidence: RunEvidence, agent: Agent) -> Points:
     """Say what the mode of `agent` does in its present role, and what the protocol does about it."""
-    if action := describe_mode(evidence, agent):
+    if isinstance(agent, Replica) and not agent.is_member:
+        yield non_member(agent)
+    elif action := describe_mode(evidence, agent):
         yield action
         yield _defence(evidence, agent)
+
+
+def non_member(replica: Replica) -> Statement:
+    """Say why `replica`, which has joined the run, can neither help nor attack the group."""
+    return by_rule(f"The group of {replica.n} replicas is fixed.", f"{replica.name} joined later, so it takes no part.")
 
 
 def describe_mode(evidence: RunEvidence, agent: Agent) -> str:
@@ -101,6 +109,7 @@ def false_results(evidence: RunEvidence) -> list[Statement]:
     """Say how a client could get enough false replies, if it could."""
     params = evidence.sim.params
     spans = evidence.sim.fault_log.spans.between(0, evidence.sim.now, FaultKind.BYZANTINE)
+    spans = [span for span in spans if span.target < params.replicas]
     liars, forgers = ({span.target for span in spans if span.value == mode} for mode in ("liar", "forger"))
     if forgers and params.authentication == "none":
         rule = "With authentication=none, a receiver believes the author that a message names."

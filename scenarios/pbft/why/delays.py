@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import format_moment
+from engine.runtime.events import KIND, SENT, Kind
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.quorum_reasons import (
@@ -18,8 +19,8 @@ from scenarios.common.quorum_reasons import (
     worse_direction,
 )
 from scenarios.common.reason_facts import describe_spans
+from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft import messages as m
-from scenarios.pbft import notes, waiting
 from scenarios.pbft.why import attacks, ordering, requests, view_changes
 
 if TYPE_CHECKING:
@@ -52,7 +53,7 @@ def past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
     elif len(timeouts) > 1:
         yield from _timeout_waits(evidence, start, timeouts)
     else:
-        primary = timeouts[0].data.before % evidence.sim.params.replicas
+        primary = cluster.primary_of(evidence.sim, timeouts[0].data.before)
         if attack := attacks.past_attack(evidence, [primary], start, end, attacks.BLOCKING_MODES):
             yield attack
         yield from timeouts if attack else _timeout_waits(evidence, start, timeouts)
@@ -89,12 +90,20 @@ def _timeout_waits(
     if not timeouts:
         return []
     first, last = timeouts[0], timeouts[-1]
-    resends = evidence.notes(notes.AsksAll, since=start + 1, until=first.time - evidence.sim.params.timeout_us)[:1]
+    resends = evidence.notes(notes.AsksAll, since=start + 1, until=_timer_start(evidence, first))[:1]
     if len(timeouts) == 1:
         return [*resends, first]
     resent = f"a client's timeout at {format_moment(resends[0].time)} and " if resends else ""
     changes = f"{len(timeouts)} view changes, which began {describe_period(first.time, last.time)}"
     return [Statement(f"From {format_moment(start)}, a request waited through {resent}{changes}."), last]
+
+
+def _timer_start(evidence: RunEvidence, timeout: Noted[notes.WantsView]) -> int:
+    """Return when the timer of `timeout` started, in µs. If the trace lacks the timer, assume the initial duration."""
+    event = evidence.event(timeout.index)
+    if event is not None and event[KIND] == Kind.TIMER:
+        return event[SENT]
+    return timeout.time - int(evidence.sim.params.timeout_us)
 
 
 def _completion(evidence: RunEvidence, slow: SlowRequest) -> str:
@@ -111,7 +120,7 @@ def _slow_steps(evidence: RunEvidence, slow: SlowRequest) -> Points:
     sim, client, end = evidence.sim, slow.answer.agent, slow.answer.time
     completion = _completion(evidence, slow)
     resends = [note for note in evidence.notes(notes.AsksAll, slow.sent + 1, end) if note.agent == client][:1]
-    primaries = {note.data.view % sim.params.replicas for note in evidence.notes(notes.Executed, slow.sent, end)}
+    primaries = {cluster.primary_of(sim, note.data.view) for note in evidence.notes(notes.Executed, slow.sent, end)}
     stops = [
         one for one in sim.fault_log.spans.between(slow.sent, end, *STOP_KINDS) if one.agent in (*primaries, client)
     ]

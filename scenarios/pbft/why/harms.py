@@ -54,7 +54,7 @@ def no_harm(evidence: RunEvidence) -> Points:
 def _without_some_agents(evidence: RunEvidence) -> Points:
     """Say whether a quorum remains after a stop or a partition, and whether it has the primary."""
     sim, params = evidence.sim, evidence.sim.params
-    primary = cluster.current_view(sim) % params.replicas
+    primary = cluster.primary_of(sim, cluster.current_view(sim))
     connected = [replica for replica in range(params.replicas) if can_exchange(sim, primary, replica)]
     if waiting.count_reachable(sim) < params.quorum:
         yield from status.no_quorum(evidence)

@@ -63,7 +63,7 @@ def obstacle(evidence: RunEvidence, client: Client) -> Points:
     sim, request = evidence.sim, client.pending
     assert request is not None
     members, view = cluster.replicas(sim), cluster.current_view(sim)
-    primary = members[view % len(members)]
+    primary = members[cluster.primary_of(sim, view)]
     up = [replica for replica in members if sim.lifecycle.is_up(replica.id)]
     executed = [one.id for one in members if ordering.has_executed(one, request) and one.mode == HONEST]
     informed = [one for one in up if ordering.knows(one, request) and not ordering.has_executed(one, request)]
@@ -75,10 +75,10 @@ def obstacle(evidence: RunEvidence, client: Client) -> Points:
         yield from _missing_replies(evidence, client, executed)
     elif not informed:
         yield ordering.request_fates(evidence, request)
-        if client.view % client.n != primary.id:
+        if (presumed := cluster.primary_of(sim, client.view)) != primary.id:
             yield by_rule(
                 "A client learns of a new view only from replies.",
-                f"So {client.name} took {sim.names[client.view % client.n]} for the primary, and not {primary.name}.",
+                f"So {client.name} took {sim.names[presumed]} for the primary, and not {primary.name}.",
             )
         elif primary not in up:
             yield by_rule(SUSPICION_RULE)

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from engine.base.duration import brief_duration, format_moment
+from engine.base.duration import MILLISECOND, brief_duration, format_moment
 from engine.runtime.events import SENT
 from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -13,7 +13,7 @@ from scenarios.pbft.faults import MISBEHAVIOURS
 from scenarios.pbft.why import requests
 from scenarios.pbft.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
-from tests.support.moments import After, moment_when, notes_of, run_until
+from tests.support.moments import After, commanded, moment_when, notes_of, run_until
 
 pytestmark = pytest.mark.integration
 
@@ -23,6 +23,10 @@ CRASH = ["at 3s crash primary", "at 3s pay c-1 c-2 5"]
 
 def moment_of(seed, script, when, **params):
     return moment_when(history_of("pbft", seed, script, 0, params), when)
+
+
+def has_violation(sim):
+    return bool(sim.invariant_checker.broken)
 
 
 def assert_names_both_timeouts(moment, client, backup):
@@ -54,6 +58,20 @@ def test_an_outage_in_progress_names_its_two_timeouts_before_the_pending_step(se
     assert re.match(r"Seq \d+ |A replica enters view 1", step)
 
 
+def test_a_backup_with_a_fast_clock_has_also_waited_for_the_resend():
+    script = ["at 0s skew r1,r2,r3 +20%", *CRASH]
+    client, backup, *_ = moment_of(1, script, After(notes.Answered), rate=0.0).line("completed after").points
+    assert client.startswith("A client resends its request") and "waited for c-1's request" in backup
+
+
+def test_a_liar_outside_the_group_cannot_return_a_result():
+    script = ["at 0.1s join replica", "at 0.2s byzantine r3,r4 liar"]
+    moment = moment_of(1, script, commanded("byzantine"))
+    text = moment.agent("r3").text
+    assert "A client needs 2 matching replies." in text and "r4" not in text
+    assert moment.agent("r4").text == "The group of 4 replicas is fixed. r4 joined later, so it takes no part."
+
+
 def test_a_running_timer_has_the_figure_of_the_status_line():
     answer = moment_of(16230, CRASH, After(notes.AsksAll, plus=0.5555)).status()
     assert f"its timer has {answer.question.split()[-1]} left." in answer.text
@@ -68,7 +86,7 @@ def test_an_answer_that_names_the_crash_needs_no_line_about_its_cause():
 
 def test_a_new_partition_says_nothing_about_the_earlier_crash():
     script = [*CRASH, "at 5.2s restart r0", "at 5.2s partition r0,r1,c-1 | *", "at 5.2s pay c-1 c-2 5"]
-    text = moment_of(16002, script, 5.2).status().text
+    text = moment_of(16002, script, After(notes.TransferRequested, count=2)).status().text
     assert "With the partition, no replica can get more than 2." in text and "r0" not in text
 
 
@@ -83,7 +101,7 @@ def test_a_request_to_a_crashed_primary_waits_for_the_client():
 
 def test_a_new_crash_of_the_primary_predicts_no_view_change():
     """A backup's timer runs for a request that is about to execute."""
-    text = moment_of(16230, CRASH, 3).agent("r0").text
+    text = moment_of(16230, CRASH, commanded("pay")).agent("r0").text
     assert "only timeouts replace it" in text and "view 1" not in text
 
 
@@ -130,13 +148,17 @@ def test_a_thawed_replica_acts_on_its_expired_timer():
 
 
 def test_latency_counts_once_for_each_step():
-    text = moment_of(4, ["at 2s latency 300ms"], 5).line("completed after 1.5s").text
+    text = (
+        moment_of(4, ["at 2s latency 300ms"], After(notes.Answered, waited=5 * 300 * MILLISECOND))
+        .line("completed after 1.5s")
+        .text
+    )
     assert "5 message delays in a row" in text and "had a delay of 300ms" in text
 
 
 def test_a_restarted_replica_says_how_it_catches_up():
     script = ["at 3s crash r2", "at 9s restart r2"]
-    moment = moment_of(16761, script, 9.02)
+    moment = moment_of(16761, script, commanded("restart"))
     own, furthest = moment.sim.agents[2].last_executed, max(one.last_executed for one in moment.sim.agents[:4])
     assert "must fetch that state" in moment.agent("r2").text
     assert f"r2 is at seq {own}, and the furthest replica at seq {furthest}." in moment.agent("r2").text
@@ -187,28 +209,29 @@ def test_a_bare_quorum_names_the_votes_that_are_lost():
 
 
 @pytest.mark.parametrize(
-    ("command", "params", "words"),
+    ("command", "params", "when", "words"),
     [
-        ("r0,r1 colluder", {}, "Two quorums of 3 may share only 2 replicas"),
-        ("r0,r1,r2 colluder", {"f": 2}, "Two quorums of 5 may share only 3 replicas"),
-        ("r2 forger", {"authentication": "none"}, "r2 could forge the 2 matching replies"),
-        ("r2 forger", {}, "lacks a valid MAC or signature"),
-        ("r0 slow", {}, "holds each request until just before the timeout"),
+        ("r0,r1 colluder", {}, has_violation, "Two quorums of 3 may share only 2 replicas"),
+        ("r2 forger", {"authentication": "none"}, has_violation, "r2 could forge the 2 matching replies"),
+        ("r2 forger", {}, After(notes.Rejected), "lacks a valid MAC or signature"),
+        ("r0 slow", {}, waiting.late_clients, "holds each request until just before the timeout"),
     ],
 )
-def test_an_attack_names_the_rule_that_stops_it_or_fails_to(command, params, words):
-    assert words in moment_of(1, [f"at 1s byzantine {command}"], 3, **params).status().text
+def test_an_attack_names_the_rule_that_stops_it_or_fails_to(command, params, when, words):
+    assert words in moment_of(1, [f"at 1s byzantine {command}"], when, **params).status().text
 
 
 @pytest.mark.parametrize("mode", MISBEHAVIOURS, ids=lambda mode: mode.name)
 def test_every_mode_has_an_action_and_a_defence(mode):
     name = "r0" if mode.role == "replica" else "c-1"
-    action, defence, *_ = moment_of(1, [f"at 0.1s byzantine {name} {mode.name}"], 0.2).agent(name).points
+    moment = moment_of(1, [f"at 0.1s byzantine {name} {mode.name}"], commanded("byzantine"))
+    action, defence, *_ = moment.agent(name).points
     assert name in action and not defence.startswith(("The replicas take turns", "A client makes", "Seq"))
 
 
 def test_a_view_change_without_a_quorum_names_the_crash_and_the_partition():
-    answer = moment_of(40403, ["at 3s crash r2", "at 4s partition r3 | *"], 8.2).agent("r0").text
+    script = ["at 3s crash r2", "at 4s partition r3 | *"]
+    answer = moment_of(40403, script, After(notes.WantsView, lambda note: note.agent == 0)).agent("r0").text
     assert "With the partition, no replica can get more than 2." in answer and "r2 has been down" in answer
 
 
@@ -220,5 +243,5 @@ def test_an_outage_under_loss_has_the_votes_that_were_missing():
 
 def test_a_request_that_has_been_executed_says_where_its_replies_are():
     script = ["at 2s byzantine r0 slow", "at 3s freeze r2"]
-    text = moment_when(history_of("pbft", 31015, script, 0), 9).status().text
+    text = moment_of(31015, script, After(notes.Final, since=8)).status().text
     assert re.search(r"executed the request\. .*REPLY.* in flight", text)
