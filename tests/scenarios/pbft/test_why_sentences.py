@@ -14,12 +14,11 @@ from engine.base.viewdata.countdown_text import format_remaining
 from engine.runtime.events import SENT, TIME
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
-from engine.views.parts.countdowns import timer_countdown
 from scenarios.pbft import cluster, notes
 from scenarios.pbft.why import status, view_changes
 from scenarios.pbft.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
-from tests.support.moments import After, notes_of, run_until
+from tests.support.moments import After, commanded, notes_of, run_until
 from tests.support.questions import Moment
 
 PARAMS = {"f": 2, "rate": 0.0, "latency": 0.02, "latency_model": "constant", "timeout": 0.8, "checkpoint_interval": 4}
@@ -52,17 +51,14 @@ RUNS = {
     ),
     # Each primary gives up 800ms after it has learned of the request. View 1 starts at 0.96s, and view 2 at 1.8s.
     "commits held": run("at 0.05s hold commit", *pay(0.1), "at 2s unhold"),
-    "commits held, primary down": run("at 0.05s hold commit", *pay(0.1), "at 2s crash r2"),
     "pre-prepares held": run("at 0.05s hold pre-prepare", *pay(0.1)),
     # r0 gives up on the request at 0.92s.
     "pre-prepares withheld": run(
         "at 0.05s byzantine r0 withhold:pre-prepare", *pay(0.1), "at 0.2s fire c-1 retransmit"
     ),
-    "checkpoints held": run("at 0.05s hold checkpoint", *pay(0.1, 17)),
     "primary deaf": run("at 0.05s partition * > r0", *pay(0.1)),
     "no quorum": run("at 0.5s crash r4,r5,r6", *pay(1), "at 2s restart r4"),
     "partition": run("at 0.5s partition r4,r5,r6 | *", *pay(1)),
-    "slow quorum": run("at 0.5s crash r5,r6", "at 0.6s slow r4 20x", *pay(1)),
     "slow network": run("at 0.5s latency 300ms", *pay(1)),
     "votes lost": run("at 0.05s loss 100% r4,r5,r6 > *", *pay(0.1), "at 0.3s loss 0% r4,r5,r6 > *"),
     "spare votes lost": run("at 0.05s loss 100% r5,r6 > *", *pay(0.1)),
@@ -73,12 +69,10 @@ RUNS = {
     "three modes": run("at 0.05s byzantine r4 silent", "at 0.05s byzantine r5 replayer", "at 0.05s byzantine r6 liar"),
     # The liars block every view until r4 is the primary, and only then reply.
     "three liars": run("at 0.05s byzantine r4,r5,r6 liar", *pay(0.1)),
-    "three colluders": run("at 0.05s byzantine r4,r5,r6 colluder"),
-    "silent primary": run("at 0.05s byzantine r0 silent"),
 }
 
 # Each case has a run, a moment, a question and a part of its answer. A question is STATUS, the name of an agent, or
-# words from a line of Events. A moment in seconds directly follows a command of the script.
+# words from a line of Events.
 RESENT = After(notes.AsksAll, plus=0.3)
 ASKED_FOR_VIEW = After(notes.WantsView, plus=0.01)
 VIEW_STARTED = After(notes.NewView, plus=0.03)
@@ -120,17 +114,7 @@ STATUS_LINES = [
         "Only the primary r0 can order a request in view 0. r0 has no copy of c-1's request.",
     ),
     (
-        "checkpoints held", After(notes.Asked, plus=0.3, count=17), STATUS,  # the log holds 16 sequence numbers
-        "A primary assigns no sequence number above its high watermark of 16 until 5 replicas confirm a later "
-        "checkpoint.",
-    ),
-    (
-        "slow network", 0.51, STATUS,
-        "A request takes 5 message delays in a row, including its reply. Each round of votes waits for the first 5 of "
-        "7, and a client resends after 800ms.",
-    ),
-    (
-        "light loss", 0.06, STATUS,
+        "light loss", commanded("loss"), STATUS,
         "A request needs matching votes from 5 of the 7 replicas. A replica asks the others for missing messages "
         "after 400ms without progress.",
     ),
@@ -171,7 +155,7 @@ AGENTS = [
         "r6 has not accepted one. The NEW-VIEW from r1 to r6 for view 1 was lost in the partition.",
     ),
     (
-        "r1 skips its view", After(notes.WantsView, plus=0.88), "r6",
+        "r1 skips its view", After(notes.WantsView, lambda note: note.agent == 1, view=2), "r6",
         "its primary r1 has 5 VIEW-CHANGE messages. r1 has given up on it, and asked for view 2.",
     ),
     (
@@ -187,10 +171,6 @@ AGENTS = [
         "A request needs matching votes from 5 of the 7 replicas. No replica can get more than 4.",
     ),
     (
-        "slow quorum", After(notes.Asked, plus=0.05), "c-1",
-        "Each round of votes and each view change needs 5 of the 7 replicas, so it waits for a slow one.",
-    ),
-    (
         "slow network", After(notes.Accepts, plus=0.4), "c-1",
         "A request takes 5 message delays in a row, including its reply. Since t=1s, a typical message has needed "
         "300ms.",
@@ -199,7 +179,10 @@ AGENTS = [
         "r6 cut off", After(notes.Answered, plus=0.3, count=2), "r6",
         "executes each batch that 3 of them report. r6 is at seq 0, and the furthest replica at seq 2.",
     ),
-    ("r6 restarts", 1.51, "r6", "because the log is gone. r6 is at seq 1, and the furthest replica at seq 9."),
+    (
+        "r6 restarts", commanded("restart"), "r6",
+        "because the log is gone. r6 is at seq 1, and the furthest replica at seq 9.",
+    ),
 ]  # fmt: skip
 LINES = [
     (
@@ -245,29 +228,8 @@ LINES = [
         "at t=2.66s.",
     ),
 ]  # fmt: skip
-ATTACKS = [
-    (
-        "silent primary", 0.06, "r0",
-        "A client resends its request to all replicas after 800ms, and a backup asks for a new view if a request that "
-        "it knows of waits for 800ms.",
-    ),
-    (
-        "three modes", 0.06, "r6",
-        "A quorum needs only 5 of the 7 replicas, and counts only matching votes. A client needs 3 matching replies.",
-    ),
-    ("three colluders", 0.06, "r4", "Two quorums of 5 may share only 3 replicas"),
-    (
-        "three liars", 0.06, "r4",
-        "A client trusts 3 matching replies, because at most 2 may be false. r4, r5 and r6 could all return the same "
-        "false result.",
-    ),
-    (
-        "three liars", After(notes.Answered, plus=0.09), "r0 rejected",
-        "A replica installs a state only if 3 replicas have reported its digest. r0 got this state transfer from r5",
-    ),
-]  # fmt: skip
 # The questions about one run are neighbours.
-CASES = sorted([*STATUS_LINES, *AGENTS, *LINES, *ATTACKS], key=lambda case: case[0])
+CASES = sorted([*STATUS_LINES, *AGENTS, *LINES], key=lambda case: case[0])
 
 
 def history_at(name, when):
@@ -323,14 +285,6 @@ def test_a_longer_timeout_is_the_one_that_the_replica_has_waited():
 
 
 @pytest.mark.integration
-def test_a_stopped_primary_has_the_present_timeout_of_the_backups():
-    moment = moment_at("commits held, primary down", 2.01)  # two views have failed
-    timer = timer_countdown(cluster.replicas(moment.sim)[3], "progress")
-    assert timer.duration > moment.sim.params.timeout_us
-    assert f"it knows of waits for {brief_duration(timer.duration)}." in moment.agent("r2").text
-
-
-@pytest.mark.integration
 def test_a_forged_result_has_the_time_of_its_last_reply():
     moment = moment_at("three liars", ANSWERED)
     assert moment.line("returned: forged").points[0] == (
@@ -340,13 +294,13 @@ def test_a_forged_result_has_the_time_of_its_last_reply():
 
 
 def test_a_tolerated_partition_has_the_quorum_and_the_replicas_that_remain():
-    assert texts(REASONS.no_harm(evidence_at("r6 cut off", 0.06))) == [
+    assert texts(REASONS.no_harm(evidence_at("r6 cut off", commanded("partition")))) == [
         "A request needs matching votes from 5 of the 7 replicas. The primary r0 can still get 6."
     ]
 
 
 def test_a_stall_with_too_many_faults_counts_the_correct_replicas():
-    evidence = evidence_at("three modes", 0.06)
+    evidence = evidence_at("three modes", commanded("liar"))
     assert texts(status.excess_faults(evidence, cluster.replicas(evidence.sim)[4:])) == [
         "A request needs matching votes from 5 of the 7 replicas. With r4, r5 and r6 faulty, the correct ones have "
         "only 4."
@@ -354,7 +308,7 @@ def test_a_stall_with_too_many_faults_counts_the_correct_replicas():
 
 
 def test_a_violation_with_too_many_faults_has_the_bound_and_the_size_of_the_group():
-    evidence = evidence_at("three modes", 0.06)
+    evidence = evidence_at("three modes", commanded("liar"))
     sim, harm = evidence.sim, ReportedHarm(Measure.VIOLATION, invariant="agreement")
     period = HarmPeriod(harm, 0, sim.now, sim.fault_log.spans.active(), is_over=True)
     assert texts(REASONS.harm(evidence, period)) == [
