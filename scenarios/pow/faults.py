@@ -257,8 +257,8 @@ class DoubleSpender(PrivateMining):
         # After a retarget, a longer branch can have less work.
         missing_work = (public.work - miner.tree.tip.work) / expected_hashes(public.next_target)
         deficit = missing_work if private > honest else honest - private
-        paid_at = self.payment_height(miner) if deficit < 0 else None
-        if paid_at is not None and public.height - paid_at + 1 >= self.confirmations:
+        confirmations = self.count_confirmations(miner) if deficit < 0 else 0
+        if confirmations and confirmations >= self.confirmations:
             miner.ctx.note(notes.DoubleSpendWins(payment_id, private, honest))
             self.publish_private_blocks(miner)
             miner.public_tip = miner.tree.tip
@@ -269,13 +269,18 @@ class DoubleSpender(PrivateMining):
             self.follow_public_chain(miner)
             self._finish_attempt(miner)
             miner.mine()
-        elif deficit < 0 and paid_at is None and honest > MAX_UNPAID_BLOCKS:  # the payment was lost
+        elif deficit < 0 and not confirmations and honest > MAX_UNPAID_BLOCKS:  # the payment was lost
             miner.send_to_peers(self.payment)
 
     def payment_height(self, miner: Miner) -> int | None:
         """Return the height of the public block that has the payment, or None."""
         records = miner.tree.branch_to(miner.visible_tip())  # after a public reorg, it may start below `fork_height`
         return next((record.height for record in records if self.payment in record.body.transfers), None)
+
+    def count_confirmations(self, miner: Miner) -> int:
+        """Return the confirmations of the payment on the public branch, or 0 if that branch lacks the payment."""
+        paid_at = self.payment_height(miner)
+        return 0 if paid_at is None else miner.visible_tip().height - paid_at + 1
 
     def _finish_attempt(self, miner: Miner) -> None:
         self.payment = None

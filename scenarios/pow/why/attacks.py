@@ -73,9 +73,8 @@ def _explain_double_spend(evidence: RunEvidence, node: Miner, attack: faults.Dou
         yield describe_share(evidence, node)
         return
     yield by_rule(f"{PRIVATE_BRANCH_RULE} A node that switches to that branch reverts the payment.")
-    public, paid_at = node.visible_tip(), attack.payment_height(node)
-    confirmations = 0 if paid_at is None else public.height - paid_at + 1
-    lead = node.tree.tip.height - public.height
+    confirmations = attack.count_confirmations(node)
+    lead = node.tree.tip.height - node.visible_tip().height
     score = f"{plural(abs(lead), 'block')} {'ahead' if lead > 0 else 'behind'}" if lead else "tied"
     race = f"It is {score}, and sees {plural(confirmations, 'confirmation')}."
     yield by_rule(publication_rule(node.name, attack.confirmations), race)
