@@ -111,7 +111,7 @@ def explain_reorg(evidence: RunEvidence, node: Miner, reorg: PastReorg) -> Point
     left, joined = tree.records[reorg.left], tree.records[reorg.joined]
     height = left.height - reorg.depth
     if joined.work <= left.work:
-        yield _describe_switch_in_tie(evidence, node, joined)
+        yield _describe_switch_in_tie(evidence, node, joined, reorg.time)
         return
     easier = "" if joined.height > left.height else " with less work"
     yield by_rule(
@@ -129,9 +129,9 @@ def explain_reorg(evidence: RunEvidence, node: Miner, reorg: PastReorg) -> Point
         yield from _explain_split(evidence, first_reverted, branch[-1])
 
 
-def _describe_switch_in_tie(evidence: RunEvidence, node: Miner, joined: BlockRecord) -> Statement:
+def _describe_switch_in_tie(evidence: RunEvidence, node: Miner, joined: BlockRecord, time: int) -> Statement:
     finder, gamma = evidence.sim.agents[joined.body.miner], evidence.sim.params.gamma
-    if gamma and finder.mode == "selfish":
+    if gamma and node.arrivals.get(joined.id) == time:  # a former attacker switches to a block that it already had
         return by_rule(
             f"In a tie, a node switches to a selfish miner's block with the probability gamma={gamma:g}.",
             f"{node.name} switched to {short_id(joined.id)} of {finder.name}.",

@@ -79,8 +79,9 @@ def _retarget(evidence: RunEvidence, noted: Noted[notes.Retarget]) -> Points:
     node = miner(evidence.sim, noted.agent)
     block = _latest_block(node)
     period, took = node.rules.retarget, block.body.header.time - node.tree.records[block.parent].anchor
+    timed = "all but the first" if node.rules.minus_one else "they"
     yield by_rule(
-        f"Every {plural(period, 'block')}, the difficulty adjusts so that they take "
+        f"Every {plural(period, 'block')}, the difficulty adjusts so that {timed} take "
         f"{brief_duration(period * node.rules.interval)}, by a factor of at most {MAX_RETARGET_FACTOR}.",
         f"By their timestamps, the last period took {brief_duration(max(0, took))}.",
     )
