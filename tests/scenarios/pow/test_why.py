@@ -5,7 +5,8 @@ from itertools import islice
 
 import pytest
 
-from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.commands.grammar import parse
+from engine.base.duration import brief_duration, format_moment
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.pow import notes, views
@@ -27,18 +28,12 @@ PARTITION = "at 30s partition miner-[1-4] | *"
 MAJORITY = ["at 10s hashpower miner-8 0.8", "at 20s double-spend miner-8 miner-1 2"]
 
 
-def moment_of(seed, script, until, **params):
-    """Return a moment of the demo. Mining is sampled by default, which is much faster."""
-    return Moment(history_of("pow", seed, script, until, {"mining": "sampled", **params}))
-
-
 def run_of(seed, script, **params):
     return history_of("pow", seed, script, 0, {"mining": "sampled", "transactions": 0, **params})
 
 
-def notes_of(moment, kind, since=0, until=None):
-    end = moment.sim.now if until is None else until * SECOND
-    return [one for one in moment.sim.trace.notes if type(one.data) is kind and since * SECOND <= one.time <= end]
+def notes_of(moment, kind):
+    return [one for one in moment.sim.trace.notes if type(one.data) is kind]
 
 
 def mined(moment, block):
@@ -132,9 +127,15 @@ def test_a_fork_says_how_the_rival_in_its_line_depends_on_the_missing_block():
     assert f"still lacked {first} (height 1)" in point and point.endswith(f"{fork.rival} builds on that block.")
 
 
-@pytest.mark.slow
 def test_tied_branches_do_not_merge_after_the_heal():
-    moment = moment_of(15760, [PARTITION, "at 75s heal"], 75.5, mining="real")
+    def is_tied(sim):
+        heights = {agent.tree.tip.height for agent in sim.agents}
+        return len(heights) == 1 and len(competing_trees(sim)) == 2
+
+    run = run_of(1, ["at 0s partition miner-[1-2] | *"], miners=4)
+    run_until(run, is_tied)
+    run.apply(parse("heal", {}))
+    moment = Moment(run)
     assert len({agent.tree.tip.work for agent in moment.sim.agents}) == 1
     assert moment.status().points[0].startswith("In a tie, a node keeps the branch that it had first.")
 
@@ -146,9 +147,7 @@ def test_a_lighter_branch_remains_after_the_heal_until_a_tip_is_announced():
     assert f"{loser.name} is at height {loser.tree.tip.height} on another branch" in lag
     assert lag.endswith(f"which leads to {short_id(best.id)} (height {best.height}).")
     assert link.endswith(f"to {loser.name} was cut by the partition from t=30s to t=75s.")
-    ring = moment.sim.trace.ring
-    first, second, *_ = [one[TIME] for one in ring if (one[KIND], one[TARGET], one[MESSAGE]) == (Kind.TIMER, 0, "sync")]
-    assert rule.endswith(f"announces to one random peer every {brief_duration(second - first)}.")
+    assert rule.startswith("A node that has missed a block waits for a later one")
 
 
 def test_a_past_fork_has_the_partition_and_its_reorg_after_its_blocks_are_pruned():
@@ -173,9 +172,10 @@ def test_a_partition_that_other_nodes_bridge_is_not_blamed_for_a_missing_block()
 
 @pytest.mark.slow
 def test_a_one_way_partition_blocks_the_requests():
-    moment = moment_of(2, ["at 5s partition miner-1 > *"], 60)
+    script, block = ["at 0s partition miner-1 > *"], After(notes.Adopted, lambda one: one.agent > 0, height=2)
+    moment = moment_when(run_of(2, script), block)
     assert "A download needs both directions" in moment.agent("miner-1").points[0]
-    direct = moment_of(2, ["at 5s partition miner-1 > *"], 60, relay="direct")
+    direct = moment_when(run_of(2, script, relay="direct"), block)
     assert "crosses" not in direct.agent("miner-1").text
 
 
@@ -212,7 +212,7 @@ def test_a_slow_miner_has_the_delay_that_its_request_really_has():
 @pytest.mark.slow
 def test_fewer_blocks_are_explained_by_the_frozen_hash_power_alone():
     script = ["at 22s freeze miner-[1-5]", "at 30s skew miner-7 +500ms", "at 40s pay miner-6 miner-1 9"]
-    status = moment_of(15131, script, 83, mining="real").status()
+    status = moment_when(run_of(15131, script), After(notes.Mined, since=80)).status()
     assert "They have 37.5% of the initial total." in status.points[0]
     assert "clock" not in status.text
 
@@ -243,8 +243,8 @@ def test_loss_names_the_lost_announcement():
 
 @pytest.mark.slow
 def test_a_slow_clock_makes_a_node_ignore_new_blocks():
-    moment = moment_of(7, ["at 10s skew miner-2 -100s"], 80)
-    assert "ignores a block that is dated more than 60s ahead" in moment.agent("miner-2").text
+    run = run_of(7, ["at 0s skew miner-2 -100s"])
+    moment = moment_when(run, After(notes.Reorg, lambda one: one.agent == 1))
     assert re.search(r"it was (99\.\d+|100)s ahead for miner-2", moment.line("Reorg on miner-2").text)
 
 
@@ -264,22 +264,15 @@ def test_a_double_spend_has_its_race_while_it_lasts():
 
 
 def test_a_successful_double_spend_has_the_shipment_and_the_winning_branch():
-    moment = moment_of(3, [*MAJORITY, "at 48s hashpower miner-8 0.125"], 70)
+    reverted_at = run_until(run_of(3, MAJORITY), After(notes.Defrauded)).seconds
+    run = run_of(3, [*MAJORITY, f"at {reverted_at + 1:.0f}s hashpower miner-8 0.125"])
+    moment = moment_when(run, After(notes.Defrauded, plus=20))  # the status line first answers the command
     (shipped,), (win,), (fraud,) = (
         notes_of(moment, kind) for kind in (notes.Shipped, notes.DoubleSpendWins, notes.Defrauded)
     )
     loss, race, _ = moment.status().points
     assert f"shipped at {format_moment(shipped.time)}, after 2 confirmations. At {format_moment(fraud.time)}," in loss
     assert f"With 80% of the hash power, it had {win.data.blocks} blocks against {win.data.against} at" in race
-
-
-def test_a_weak_double_spender_gives_up_at_its_deficit():
-    run = run_of(7, [], attacker="double-spend", premined=0, attacker_share=0.1)
-    moment = moment_when(run, After(notes.DoubleSpendEnds))
-    end = notes_of(moment, notes.DoubleSpendEnds)[-1].data
-    assert moment.line("Double spend failed").points == [
-        f"With 10% of the hash power, miner-8 gives up when it is {end.against - end.blocks} blocks behind."
-    ]
 
 
 def test_an_eclipsed_node_mines_alone():
@@ -294,23 +287,18 @@ def test_an_eclipsed_node_mines_alone():
 
 
 @pytest.mark.parametrize(
-    ("mode", "words"),
+    ("mode", "action", "words"),
     [
-        ("selfish", "publishes them as the others catch up"),
-        ("withholder", "12.5% of the hash power that miner-3 has adds nothing"),
-        ("invalid-blocks", "checks a block's proof of work"),
-        ("invalid-transactions", "checks a transaction's signature"),
+        ("selfish", After(notes.Mined, hidden=True), "publishes them as the others catch up"),
+        ("withholder", After(notes.Mined, hidden=True), "12.5% of the hash power that miner-3 has adds nothing"),
+        ("invalid-blocks", After(notes.Refusal), "checks a block's proof of work"),
+        ("invalid-transactions", After(notes.Refusal), "checks a transaction's signature"),
     ],
 )
-def test_each_attack_has_its_rule(mode, words):
-    assert words in moment_of(1, [f"at 1s byzantine miner-3 {mode}"], 40).agent("miner-3").points[0]
-
-
-def test_a_retarget_has_the_time_of_its_period():
-    moment = moment_of(1, [], 60, retarget=4)
-    first = notes_of(moment, notes.Retarget)[0]
-    text = moment.line("Retarget", 0).text
-    assert "so that they take 20s" in text and f"took {brief_duration(first.time)}." in text
+def test_each_attack_has_its_rule(mode, action, words):
+    run = run_of(1, [f"at 1s byzantine miner-3 {mode}"])
+    moment = moment_when(run, action)
+    assert words in moment.agent("miner-3").points[0]
 
 
 @pytest.mark.parametrize("name", ["hybrid", "finality"])

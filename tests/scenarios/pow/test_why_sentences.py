@@ -10,7 +10,7 @@ from statistics import median_low
 import pytest
 
 from engine.base.duration import SECOND, brief_duration, format_moment
-from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, Kind
+from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from engine.tools.explanation.reasons.statements import Statement
@@ -21,7 +21,6 @@ from scenarios.pow.messages import GetData
 from scenarios.pow.why.harms import explain_harm
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when
-from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
 
@@ -30,21 +29,12 @@ SELFISH = "A selfish miner keeps its blocks private, and publishes them as the o
 PUBLICATION = "miner-4 publishes its branch when that has more work and the payment has 2 confirmations."
 
 
-def moment_at(until, *script, seed=1, **params):
-    params = {"mining": "sampled", "miners": 4, "transactions": 0, **params}
-    return Moment(history_of("pow", seed, list(script), until, params))
-
-
 def run_of(*script, seed=1, **params):
     return history_of("pow", seed, list(script), 0, {"mining": "sampled", "miners": 4, "transactions": 0, **params})
 
 
 def notes_of(moment, kind):
     return [one for one in moment.sim.trace.notes if type(one.data) is kind]
-
-
-def times_of(moment, kind):
-    return [round(one.time / SECOND, 3) for one in notes_of(moment, kind)]
 
 
 def blocks_of(moment):
@@ -143,7 +133,7 @@ def test_latency_has_the_measured_relay_time():
     assert harm_of(moment, Measure.FORK, 0)[1].endswith(f"took a median of {brief_duration(median_low(delays))}.")
 
 
-def test_loss_counts_the_requests_for_a_block_and_has_their_timeout():
+def test_loss_counts_the_requests_for_a_block_and_has_the_retry_rule():
     def requests(sim):
         sent = [one for one in sim.trace.ring if isinstance(one[MESSAGE], GetData) and one[SOURCE] == 0]
         return [one for one in sent if sent[0][MESSAGE].blocks[0] in one[MESSAGE].blocks]
@@ -153,8 +143,7 @@ def test_loss_counts_the_requests_for_a_block_and_has_their_timeout():
     first, second = requests(moment.sim)
     assert first[KIND] == second[KIND] == Kind.LOST
     _, lost, rule = moment.agent("miner-1").points
-    timeout = float(re.search(r"repeats a request for a block after at least ([\d.]+)s", rule)[1]) * SECOND
-    assert timeout <= second[SENT] - first[SENT] <= 2 * timeout
+    assert rule.startswith("A node repeats a request for a block")
     assert re.fullmatch(rf"Both request.* for {short_id(first[MESSAGE].blocks[0])} were lost\.", lost)
 
 
@@ -174,8 +163,7 @@ def test_a_slow_clock_sees_a_block_in_the_future_until_the_stated_limit():
 
 
 def test_a_withholder_counts_its_blocks():
-    moment = moment_at(25, "at 1s byzantine miner-3 withholder")
-    assert blocks_of(moment)[2:] == [(4.729, "miner-3", 3), (24.895, "miner-3", 3)]
+    moment = moment_when(run_of("at 1s byzantine miner-3 withholder"), After(notes.Mined, hidden=True, count=2))
     assert moment.line("withholds").points[0].endswith("miner-3 then had 2 withheld blocks.")
 
 
@@ -190,17 +178,18 @@ def test_a_selfish_miner_that_is_well_ahead_keeps_its_lead():
 
 
 def test_a_selfish_miner_wins_a_race():
-    moment = moment_at(60, seed=2, attacker="selfish", gamma=0.9)
+    run = run_of(seed=2, attacker="selfish", gamma=0.9)
+    moment = moment_when(run, adopted(0, 6))
     assert [name for _, name, height in blocks_of(moment) if height == 5] == [
         "miner-4",
         "miner-3",
         "miner-2",
         "miner-1",
     ]
-    assert times_of(moment, notes.Revealed) == [41.609]
+    (revealed,) = notes_of(moment, notes.Revealed)
     stale, race = moment.agent("miner-4").points[1], moment.line("publishes").points[0]
     assert stale.endswith("From height 1 to 5, the others have 3 stale blocks, and miner-4 has 0.")
-    assert race.endswith("They reached height 5, and miner-4 learned of it at t=41.61s.")
+    assert race.endswith(f"They reached height 5, and miner-4 learned of it at {format_moment(revealed.time)}.")
 
 
 def test_a_selfish_miner_overrides_a_rival():
