@@ -17,7 +17,7 @@ from scenarios.gossip.messages import DeathCertificate
 from scenarios.gossip.tally import NO_SENDER, Tracked, tally_of
 from scenarios.gossip.why import exchanges
 from scenarios.gossip.why.obstacles import describe_earlier_obstacles, describe_obstacles
-from scenarios.gossip.why.trust import describe_avoidance, explain_distrust
+from scenarios.gossip.why.trust import describe_stopped_peer, explain_distrust
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -136,9 +136,6 @@ def explain_stopped_gossiper(evidence: RunEvidence, agent: Gossiper) -> Points:
     update = propagation.followed(sim)
     if update is not None and agent.id in update.receipts and not any(map(sim.lifecycle.is_up, update.receipts)):
         yield by_rule(exchanges.SOURCE_RULE, f"{agent.name} has {update.label}, and no running agent does.")
-    if sim.params.trust:
-        yield describe_avoidance(agent, cluster.avoidance_counts(sim)[agent.id])
-    else:
-        yield by_rule("With trust=no, agents keep choosing a peer that does not reply.")
+    yield describe_stopped_peer(sim, agent)
     if update is not None and agent.id not in update.receipts:
         yield f"{agent.name} lacks {update.label}."

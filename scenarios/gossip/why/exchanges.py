@@ -60,13 +60,18 @@ def loss_rule(sim: Simulation) -> str:
 def interest_rule(sim: Simulation) -> str:
     """Return the rule by which an agent stops spreading a rumour."""
     params = sim.params
+    has_rounds = params.timing == "rounds"
+    unit = "round" if has_rounds else "contact"
     if params.removal == "coin":
-        contact = "contact with a peer that already had it" if params.feedback else "contact"
-        return f"An agent stops spreading a rumour with a probability of 1/{params.k} after each {contact}."
-    unit = "round" if params.timing == "rounds" else "contact"
-    if not params.feedback:
-        return f"An agent stops spreading a rumour after {plural(params.k, unit)}."
-    return f"An agent stops spreading a rumour after {plural(params.k, unit)} in a row that told no peer anything new."
+        when = f"with a probability of 1/{params.k} after each {unit}"
+        useless = "that told no peer anything new" if has_rounds else "with a peer that already had it"
+    else:
+        when = f"after {plural(params.k, unit)}"
+        useless = "in a row that told no peer anything new"
+    if params.feedback:
+        when = f"{when} {useless}"
+    exception = " A round without a request does not count." if has_rounds and current_mode(sim) == "pull" else ""
+    return f"An agent stops spreading a rumour {when}.{exception}"
 
 
 def expiry_rule(sim: Simulation) -> str:

@@ -150,7 +150,10 @@ def explain_tolerance(evidence: RunEvidence) -> Points:
             yield describe_progress(evidence, update).facts
         elif cluster.all_informed(sim) and not any(cluster.divergent_keys(sim)):
             yield "Every live agent already has the newest version of every update."
-    if evidence.active_faults(FaultKind.DUPLICATE, FaultKind.REORDER):
+    counts_feedback = sim.params.protocol == "rumour" and sim.params.feedback and sim.params.timing != "rounds"
+    if counts_feedback and evidence.active_faults(FaultKind.DUPLICATE):
+        yield by_rule("An agent counts a repeated message as another contact, so a rumour can die out sooner.")
+    elif evidence.active_faults(FaultKind.DUPLICATE, FaultKind.REORDER):
         yield by_rule("An agent keeps the newest version that it has seen, so a repeated or late copy changes nothing.")
     if evidence.active_faults(FaultKind.SKEW, FaultKind.DRIFT):
         if sim.params.death_certificates and sim.params.certificate_ttl:

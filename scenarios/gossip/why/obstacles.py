@@ -66,9 +66,9 @@ def _cut_off(sim: Simulation, cuts: Sequence[Cut], sources: Sequence[int], agent
     """Return those of the `agents` that no update can reach from the `sources`. A pull needs both directions."""
     reach = reachability([agent.id for agent in running(sim, Gossiper)], sim.topology, cuts)
     by_group = {reach.group_of(source): source for source in sources}
-    if exchanges.current_mode(sim) == "pull":
-        return [agent for agent in agents if reach.group_of(agent) not in by_group]
     apart = [agent for agent in agents if reach.group_of(agent) not in by_group]
+    if exchanges.current_mode(sim) == "pull":
+        return apart
     return [agent for agent in apart if not any(reach.reaches(source, agent) for source in by_group.values())]
 
 

@@ -139,7 +139,7 @@ def _resurrected(evidence: RunEvidence, noted: Noted[notes.Resurrected]) -> Poin
 def _discovered(evidence: RunEvidence, noted: Noted[notes.Newcomer | notes.WellKnown]) -> Points:
     yield by_rule(
         f"A new agent greets up to {INITIAL_GREETINGS} neighbours at once, and then another in each cycle. Each agent "
-        f"that hears of it attaches its record to up to {ADVERT_FORWARDS} later messages."
+        f"that hears of it forwards its record {ADVERT_FORWARDS} times before any older record."
     )
 
 

@@ -6,9 +6,10 @@ from typing import TYPE_CHECKING
 
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
+from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
-from scenarios.gossip import notes
+from scenarios.gossip import cluster, notes
 from scenarios.gossip.gossiper import CONFLICT_PENALTY, Gossiper
 from scenarios.gossip.membership import (
     BAD_REPUTATION,
@@ -17,7 +18,7 @@ from scenarios.gossip.membership import (
     reply_rate_of,
 )
 from scenarios.gossip.messages import Answer
-from scenarios.gossip.why.exchanges import SILENCE_RULE, requests
+from scenarios.gossip.why.exchanges import SILENCE_RULE, current_mode, requests
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -56,6 +57,25 @@ def describe_avoidance(peer: Gossiper, count: int) -> Statement:
         "An agent avoids a peer after several missed replies or a conflicting text.",
         f"{peer.name} is avoided by {plural(count, 'agent') if count else 'no agent'}.",
     )
+
+
+def describe_stopped_peer(sim: Simulation, peer: Gossiper) -> Statement:
+    """Say whether agents still choose `peer`, which is down, is frozen or has left."""
+    if peer.id in sim.lifecycle.left:
+        return by_rule("Agents do not choose a peer that has left.")
+    if not sim.params.trust:
+        return by_rule("With trust=no, agents keep choosing a peer that does not reply.")
+    count = cluster.avoidance_counts(sim)[peer.id]
+    if count or _expects_replies(sim):
+        return describe_avoidance(peer, count)
+    return by_rule("In this run, agents do not count missed replies, so they keep choosing a stopped peer.")
+
+
+def _expects_replies(sim: Simulation) -> bool:
+    """Return whether agents send requests that always get a reply: the pulls and checksums of anti-entropy."""
+    if sim.params.protocol == "rumour":
+        return False
+    return current_mode(sim) != "push" or any(agent.ctx.protocol_version > 1 for agent in cluster.live_agents(sim))
 
 
 def _explain_missed_replies(evidence: RunEvidence, agent: int, peer: int, missed: int) -> Points:

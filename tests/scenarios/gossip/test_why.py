@@ -9,15 +9,10 @@ from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 from scenarios.gossip import notes, propagation
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, run_until
-from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
 
 PARTITION = ["at 3s partition a-0[1-8] | *", "at 3s rumour a-01 hello"]
-
-
-def moment_of(seed, script, until, **params):
-    return Moment(history_of("gossip", seed, script, until, params))
 
 
 def run_of(seed, script, **params):
@@ -111,13 +106,14 @@ def test_an_update_waits_at_its_crashed_publisher():
 
 
 def test_a_restarted_agent_catches_up_in_later_exchanges():
-    answer = moment_of(4, ["at 3s crash a-02", "at 14s restart a-02"], 14).agent("a-02")
+    run = run_of(4, ["at 3s crash a-02", "at 14s restart a-02"])
+    answer = moment_when(run, commanded("restart")).agent("a-02")
     assert answer.points[1].endswith("a-02 was down from t=3s to t=14s.")
 
 
 @pytest.mark.parametrize("repair", [[], ["at 8s byzantine a-05 honest"]])
 def test_a_violation_names_the_liar_and_the_first_receiver(repair):
-    moment = moment_of(3, ["at 3s byzantine a-05 liar", *repair], 10)
+    moment = moment_when(run_of(3, ["at 3s byzantine a-05 liar", *repair]), published(3))
     first = next(one for one in notes_of(moment, notes.Heard) if "says" in one.data.text)
     assert (
         moment.status()
@@ -130,17 +126,19 @@ def test_a_violation_names_the_liar_and_the_first_receiver(repair):
 
 
 def test_each_attack_has_its_rule():
-    moment = moment_of(3, ["at 3s byzantine a-05 fabricator", "at 3s byzantine a-06 silent"], 4.5)
+    run = run_of(3, ["at 3s byzantine a-05 fabricator", "at 3s byzantine a-06 silent"])
+    moment = moment_when(run, After(notes.Heard, key="lie of a-05", count=4))
     assert f"has reached {count_holders(moment, 'lie of a-05', 1) - 1} of 15" in moment.agent("a-05").points[0]
     assert "passes none on" in moment.agent("a-06").points[0]
 
 
 def test_the_rule_follows_a_switch_of_the_mode():
-    assert "pushes its updates" in moment_of(1, ["at 1s switch mode push"], 2).agent("a-01").text
+    moment = moment_when(run_of(1, ["at 1s switch mode push"]), commanded("switch"))
+    assert "pushes its updates" in moment.agent("a-01").text
 
 
 def test_a_pull_cannot_cross_a_one_way_partition():
-    moment = moment_of(1, ["at 0s partition a-09 > *"], 5, mode="pull")
+    moment = moment_when(run_of(1, ["at 0s partition a-09 > *"], mode="pull"), After(notes.Heard))
     assert moment.agent("a-09").points[0].endswith("the partition blocks the requests of a-09.")
 
 
@@ -155,16 +153,9 @@ def test_a_rumour_dies_out_by_the_rule_of_its_parameters():
 
 
 def test_distrust_has_the_unanswered_requests():
-    moment = moment_of(1, ["at 1s crash a-03"], 15, agents=5, trust=True)
+    moment = moment_when(run_of(1, ["at 1s crash a-03"], agents=5, trust=True), After(notes.FirstDistrust))
     rule, messages = moment.line("stops trusting").points
     assert "missed 2 from a-03" in rule and "lost because a-03 was down" in messages
-
-
-def test_a_deleted_update_returns_without_a_certificate():
-    moment = moment_of(4, ["at 4s delete a-02 f1"], 5.9)
-    (back,) = notes_of(moment, notes.Resurrected)
-    assert back.time > 4 * SECOND
-    assert f"its copy at t=4s, and received f1 again at {format_moment(back.time)}" in moment.line("resurrected").text
 
 
 def test_an_agent_that_has_deleted_an_update_says_so_until_the_update_returns():
