@@ -33,10 +33,15 @@ def guard_widget(widget: Widget, report: Callable[[Exception], None]) -> None:
     if isinstance(widget, Screen):
         _guard_dismiss(widget)
     render_lines = widget.render_lines
+    clean_lines: list[Strip] = []
 
     def guarded_render_lines(crop: Region) -> list[Strip]:
         try:
-            return [_without_control_characters(strip) for strip in render_lines(crop)]
+            lines = render_lines(crop)
+            if lines != clean_lines:  # Textual also renders the unchanged widgets around a changed line
+                lines = [_without_control_characters(strip) for strip in lines]
+            clean_lines[:] = lines
+            return lines
         except Exception as error:
             report(error)
             return _error_lines(crop)
@@ -55,7 +60,7 @@ def _guard_dismiss(screen: Screen[Any]) -> None:
 
 
 def _without_control_characters(strip: Strip) -> Strip:
-    if is_clean(strip.text):  # one check for the whole line, because this runs for every line of every frame
+    if is_clean(strip.text):  # one check for the whole line is faster than one for each segment
         return strip
     return Strip([Segment(clean(text), style) for text, style, _ in strip], strip.cell_length)
 

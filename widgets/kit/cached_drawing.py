@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import zip_longest
+
 from widgets.kit.drawing import Drawing
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line
@@ -27,11 +29,7 @@ class CachedDrawing(Drawing):
             self.refresh()
             return
         new_lines = self._lines = self.lay_out(*self.size)
-        if len(old_lines) != len(new_lines):
-            self._strips.clear()
-            self.refresh()
-            return
-        changed = [y for y, line in enumerate(new_lines) if line != old_lines[y]]
+        changed = [y for y, (old, new) in enumerate(zip_longest(old_lines, new_lines)) if old != new]
         for y in changed:
             self._strips.pop(y, None)
         self.refresh_lines(changed)

@@ -82,6 +82,7 @@ class LiveScreen(SizedScreen):
     ACTIONS = LIVE
     AUTO_FOCUS = ""  # the layout decides which pane gets the focus
     BINDINGS = bindings(LIVE)
+    BLANK = True  # its widgets cover it, but Textual would render its background for every frame
     READ_ONLY_ADVICE = ""
     """Follows the reason why the run cannot be changed."""
 

@@ -27,6 +27,8 @@ class _Drag(NamedTuple):
 class PaneContainer(Container):
     """Places the panes according to a division and hides the others. The mouse can drag the borders."""
 
+    BLANK = True  # the panes cover it, but Textual would render its background for every frame
+
     class Resized(Message):
         """The user dragged a border. The new sizes are in `sizes`."""
 

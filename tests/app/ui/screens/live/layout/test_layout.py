@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from itertools import combinations, cycle
+from itertools import combinations, cycle, product
 from pathlib import Path
 from typing import Any
 
@@ -50,6 +50,16 @@ async def test_key_layout_cycles_through_the_layouts_and_names_each(monkeypatch:
         await press(pilot, "f2")
         assert screen_text(pilot.app).count("1/4: overview") == 1
         assert set(regions(screen)) == {AGENTS, MESSAGES, MAIN_VIEW, METRICS, EVENTS}
+
+
+@pytest.mark.parametrize("size", [(40, 10), (80, 24), (200, 55)])
+@pytest.mark.parametrize("options", [{}, {"tutorial": "first"}])
+async def test_other_widgets_cover_the_blank_ones_which_ignore_the_colour_settings(size, options) -> None:
+    async with open_live_screen(size=size, **options) as (screen, pilot):
+        for key in ("f2", "z", ":"):
+            await press(pilot, key)
+            visible = {screen.get_widget_at(x, y)[0] for x, y in product(*map(range, size))}
+            assert [widget for widget in visible if widget.BLANK] == []
 
 
 async def test_a_search_finds_a_layout() -> None:
