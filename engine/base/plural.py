@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
+
+_VOWEL_SOUND = re.compile(r"[aeio]|u(?![^aeiou][aeiou])")  # `uploader` starts with one, and `user` does not
 
 
 def plural(number: int, noun: str) -> str:
@@ -20,6 +23,11 @@ def plural_noun(noun: str) -> str:
     if noun.endswith("y") and noun[-2:-1] not in "aeiou":
         return f"{noun[:-1]}ies"
     return f"{noun}es" if noun.endswith(("ss", "x", "sh", "tch", "nch")) else f"{noun}s"
+
+
+def with_article(noun: str) -> str:
+    """Return `noun` after its indefinite article: `an agent`, `a user`."""
+    return f"{'an' if _VOWEL_SOUND.match(noun) else 'a'} {noun}"
 
 
 def abbreviate_list(names: Sequence[str], limit: int = 3) -> str:

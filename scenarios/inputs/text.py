@@ -10,6 +10,7 @@ from typing import BinaryIO, NamedTuple
 
 from engine.base.errors import FileError
 from engine.base.lines import normalize_line_ends
+from engine.base.plural import with_article
 from scenarios.inputs.access import REFUSAL, check_readable, is_visitor
 
 MEGABYTE = 1_000_000
@@ -45,7 +46,7 @@ class FileType(NamedTuple):
     @property
     def with_article(self) -> str:
         """The name after `a` or `an`."""
-        return f"{'an' if self.name[0] in 'aeiou' else 'a'} {self.name}"
+        return with_article(self.name)
 
 
 class TextFile(NamedTuple):

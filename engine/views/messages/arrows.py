@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from engine.base.plural import with_article
 from engine.base.viewdata.flow import FlowArrow, FlowEnd, Priority
 from engine.base.viewdata.passages import LANE_EVENTS, Lane, Passage
 from engine.declarations.compliance.declaration import ProtocolSpec
@@ -58,11 +59,21 @@ class ArrowBuilder:
         """
         if nouns is not self._nouns:
             self._nouns, self._roles, self._built_from = nouns, singular_roles(self._sim), None
+            self._forget_later_agents()
         self._add_new_types(lanes)
         built_from = self._sim.current_params, membership, len(self._seen), len(self._rare)
         if built_from != self._built_from:
             self._built_from, self._arrows = built_from, self._build()
         return self._arrows
+
+    def _forget_later_agents(self) -> None:
+        """Forget the types that were seen with an agent which, after a rewind, has not joined or has another role."""
+        roles = dict(enumerate(self._roles))
+        self._seen = {
+            key: seen
+            for key, seen in self._seen.items()
+            if key == (seen.lane.label, roles.get(seen.source), roles.get(seen.target))
+        }
 
     def _add_new_types(self, lanes: Sequence[Lane]) -> None:
         unknown = [((lane.ended or lane.moving)[0], lane) for lane in lanes if lane.label not in self._declared_labels]
@@ -211,7 +222,7 @@ class ArrowBuilder:
         names = [" and ".join(sorted(roles)) for roles in (left_roles, right_roles)]
         if left_roles == right_roles:
             role = self._roles[self._nouns.index(min(left_roles))]
-            names = [f"{'an' if role[:1] in 'aeiou' else 'a'} {role}", PEERS]
+            names = [with_article(role), PEERS]
         left_end, right_end = (
             FlowEnd(party.name or name, roles, self._agents_in(roles), party.is_title)
             for party, name, roles in zip((left, right), names, (left_roles, right_roles), strict=True)

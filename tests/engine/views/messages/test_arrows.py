@@ -91,6 +91,39 @@ def test_without_a_protocol_the_arrows_are_added_in_the_order_of_sending():
     assert routes(Framer(sim).network()) == ARROWS
 
 
+class User(Agent):
+    def on_start(self):
+        if self.ctx.now:
+            self.ctx.send(0, Report())
+
+    def on_report(self, sender, message):
+        pass
+
+
+class Newcomers(Scenario):
+    """Only an agent that joins later sends a message."""
+
+    name, title = "newcomers", "Newcomers"
+    roles = (Role("u{}", User, 2),)
+
+
+def test_a_rewind_to_before_a_join_drops_the_arrow_that_the_newcomer_added():
+    sim = launch(Newcomers, {}, 1)
+    framer, start = Framer(sim), sim.checkpoint()
+    sim.apply("at 1s join")
+    sim.run(until=2)
+    assert len(framer.network().arrows) == 1
+    sim.restore(start)
+    assert framer.network().arrows == ()
+
+
+def test_a_heading_has_the_article_of_its_role():
+    sim = launch(Newcomers, {}, 1)
+    sim.apply("at 1s join")
+    sim.run(until=2)
+    assert routes(Framer(sim).network()) == [("a user", "Report", "its peers")]
+
+
 class Reader(Agent):
     """Answers from a timer, as a real program's output is not caused by its input."""
 
