@@ -50,7 +50,7 @@ class FlowDiagram:
         """Draw `view`, with the agent `selected` highlighted. A causal trace replaces the diagram."""
         self._drawn, self.captions = {}, ("",)
         self._list.clear()
-        if view.causes or not view.arrows:
+        if view.causes or not (view.arrows or view.lanes):
             return trace_lines(view, self._width, self._height) or [NO_MESSAGES]
         if view.now != self._frame_times[1]:
             self._frame, self._frame_times = self._frame + 1, (self._frame_times[1], view.now)

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from app.ui.screens.live.controls.view_filter import filter_view
 from engine.views.framing import Framer
 from tests.support.demos import demo, recorded_demo, watch
 from tests.support.traffic import arrow_rows, below_arrows, diagram_lines, message, network, texts
@@ -42,6 +43,13 @@ def test_a_crashed_contractor_shows_once_on_each_direction_and_has_one_line():
         "│◀─────────────────────────────── result ┤",
     ]
     assert lines[5] == "c-02 is down" and re.fullmatch(r"\d\.\ds .+ → .+", lines[6])
+
+
+@pytest.mark.parametrize(("text", "labels"), [("award", ["award"]), ("heartbeat", [])])
+def test_a_filter_by_type_hides_the_other_arrows_instead_of_calling_them_idle(text, labels):
+    lines = diagram_lines(filter_view(view_at("auction", 3), text).view, MEDIUM)
+    assert [row.label for row in arrow_rows(lines)] == labels
+    assert text in lines[-1] and "→" in lines[-1]
 
 
 def test_the_arrows_are_there_before_the_first_message():

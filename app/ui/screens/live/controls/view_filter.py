@@ -31,5 +31,6 @@ def _filter_network(view: NetworkView, text: str) -> Filtered[NetworkView]:
     ]
     if agents.view.nodes or not lanes:
         return agents
-    kept, total = (len({lane.label for lane in some}) for some in (lanes, view.lanes))
-    return Filtered(replace(view, lanes=tuple(lanes)), total - kept, total)
+    kept, total = {lane.label for lane in lanes}, len({lane.label for lane in view.lanes})
+    arrows = [arrow for arrow in view.arrows if arrow.labels & kept]
+    return Filtered(replace(view, lanes=tuple(lanes), arrows=tuple(arrows)), total - len(kept), total)
