@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class HandlerStopped(BaseException):
-    """Ends a handler at a crash point. It is no `Exception`, so that `except Exception` lets it pass."""
+    """Ends a handler at a crash point. It is not an `Exception`, so that `except Exception` lets it pass."""
 
 
 class _StoppedContext(Context):

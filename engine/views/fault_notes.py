@@ -139,5 +139,5 @@ def _has_ended_by(span: FaultSpan, event: int, time: int) -> bool:
 
 
 def expiry_line(span: FaultSpan) -> NarrationLine:
-    """Return the line of Events for the end of a fault with a duration. That is no event, so it opens the command."""
+    """Return the line of Events for the end of a timed fault. That is not an event, so it opens the command."""
     return NarrationLine(span.end_time, f"The {span.noun} has ended.", "good", span.start.event)

@@ -123,7 +123,7 @@ class Events(EventStore):
         return stream
 
 
-async def test_a_stream_that_the_client_resumes_is_no_finding():
+async def test_a_stream_that_the_client_resumes_is_not_a_finding():
     server = MCPServer("poller", log_level="ERROR")
 
     @server.tool()
@@ -146,7 +146,7 @@ async def test_a_stream_that_the_client_resumes_is_no_finding():
 
 
 @pytest.mark.parametrize("mode", VERSIONS)
-async def test_two_clients_with_equal_calls_are_no_finding(mode):
+async def test_two_clients_with_equal_calls_are_not_a_finding(mode):
     server, both_running = MCPServer("shop", log_level="ERROR"), asyncio.Barrier(2)
 
     @server.tool()

@@ -250,7 +250,7 @@ def test_a_command_accepts_a_file_with_all_later_names(words, tmp_path, capsys, 
         assert json.loads(output.out)["metrics"] == {"sides": 2}
     if words.startswith(("run", "hunt")):
         assert "Swarmscope ignores Game.switchable: it must name parameters, and 'left' is not one" in output.err
-        assert "Game.side_labels" not in output.err  # the class reads it, so it is no mistake
+        assert "Game.side_labels" not in output.err  # the class reads it, so it is not a mistake
 
 
 class Pair(Scenario):

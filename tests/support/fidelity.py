@@ -88,7 +88,7 @@ def rounding(published: float | str) -> float:
     if not isinstance(published, str):
         return 0.0
     exponent = Decimal(published).as_tuple().exponent
-    assert isinstance(exponent, int), f"{published} is no figure"
+    assert isinstance(exponent, int), f"{published} is not a figure"
     return 0.5 * 10.0**exponent
 
 

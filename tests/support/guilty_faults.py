@@ -2,7 +2,7 @@
 
 The guilty fault caused a warning if the run with only that fault has one like it, and if no run without that fault has
 a warning of its kind in that time, whatever the draws. A line is routine if the run without faults has lines of its
-kind, and if it is no warning or the only fault is harmless.
+kind, and if it is not a warning or the only fault is harmless.
 """
 
 from collections import Counter
@@ -96,7 +96,7 @@ def has_outcome(sim, note, since):
     """Return whether any agent of `sim` has had the outcome of `note` from `since` (µs) on, by its notes or state.
 
     Only the names and ids in the note count, and neither its numbers nor its author. The first announcement of a task
-    is no warning, though.
+    is not a warning, though.
     """
     if note.kind == "reorg":  # Events folds the reorgs of several miners into one line
         reorgs = [reorg for miner in sim.agents for reorg in miner.reorgs if reorg.time >= since]

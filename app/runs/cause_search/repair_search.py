@@ -47,7 +47,7 @@ class _ReplayResult(NamedTuple):
 class RepairSearch:
     """Searches among the faults of the `recorded` run for the cause of `target`.
 
-    A note that is no warning may be part of normal operation, so a short replay without it would show little. It gets
+    A note that is not a warning may be routine, so a short replay without it would show little. It gets
     one attempt: the replay lacks as much of the fault as was recorded, and must have no note of that kind at all.
     """
 

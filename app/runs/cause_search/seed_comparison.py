@@ -1,6 +1,6 @@
 """Compares replays with and without a fault, seed by seed, to tell the effect of the fault from chance.
 
-One replay without a fault is no proof, because any change shifts the later random draws. So the comparison runs pairs
+One replay without a fault is not proof, because any change shifts the later random draws. So the comparison runs pairs
 of replays. Both replays of a pair get the same new seed at the time of the fault, and only one has the fault. This is a
 paired t-test that stops early: it adds pairs until the difference is clear, or is unlikely to become clear.
 """

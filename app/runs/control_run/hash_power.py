@@ -24,7 +24,7 @@ class HashPowerStep(Struct, frozen=True):
         return self.after / self.before - 1
 
     def continued(self, last: PairedReading, reading: PairedReading) -> HashPowerStep:
-        """Return the step at `reading`, which follows `last`. A return towards the level `before` is no new step."""
+        """Return the step at `reading`, which follows `last`. A return towards the level `before` is not a new step."""
         old, new = last.relative_hash_power, reading.relative_hash_power
         if new == old:
             return self

@@ -59,7 +59,7 @@ def active_repairs(runs: Sequence[Simulation], only: Collection[str] = ()) -> li
     repairs = list(_agent_repairs([(sim, span) for sim, span in faults if not only or sim.names[span.target] in only]))
     if not only:
         repairs += _network_repairs(set(FaultKind), runs)
-        if any(sim.holds.rules and not sim.holds.holds_everything for sim in runs):  # manual mode is no fault
+        if any(sim.holds.rules and not sim.holds.holds_everything for sim in runs):  # manual mode is not a fault
             repairs.append(Repair("End the holds", ("unhold",)))
     return repairs
 

@@ -277,7 +277,7 @@ class SetReorder(_Probability, frozen=True):
 
 
 class SetBandwidth(Struct, frozen=True, tag=True):
-    """Limit links (None: all) to `rate` bytes a second; None is no limit."""
+    """Limit links (None: all) to `rate` bytes a second; None means no limit."""
 
     rate: Positive | None
     links: LinkSelector | None = None

@@ -168,7 +168,7 @@ def run_warnings(sim: Simulation) -> list[str]:
 
 
 def override_warnings(subject: object) -> list[str]:
-    """Return a warning for each definition of a class or an instance that has a member's name but is no override.
+    """Return a warning for each definition of a class or an instance that has a member's name but is not an override.
 
     A field, or an attribute that the author's code reads, gets one only if it could change a verdict.
     """
@@ -251,7 +251,7 @@ def _unused_definitions(kind: type[Scenario], classes: tuple[type, ...]) -> tupl
         ]
         if issubclass(one, Agent):
             warnings += [
-                f"{one.__name__}.{name} is never called: it is no hook of Agent, and no message class has that name"
+                f"{one.__name__}.{name} is never called: it is not a hook of Agent, and no message class has that name"
                 for name in _unused_handlers(one)
                 if name not in misspelt
             ]
@@ -277,7 +277,7 @@ def _declared_method_warnings(kind: type[Scenario]) -> Iterator[str]:
 def _hooks_with_wrong_parameters(kind: type) -> Iterator[str]:
     """Yield a warning for each original hook, and each message handler, of `kind` that cannot take its arguments.
 
-    A later hook with other parameters is no override, and `override_warnings` reports it.
+    A later hook with other parameters is not an override, and `override_warnings` reports it.
     """
     if not issubclass(kind, Agent) and not _is_scenario(kind):
         return

@@ -36,7 +36,7 @@ class Collision(NamedTuple):
     fallback: Any
     """The definition that Swarmscope uses instead: the nearest override in a base class, or the default."""
     reason: str = ""
-    """Why it is no override. It is empty for a decorated method, whose decorator states its purpose."""
+    """Why it is not an override. It is empty for a decorated method, whose decorator states its purpose."""
     depends_on_value: bool = False
     """Whether it is a property or a field, which declares the member whenever its value has the member's type."""
 

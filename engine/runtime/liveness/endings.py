@@ -40,7 +40,7 @@ def _noun_of(sim: Simulation, event: Event) -> str:
 
 
 def ending_problem(sim: Simulation) -> str:
-    """Return why a run without a violation that has reached its end or its horizon is no pass, and what to change."""
+    """Return why a run that has reached its end or horizon without a violation does not pass, and what to change."""
     if sim.declared.is_endless or not (sim.over or sim.now >= horizon_of(sim)):
         return ""
     unmet = sim.invariant_checker.unmet_liveness()

@@ -121,7 +121,7 @@ class FaultSpans:
         return [span for span in self._open_spans(*kinds) if span.is_fault]
 
     def link_changes(self) -> list[FaultSpan]:
-        """Return the active spans of the links, including those that are no faults."""
+        """Return the active spans of the links, including those that are not faults."""
         return self._open_spans(*LINK_COMMANDS)
 
     def between(self, start: int, end: int, *kinds: FaultKind) -> list[FaultSpan]:

@@ -198,7 +198,7 @@ class Shrinker:
         return checked is not None
 
     def _try_without(self, start: int, count: int) -> bool:
-        """Try to remove `count` faults from index `start`. It is no gain if a later repair takes their place."""
+        """Try to remove `count` faults from index `start`. That gains nothing if a later repair takes their place."""
         remaining = self._faults[:start] + self._faults[start + count :]
         return self._try_schedule(self.best.schedule.with_faults(remaining), may_delay=False)
 

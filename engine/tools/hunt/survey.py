@@ -159,7 +159,7 @@ def take_survey(new_simulation: Callable[[], Simulation], *, with_recovery: bool
 def joins_empty_role(sim: Simulation) -> bool:
     """Return whether `join` adds an agent to a role that has none in `sim`, which has not started yet.
 
-    The agents of such a role expect `ctx.spawn` to set them up, so an agent that merely joins is no fair test.
+    The agents of such a role expect `ctx.spawn` to set them up, so an agent that merely joins is not a fair test.
     """
     roles = sim.lifecycle.roles
     try:

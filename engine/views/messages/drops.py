@@ -48,7 +48,7 @@ class Repairs:
         self._loss_repairs = [(span, index) for span, index in ended + lowered if span.kind is FaultKind.LOSS]
 
     def has_ended(self, drop: Passage) -> bool:
-        """Return whether the fault that dropped this message has ended, or its receiver had left, which is no fault."""
+        """Return whether the fault that dropped this message has ended, or its receiver had left (not a fault)."""
         if drop.fate == "dropped" and drop.target in self._departures and self._departures[drop.target] <= drop.due:
             return True
         if drop.fate == "cut":

@@ -92,7 +92,7 @@ def _one_way_texts(
 
 
 def _loss_causes(sim: Simulation) -> Iterator[ActiveCause]:
-    """Yield each loss rate with its links. One that a parameter sets is no fault, but loses messages all the same."""
+    """Yield each loss rate with its links. One that a parameter sets is not a fault, but still loses messages."""
     network = sim.network
     links_by_rate: dict[int, list[tuple[int, int]]] = {}
     for pair, link in network.links.items():

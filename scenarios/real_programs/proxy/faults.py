@@ -47,7 +47,7 @@ class FaultRule(Struct):
     direction: str = "requests"
     method: str = "*"
     tool: str = "*"
-    count: int | None = None  # the messages still to affect; None is no limit
+    count: int | None = None  # the messages still to affect; None means no limit
     share: float = 1.0
     skip: int = 0  # the matching messages still to let through first
     failure: Failure = Failure()

@@ -347,7 +347,7 @@ async def test_page_keys_in_an_empty_list_do_not_raise() -> None:
 
 @pytest.mark.integration(everywhere=True)
 @pytest.mark.parametrize("turns", [1, 2, 10, 14])
-def test_quitting_just_before_the_menu_loads_its_details_is_no_error(turns: int, monkeypatch) -> None:
+def test_quitting_just_before_the_menu_loads_its_details_is_not_an_error(turns: int, monkeypatch) -> None:
     app = SwarmscopeApp()
 
     async def quit_then_call(menu, callback) -> None:

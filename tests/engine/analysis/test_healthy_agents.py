@@ -52,7 +52,7 @@ def findings_under(name, condition, seed):
 
 
 def accusations(findings):
-    """Return the messages that blame an agent. That a role has too much work is no fault of its agents."""
+    """Return the messages that blame an agent. That a role has too much work is not the fault of its agents."""
     problems = [one for one in findings if one.kind in ("anomaly", "violation", "bottleneck")]
     return [one.message for one in problems if one.agents and one.evidence["type"] != "saturated"]
 
@@ -86,7 +86,7 @@ def test_nineteen_of_twenty_runs_blame_no_agent(name, condition):
         pytest.param("scaling", DEMO, 3, "at 61.371s loss 40%", 100, id="a request is repeated"),
         pytest.param("raft", None, 3, "at 6.141s latency 2s", 12, id="a leader's followers fall behind"),
         pytest.param("negotiation", None, 4, "at 40.345s loss 50%", 408, id="the last process retries"),
-        pytest.param("pbft", None, 0, "at 20.996s latency 200ms..800ms", 45, id="a burst is no queue"),
+        pytest.param("pbft", None, 0, "at 20.996s latency 200ms..800ms", 45, id="a burst is not a queue"),
         pytest.param("voting", DEMO, 2, "at 27.64s latency 1s..4s", 45, id="a hub is the first to be delayed"),
         pytest.param("raft", None, 15, "at 1.607s latency 20ms", 6, id="election timeouts are random"),
         pytest.param("auction", DEMO, 21, "at 25.425s loss 30%", 50, id="retries back off"),

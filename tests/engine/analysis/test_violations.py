@@ -162,7 +162,7 @@ class ReadsLate(Misbehaviour):
 
 @pytest.mark.parametrize("skipped", [(), (0,), (0, 1), (1,)])
 @pytest.mark.parametrize(("requests", "expected"), [((), 0), ((EARLY,), 1)])
-def test_a_late_reply_is_no_breach_but_an_unrequested_one_is(skipped, requests, expected, monkeypatch):
+def test_a_late_reply_is_not_a_breach_but_an_unrequested_one_is(skipped, requests, expected, monkeypatch):
     monkeypatch.setattr(WindowSampler, "selects", lambda self, window: window.start.event // 256 not in skipped)
     monkeypatch.setattr(Service, "misbehaviours", (ReadsLate(),))
     plant(monkeypatch, "reply", *requests)
@@ -176,7 +176,7 @@ def test_a_late_reply_is_no_breach_but_an_unrequested_one_is(skipped, requests, 
     ("name", "command"),
     [("market", "b-1 spoof"), ("market", "s-1 spoof"), ("membership", "m1 overloaded"), ("auction", "c-02 late")],
 )
-def test_a_slow_or_deceptive_agent_that_follows_the_protocol_is_no_violation(name, command):
+def test_a_slow_or_deceptive_agent_that_follows_the_protocol_is_not_a_violation(name, command):
     assert violations(analyzed(name, 1, script=[f"at 5s byzantine {command}"], events=3000).findings()) == []
 
 

@@ -101,6 +101,6 @@ def test_an_error_in_the_measure_is_kept_and_does_not_affect_the_run(measure):
 
 
 @pytest.mark.parametrize("value", [-0.5, float("nan"), "half"])
-def test_a_hash_power_that_is_no_amount_is_refused(value):
+def test_a_hash_power_that_is_not_an_amount_is_refused(value):
     with pytest.raises(ScenarioError, match="hash_power must be a number"):
         Work("block", "mined", 0, None, hash_power=value)

@@ -40,7 +40,7 @@ def test_the_cheapest_neighbour_gets_the_task_and_half_of_the_gain() -> None:
     assert (held.state, held.to, held.offer) == ("giving", 1, pytest.approx(0.75 * held.cost))
 
 
-def test_only_the_first_quote_of_this_round_counts_and_an_equal_cost_is_no_gain() -> None:
+def test_only_the_first_quote_of_this_round_counts_and_an_equal_cost_is_not_a_gain() -> None:
     trader, held = asking_trader()
     receive(trader, 1, messages.Quote("x", 0.0, 2))
     receive(trader, 1, messages.Quote("x", held.cost, 1))
@@ -391,7 +391,7 @@ def test_tasks_that_are_announced_before_the_start_wait_for_it() -> None:
     assert [(name, held.cost) for name, held in sim.agents[0].held.items()] == [("x", 4.0), ("y", 4.0)]
 
 
-def test_a_rounding_error_is_no_gain() -> None:
+def test_a_rounding_error_is_not_a_gain() -> None:
     trader, held = asking_trader()
     receive(trader, 1, messages.Quote("x", held.cost - 1e-12, 1))
     assert expire(trader, ("decide", "x")) == []

@@ -261,7 +261,7 @@ def test_a_new_neighbour_is_a_peer_from_its_discovery_until_it_leaves() -> None:
     assert peers_of(member) == {2, 4}
 
 
-def test_a_new_agent_that_is_no_neighbour_does_not_become_a_peer() -> None:
+def test_a_new_agent_that_is_not_a_neighbour_does_not_become_a_peer() -> None:
     sim = world_of(first_member(topology="star"))
     sim.apply("join")
     leaf = sim.agents[1]

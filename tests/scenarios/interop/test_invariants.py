@@ -31,7 +31,7 @@ def test_a_client_that_skips_verification_believes_an_altered_description(monkey
     assert violated(run(script, until=2, **IDLE)) == ["authentic-descriptions"]
 
 
-def test_without_deduplication_a_repeated_execution_is_reported_but_is_no_violation():
+def test_without_deduplication_a_repeated_execution_is_reported_but_is_not_a_violation():
     sim = run("at 0s byzantine tools drops-results", tasks=1, calls=1, deduplicate=False)
     [report] = [report for report in sim.invariants() if report["name"] == "at-most-once"]
     assert "reserve_seat ran twice for step 1 of order 1" in report["detail"]

@@ -113,7 +113,7 @@ def test_edge_chasing_aborts_only_the_youngest_job():
     assert (authors(sim, "victim"), sim.metrics()["deadlocks"], sim.metrics()["done"]) == (["p4"], 1, 5)
 
 
-def test_a_cycle_is_no_deadlock_while_another_holder_can_finish():
+def test_a_cycle_is_not_a_deadlock_while_another_holder_can_finish():
     """p0 and p1 wait for each other, but p2 also holds a unit of B."""
     script = in_turn("request p0 0/1", "request p1 1/0")
     sim = run(script, until=10, policy="detect", capacity="1,2", demands="1/0,0/1,0/1")

@@ -180,7 +180,7 @@ def test_countdowns_lead_from_the_primarys_crash_to_the_view_change(size):
     assert not timers_in(drawn_lines(sim, size))
 
 
-def test_a_replica_that_changes_the_view_alone_is_no_view_change():
+def test_a_replica_that_changes_the_view_alone_is_not_a_view_change():
     sim = launch("pbft", {"requests": 0}, 1, "at 0.1s partition r3,c-2 | *\nat 4s heal")
     sim.run(until=7)
     assert cluster.replicas(sim)[3].view_pending and cluster.current_view(sim) == 0

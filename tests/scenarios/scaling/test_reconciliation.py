@@ -46,7 +46,7 @@ def test_a_listed_task_is_not_resent_and_its_omissions_are_forgotten() -> None:
 
 
 @pytest.mark.parametrize(("sent_ms", "expected"), [(1999, []), (2000, [RESENT])])
-def test_a_heartbeat_that_may_have_crossed_the_assignment_is_no_omission(sent_ms: int, expected: list) -> None:
+def test_a_heartbeat_that_may_have_crossed_the_assignment_is_not_an_omission(sent_ms: int, expected: list) -> None:
     coordinator, _ = single_worker(1)
     receive_at(coordinator, 4000, 1, heartbeat_at(sent_ms))
     assert hear(coordinator, 8003) == expected

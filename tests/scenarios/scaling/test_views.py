@@ -627,7 +627,7 @@ def test_shed_tasks_are_reported_after_saturation_ends() -> None:
 
 
 @pytest.mark.integration
-def test_a_high_recommendation_with_an_empty_queue_is_no_warning() -> None:
+def test_a_high_recommendation_with_an_empty_queue_is_not_a_warning() -> None:
     sim = run(25, "at 10s crash w-1", 13600, **Scaling.presets["demo"])
     assert cluster.coordinator(sim).sizer.is_capped and sim.metrics()["queue"] == 0
     assert "warn" not in [tone for _, tone in views._pool_warnings(sim)]

@@ -92,7 +92,7 @@ def settings_set_by(command: c.Command, sims: Sequence[Simulation]) -> Settings:
 
 
 def agent_change(command: c.Command) -> tuple[Selector, str, Any] | None:
-    """Return the agents, the attribute and the value that `command` sets, or None if it is no such command."""
+    """Return the agents, the attribute and the value that `command` sets, or None if it is not such a command."""
     match command:
         case c.Crash(who) | c.Restart(who):
             return who, "down", isinstance(command, c.Crash)

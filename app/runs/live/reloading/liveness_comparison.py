@@ -40,7 +40,7 @@ class LivenessComparison(NamedTuple):
 
     @property
     def is_changed(self) -> bool:
-        """Whether the verdicts differ for certain. Finishing earlier or later is no change."""
+        """Whether the verdicts differ for certain. Finishing earlier or later is not a change."""
         before, after = self._statuses
         return before != after and not self.is_undecided
 

@@ -64,7 +64,7 @@ def match_commands(
 def _subtract(
     expected: c.ScheduledCommand, pattern: str, command: Input, run_before: Callable[[int], Simulation]
 ) -> list[c.ScheduledCommand] | None:
-    """Return what is left of `expected` after `command`, or None if `command` is no part of it."""
+    """Return what is left of `expected` after `command`, or None if `command` is not part of it."""
     actual = command.timed
     if isinstance(actual.command, c.Step) and actual.at == command.now and expected.at is None:
         actual = replace(actual, at=None)  # a step that waits is stored with the time at which it was given

@@ -288,5 +288,5 @@ def test_an_item_with_the_number_of_an_agent_is_a_warning(path, item_warnings):
         ("slot {command.client}", "", ""),
     ],
 )
-def test_an_item_with_one_name_is_no_warning(template, declaration, fields, item_warnings):
+def test_an_item_with_one_name_is_not_a_warning(template, declaration, fields, item_warnings):
     assert item_warnings(template, declaration, fields) == []

@@ -65,7 +65,7 @@ def test_run_prints_one_json_object_with_exactly_these_fields(capsys: pytest.Cap
     assert result["params"]["latency"] == 0.05
     assert result["seed"] == 7
     assert list(result["messages"]) == ["sent", "delivered", "dropped", "duplicated"]
-    assert result["metrics"] == {"handed": result["metrics"]["handed"], "pace": None}  # NaN is no JSON
+    assert result["metrics"] == {"handed": result["metrics"]["handed"], "pace": None}  # NaN is not JSON
     assert result["metrics"]["handed"] >= 15
     assert result["invariants"] == [
         {"name": "limit kept", "kind": "safety", "holds": True, "detail": ""},

@@ -163,7 +163,7 @@ def planted_bug(*_):
     ],
     ids=["harm", "event", "violation", "outlook", "liveness"],
 )
-def test_a_bug_in_a_search_is_no_answer(owner, name, ask, monkeypatch):
+def test_a_bug_in_a_search_is_not_an_answer(owner, name, ask, monkeypatch):
     history = history_of(Beats)
     monkeypatch.setattr(owner, name, planted_bug)
     with pytest.raises(AttributeError, match="planted"):

@@ -82,7 +82,7 @@ def test_the_chart_stops_while_a_fault_stays_and_another_fault_reopens_it():
 
 
 @pytest.mark.parametrize("agents", ["a-03", "a-01,a-05,a-09"])
-def test_what_only_dead_agents_lack_is_no_lag(agents):
+def test_what_only_dead_agents_lack_is_not_a_lag(agents):
     script = f"at 8s crash {agents}"
     run = Run("gossip", 9101, script)
     assert not any(state.is_harmed for state in run.snapshot(80).states)
@@ -200,7 +200,7 @@ def test_a_fork_is_told_with_the_depth_of_its_reorg(seed, heal):
     assert run.chart(heal + 40).own[-2] < deepest, "the chart shows the end of the fork"
 
 
-def test_a_fork_that_chance_explains_is_no_cost():
+def test_a_fork_that_chance_explains_is_not_a_cost():
     run = Run("pow", 9346, "at 45s duplicate 1%")
     assert "reverted" not in run.sentence(75)
     assert not run.snapshot(75).has_had_effect
@@ -508,7 +508,7 @@ def demo_with(name, **changes):
 
 
 @pytest.mark.parametrize(("fault", "delay"), [("latency 250ms", "1.25"), ("slow * 5x", "1.21")])
-def test_a_delay_is_no_outage(fault, delay):
+def test_a_delay_is_not_an_outage(fault, delay):
     run = Run("pbft", 14023, f"at 3.1s {fault}", demo_with("pbft", timeout=2))
     assert re.fullmatch(rf"\d+ requests behind; mean delay {delay}s instead of 0.24s", run.sentence(8.8))
     assert reported_harms(run.snapshot(8.8)) == [ReportedHarm(Measure.WORK), ReportedHarm(Measure.DELAY)]

@@ -59,7 +59,7 @@ def test_denied_tasks_are_not_work():
 
 
 @pytest.mark.integration(everywhere=True)
-def test_more_work_than_the_control_is_no_cost():
+def test_more_work_than_the_control_is_not_a_cost():
     script = "at 14s hashpower miner-1 0.9; at 40s hashpower miner-1 0.125"
     assert done("pow", 1, script, 40) > done("pow", 1, "", 40)
     assert "less work" not in kinds(verdicts_of("pow", 1, script, 40)[-1])

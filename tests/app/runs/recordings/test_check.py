@@ -155,7 +155,7 @@ def test_a_corrected_metric_is_reported_although_the_run_verifies(file, run_cli,
 
 
 @pytest.mark.integration
-def test_reworded_event_lines_are_no_difference(file, monkeypatch):
+def test_reworded_event_lines_are_not_a_difference(file, monkeypatch):
     monkeypatch.setattr(Gossip, "narrate", lambda self, sim, event: "Other words.")
     assert check(read(file)).report.is_clean
 

@@ -52,7 +52,7 @@ def test_the_selection_and_marked_text_are_copied(terminal: Open) -> None:
     here.wait_until(lambda: copied(here)[-1] == "Ticked agents are separated", "the instruction in the clipboard")
     here.press("\x1b")
     here.wait_for("a-05 susc", gone="Ticked agents are separated")
-    assert "▸a-05" not in here.text  # a drag is no click
+    assert "▸a-05" not in here.text  # a drag is not a click
     here.press("q")
     assert here.status() == 0
     here.assert_restored()

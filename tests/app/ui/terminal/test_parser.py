@@ -85,7 +85,7 @@ HOSTILE = {
     "one of more characters than any has": "\x1b[" + "1;" * 300 + "q",
     "a sequence inside of a sequence": "\x1b[1;\x1b[2;\x1b[3;\x1b[4",
     "ends of pasted text without beginnings": "\x1b[201~\x1b[201~",
-    "all that is no text": "".join(map(chr, range(0x80, 0xA0))),
+    "all that is not text": "".join(map(chr, range(0x80, 0xA0))),
 }
 
 

@@ -190,7 +190,7 @@ def test_the_prefix_at_gives_a_time_or_the_number_of_an_event() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "  \t ", "# crash a", "   # crash a"])
-def test_blank_lines_and_comments_are_no_command(text: str) -> None:
+def test_blank_lines_and_comments_are_not_a_command(text: str) -> None:
     assert parse(text) is None
 
 

@@ -256,7 +256,7 @@ def test_a_waiting_handler_that_is_found_by_name_fails_when_it_is_called(write, 
         "def on_timer(self, name): getattr(self, f'on_{name}')() / def on_timeout(self): pass",
     ],
 )
-def test_a_method_that_the_agent_calls_itself_is_no_mistake(write, lines):
+def test_a_method_that_the_agent_calls_itself_is_not_a_mistake(write, lines):
     assert message(write(agent=lines)) == ""
 
 

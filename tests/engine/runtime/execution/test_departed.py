@@ -123,7 +123,7 @@ def test_a_scenarios_command_skips_an_agent_that_has_left(scenario: str, agent: 
     assert sim.warnings == (f"at 0s: {agent} has left the run; “{command}” has no effect",)
 
 
-def test_a_skipped_command_is_no_fault() -> None:
+def test_a_skipped_command_is_not_a_fault() -> None:
     sim = launch("gossip", {"agents": 4}, 1, record=True)
     sim.apply("leave a-01")
     sim.apply("crash a-01")

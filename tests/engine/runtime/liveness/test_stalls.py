@@ -34,7 +34,7 @@ def test_a_run_that_only_polls_is_stalled_after_its_last_progress():
 
 
 @pytest.mark.integration(everywhere=True)
-def test_a_wait_for_a_deadline_without_a_timer_is_no_stall():
+def test_a_wait_for_a_deadline_without_a_timer_is_not_a_stall():
     sim = start(LazyCopy, size=300)
     assert not any(at(sim, seconds).invariant for seconds in range(0, 300, 20))
 

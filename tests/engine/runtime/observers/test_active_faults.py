@@ -37,7 +37,7 @@ def test_each_setting_is_one_fault(command: str) -> None:
 @pytest.mark.parametrize(
     "commands", [("loss 10%",), ("loss 5%",), ("crash p-1", "leave p-1"), ("slow p-1 2x", "leave p-1")]
 )
-def test_less_loss_and_an_agent_that_has_left_are_no_faults(commands: tuple[str, ...]) -> None:
+def test_less_loss_and_an_agent_that_has_left_are_not_faults(commands: tuple[str, ...]) -> None:
     assert not faults_after(*commands)
 
 

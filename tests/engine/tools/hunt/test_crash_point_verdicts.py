@@ -10,7 +10,7 @@ from tests.support.crash_points import Payments
 from tests.support.paths import ROOT
 
 
-def test_a_crash_that_still_waits_at_the_repairs_is_no_liveness_violation():
+def test_a_crash_that_still_waits_at_the_repairs_is_not_a_liveness_violation():
     schedule = Schedule(0, {}, (Fault(0, "crash payer at after-send"),), 500 * MILLISECOND)
     result = SearchSpace(Payments, {}).base.run(schedule)
     assert result.violation is None and [repair.text for repair in result.repairs] == ["crash * at never"]

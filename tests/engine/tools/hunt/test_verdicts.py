@@ -82,7 +82,7 @@ def decided(scenario, schedule):
 
 @pytest.mark.parametrize("seconds", [3, 50, 5_000])
 @pytest.mark.parametrize("exhaustive", [None, 1])
-def test_a_slow_retry_is_no_violation_even_beyond_the_horizon(seconds, exhaustive):
+def test_a_slow_retry_is_not_a_violation_even_beyond_the_horizon(seconds, exhaustive):
     assert not swarmscope.hunt(bank(retrying_after(seconds * SECOND)), budget=40, jobs=1, exhaustive=exhaustive)
 
 
@@ -240,7 +240,7 @@ def test_a_search_that_cannot_finish_the_run_without_faults_is_inconclusive(monk
 
 
 @pytest.mark.parametrize(("name", "params"), [("workflow", {"executions": 0, "rate": 1}), ("hierarchy", {"jobs": 0})])
-def test_an_endless_load_is_no_liveness_violation(name, params):
+def test_an_endless_load_is_not_a_liveness_violation(name, params):
     space = SearchSpace(find(name), params)
     assert space.base.run(Schedule(0, space.base.params, (), 30 * SECOND)).suspicion is None
     sim = space.start_simulation(Schedule(0, space.base.params))

@@ -77,7 +77,7 @@ def test_a_lane_is_seen_to_stop_or_appear_after_a_fault():
 
 
 @pytest.mark.parametrize("messages", [steady(range(4)), steady(range(10))[::16]], ids=["ended earlier", "rare"])
-def test_a_silence_that_the_fault_does_not_explain_is_no_stop(messages):
+def test_a_silence_that_the_fault_does_not_explain_is_not_a_stop(messages):
     assert rows(*messages, now=15_000, changed_at=10_000)[1].amount == "0/s"
 
 

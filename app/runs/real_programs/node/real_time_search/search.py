@@ -102,7 +102,7 @@ def _calibrate(
 ) -> tuple[Calibration, RealTimeResult | None]:
     """Calibrate with one cluster at a time. Also return the first test that has a certain violation, if any.
 
-    A late test is no evidence that the program is unavailable.
+    A late test is not evidence that the program is unavailable.
     """
     tests: list[tuple[LiveCluster, Mapping[str, Any]]] = []
     with ExitStack() as latest:

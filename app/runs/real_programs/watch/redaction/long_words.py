@@ -55,7 +55,7 @@ class LongWords:
 
 
 def _find_words(text: str) -> list[Span]:
-    """Return the long words and the passwords in `text`. An id with ordinary text around it is no password."""
+    """Return the long words and the passwords in `text`. An id with ordinary text around it is not a password."""
     words = list(find_generated_words(text, min_chars=MIN_LONG_WORD_CHARS))
     words.sort(key=lambda word: word.start)
     starts = [word.start for word in words]

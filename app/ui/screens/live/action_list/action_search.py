@@ -151,7 +151,7 @@ class ActionSearch:
         """Return the entries that match the words of `query`, whether or not they can use the rest."""
         entries = self._entries_for(query)
         if has_search_words(query.wish):
-            entries = search(entries, query.wish) if query.labels else entries  # the agents alone are no match
+            entries = search(entries, query.wish) if query.labels else entries  # the agents alone do not match
         elif query.agents and not query.is_group:  # only agents: begin with an entry that changes nothing
             if len(query.agents) > 1:  # Inspect takes one agent, so let the other entries ask first
                 entries = self._entries_for(query._replace(needs_confirmation=True))

@@ -145,7 +145,7 @@ def go_to_target(query: Query, sim: Simulation) -> str | None:
 
 def _can_take(spec: ParamSpec, value: str, query: Query) -> bool:
     """Return whether `value` has the type of the parameter. The form explains a value that is only out of range."""
-    if spec.type == "text":  # any value has this type, so a value alone is no reason to offer the parameter
+    if spec.type == "text":  # any value has this type, so a value alone is not a reason to offer the parameter
         return bool(query.text)
     try:
         read_value(replace(spec, low=None, high=None), value)

@@ -31,7 +31,7 @@ from engine.runtime.observers.fault_kinds import HONEST
 from engine.tools.explanation.histories.created_items import CreatedItem, item_created_by
 
 UNDO = "undo"
-"""The word that takes back an action at the prompt. It is no command, so scripts and recordings never have it."""
+"""The word that takes back an action at the prompt. It is not a command, so scripts and recordings never have it."""
 HINT = "For example:  crash {agent}  or  at {time} heal"
 READ_ONLY_HINT = "Read-only:  stop when …  is the only command"
 EXAMPLE_DELAY_S = 20  # real seconds, at the scenario's default speed

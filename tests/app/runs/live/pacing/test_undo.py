@@ -71,7 +71,7 @@ def test_an_earlier_undo_does_not_bring_back_a_later_action():
 
 
 @pytest.mark.parametrize("text", ["restart a-01", "stop when nobody crashed"])
-def test_a_refused_command_is_no_action(text):
+def test_a_refused_command_is_not_an_action(text):
     driver = open_driver()
     with pytest.raises(CommandError):
         give(driver, text)

@@ -1,5 +1,5 @@
 // Ends a program that reaches outside its process, where virtual time does not apply.
-// This is no sandbox: it only gives a clear message for the usual ways.
+// This is not a sandbox: it only gives a clear message for the usual ways.
 "use strict";
 
 const childProcess = require("node:child_process");

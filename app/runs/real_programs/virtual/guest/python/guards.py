@@ -1,6 +1,6 @@
 """Ends a program that reaches outside its process, where virtual time does not apply.
 
-This is no sandbox: it only gives a clear message for the usual ways.
+This is not a sandbox: it only gives a clear message for the usual ways.
 """
 
 from __future__ import annotations

@@ -50,7 +50,7 @@ def test_a_shorter_name_finds_the_item(scenario, text, item):
 
 
 @pytest.mark.parametrize("text", ["submit 4", "4", "4 tasks", "task", "w-1"])
-def test_a_command_a_number_or_an_agent_is_no_item(text):
+def test_a_command_a_number_or_an_agent_is_not_an_item(text):
     assert not [entry for entry in played("scaling")[1].find(text) if entry.title.startswith("History")]
 
 
