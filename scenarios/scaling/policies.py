@@ -121,14 +121,20 @@ class RateLimiter:
 
     def limit_size(self, now: int, current: int, target: int) -> int:
         """Return the size closest to `target` that the pool may reach from `current`."""
+        if target == current:
+            return current
+        bound = self.size_bound(now, current, target)
+        return min(target, max(current, bound)) if target > current else max(target, min(current, bound))
+
+    def size_bound(self, now: int, current: int, target: int) -> int:
+        """Return the limit on a change from `current` towards `target`. The pool may already be beyond it."""
         rules = self.behaviour
         is_up = target > current
         policies, select = (rules.up, rules.up_select) if is_up else (rules.down, rules.down_select)
-        if target == current or select == "disabled":
+        if select == "disabled":
             return current
         allowed = [self.allowed_size(now, current, policy, 1 if is_up else -1) for policy in policies] or [target]
-        bound = max(allowed) if is_up == (select == "max") else min(allowed)
-        return min(target, max(current, bound)) if is_up else max(target, min(current, bound))
+        return max(allowed) if is_up == (select == "max") else min(allowed)
 
     def allowed_size(self, now: int, current: int, policy: RatePolicy, sign: int) -> int:
         """Return the size that `policy` allows in direction `sign`, relative to the size one period ago."""

@@ -143,9 +143,7 @@ class PoolSizer:
         if desired > stabilised.size:
             yield f"the minimum is {desired}"
         elif desired < limit:
-            limiter = self.scaler.limiter
-            earlier = limiter.size_at(clock - limiter.behaviour.up[0].period, desired)
-            yield reasons.rate_limit_reason(desired, earlier, self._params.scale_period)
+            yield self.describe_rate_limit(clock)
         elif desired == self.max_size:
             yield f"the limit is {desired}"
         else:
@@ -153,6 +151,13 @@ class PoolSizer:
             yield reasons.budget_reason(*terms)
             if desired > policies.affordable_size(*terms):
                 yield "open tasks keep 1 worker"
+
+    def describe_rate_limit(self, clock: int) -> str:
+        """Describe the size up to which the rate limit lets the pool grow."""
+        limiter, desired = self.scaler.limiter, self.desired
+        earlier = limiter.size_at(clock - limiter.behaviour.up[0].period, desired)
+        bound = limiter.size_bound(clock, desired, desired + 1)
+        return reasons.rate_limit_reason(bound, earlier, self._params.scale_period)
 
     def _describe_window(self, stabilised: StabilisedRecommendation) -> str:
         """Describe the earlier recommendation that the stabilization window applies."""
@@ -171,10 +176,10 @@ class PoolSizer:
         return self._recommend_from_utilization(pool)
 
     def _recommend_from_utilization(self, pool: PoolObservation) -> tuple[int, str]:
-        busy = [worker.busy for worker in pool.workers if worker.state == "ready" and worker.busy is not None]
+        busy = utilization_reports(pool.workers)
         if not busy:
             return self.desired, "no utilization reported"
-        utilization = Fraction(sum(busy), 1000 * len(busy))
+        utilization = mean_utilization(busy)
         starting = sum(worker.state == "starting" for worker in pool.workers)
         missing = len(pool.workers) - len(busy) - starting
         lost = self.desired - len(pool.workers)
@@ -219,6 +224,16 @@ class PoolSizer:
         budget_left = self._budget - Fraction(pool.worker_time, SECOND)
         time_left = Fraction(max(0, round(self._params.horizon * SECOND) - pool.now), SECOND)
         return budget_left, time_left, Fraction(BUDGET_INTERVALS * self.interval, SECOND), self.min_size
+
+
+def utilization_reports(workers: Sequence[WorkerRecord]) -> list[int]:
+    """Return the utilization, in thousandths, of each worker whose report the autoscaler uses."""
+    return [worker.busy for worker in workers if worker.state == "ready" and worker.busy is not None]
+
+
+def mean_utilization(reports: Sequence[int]) -> Fraction:
+    """Return the mean of one or more `reports`, from 0 to 1."""
+    return Fraction(sum(reports), 1000 * len(reports))
 
 
 def _scaling_behaviour(params: ScalingParams) -> ScalingBehaviour:

@@ -10,7 +10,7 @@ from engine.simulation import Simulation
 from engine.views.parts.countdowns import deadline_countdown, soonest, timer_countdown
 from scenarios.common.silence import is_silent
 from scenarios.scaling import cluster
-from scenarios.scaling.manager import Manager
+from scenarios.scaling.manager import Manager, overdue_limit
 from scenarios.scaling.records import WorkerRecord
 
 CHECK_TIMER = ("check_workers",)
@@ -43,7 +43,7 @@ def _lease_wait(sim: Simulation, manager: Manager, record: WorkerRecord) -> Wait
         found.append(Wait(texts, _until_noticed(manager, CHECK_TIMER, timer)))
     if record.stalled and record.tasks:
         task = next(iter(record.tasks.values()))
-        grace = manager.leases.length + manager.slack + 1
+        grace = overdue_limit(manager) + 1
         timer = _until_noticed(manager, CHECK_TIMER, Countdown(max(0, task.end + grace - sim.now), grace))
         brief = f"task {task.id} times out in"
         found.append(Wait((f"no result from {record.name}: {brief}", f"no result: {brief}"), timer))

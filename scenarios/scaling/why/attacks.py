@@ -8,6 +8,7 @@ from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.scaling.faults import RESULT_COPIES
 from scenarios.scaling.manager import Manager
+from scenarios.scaling.sizing import mean_utilization, utilization_reports
 from scenarios.scaling.why import autoscaler, health, tasks
 from scenarios.scaling.worker import Worker
 
@@ -38,10 +39,11 @@ def _liar(evidence: RunEvidence, manager: Manager, liar: Worker) -> Points:
     if policy not in autoscaler.UTILIZATION_POLICIES:
         yield by_rule(f"The {policy} policy does not use the reported utilization.", lie)
         return
-    busy = {one.id: one.busy for one in manager.records.values() if one.state == "ready" and one.busy is not None}
-    honest = [value for worker, value in busy.items() if evidence.sim.agents[worker].mode != "liar"]
+    pool = manager.active_workers()
+    busy = utilization_reports(pool)
+    honest = utilization_reports([one for one in pool if evidence.sim.agents[one.id].mode != "liar"])
     yield by_rule(autoscaler.REPORT_RULE, lie)
-    if honest and liar.id in busy:
-        mean, true_mean = sum(busy.values()) / (1000 * len(busy)), sum(honest) / (1000 * len(honest))
+    if honest and utilization_reports([one for one in pool if one.id == liar.id]):
+        mean, true_mean = float(mean_utilization(busy)), float(mean_utilization(honest))
         facts = f"The mean is {mean:.0%} with the false reports, and {true_mean:.0%} without them."
         yield by_rule(autoscaler.policy_rule(manager), facts)

@@ -21,7 +21,7 @@ from scenarios.common.reason_facts import (
     true_time,
 )
 from scenarios.scaling import messages, notes
-from scenarios.scaling.manager import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK, Manager, overdue_limit
+from scenarios.scaling.manager import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK, MIN_RESULTS, Manager, overdue_limit
 from scenarios.scaling.records import LASTING_SAMPLES
 from scenarios.scaling.why import autoscaler, tasks
 from scenarios.scaling.why.names import manager_name
@@ -108,7 +108,11 @@ def silent_worker(evidence: RunEvidence, manager: Manager, record: WorkerRecord)
 def slow_worker(evidence: RunEvidence, manager: Manager, record: WorkerRecord) -> Points:
     """Yield why `manager` keeps a worker whose tasks take longer than expected."""
     facts = f"The tasks of {record.name} take {format_decimal(record.pace / 1000)}× the expected time."
-    if 0 < manager.params.eject * 1000 <= record.pace and manager.being_replaced >= manager.max_being_replaced():
+    is_too_slow = 0 < manager.params.eject * 1000 <= record.pace
+    if is_too_slow and record.done < MIN_RESULTS:
+        needed = f"An ejection needs at least {MIN_RESULTS} results, and it has returned {record.done}."
+        yield by_rule(ejection_rule(manager, "slow"), facts, needed)
+    elif is_too_slow and manager.being_replaced >= manager.max_being_replaced():
         most = plural(manager.max_being_replaced(), "slow worker")
         rule = f"{manager_name(manager, starts_sentence=True)} replaces at most {most} at a time."
         yield by_rule(rule, facts, "An earlier replacement is not ready yet.")

@@ -12,7 +12,7 @@ from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.scaling import cluster
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.policies import TOLERANCE
-from scenarios.scaling.reasons import rate_limit_reason
+from scenarios.scaling.sizing import mean_utilization, utilization_reports
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -77,7 +77,7 @@ def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
 def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
     """Say that the reported utilization is too low, or else which workers lower it by counting as idle."""
     pool = manager.active_workers()
-    reports = {one.name: one.busy for one in pool if one.state == "ready" and one.busy is not None}
+    reports = utilization_reports(pool)
     threshold = float(manager.params.target * (1 + TOLERANCE))
     rule = f"The autoscaler ignores the queue, and scales up only above {threshold:.0%} utilization."
     if not reports:
@@ -85,8 +85,8 @@ def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
             ("no worker reports its utilization", "no reports"),
             lambda: by_rule(rule, "Without a report from a ready worker, it keeps the size."),
         )
-    mean = sum(reports.values()) / (1000 * len(reports))
-    unknown = [worker for worker in pool if worker.name not in reports]
+    mean = float(mean_utilization(reports))
+    unknown = [worker for worker in pool if not utilization_reports([worker])]
     if mean <= threshold or not unknown:
         brief = f"utilization {mean:.0%} is not above {threshold:.0%}"
         return ScaleUpObstacle(
@@ -121,7 +121,5 @@ def _budget_rule(sim: Simulation, manager: Manager) -> Statement:
 
 
 def _rate_limit_rule(manager: Manager) -> Statement:
-    limiter, size = manager.sizer.scaler.limiter, manager.sizer.desired
-    earlier = limiter.size_at(manager.ctx.steady - limiter.behaviour.up[0].period, size)
-    limit = rate_limit_reason(size, earlier, manager.params.scale_period)
+    limit = manager.sizer.describe_rate_limit(manager.ctx.steady)
     return by_rule("The autoscaler limits how fast the pool grows.", f"Now {limit}.")
