@@ -9,8 +9,13 @@ from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
+from engine.tools.explanation.reasons.evidence import RunEvidence
+from engine.tools.explanation.reasons.statements import Statement
 from scenarios.scaling.messages import NORMAL, Heartbeat, Result, Submit
 from scenarios.scaling.records import WorkerRecord
+from scenarios.scaling.why.agents import running_agent, stopped_agent
+from scenarios.scaling.why.attacks import attack
+from tests.support.guilty_faults import history_of
 from tests.support.handlers import agent_named, receive, set_time, started_run
 
 TARGETS = ("w-*", "2 of w-*", "1 of w-*", "coordinator", "30%", "1", "lead-1", "w-2", "worker")
@@ -32,6 +37,38 @@ SETTINGS = (
         "topology": "ring",
     },
 )
+SCRIPTED_PARAMS = {
+    "arrivals": "steady",
+    "arrival_rate": 0.0,
+    "service": "deterministic",
+    "service_rate": 0.5,
+    "latency": 0.01,
+    "latency_model": "constant",
+    "workers": 3,
+    "policy": "fixed",
+    "interval": 4.0,
+    "startup": 2.5,
+    "detector": "timeout",
+    "heartbeat": 1.0,
+    "timeout": 3.0,
+    "lease": 5.0,
+    "retries": 6,
+    "backoff": 0.75,
+    "eject": 3.5,
+}
+
+
+def scripted_run(*script: str, **params: Any) -> Any:
+    """Return the history of a run at time 0. Tasks arrive on command and take 2s, and each message takes 10ms."""
+    return history_of("scaling", 1, list(script), 0, SCRIPTED_PARAMS | params)
+
+
+def reason_of_agent(sim: Simulation, name: str) -> str:
+    """Return the rules and facts that the scenario gives for an agent. Unlike `Moment`, this needs no control run."""
+    evidence, agent = RunEvidence(sim), agent_named(sim, name)
+    explain = running_agent if sim.lifecycle.is_up(agent.id) else stopped_agent
+    points = [*attack(evidence, agent), *explain(evidence, agent)]
+    return " ".join([point.text for point in points if isinstance(point, Statement)])
 
 
 def random_command(draws: Stream) -> str:
@@ -101,6 +138,12 @@ def submit_at(coordinator: Any, ms: int, *tasks: int) -> list[Any]:
     """Submit `tasks` at the time `ms`, and return the messages that `coordinator` sends."""
     (client,) = coordinator.ctx.peers("client")
     return [sent for task in tasks for sent in receive_at(coordinator, ms, client, submit(task))]
+
+
+def fire_at(manager: Any, ms: int, timer: str) -> None:
+    """Fire a periodic `timer` of `manager` at the time `ms`."""
+    set_time(manager, ms * MILLISECOND)
+    manager.on_timer((timer,))
 
 
 def result_of(task: int, worked_ms: int = 1000, waited_ms: int = 0) -> Result:

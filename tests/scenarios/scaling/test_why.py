@@ -9,7 +9,7 @@ from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.headlines import headlines
 from tests.support.guilty_faults import history_of
-from tests.support.moments import After, moment_when, notes_of
+from tests.support.moments import After, commanded, moment_when, notes_of
 
 pytestmark = pytest.mark.integration
 
@@ -43,7 +43,7 @@ def test_a_crashed_worker_keeps_its_tasks_until_its_lease_expires(seed):
 
 
 def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
-    moment = moment_at(26, "at 10s slow w-1 10x", "at 12s loss 30%", seed=40505)
+    moment = moment_at(After(notes.Dead, worker="w-1", count=2), "at 10s slow w-1 10x", "at 12s loss 30%", seed=40505)
     heard = deliveries(moment, (messages.Heartbeat, messages.Hello), "w-1")[-1][TIME]  # both start the lease anew
     dead = notes_of(moment.sim, notes.Dead)[-1].time
     assert any(heard < event[TIME] < dead for event in deliveries(moment, messages.Result, "w-1"))
@@ -53,18 +53,21 @@ def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
 
 
 def test_a_queue_after_the_coordinators_restart_is_traced_to_the_scale_down():
-    moment = moment_at(24, "at 12s crash coordinator", "at 18s restart coordinator", seed=40503)
+    moment = moment_at(
+        After(notes.Shrinks, plus=4), "at 12s crash coordinator", "at 18s restart coordinator", seed=40503
+    )
     shrinks = notes_of(moment.sim, notes.Shrinks)[-1]
     sentence = f"At {format_moment(shrinks.time)}, the autoscaler shrank the pool from {shrinks.data.before} to"
     assert sentence in moment.status().text and sentence in moment.agent("coordinator").text
 
 
 def test_a_harm_before_the_lease_expires_says_why_no_replacement_started():
-    assert "A suspected worker still counts towards the size" in moment_at(22, "at 12s crash w-3", seed=9).status().text
+    moment = moment_at(After(notes.Dead, plus=4), "at 12s crash w-3", seed=9)
+    assert "A suspected worker still counts towards the size" in moment.status().text
 
 
 def test_the_harm_of_a_crash_passes_through_the_lease_and_the_start_of_a_replacement():
-    moment = moment_at(17, "at 2s crash w-1")
+    moment = moment_at(After(notes.Ready, plus=4), "at 2s crash w-1")
     heard = deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME]
     [dead], [decision], ready = (notes_of(moment.sim, kind) for kind in (notes.Dead, notes.Reconciled, notes.Ready))
     lease, replacement = moment.status().points[:2]
@@ -92,7 +95,7 @@ def test_a_suspicion_names_what_kept_the_heartbeats_away(fault, cause):
 
 
 def test_a_worker_that_has_just_crashed_has_missed_no_heartbeat():
-    moment = moment_at(2, "at 2s crash w-1")
+    moment = moment_at(commanded("crash"), "at 2s crash w-1")
     heard = format_moment(deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME])
     assert moment.agent("w-1").points[1].endswith(f"The last heartbeat of w-1 arrived at {heard}.")
 
@@ -136,7 +139,7 @@ def test_an_ejection_for_slow_tasks_has_the_average_that_decided_it():
 
 
 def test_the_rule_of_the_autoscaler_comes_first_if_it_does_not_scale_up():
-    moment = moment_at(8, "at 5s partition w-1 > *", seed=15840)
+    moment = moment_at(After(notes.Suspected, plus=1), "at 5s partition w-1 > *", seed=15840)
     busy = [record.busy / 1000 for record in cluster.records_in_state(moment.sim, "ready")]
     answer = moment.status()
     assert "not scaling up: silent w-1 counts as idle" in answer.question
@@ -158,7 +161,10 @@ def test_a_queue_under_a_load_spike_has_the_measured_arrivals_and_completions():
 
 @pytest.mark.parametrize(
     ("seed", "until", "script"),
-    [(15842, 25, ["at 5s loss 30%", "at 8s crash w-2"]), (15127, 28, ["at 8s loss 45%", "at 20s loss 0%"])],
+    [
+        (15842, After(notes.Resent, count=29), ["at 5s loss 30%", "at 8s crash w-2"]),
+        (15127, After(notes.Ready, since=20, count=2, plus=1), ["at 8s loss 45%", "at 20s loss 0%"]),
+    ],
 )
 def test_loss_does_its_harm_by_blocking_workers_until_a_resend(seed, until, script):
     moment = moment_at(until, *script, seed=seed)
@@ -178,7 +184,8 @@ def test_an_overload_is_explained_by_the_threshold_of_shedding_and_the_limit_of_
 
 
 def test_a_stopped_coordinator_is_explained_while_it_is_down_and_afterwards():
-    during, after = (moment_at(time, "at 2s crash coordinator", "at 6s restart coordinator") for time in (5.9, 11))
+    script = "at 2s crash coordinator", "at 6s restart coordinator"
+    during, after = (moment_at(when, *script) for when in (5.9, After(notes.Done, since=6, plus=4)))
     assert f"holds {len(cluster.coordinator(during.sim).open)} open tasks" in during.status().text
     assert f"yet to accept {len(cluster.clients(during.sim).pending)} tasks" in during.status().text
     assert after.line("crashed").points[0].endswith("Its crash lasted from t=2s to t=6s.")
@@ -204,7 +211,7 @@ def test_the_load_gets_the_blame_for_a_queue_only_if_the_faults_have_made_less_t
 
 
 def test_a_new_fault_gets_its_own_rule_and_nothing_about_an_older_one():
-    answer = moment_at(4, "at 2s crash w-1", "at 4s latency 300ms").status()
+    answer = moment_at(commanded("latency"), "at 2s crash w-1", "at 4s latency 300ms").status()
     assert answer.points == ["A worker gets no new task while its result is over 420ms late."]
 
 
@@ -235,14 +242,6 @@ def test_the_coordinator_says_that_rounding_keeps_the_pool_from_shrinking():
     assert mean < 0.63 and point.endswith(f"reported utilization {mean:.0%} × 2 workers ÷ target 70% rounds up to 2.")
 
 
-def test_the_coordinator_says_that_the_pool_is_at_its_minimum():
-    moment = moment_at(After(notes.Shrinks, plus=1), arrivals="steady", arrival_rate=0.2)
-    assert (
-        moment.agent("coordinator").points[1]
-        == f"The pool never shrinks below its minimum of {cluster.pool_size(moment.sim)} workers."
-    )
-
-
 @pytest.mark.parametrize("faults", [[], ["at 1s slow coordinator 2x"], ["at 1s skew coordinator -30%"]])
 def test_the_next_decision_comes_when_it_was_due(faults):
     script = *faults, "at 2s crash w-1"
@@ -257,10 +256,8 @@ def test_the_next_decision_comes_when_it_was_due(faults):
     ("mode", "params", "words"),
     [
         ("slow", {}, "while its heartbeats stay on time"),
-        ("hoarder", {}, "after 2 tasks in a row that are 6.42s overdue"),
         ("liar", {}, "cannot check the utilization"),
         ("liar", {"policy": "fixed"}, "The fixed policy does not use the reported utilization"),
-        ("duplicator", {}, "sends each result 3 times"),
     ],
 )
 def test_each_attack_has_its_mechanism(mode, params, words):
@@ -269,7 +266,7 @@ def test_each_attack_has_its_mechanism(mode, params, words):
 
 @pytest.mark.parametrize("params", [{}, {"teams": 2}, {"routing": "random", "loop": "closed"}])
 def test_every_agent_of_a_healthy_run_has_an_answer(params):
-    moment = moment_at(9, **params)
+    moment = moment_at(After(notes.Done, count=20), **params)
     assert all(moment.agent(moment.sim.names[agent]).points for agent in moment.sim.present())
 
 

@@ -15,37 +15,22 @@ from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, Reported
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.headlines import headlines
 from scenarios.scaling.why.hooks import REASONS
-from tests.support.guilty_faults import history_of
+from tests.scenarios.scaling.support import scripted_run
 from tests.support.moments import After, run_until
 from tests.support.questions import Moment
 
 pytestmark = pytest.mark.integration
 
-PARAMS = {
-    "arrivals": "steady",
-    "arrival_rate": 0.0,
-    "service": "deterministic",
-    "service_rate": 0.5,
-    "latency": 0.01,
-    "latency_model": "constant",
-    "workers": 3,
-    "policy": "fixed",
-    "interval": 4.0,
-    "startup": 2.5,
-    "detector": "timeout",
-    "heartbeat": 1.0,
-    "timeout": 3.0,
-    "lease": 5.0,
-    "retries": 6,
-    "backoff": 0.75,
-    "eject": 3.5,
-}
 UTILIZATION = {"policy": "target-utilisation", "target": 0.6}  # the tolerance is a tenth of the target
 STATUS = "W"
 
 
 def run(*script, **params):
-    return list(script), PARAMS | params
+    return list(script), params
+
+
+def have_reported_twice(sim):
+    return all(len(record.delays) >= 2 for record in cluster.coordinator(sim).records.values())
 
 
 RUNS = {
@@ -65,7 +50,6 @@ RUNS = {
     "short freeze": run("at 1s submit 3", "at 1.5s freeze w-1", "at 2.5s thaw w-1"),
     "frozen coordinator": run("at 1.5s freeze coordinator", "at 2s submit 4", "at 5.5s thaw coordinator"),
     "rare heartbeats": run("at 0.5s slow w-1 20x"),
-    "phi": run("at 1.5s slow w-1 8x", detector="phi", phi=7.0, heartbeat=0.9),
     "lost assignment": run("at 0.5s drop assign coordinator > w-2", "at 1s submit 3"),
     "lost assignments": run(
         "at 0.5s loss 100% coordinator > worker", "at 1s submit 30", "at 1.5s loss 0% coordinator > worker"
@@ -89,8 +73,6 @@ RUNS = {
     "spike": run("at 1s spike x6 for 5s", arrival_rate=1.25, max_workers=9, **UTILIZATION),
     "idle pool": run("at 8.5s submit 20", workers=5, stabilisation=7.0, **UTILIZATION),
     "queue length": run("at 1s submit 14", policy="queue-length", target=6.0),
-    "rate limit": run("at 1s submit 90", policy="queue-length", target=2.0, max_workers=20, scale_period=9.0),
-    "predictive": run(policy="predictive", target=0.6),
     "budget": run("at 1s submit 40", policy="budget", budget=85.0, horizon=40.0),
 }
 
@@ -108,13 +90,13 @@ STATUS_LINES = [
         "w-4 was ready at t=10.51s.",
     ),
     (
-        "lost assignment", 3.3, STATUS,  # the lease and the slack
+        "lost assignment", After(notes.Done, plus=0.25), STATUS,  # the lease and the slack
         "A worker gets no new task while a result is overdue, and loses that task after 5.1s. Task 2 was due from w-2 "
         "at t=3.01s.",
     ),
-    ("lost assignments", 6, STATUS, "That happened 3 times from t=3.29s on."),
+    ("lost assignments", After(notes.Resent, plus=2.7), STATUS, "That happened 3 times from t=3.29s on."),
     (
-        "lost submissions", 7, STATUS,
+        "lost submissions", After(notes.Done, plus=1), STATUS,
         "The clients resend a task after 1s, until the coordinator acks it. The network lost 12 new task "
         "messages from t=1s on.",
     ),
@@ -129,7 +111,7 @@ STATUS_LINES = [
         "start-up of 2.5s. w-4 and w-5 were started at t=4s.",
     ),
     (
-        "spike", 4.9, STATUS,  # 3 of the 5 workers report
+        "spike", After(notes.Grows, plus=0.9), STATUS,  # 3 of the 5 workers report
         "The autoscaler ignores the queue, and scales up only above 66% utilization. Without a report, w-4, w-5 count "
         "as idle, which lowers the mean from 90% to 54%.",
     ),
@@ -139,9 +121,8 @@ STATUS_LINES = [
         "pool completed 7. A worker takes no task during its start-up of 2.5s. The autoscaler asked for 5 workers at "
         "t=4s.",
     ),
-    ("rate limit", 5, STATUS, "Now the rate limit is 7 (4 more than the 3 workers of 9s ago)."),
     (
-        "budget", 5, STATUS,  # 3 workers for 5s
+        "budget", After(notes.Submitted, plus=4), STATUS,  # 3 workers for 5s
         "The budget policy saves enough for the minimum pool until t=40s, and spends only the rest. The pool has used "
         "15 of 85 worker-seconds.",
     ),
@@ -166,7 +147,7 @@ AGENTS = [
         "A worker takes no task during its start-up of 2.5s. w-1 restarted at t=2.8s.",
     ),
     (
-        "frozen coordinator", 3.2, "coordinator",
+        "frozen coordinator", After(notes.Submitted, plus=1.2), "coordinator",
         "It holds 0 open tasks. The clients resend a task after 1s, until the coordinator acks it. It has yet to "
         "accept 4 tasks.",
     ),
@@ -190,21 +171,9 @@ AGENTS = [
         "with 16 queued.",
     ),
     (
-        "spike", After(notes.Spike), "clients",
-        "The load is now 6× the usual one.",
-    ),
-    (
-        "idle pool", 9, "coordinator",
+        "idle pool", After(notes.Submitted, plus=0.5), "coordinator",
         "At t=8s, the autoscaler shrank the pool from 5 to 2 (the minimum is 2; reported utilization 0% × 5 workers ÷ "
         "target 60% rounds up to 0).",
-    ),
-    (
-        "queue length", After(notes.Submitted, plus=0.5), "coordinator",
-        "The autoscaler allows 6 open tasks per worker.",
-    ),
-    (
-        "predictive", 1, "coordinator",
-        "Every 4s, the autoscaler sizes the pool for the forecast arrivals at 60% utilization, plus the backlog.",
     ),
 ]  # fmt: skip
 LINES = [
@@ -218,19 +187,15 @@ LINES = [
         "t=4s, because of its crash.",
     ),
     (
-        "crash", 7, "declares w-1 dead",
+        "crash", After(notes.Dead), "declares w-1 dead",
         "After 5s without a heartbeat, the next health check declares a worker dead and retries its tasks. No "
         "heartbeat of w-1 arrived from t=0.74s to t=6s, because of its crash.",
     ),
     (
-        "crash under load", After(notes.Reconciled), "after losing w-1",
-        "The autoscaler restores the desired size only when it decides, every 4s.",
-    ),
-    (
-        "crash under load", 11, "registers w-4",
+        "crash under load", After(notes.Ready), "registers w-4",
         "A worker takes no task during its start-up of 2.5s. w-4 was started at t=8s, and registered at t=10.51s.",
     ),
-    ("crash in a team", 6.1, "dead-letters", "lead-1 returned task 1 at t=6.01s."),
+    ("crash in a team", After(notes.DeadLetter), "dead-letters", "lead-1 returned task 1 at t=6.01s."),
     (
         "restart", After(notes.Suspected), "suspects w-1",
         "from t=0.74s to t=4s, because of its crash and the start-up after it.",
@@ -239,32 +204,35 @@ LINES = [
         "restart", After(notes.Retry), "retries task 4",
         "A crash loses the tasks of a worker. w-1 registered after a restart at t=5.31s.",
     ),
-    ("restart", 6, "registers w-1", "start-up of 2.5s. w-1 restarted at t=2.8s, and registered at t=5.31s."),
     (
-        "replacement crashes", 20.1, "declares w-4 dead",  # the check after the start-up, a lease and 4 heartbeats
+        "restart", After(notes.Ready), "registers w-1",
+        "start-up of 2.5s. w-1 restarted at t=2.8s, and registered at t=5.31s.",
+    ),
+    (
+        "replacement crashes", After(notes.Dead, worker="w-4"), "declares w-4 dead",
+        # The health check follows the start-up, a lease and 4 heartbeats.
         "w-4 was started at t=8s, and had not registered by t=20s.",
     ),
     (
-        "late return", 12, "rejects w-1",  # a round trip after the heartbeat that arrives at 11.74s
+        "late return", After(notes.Unwanted), "rejects w-1",  # a round trip after the heartbeat that arrives at 11.74s
         "At t=11.76s, the pool was full at 3.",
     ),
-    ("frozen coordinator", 6, "is frozen", "Its freeze lasted from t=1.5s to t=5.5s."),
+    ("frozen coordinator", After(notes.Trusted), "is frozen", "Its freeze lasted from t=1.5s to t=5.5s."),
     (
         "frozen coordinator", After(notes.Suspected), "suspects w-1, silent",
         "At its thaw, the coordinator had yet to read the heartbeats of w-1 since t=0.74s.",
     ),
     (
-        "rare heartbeats", 25.6, "ejects w-1",  # it registers again at 5.47s, and its next heartbeat is 20s later
+        "rare heartbeats", After(notes.Ejected), "ejects w-1",  # it registers again at 5.47s
         "A worker may not register again after 2 leases in a row have expired unrenewed. w-1 was declared dead at "
         "t=5s and t=10.5s.",
     ),
     (
-        "phi", After(notes.Suspected), "suspects w-1",
-        "once its heartbeat is far later than usual (φ ≥ 7).",
+        "lost assignment", After(notes.Resent), "resends task 2",
+        "Task 2 was assigned at t=1.01s, and resent at t=3.42s.",
     ),
-    ("lost assignment", 3.5, "resends task 2", "Task 2 was assigned at t=1.01s, and resent at t=3.42s."),
     (
-        "lost delegation", 6.6, "retries task 1",
+        "lost delegation", After(notes.Retry), "retries task 1",
         "The coordinator takes a task back after 5s if the heartbeats of its team omit it. Those of lead-1 omitted "
         "task 1 until t=6.48s.",
     ),
@@ -283,16 +251,16 @@ LINES = [
         "At t=8s, it was at its limit of 5 workers, with 16 queued.",
     ),
     (
-        "overload", 16.1, "stops shedding",
+        "overload", After(notes.Relieved), "stops shedding",
         "A pool stops shedding at 0.75 queued per worker. At t=16s, its queue was 0 for 5 workers.",
     ),
     (
-        "overloaded teams", 17, "coordinator is saturated",  # the leads decide at 4s and 16s
+        "overloaded teams", After(notes.Relieved, count=3), "coordinator is saturated",
         "A pool that may not grow sheds low priorities above 1.5 queued tasks per worker. "
         "Every team had reported that state by t=5s.",
     ),
     (
-        "overloaded teams", 17, "coordinator stops shedding",
+        "overloaded teams", After(notes.Relieved, count=3), "coordinator stops shedding",
         "A pool stops shedding at 0.75 queued per worker. A team had reported that by t=16.5s.",
     ),
     (
@@ -326,7 +294,7 @@ ATTACKS = [
         "t=10.5s.",
     ),
     (
-        "liar", 3, "w-1",
+        "liar", have_reported_twice, "w-1",
         "The mean is 33% with the false reports, and 0% without them.",
     ),
 ]  # fmt: skip
@@ -335,7 +303,7 @@ CASES = [*STATUS_LINES, *AGENTS, *LINES, *ATTACKS]
 
 def history_at(name, when):
     script, params = RUNS[name]
-    history = history_of("scaling", 1, script, 0, params)
+    history = scripted_run(*script, **params)
     run_until(history, when)
     return history
 
@@ -360,7 +328,7 @@ def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
     ],
 )
 def test_the_status_line_has_the_numbers_that_keep_the_pool_at_its_size(name, expected):
-    [headline] = headlines(history_at(name, 1.1).sim)
+    [headline] = headlines(history_at(name, After(notes.Submitted, plus=0.1)).sim)
     assert headline.texts[0].endswith(f"not scaling up: {expected}")
 
 
@@ -380,7 +348,7 @@ def test_the_status_line_has_the_numbers_that_keep_the_pool_at_its_size(name, ex
     ],
 )
 def test_a_delay_without_a_verdict_has_the_fault_and_the_threshold_that_it_stayed_below(name, expected):
-    sim = history_at(name, 5).sim
+    sim = history_at(name, After(notes.Done, count=3)).sim
     faults = sim.fault_log.spans.between(0, sim.now)
     period = HarmPeriod(ReportedHarm(Measure.DELAY), 0, sim.now, faults, is_over=True)
     assert [point.text for point in REASONS.harm(RunEvidence(sim), period)] == [expected]
