@@ -13,7 +13,7 @@ from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, messages, notes, waiting
 from scenarios.auction.contractor import Contractor, Job
-from scenarios.auction.manager import PARTNER_TIMEOUT_LEASES, Manager
+from scenarios.auction.manager import Manager, partner_timeout
 from scenarios.auction.trader import Trader
 from scenarios.auction.why import leadership, leases, rounds, status, trading
 from scenarios.auction.witness import Witness
@@ -82,7 +82,7 @@ def _held_payments(evidence: RunEvidence, leader: Manager) -> Points:
     records = [leader.tasks[name] for name in leader.replicator.unreplicated]
     unpaid = [record for record in records if record.state == "done" and not record.paid]
     if unpaid and not can_exchange(evidence.sim, leader.id, leader.partner):
-        timeout = brief_duration(PARTNER_TIMEOUT_LEASES * leader.leadership_lease)
+        timeout = brief_duration(partner_timeout(leader))
         rule = f"A leader pays once its standby has a copy of the result, or has been silent for {timeout}."
         yield by_rule(rule, f"{leader.name} holds back {plural(len(unpaid), 'payment')}.")
 

@@ -13,7 +13,7 @@ from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction import cluster, messages, notes, waiting
-from scenarios.auction.manager import RENEW_DEADLINE_LEASES, Manager
+from scenarios.auction.manager import Manager, renew_deadline
 from scenarios.auction.witness import HEARTBEATS_PER_LEASE, Witness
 from scenarios.common.reason_facts import (
     clock_moment,
@@ -107,7 +107,7 @@ def _deaf_leader(evidence: RunEvidence, running: list[Manager]) -> Manager | Non
 
 
 def _renew_deadline_rule(manager: Manager) -> str:
-    deadline = brief_duration(RENEW_DEADLINE_LEASES * manager.leadership_lease)
+    deadline = brief_duration(renew_deadline(manager))
     return f"Heartbeats prevent an election, so a leader stops renewing its lease after {deadline} without an ack."
 
 

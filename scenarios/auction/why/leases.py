@@ -125,7 +125,7 @@ def _overdue_work(evidence: RunEvidence, manager: Manager, record: TaskRecord, a
     holder = one_of(Contractor, evidence.sim, award.holder)
     start = true_time(evidence, manager, record.awarded)
     if award.round // messages.ROUNDS_PER_TERM == manager.term:
-        promised = brief_duration(min(holder.profile.work_time(record.task), record.task.longest_work()))
+        promised = brief_duration(holder.profile.work_time(record.task))
         facts = f"{holder.name} won {award.task} at {format_moment(start)} with a promise of {promised}"
     else:
         facts = f"{manager.name} inherited {award.task} and counted that time from {format_moment(start)}"
