@@ -221,6 +221,12 @@ def _window_rule(evidence: RunEvidence) -> str:
     return rounds.window_rule(max(windows, default=evidence.sim.params.reply_timeout))
 
 
+def _window_growth(evidence: RunEvidence) -> str:
+    limits = [manager.leadership_lease for manager in cluster.acting_managers(evidence.sim)]
+    limit = max(limits, default=evidence.sim.params.leadership_lease)
+    return f"That time doubles if all replies are late, up to {brief_duration(limit)}."
+
+
 def no_harm(evidence: RunEvidence) -> Points:
     """Yield the rule that meets each kind of fault that the question is about."""
     for span in {span.kind: span for span in evidence.active_faults()}.values():
@@ -252,7 +258,7 @@ def _effect(evidence: RunEvidence, span: FaultSpan) -> Points:
         yield by_rule(_window_rule(evidence), "Lost awards and results are resent.")
     elif kind in (FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
         yield by_rule(DELAY_RULE)
-        yield by_rule(_window_rule(evidence), "" if sim.params.window else "That time doubles if all replies are late.")
+        yield by_rule(_window_rule(evidence), "" if sim.params.window else _window_growth(evidence))
 
 
 def _partition(evidence: RunEvidence) -> Points:

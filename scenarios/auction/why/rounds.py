@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from itertools import chain
 from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import join_with_and, plural
 from engine.declarations.decorators import one_of
-from engine.runtime.events import MESSAGE
+from engine.runtime.events import MESSAGE, SENT, TARGET, TIME
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
@@ -23,6 +24,7 @@ from scenarios.common.reason_facts import (
     latest_note,
     own_fault,
     to_disturbed_receivers,
+    true_time,
 )
 
 if TYPE_CHECKING:
@@ -40,6 +42,24 @@ FAILED_AWARDS = (notes.LeaseLost, notes.GivenBack)
 def window_rule(window: int) -> str:
     """State how long a round stays open. `window` is in µs."""
     return f"A round stays open until all contractors have replied, or for {brief_duration(window)}."
+
+
+def _window_from(evidence: RunEvidence, manager: Manager, task: str, start: int) -> int:
+    """Return the µs that `manager` allowed for the replies about `task` that it requested at the time `start` (µs).
+
+    Its window may have changed since then, so the present one counts only if the trace lacks the timer.
+    """
+    for event in chain(evidence.sim.trace.ring, manager.ctx.timers.values()):
+        if event[SENT] == start and event[TARGET] == manager.id and event[MESSAGE] == ("close", task):
+            return event[TIME] - start
+    return manager.bid_window
+
+
+def _latest_window(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> int:
+    """Return the µs that `manager` allowed for the open price step of `record`, or else for its latest round."""
+    timer = manager.ctx.timers.get(("close", record.task.id))
+    start = timer[SENT] if timer else true_time(evidence, manager, record.announced_at)
+    return _window_from(evidence, manager, record.task.id, start)
 
 
 def trust_rule(params: AuctionParams) -> str:
@@ -79,6 +99,7 @@ def _describe_replies(evidence: RunEvidence, record: TaskRecord) -> str:
     counts = {
         "had no free slot": sum([refusal.busy for refusal in refusals]),
         "lacked the skill": sum([refusal.never for refusal in refusals]),
+        "declined the opening price": sum([refusal.exit is not None and not refusal.step for refusal in refusals]),
     }
     silent = f"{evidence.names(record.awaiting)} did not reply in time" if record.awaiting else ""
     return join_with_and([*[f"{count:,} {verb}" for verb, count in counts.items() if count], *filter(None, [silent])])
@@ -109,7 +130,7 @@ def _round_fates(evidence: RunEvidence, task: str, round: int, since: int, bidde
 def missing_replies(evidence: RunEvidence, manager: Manager, record: TaskRecord, round: int, since: int) -> Points:
     """Yield what the faults did to the calls and replies that a `round` from `since` (µs) did not get."""
     calls, replies = _round_fates(evidence, record.task.id, round, since, None)
-    end = since + (manager.bid_window if round == record.round else manager.params.reply_timeout)
+    end = since + _window_from(evidence, manager, record.task.id, since)
     timely = {reply.sender for reply in replies.with_outcome(*DELIVERED) if arrival(reply) <= end}
     yield to_disturbed_receivers(calls._replace(messages=[one for one in calls.messages if one.receiver not in timely]))
     missing = [one for one in replies.messages if one.sender not in timely]
@@ -140,14 +161,13 @@ def _missing_in_latest_round(evidence: RunEvidence, manager: Manager, record: Ta
 def open_round(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:
     """Yield whose replies the open round of `record` waits for."""
     name, waits = record.task.id, f"waits for {evidence.names(record.awaiting)}"
+    window = _latest_window(evidence, manager, record)
     if record.step:
-        rule = (
-            f"The price moves when all remaining bidders have replied, or after {brief_duration(manager.bid_window)}."
-        )
+        rule = f"The price moves when all remaining bidders have replied, or after {brief_duration(window)}."
         yield by_rule(rule, f"{name} is at step {record.step}, and {manager.name} {waits}.")
     else:
         start = clock_moment(evidence, manager, record.announced_at)
-        yield by_rule(window_rule(manager.bid_window), f"{manager.name} announced {name} at {start}, and {waits}.")
+        yield by_rule(window_rule(window), f"{manager.name} announced {name} at {start}, and {waits}.")
         yield from _missing_in_latest_round(evidence, manager, record)
 
 
@@ -165,7 +185,7 @@ def round_without_award(evidence: RunEvidence, manager: Manager, record: TaskRec
         slots = "only slot" if manager.params.capacity == 1 else f"{manager.params.capacity} slots"
         rule = f"A contractor refuses while its tasks and open bids fill its {slots}."
     else:
-        rule = window_rule(manager.bid_window)
+        rule = window_rule(_latest_window(evidence, manager, record))
     replies = _describe_replies(evidence, record)
     yield by_rule(rule, replies and f"In {round}, {replies}.")
     yield from _missing_in_latest_round(evidence, manager, record)
@@ -200,7 +220,7 @@ def award(evidence: RunEvidence, note: Noted[notes.Awarded]) -> Points:
             f"{evidence.names([bidder])}'s bid counted as {reasons.amount(bidder):.2f} {reasons.adjustment(bidder)}.",
         )
     if not record.step and (record.awaiting or len(record.bids) == 1 < record.called):
-        rule = window_rule(manager.bid_window) if record.awaiting else ""
+        rule = window_rule(_latest_window(evidence, manager, record)) if record.awaiting else ""
         yield by_rule(rule, f"Of {plural(record.called, 'contractor')}, {_describe_replies(evidence, record)}.")
     if failure := latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == note.data.task):
         yield failure
@@ -246,7 +266,8 @@ def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
         return
     calls, bids = _round_fates(evidence, name, round, 0, [bidder.id])
     asked = f" was asked at {format_moment(calls.messages[0].sent)}, and its" if calls.messages else "'s"
-    yield by_rule(window_rule(manager.bid_window), f"{bidder.name}{asked} bid for {name} arrived at {time}.")
+    window = _window_from(evidence, manager, name, calls.messages[0].sent) if calls.messages else manager.bid_window
+    yield by_rule(window_rule(window), f"{bidder.name}{asked} bid for {name} arrived at {time}.")
     if bidder.mode == "late":
         yield f"In the mode late, {bidder.name} holds each bid back for longer than that."
     else:
