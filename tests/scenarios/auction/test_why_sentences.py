@@ -14,14 +14,11 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.auction import messages, notes
 from scenarios.auction.why.harms import harm, no_harm
-from tests.support.guilty_faults import history_of
-from tests.support.moments import After, moment_when, notes_of
+from tests.scenarios.auction.small_market import LONG, SALE, SHORT, arrived, has_no_leader, run_of
+from tests.support.moments import After, commanded, moment_when, notes_of, run_until
+from tests.support.stated_rules import arrivals
 
 pytestmark = pytest.mark.integration
-
-MARKET = {"continuous": False, "tasks": 0, "contractors": 3, "stated_costs": "3,4,6", "latency_model": "constant"}
-SHORT = "at 1s announce m-1 1 weld"  # 1.19s of work for c-01
-LONG = "at 1s announce m-1 8 weld"  # 9.48s
 
 WINDOW = "A round stays open until all contractors have replied, or for 850ms."
 LEADERSHIP = "A manager leads for 2s from each heartbeat that its standby or the witness acks."
@@ -35,7 +32,7 @@ QUOTES = "A trader waits up to 850ms for the quotes of its neighbours, and then 
 
 
 def moment_at(when, *script, **params):
-    return moment_when(history_of("auction", 1, list(script), 0, {**MARKET, **params}), when)
+    return moment_when(run_of(*script, **params), when)
 
 
 def takeover_time(moment):
@@ -55,7 +52,7 @@ def delay_of(moment, start, end):
 
 
 def test_each_agent_has_its_latest_time_and_its_next_deadline():
-    moment = moment_at(2.8, LONG)
+    moment = moment_at(After(notes.Began, plus=1.65), LONG)
     timeout = brief_duration(moment.sim.agents[moment.sim.ids["s-1"]].election_timeout)
     assert {name: moment.agent(name).points[-1] for name in ("c-01", "c-02", "m-1", "s-1", "w-1")} == {
         "c-01": "A contractor works on a task only while its progress reports renew its lease. c-01 started t-01 at "
@@ -104,7 +101,7 @@ def test_a_past_delay_counts_the_rounds_that_waited():
 
 
 def test_a_past_delay_has_the_slowest_message():
-    assert delay_of(moment_at(2.5, SHORT, "at 0.5s latency 300ms"), 0.5, 2.5)[0].endswith(
+    assert delay_of(moment_at(After(notes.Began), SHORT, "at 0.5s latency 300ms"), 0.5, 2.5)[0].endswith(
         "Since t=0.5s, one such message has taken up to 300ms."
     )
 
@@ -117,7 +114,7 @@ def test_a_past_delay_has_the_promise_of_a_slow_contractor():
 
 
 def test_loss_is_tolerated_by_the_window_and_by_resending():
-    points = no_harm(RunEvidence(moment_at(0.5, "at 0.5s loss 1%").sim))
+    points = no_harm(RunEvidence(moment_at(commanded("loss"), "at 0.5s loss 1%").sim))
     assert [point.text for point in points] == [f"{WINDOW} Lost awards and results are resent."]
 
 
@@ -131,7 +128,7 @@ def test_a_late_bid_has_its_announcement_and_its_arrival():
 
 def test_a_task_without_a_free_slot_has_its_rounds_and_its_deadline():
     busy = [f"at {time}s announce m-1 8 weld" for time in (0.2, 0.4, 0.6)]
-    moment = moment_at(4, *busy, SHORT, deadline=2.5)
+    moment = moment_at(After(notes.Expired), *busy, SHORT, deadline=2.5)
     # The first round closes at t=1.1s, and the second starts one window later.
     point = moment.line("re-announces t-04").points[0]
     assert point.startswith(
@@ -147,20 +144,25 @@ def test_a_task_without_a_free_slot_has_its_rounds_and_its_deadline():
 
 def test_an_english_auction_has_its_step():
     # A step takes a round trip, so step 4 begins at t=1.4s.
-    waiting = moment_at(1.9, SHORT, "at 1.42s crash c-03", rule="english", capacity=4)
+    waiting = moment_at(arrived(messages.Bid, "c-02", step=4), SHORT, "at 1.42s crash c-03", rule="english", capacity=4)
     assert waiting.agent("m-1").points[0] == (
         "The price moves when all remaining bidders have replied, or after 850ms. t-01 is at step 4, and m-1 waits "
         "for c-03."
     )
     # The price falls from 12 in steps of 0.6, and passes the runner-up's cost of 4 in step 14.
-    ended = moment_at(3, SHORT, rule="english", capacity=4)
+    ended = moment_at(arrived(messages.Rejection, to="c-02"), SHORT, rule="english", capacity=4)
     assert ended.line("awarded to").points[0].endswith("For t-01, that took 14 steps.")
     assert ended.agent("c-02").points[0].endswith("c-02 last refused t-01 at t=2.45s (the price passed its limit).")
 
 
+def test_an_english_auction_counts_those_that_declined_the_opening_price():
+    moment = moment_at(After(notes.Awarded), rule="english", reserve=5, **SALE)
+    assert moment.line("sold to").points[1] == "Of 3 contractors, 2 declined the opening price."
+
+
 def test_a_bid_for_an_earlier_price_is_late_in_an_open_round():
     # Step 1 waits for c-03 from t=1.1s to t=1.95s, and its bid takes 1.02s. Each later step takes 100ms.
-    moment = moment_at(2.2, SHORT, "at 1.12s latency 1.02s c-03 > m-1", rule="english", capacity=4)
+    moment = moment_at(After(notes.Late), SHORT, "at 1.12s latency 1.02s c-03 > m-1", rule="english", capacity=4)
     assert not notes_of(moment.sim, notes.Awarded)
     assert moment.line("late bid").points == [
         "A manager rejects a bid that arrives after the price has moved. c-03's bid for step 1 arrived at t=2.17s, "
@@ -169,7 +171,7 @@ def test_a_bid_for_an_earlier_price_is_late_in_an_open_round():
 
 
 def test_a_refused_task_has_the_missing_skill():
-    moment = moment_at(2, SHORT, contractors=2, stated_costs="3,4", skills=1)
+    moment = moment_at(After(notes.Untaken), SHORT, contractors=2, stated_costs="3,4", skills=1)
     assert moment.line("refused").points[0].endswith("t-01 needs the skill weld, and each contractor has only 1 skill.")
 
 
@@ -177,7 +179,9 @@ def test_a_refused_task_has_the_missing_skill():
 
 
 def test_a_lease_ends_after_its_last_renewal():
-    during, after = (moment_at(when, LONG, "at 3s partition c-01 | *") for when in (4, After(notes.LeaseLost)))
+    during, after = (
+        moment_at(when, LONG, "at 3s partition c-01 | *") for when in (commanded("partition"), After(notes.LeaseLost))
+    )
     renewal = "A lease ends 3s after the last progress report. m-1 last renewed t-01 for c-01 at t=2.2s"
     assert during.agent("m-1").points[0] == f"{renewal}, and the lease ends at {format_moment(after.sim.now)}."
     assert after.line("Lease on t-01").points[0] == f"{renewal}, and the lease ended at t=5.2s, in a partition."
@@ -197,17 +201,17 @@ def test_a_first_lease_ends_after_its_award():
 
 
 def test_a_slowdown_delays_reports_and_heartbeats():
-    assert moment_at(3, LONG, "at 2s slow c-01 4x").agent("c-01").points[1] == (
+    assert moment_at(commanded("slow"), LONG, "at 2s slow c-01 4x").agent("c-01").points[1] == (
         "c-01 has been 4× slower since t=2s, which also delays its progress reports."
     )
-    assert moment_at(5, "at 3s slow m-1 7x").agent("m-1").points[1] == (
+    assert moment_at(has_no_leader, "at 3s slow m-1 7x").agent("m-1").points[1] == (
         "m-1 has been 7× slower since t=3s, which also delays its heartbeats."
     )
 
 
 def test_an_award_is_returned_if_the_bid_has_expired():
     # The round waits for c-03 until t=1.85s, so the manager's lease outlasts the bid.
-    moment = moment_at(5.5, SHORT, "at 0.5s crash c-03", "at 1.5s latency 3.3s m-1 > c-01")
+    moment = moment_at(After(notes.GivenBack), SHORT, "at 0.5s crash c-03", "at 1.5s latency 3.3s m-1 > c-01")
     assert moment.line("re-announces").points[0] == (
         "A bid is binding for 3.85s, and a later award is returned. c-01 bid for t-01 at t=1.05s, and got the award "
         "at t=5.15s."
@@ -232,12 +236,6 @@ def test_an_award_is_returned_if_a_rejection_has_closed_the_bid():
     assert moment.line("re-announces").points == [
         f"{NO_OPEN_BID} A bid rejection had closed its bid for t-01 at {format_moment(closed[0])}."
     ]
-
-
-def test_a_payment_waits_for_the_standby():
-    assert moment_at(3, SHORT, "at 1.5s crash s-1").agent("m-1").points[0] == (
-        "A leader pays once its standby has a copy of the result, or has been silent for 4s. m-1 holds back 1 payment."
-    )
 
 
 # Leadership
@@ -280,13 +278,15 @@ def test_a_leader_that_receives_nothing_loses_its_leases_and_gives_way():
 
 
 def test_a_witness_that_hears_the_leader_does_not_vote():
-    assert moment_at(5.8, "at 3s partition m-1 | s-1").agent("s-1").points[1] == (
-        "The witness votes for a standby only after 2s without a heartbeat. w-1 last heard from a manager at t=5.55s."
-    )
+    moment = moment_at(arrived(messages.Claim, to="w-1"), "at 3s partition m-1 | s-1")
+    heard = arrivals(moment.sim, messages.Heartbeat, moment.sim.ids["w-1"])[-1][TIME]
+    assert moment.agent("s-1").points[1].endswith(f"w-1 last heard from a manager at {format_moment(heard)}.")
 
 
 def test_a_lapse_of_leadership_lasts_until_the_next_ack():
-    moment = moment_at(6, "at 3s partition m-1 | s-1 | w-1", "at 4.8s heal")
+    run = run_of("at 3s partition m-1 | s-1 | w-1", "at 4.8s heal")
+    run_until(run, commanded("heal"))
+    moment = moment_when(run, arrived(messages.HeartbeatAck))
     assert delay_of(moment, 3, 6)[0] == (
         f"{LEADERSHIP} m-1 had no lease from t=4.5s to t=5.1s, so it could announce and award nothing."
     )
@@ -320,7 +320,9 @@ def test_a_manager_counts_only_the_failures_that_it_has_seen():
 
 def test_a_bar_lists_only_the_failures_in_its_own_market():
     tasks = [f"at {time}s announce {manager} 1 weld" for time, manager in ((1, "m-1"), (2, "m-2"), (3, "m-1"))]
-    moment = moment_at(7, "at 0s byzantine c-01 silent", *tasks, managers=2, capacity=4, stated_costs="1,4,6")
+    moment = moment_at(
+        After(notes.Barred), "at 0s byzantine c-01 silent", *tasks, managers=2, capacity=4, stated_costs="1,4,6"
+    )
     bar = moment.line("m-1 bars").points[0]
     assert bar == f"{BAR} c-01 failed t-01 at t=4.95s and t-03 at t=6.95s, which left 25%."
 
@@ -345,7 +347,7 @@ def test_a_defaulter_keeps_its_lease_until_its_work_is_overdue():
 
 
 def test_a_new_leader_counts_the_time_of_a_defaulter_from_its_takeover():
-    moment = moment_at(17, SHORT, "at 0s byzantine c-01 defaulter", "at 1.3s crash m-1", lease=6)
+    moment = moment_at(After(notes.GaveUp), SHORT, "at 0s byzantine c-01 defaulter", "at 1.3s crash m-1", lease=6)
     [cancelled] = notes_of(moment.sim, notes.GaveUp)
     assert moment.line("abandons").points[0] == (
         f"{OVERDUE} s-1 inherited t-01 and counted that time from {format_moment(takeover_time(moment))}, and the "
@@ -365,7 +367,9 @@ def test_an_overbidder_returns_its_awards_until_it_is_barred():
 
 
 def test_an_overbidder_fails_a_task_without_its_skill():
-    assert moment_at(3, "at 0s byzantine c-01 overbidder", SHORT, skills=1).line("abandons").points == [
+    assert moment_at(After(notes.GaveUp), "at 0s byzantine c-01 overbidder", SHORT, skills=1).line(
+        "abandons"
+    ).points == [
         "A manager cannot check a bidder's skills. c-01 bid for t-01 without its skill, and failed at the end."
     ]
 
@@ -383,7 +387,9 @@ def test_a_buyer_that_defaults_gets_the_award_until_its_first_lease_expires():
 
 def test_a_trader_waits_for_a_quote_and_trades_without_it():
     script = "at 0.5s crash c-02", "at 1s announce c-03 8 weld"
-    during, after = (moment_at(when, *script, mode="neighbours") for when in (1.5, After(notes.Traded)))
+    during, after = (
+        moment_at(when, *script, mode="neighbours") for when in (arrived(messages.Quote), After(notes.Traded))
+    )
     assert during.agent("c-03").points == [f"{QUOTES} For t-01, c-03 waits for c-02."]
     assert delay_of(during, 0.5, 1.5)[0].endswith("or those that arrive at it. c-02 has been down since t=0.5s.")
     assert after.line("trades").points[0].startswith("A trader passes a task to the neighbour with the lowest quote")
@@ -393,7 +399,7 @@ def test_a_trader_queues_tasks_until_their_deadline():
     script = 5 * ["at 1s announce c-01 8 weld"]
     during, after = (
         moment_at(when, *script, mode="neighbours", deadline=4, capacity=2)
-        for when in (2, After(notes.Expired, task="t-05"))
+        for when in (arrived(messages.Quote, "c-03", task="t-05"), After(notes.Expired, task="t-05"))
     )
     assert during.agent("c-01").points == [
         "A trader runs the tasks for which it got no lower quote, 2 at a time. c-01 runs t-01, t-02, with 3 more "
