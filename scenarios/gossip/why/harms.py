@@ -77,9 +77,9 @@ def _explain_faults(evidence: RunEvidence, faults: Sequence[FaultSpan]) -> Itera
         evidence.named_faults.add(span.start.event)
         start = format_moment(span.start.time)
         if span.end is None:
-            yield by_rule(
-                "Agents keep choosing peers across a partition.", f"It has blocked those exchanges since {start}."
-            )
+            exception = ", unless they come to distrust them" if sim.params.trust else ""
+            rule = f"Agents keep choosing peers across a partition{exception}."
+            yield by_rule(rule, f"It has blocked those exchanges since {start}.")
         else:
             period = f"from {start} to {format_moment(span.end_time)}"
             yield by_rule(exchanges.HEAL_RULE, f"The partition blocked the exchanges across it {period}.")

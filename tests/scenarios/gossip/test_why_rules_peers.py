@@ -5,9 +5,10 @@ from itertools import takewhile
 
 import pytest
 
+from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.gossip import messages, notes
 from scenarios.gossip.membership import PROBABILITY_ONE, reply_rate_of
-from scenarios.gossip.why import trust
+from scenarios.gossip.why import harms, trust
 from tests.support import handlers
 from tests.support.guilty_faults import history_of
 from tests.support.moments import commanded, moment_when
@@ -150,3 +151,10 @@ def test_whether_missed_replies_lead_to_distrust(params, script):
         handlers.expire(agent, "call")
     is_avoided = handlers.notes_of(agent, notes.Distrusts)
     assert_states(text, "avoids a peer after several missed replies" if is_avoided else "keep choosing a stopped peer")
+
+
+def test_agents_with_trust_can_come_to_avoid_the_peers_across_a_partition():
+    run = run_of("at 0s partition a-01,a-02,a-03 | *")
+    next_note(run, notes.FirstDistrust)
+    [point] = harms._explain_faults(RunEvidence(run.sim), run.sim.fault_log.spans.active())
+    assert_states(point.text, "keep choosing peers across a partition, unless they come to distrust them.")
