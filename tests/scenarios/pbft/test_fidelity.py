@@ -20,7 +20,7 @@ COUNTS = [(1, 24, 29), (2, 84, 92), (3, 180, 191), (5, 480, 497), (10, 1860, 189
 
 
 def exact(label: str, samples: Sequence[float], expected: float) -> Row:
-    """Return a row for a count that must be exact in every run. It shows the worst sample."""
+    """Return a row for a value that must be exact in every run. It shows the worst sample."""
     worst = max(samples, key=lambda sample: abs(sample - expected))
     return Row(label, expected, worst, 0.0, len(samples))
 
@@ -82,7 +82,7 @@ def test_a_view_change_with_a_crashed_primary(request: pytest.FixtureRequest, f:
 def test_the_timeout_doubles_for_each_view_that_fails(request: pytest.FixtureRequest, timeout: float) -> None:
     """Three views fail, because a linear backoff gives the same first two timeouts."""
     params = {"f": 4, "requests": 0, "timeout": timeout, "latency_model": "constant"}
-    rows = []
+    waits = {1: [], 2: [], 3: []}
     for seed in range(3):
         sim = simulate("pbft", params=params, seed=seed, script="at 3s crash r0,r1,r2,r3", until=3 + 14 * timeout)
         first = {
@@ -91,9 +91,9 @@ def test_the_timeout_doubles_for_each_view_that_fails(request: pytest.FixtureReq
             if note.kind == "view-change" and note.data["count"] == 1
         }
         assert sorted(first) == [1, 2, 3, 4]
-        for view, factor in ((1, 1), (2, 2), (3, 4)):
-            wait = first[view + 1] - first[view] - DELAY_S
-            rows.append(Row(f"timeout of view {view}, seed {seed}", factor * timeout, wait, 1e-6, 1))
+        for view, samples in waits.items():
+            samples.append(round(first[view + 1] - first[view] - DELAY_S, 6))
+    rows = [exact(f"timeout of view {view}", samples, 2 ** (view - 1) * timeout) for view, samples in waits.items()]
     agree(request, f"timeout {timeout}", rows)
 
 
