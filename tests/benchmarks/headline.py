@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from operator import attrgetter
 
 from msgspec.structs import replace
 
@@ -26,40 +27,47 @@ from tests.support.processes import EXAMPLE_NODES
 
 KEY_PRESSES = 30  # of each kind
 SEEK_AGENTS = 500
+SLOWEST_FRAME = "frame at 120×40 in the slowest scenario"
 
 
 def measure() -> list[Figure]:
-    """Return the results in the order of the first table of docs/evidence/performance.md."""
+    """Return the results in the order of the first table of docs/evidence/performance.md, and then its details."""
     node = [sys.executable, str(EXAMPLE_NODES / "broadcast.py")]
-    return [
-        select(start.measure(), "first paint of the menu, relative to a minimal app"),
-        _measure_slowest_frame(),
-        select(latency.measure(KEY_PRESSES), "key to screen at max speed, 95th percentile"),
-        measure_lowest_max_speed(),
-        select(pace.measure_pace(), pace.LOWEST),
+    details = [
+        *start.measure(),
+        *_measure_slowest_frames(),
+        *latency.measure(KEY_PRESSES),
+        *max_speed.measure(),
+        *pace.measure(),
+        *engine.measure(),
+        *proxies.measure(),
+    ]
+    main = [
+        select(details, "first paint of the menu, relative to a minimal app"),
+        select(details, f"{SLOWEST_FRAME}, median"),
+        select(details, "key to screen at max speed, 95th percentile"),
+        select(details, max_speed.LOWEST),
+        select(details, pace.LOWEST),
         select(idle.measure(), "CPU while paused"),
         _measure_seek(),
-        select(engine.measure(), "cost relative to the bare loop", "cost of a delivery, relative to a bare loop"),
+        select(details, "cost relative to the bare loop"),
         select(memory.measure(), "memory after 10,000,000 deliveries, relative to 1,000,000"),
         virtual_time.measure_speed("Python nodes in virtual time", node),
-        select(proxies.measure(), "watch mcp: median latency added to a call"),
+        select(details, "watch mcp: median latency added to a call"),
     ]
+    return [*main, *[figure for figure in details if figure not in main]]
 
 
-def select(figures: Iterable[Figure], name: str, new_name: str = "") -> Figure:
-    """Return the figure called `name`, renamed to `new_name` if that is given. Raises KeyError if there is none."""
-    return replace({figure.name: figure for figure in figures}[name], name=new_name or name)
+def select(figures: Iterable[Figure], name: str) -> Figure:
+    """Return the figure called `name`. Raises KeyError if there is none."""
+    return {figure.name: figure for figure in figures}[name]
 
 
-def _measure_slowest_frame() -> Figure:
+def _measure_slowest_frames() -> Iterator[Figure]:
     figures = frames.measure({name: (name, {}) for name in names()}, sizes=((120, 40),))
-    slowest = max((figure for figure in figures if figure.name.endswith("median")), key=lambda figure: figure.value)
-    return replace(slowest, name="median frame at 120×40 in the slowest scenario")
-
-
-def measure_lowest_max_speed() -> Figure:
-    """Return the max speed, relative to a headless run, of the demo in which that ratio is lowest."""
-    return select(max_speed.measure(), max_speed.LOWEST)
+    for statistic in ("median", "95th percentile"):
+        slowest = max([figure for figure in figures if figure.name.endswith(statistic)], key=attrgetter("value"))
+        yield replace(slowest, name=f"{SLOWEST_FRAME}, {statistic}")
 
 
 def _measure_seek() -> Figure:

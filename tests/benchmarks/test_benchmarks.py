@@ -77,7 +77,7 @@ def assert_sound(figures: list[Figure]) -> None:
 
 def test_a_headline_result_keeps_its_value_and_target():
     figures = [Figure("a", 1.0, "s"), Figure("b", 2.0, "ms", at_most=3.0)]
-    assert headline.select(figures, "b", "renamed") == Figure("renamed", 2.0, "ms", at_most=3.0)
+    assert headline.select(figures, "b") == Figure("b", 2.0, "ms", at_most=3.0)
     with pytest.raises(KeyError, match="c"):
         headline.select(figures, "c")
 
@@ -109,7 +109,7 @@ def test_the_headline_max_speed_is_that_of_the_slowest_demo(monkeypatch):
         return max_speed.Clocks(0.1, 1.0, 4.0), max_speed.Clocks(0.1, ratios[name], 1.0)
 
     monkeypatch.setattr(max_speed, "measure_pair", measure_pair)
-    figure = headline.measure_lowest_max_speed()
+    figure = headline.select(max_speed.measure(), max_speed.LOWEST)
     assert (figure.value, figure.at_least) == (0.5, 0.7)
 
 
