@@ -23,7 +23,11 @@ def next_note(history, kind, where=lambda note: True):
 
 def rule_of(sim, note):
     """Return the sentences with which the scenario explains `note`, which the latest event has recorded."""
-    points = reasons_of(sim.scenario).rules[type(note.data)](RunEvidence(sim), note)
+    return text_of(reasons_of(sim.scenario).rules[type(note.data)](RunEvidence(sim), note))
+
+
+def text_of(points):
+    """Join the rules and their facts among the `points` of a reason."""
     return " ".join([point.text for point in points if isinstance(point, Statement)])
 
 

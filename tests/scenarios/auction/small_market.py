@@ -2,12 +2,12 @@
 
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.statements import Statement
 from scenarios.auction import cluster
 from scenarios.auction.why.agents import running_agent
 from scenarios.auction.why.attacks import attack
 from tests.support.guilty_faults import history_of
 from tests.support.moments import run_until
+from tests.support.stated_rules import text_of
 
 MARKET = {"continuous": False, "tasks": 0, "contractors": 3, "stated_costs": "3,4,6", "latency_model": "constant"}
 SALE = {"mode": "single-item", "stated_costs": "", "stated_values": "3,4,6", "tasks": 1}
@@ -42,11 +42,6 @@ def next_arrival(run, kind, sender=None, to=None, **fields):
     """Advance `run` to the next delivery of such a message, and return that event."""
     sim = run_until(run, arrived(kind, sender, to, **fields))
     return sim.trace.raw_event(sim.events)
-
-
-def text_of(points):
-    """Join the sentences among the `points` of a reason."""
-    return " ".join([point.text for point in points if isinstance(point, Statement)])
 
 
 def rules_at(run, name):

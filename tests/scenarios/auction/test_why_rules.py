@@ -9,9 +9,9 @@ from engine.runtime.events import MESSAGE, SENT, TIME
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.auction import messages, notes
 from scenarios.auction.why.harms import no_harm
-from tests.scenarios.auction.small_market import LONG, SHORT, next_arrival, rules_at, run_of, text_of
+from tests.scenarios.auction.small_market import LONG, SHORT, next_arrival, rules_at, run_of
 from tests.support.moments import notes_of, run_until
-from tests.support.stated_rules import arrivals, assert_states, count_senders, next_note, rule_of
+from tests.support.stated_rules import arrivals, assert_states, count_senders, next_note, rule_of, text_of
 
 pytestmark = pytest.mark.integration
 

@@ -8,9 +8,9 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.auction import cluster, messages, notes
 from scenarios.auction.why.agents import stopped_agent
 from scenarios.auction.why.leadership import no_leader
-from tests.scenarios.auction.small_market import SHORT, next_arrival, rules_at, run_of, text_of
+from tests.scenarios.auction.small_market import SHORT, next_arrival, rules_at, run_of
 from tests.support.moments import commanded, notes_of, run_until
-from tests.support.stated_rules import arrivals, assert_states, count_senders, next_note, rule_of
+from tests.support.stated_rules import arrivals, assert_states, count_senders, next_note, rule_of, text_of
 
 pytestmark = pytest.mark.integration
 

@@ -3,13 +3,12 @@
 import pytest
 
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.statements import Statement
 from scenarios.pow import notes
 from scenarios.pow.why.agents import explain_miner
 from scenarios.pow.why.attacks import explain_attack
 from tests.scenarios.pow.support import branch_on, child_of, mine_blocks, quiet_run, receive_blocks
 from tests.support.moments import notes_of
-from tests.support.stated_rules import assert_states, rule_of
+from tests.support.stated_rules import assert_states, rule_of, text_of
 
 pytestmark = pytest.mark.integration
 
@@ -19,7 +18,7 @@ MAX_BLOCKS = 100
 
 def attack_rule(sim):
     points = explain_attack(RunEvidence(sim), sim.agents[ATTACKER])
-    return " ".join([point.text for point in points if isinstance(point, Statement)])
+    return text_of(points)
 
 
 def latest_rule(sim, kind):

@@ -4,12 +4,11 @@ from engine.base.duration import MILLISECOND
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, ReportedHarm
-from engine.tools.explanation.reasons.statements import Statement
 from scenarios.raft import messages
 from scenarios.raft.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
 from tests.support.moments import run_until
-from tests.support.stated_rules import arrivals
+from tests.support.stated_rules import arrivals, text_of
 
 PARAMS = {
     "clients": 1,
@@ -37,25 +36,21 @@ def copies_at_commit(run, index):
 
 def about_agent(sim, agent):
     """Return the sentences about what `agent` waits for."""
-    return _text(REASONS.agent(RunEvidence(sim), sim.agents[agent]))
+    return text_of(REASONS.agent(RunEvidence(sim), sim.agents[agent]))
 
 
 def about_faults(sim):
     """Return the sentences about the rules that the active faults meet or break."""
-    return _text(REASONS.no_harm(RunEvidence(sim)))
+    return text_of(REASONS.no_harm(RunEvidence(sim)))
 
 
 def about_harm(sim, measure):
     """Return the sentences that explain an effect on `measure` in the run so far."""
     period = HarmPeriod(ReportedHarm(measure), 0, sim.now, sim.fault_log.spans.active(), is_over=True)
-    return _text(REASONS.harm(RunEvidence(sim), period))
+    return text_of(REASONS.harm(RunEvidence(sim), period))
 
 
 def assert_means(text, words, meaning, measured):
     """Check that `text` states a rule in these `words`, and that the `measured` value equals their `meaning`."""
     assert words in text, f"“{text}” does not state the rule “{words}”"
     assert measured == meaning, f"A reason says “{words}”, but the run has {measured} instead of {meaning}"
-
-
-def _text(points):
-    return " ".join([point.text for point in points if isinstance(point, Statement)])

@@ -10,13 +10,13 @@ from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.statements import Statement
 from scenarios.scaling.messages import NORMAL, Heartbeat, Result, Submit
 from scenarios.scaling.records import WorkerRecord
 from scenarios.scaling.why.agents import running_agent, stopped_agent
 from scenarios.scaling.why.attacks import attack
 from tests.support.guilty_faults import history_of
 from tests.support.handlers import agent_named, receive, set_time, started_run
+from tests.support.stated_rules import text_of
 
 TARGETS = ("w-*", "2 of w-*", "1 of w-*", "coordinator", "30%", "1", "lead-1", "w-2", "worker")
 MODES = ("slow", "hoarder", "liar", "duplicator", "honest")
@@ -68,7 +68,7 @@ def reason_of_agent(sim: Simulation, name: str) -> str:
     evidence, agent = RunEvidence(sim), agent_named(sim, name)
     explain = running_agent if sim.lifecycle.is_up(agent.id) else stopped_agent
     points = [*attack(evidence, agent), *explain(evidence, agent)]
-    return " ".join([point.text for point in points if isinstance(point, Statement)])
+    return text_of(points)
 
 
 def random_command(draws: Stream) -> str:
