@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import join_with_and
 from engine.declarations.decorators import one_of
+from engine.runtime.events import SENT
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.parts.countdowns import timer_countdown
 from scenarios.common.quorum_reasons import (
@@ -59,9 +60,11 @@ def pending_request(evidence: RunEvidence, client: Client) -> Points:
         yield by_rule(retry_rule(client))
         return
     last = sent.messages[-1]
+    was_redirected = last.sent > client.ctx.timers["retry"][SENT]
     yield by_rule(
         retry_rule(client),
         f"{describe_attempts(evidence, client, client.issued_at, sent)}, and {describe_timer(timer)}.",
+        "The last try followed a redirect, which does not restart the timer." if was_redirected else "",
         describe_timer_fault(evidence, client.id, last.sent),
     )
     yield sent._replace(since=0)  # the point above has their times

@@ -9,9 +9,10 @@ from engine.runtime.events import MESSAGE, SENT, TIME
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import Measure
 from scenarios.raft import messages, notes
-from scenarios.raft.stores import Answered
+from scenarios.raft.stores import Answered, Redirect
 from scenarios.raft.why import clients, elections
 from tests.scenarios.raft.why_rules_support import (
+    CLIENT,
     HEARTBEAT,
     S1,
     S2,
@@ -147,3 +148,11 @@ def test_the_entries_that_a_faulty_disk_loses():
     stored = run_until(run, commanded("byzantine")).agents[S5].log.last
     kept = run_until(run, commanded("restart")).agents[S5].log.last
     assert_states(about_faults(run.sim), "loses its last {} entries in a restart", stored - kept)
+
+
+def test_a_redirect_does_not_restart_the_timer_of_a_client():
+    run = run_of("at 0.2s partition c-1 > s1", "at 0.3s put c-1 tea 5")
+    sim = run_until(run, lambda sim: arrivals(sim, Redirect, CLIENT))
+    text, [redirect] = about_agent(sim, CLIENT), arrivals(sim, Redirect, CLIENT)
+    timer_start = sim.agents[CLIENT].ctx.timers["retry"][SENT]
+    assert_means(text, "followed a redirect, which does not restart the timer", True, timer_start < redirect[TIME])
