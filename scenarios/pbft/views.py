@@ -19,7 +19,7 @@ from engine.views.parts.replicated import LABEL_DIGITS, chain_view
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
 from scenarios.pbft import cluster, votes
-from scenarios.pbft.client import Client
+from scenarios.pbft.client import Client, request_timeout
 from scenarios.pbft.notes import Answered
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.versions import Versions
@@ -170,7 +170,7 @@ def _untagged_diagram(sim: Simulation) -> SpaceTime:
     for client in clients:
         if stopped := stopped_label(sim, client.id):
             lane_labels[client.id] = stopped.text, stopped.tone, False
-        elif client.pending and sim.now - client.sent_at > client.params.timeout_us:
+        elif client.pending and sim.now - client.sent_at > request_timeout(client.params):
             lane_labels[client.id] = "waiting", "warn", False
     for replica in replicas:
         is_primary = replica.id == primary
@@ -193,7 +193,7 @@ def latency_bars(sim: Simulation) -> Bars:
     waiting = sorted([client for client in running(sim, Client) if client.pending], key=lambda client: client.sent_at)
     for client in waiting[:SHOWN_PENDING_REQUESTS]:
         waited = sim.now - client.sent_at
-        tone: Tone = "warn" if waited > client.params.timeout_us else "accent"
+        tone: Tone = "warn" if waited > request_timeout(client.params) else "accent"
         label = f"{client.name} request {client.timestamp}"
         rows.append(BarRow(label, waited, f"{waited / SECOND:.2f} s …", tone=tone, grows=True))
     completed = (note for note in reversed(sim.trace.notes) if isinstance(note.data, Answered))

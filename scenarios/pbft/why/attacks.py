@@ -12,6 +12,7 @@ from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import be
 from scenarios.common.reason_facts import describe_spans, faults_of
 from scenarios.pbft import cluster, notes
+from scenarios.pbft.client import request_timeout
 from scenarios.pbft.replica import Replica
 
 if TYPE_CHECKING:
@@ -100,8 +101,8 @@ def replacement_rule(evidence: RunEvidence) -> str:
         default=sim.params.timeout_us,
     )
     return (
-        f"A client resends its request to all replicas after {brief_duration(sim.params.timeout_us)}, and a backup "
-        f"asks for a new view if a request that it knows of waits for {brief_duration(timeout)}."
+        f"A client resends its request to all replicas after {brief_duration(request_timeout(sim.params))}, and a "
+        f"backup asks for a new view if a request that it knows of waits for {brief_duration(timeout)}."
     )
 
 

@@ -11,6 +11,7 @@ from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.quorum_reasons import ABSENT_KINDS, hindered_clients, slow_request
 from scenarios.common.silence import can_exchange
 from scenarios.pbft import cluster, notes, waiting
+from scenarios.pbft.client import request_timeout
 from scenarios.pbft.why import attacks, delays, ordering, requests, status
 
 if TYPE_CHECKING:
@@ -72,7 +73,7 @@ def _tolerance(evidence: RunEvidence, span: FaultSpan) -> str:
     params = evidence.sim.params
     delay = (
         f"{requests.DELAY_RULE} Each round of votes waits for the first {params.quorum} of {params.replicas}, and a "
-        f"client resends after {brief_duration(params.timeout_us)}."
+        f"client resends after {brief_duration(request_timeout(params))}."
     )
     return {
         FaultKind.LATENCY: delay,

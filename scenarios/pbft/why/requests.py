@@ -19,7 +19,7 @@ from scenarios.common.quorum_reasons import (
 from scenarios.common.reason_facts import describe_spans
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft import messages as m
-from scenarios.pbft.client import Client
+from scenarios.pbft.client import Client, request_timeout
 from scenarios.pbft.recommendations import REQUEST_DELAYS
 from scenarios.pbft.why import attacks, ordering, view_changes
 
@@ -50,7 +50,7 @@ def client_wait(evidence: RunEvidence, client: Client) -> Statement:
     else:
         replies = f"a reply only from {evidence.names(client.results)}" if client.results else "no reply"
     return by_rule(
-        f"A client resends its request to all replicas after {brief_duration(params.timeout_us)} without "
+        f"A client resends its request to all replicas after {brief_duration(request_timeout(params))} without "
         f"{params.f + 1} matching replies.",
         f"{client.name} sent request {request.timestamp}{to} at {format_moment(client.sent_at)}, and {has(evidence)} "
         f"{replies}{f' at {format_moment(evidence.sim.now)}' if evidence.is_past else ''}.",
