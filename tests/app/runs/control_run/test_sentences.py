@@ -273,6 +273,11 @@ def test_a_run_that_has_caught_up_has_recovered_although_its_fault_lasts():
     assert (chart.state, chart.sentences[0]) == ("recovered", "Resumed after an outage of 2.1 s; caught up at t=5.7s")
 
 
+def test_a_closed_gap_does_not_deny_an_earlier_one_that_the_chart_may_show():
+    chart = Run("paxos", 15168, "at 1.4s crash a-1,a-2").chart(2.5)
+    assert chart.sentences[-1] == "No gap in values now"
+
+
 def test_a_run_that_is_ahead_has_no_warning():
     run = Run("workflow", 13210, "at 10.571s partition w-1,w-2,w-3 | *; at 24.914s heal")
     chart = run.chart(46)
