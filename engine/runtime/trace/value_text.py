@@ -56,9 +56,7 @@ class ValueFormatter(Struct, frozen=True):
         cls, sim: Simulation, agent: int, *, is_strict: bool = False, times: frozenset[int] = frozenset()
     ) -> ValueFormatter:
         """Return a formatter for the state of `agent` and for the messages to it."""
-        agents = sim.agents
-        agent_class = type(agents[agent]) if 0 <= agent < len(agents) else object
-        return cls(sim.names, sim.seed, agent_class, is_strict=is_strict, times=times)
+        return cls(sim.names, sim.seed, _class_of(sim, agent), is_strict=is_strict, times=times)
 
     def format_of(self, name: str) -> str:
         """Return the format that the agent's `display` gives to attributes and fields called `name`."""
@@ -209,14 +207,22 @@ class ValueFormatter(Struct, frozen=True):
 
 
 class Formatters(dict[int, ValueFormatter]):
-    """The formatter for each agent id of a run, created on first use."""
+    """The formatter for each agent id of a run, created on first use. Agents of one class share it."""
 
     def __init__(self, sim: Simulation) -> None:
         self._sim = sim
+        self._by_class: dict[type, ValueFormatter] = {}
 
     def __missing__(self, agent: int) -> ValueFormatter:
-        self[agent] = formatter = ValueFormatter.for_agent(self._sim, agent)
+        agent_class = _class_of(self._sim, agent)
+        if agent_class not in self._by_class:
+            self._by_class[agent_class] = ValueFormatter.for_agent(self._sim, agent)
+        self[agent] = formatter = self._by_class[agent_class]
         return formatter
+
+
+def _class_of(sim: Simulation, agent: int) -> type:
+    return type(sim.agents[agent]) if 0 <= agent < len(sim.agents) else object
 
 
 def has_display_text(kind: type) -> bool:

@@ -33,14 +33,16 @@ def dots_of(traffic: ArrowTraffic, now: int, min_flight: int) -> list[Dot]:
     messages = [*traffic.ended_between(now - min_flight, NEVER), *traffic.moving]
     longest = max([min_flight, 1, *[one.due - one.sent for one in messages]])
     period = 1 << (longest // MAX_DOTS).bit_length()  # a power of two, so that it rarely changes between frames
+    ranks: dict[int, tuple[bool, int]] = {}  # of each dot; the first message that is not dropped has the lowest
     for message in messages:
+        slot, rank = message.sent // period, (message.fate in DROPPED, message.sent)
+        if slot in ranks and ranks[slot] <= rank:
+            continue
         flight = max(min_flight, message.due - message.sent)
         position = (now - message.sent) / flight if flight else 1.0
         if position > 1 or message.is_past or (message.fate in ("lost", "cut") and position > LOSS_POSITION):
             continue
-        other = dots.get(message.sent // period)
-        if other is None or (message.fate in DROPPED, message.sent) < (other.is_dropped, other.message.sent):
-            dots[message.sent // period] = Dot(position, message)
+        dots[slot], ranks[slot] = Dot(position, message), rank
     return list(dots.values())
 
 

@@ -42,11 +42,11 @@ def has_room_for_times(view: NetworkView, width: int) -> bool:
 
 
 def exchange_line(
-    view: NetworkView, exchange: ListedExchange, selected: int | None, until: int, width: int
+    view: NetworkView, exchange: ListedExchange, selected: int | None, until: int, width: int, *, has_time: bool
 ) -> ExchangeLine:
     """Draw the fullest form that fits, with the agent `selected` highlighted. Losses count before `until` (µs)."""
     lane, last = exchange.lane, exchange.last
-    time = time_text(view, last.due) if has_room_for_times(view, width) else ""
+    time = time_text(view, last.due) if has_time else ""
     room = width - len(time) - _GAP
     routes = list(_routes(view, exchange, until, room))
     again = " again" * exchange.is_repeated
@@ -91,10 +91,10 @@ def _routes(view: NetworkView, exchange: ListedExchange, until: int, room: int) 
     yield [piece if piece.agent is None else piece._replace(text=shorten(piece.text, limit)) for piece in route]
 
 
-def _groups(view: NetworkView, agents: Sequence[int], role: str) -> list[list[_Piece]]:
+def _groups(view: NetworkView, agents: frozenset[int], role: str) -> list[list[_Piece]]:
     """Return the names of `agents` if they are few, and their number if they are several."""
     names: list[_Piece] = []
-    for agent in agents[:_MAX_NAMES]:
+    for agent in sorted(agents)[:_MAX_NAMES]:
         names += [_Piece(", ")] * bool(names) + [_Piece(clean(view.names[agent]), "plain", agent)]
     if len(agents) == 1:
         return [names]

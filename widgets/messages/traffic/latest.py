@@ -18,6 +18,7 @@ OLD_BARS = 3
 _SENDINGS_PER_ROW = 8  # of one lane, that are examined
 _GAPS_PER_BAR = 10  # messages without an item are joined only if they are sent at about the same time
 _MIN_FOR_ALL = 3  # fewer receivers are named
+_subject_of = attrgetter("item", "is_repeated", "is_to_all")
 
 
 class ListedExchange(NamedTuple):
@@ -31,24 +32,20 @@ class ListedExchange(NamedTuple):
     item: str
     messages: tuple[Passage, ...]
     last: Passage
+    senders: frozenset[int]
+    receivers: frozenset[int]
     is_to_all: bool = False
     is_repeated: bool = False
 
     @classmethod
     def of_one(cls, lane: Lane, message: Passage) -> ListedExchange:
-        return cls(lane, _item_of(message), (message,), message)
+        return cls(
+            lane, _item_of(message), (message,), message, frozenset([message.source]), frozenset([message.target])
+        )
 
     def has_loss(self, until: int) -> bool:
         """Return whether one of its messages was lost before the time `until` (µs)."""
         return any(one.fate in DROPPED and one.index and one.due < until for one in self.messages)
-
-    @property
-    def senders(self) -> list[int]:
-        return sorted({message.source for message in self.messages})
-
-    @property
-    def receivers(self) -> list[int]:
-        return sorted({message.target for message in self.messages})
 
 
 def latest_exchanges(
@@ -96,12 +93,12 @@ def _sendings(
             by_item.setdefault(_item_of(message), []).append(message)
         for item, messages in by_item.items():
             ended = [one for one in messages if one.index and one.due < window.tick]
-            receivers = {one.target for one in messages}
+            senders, receivers = frozenset([source]), frozenset([one.target for one in messages])
             routes = {(item, source, one.target): one for one in messages if item}
             is_retry = any(route in earlier and _is_retry(lane, earlier[route], one) for route, one in routes.items())
             if ended:
-                is_to_all = len(receivers) >= _MIN_FOR_ALL and receivers | {source} == role | {source}
-                yield ListedExchange(lane, item, tuple(messages), ended[-1], is_to_all, is_retry)
+                is_to_all = len(receivers) >= _MIN_FOR_ALL and receivers | senders == role | senders
+                yield ListedExchange(lane, item, tuple(messages), ended[-1], senders, receivers, is_to_all, is_retry)
             earlier |= routes
 
 
@@ -114,30 +111,46 @@ def _is_retry(lane: Lane, earlier: Passage, message: Passage) -> bool:
 def _merged(sendings: Sequence[ListedExchange], bar: int) -> list[ListedExchange]:
     """Join the sendings about one item that began within a `bar` (µs), and have the same receivers or sender."""
     merged: list[ListedExchange] = []
+    senders: set[int] = set()
+    receivers: set[int] = set()
     for sending in sendings:
-        gap = bar if sending.item else bar // _GAPS_PER_BAR
-        for position in reversed(range(len(merged))):
-            earlier = merged[position]
-            if sending.messages[0].sent - earlier.messages[0].sent >= gap:
-                merged.append(sending)
-                break
-            if _can_join(earlier, sending):
-                last = max(earlier.last, sending.last, key=lambda one: one.index)
-                merged[position] = earlier._replace(messages=earlier.messages + sending.messages, last=last)
-                break
-        else:
+        shares_agents = sending.senders & senders or sending.receivers & receivers  # rare in a large run
+        position = _position_to_join(merged, sending, bar) if shares_agents else None
+        if position is None:
             merged.append(sending)
+        else:
+            earlier = merged[position]
+            merged[position] = earlier._replace(
+                messages=earlier.messages + sending.messages,
+                last=max(earlier.last, sending.last, key=lambda one: one.index),
+                senders=earlier.senders | sending.senders,
+                receivers=earlier.receivers | sending.receivers,
+            )
+        senders |= sending.senders
+        receivers |= sending.receivers
     return merged
+
+
+def _position_to_join(exchanges: Sequence[ListedExchange], sending: ListedExchange, bar: int) -> int | None:
+    """Return the position of the latest of the `exchanges` that `sending` belongs to, if any."""
+    too_early = sending.messages[0].sent - (bar if sending.item else bar // _GAPS_PER_BAR)
+    for position in reversed(range(len(exchanges))):
+        if exchanges[position].messages[0].sent <= too_early:
+            break
+        if _can_join(exchanges[position], sending):
+            return position
+    return None
 
 
 def _can_join(earlier: ListedExchange, sending: ListedExchange) -> bool:
     """Return whether each sender of both exchanges has sent once to each of their receivers."""
-    if (earlier.item, earlier.is_repeated, earlier.is_to_all) != (sending.item, sending.is_repeated, sending.is_to_all):
-        return False
     if earlier.senders == sending.senders:
-        return {*earlier.receivers}.isdisjoint(sending.receivers)
-    is_alike = sending.is_to_all or earlier.receivers == sending.receivers
-    return is_alike and sending.senders[0] not in earlier.senders
+        is_new = earlier.receivers.isdisjoint(sending.receivers)
+    elif sending.is_to_all or earlier.receivers == sending.receivers:
+        is_new = earlier.senders.isdisjoint(sending.senders)
+    else:
+        return False
+    return is_new and _subject_of(earlier) == _subject_of(sending)
 
 
 def _item_of(message: Passage) -> str:

@@ -75,9 +75,11 @@ class MessageList:
         if step is not None and not is_foreign:
             exchanges = [*[one for one in exchanges if step.last not in one.messages], step][-count:]
         lines: list[Line] = []
+        has_times = has_room_for_times(view, self._width)
 
         def add(exchange: ListedExchange) -> None:
-            drawn = self._rows[rows[len(lines)]] = exchange_line(view, exchange, agent, window.tick, self._width)
+            drawn = exchange_line(view, exchange, agent, window.tick, self._width, has_time=has_times)
+            self._rows[rows[len(lines)]] = drawn
             lines.append([(text, "dim") for text, _ in drawn.line] if exchange.last.due < old_before else drawn.line)
 
         if step is not None and is_foreign:
@@ -85,7 +87,7 @@ class MessageList:
         if has_title and exchanges:
             age = window.tick - exchanges[-1].last.due if exchanges[-1].last.due < old_before else 0
             lines.append(titled_rule([[(_title(view, agent, age, self._width - len("─ ")), "dim")]], self._width))
-        tells_age = has_title or has_room_for_times(view, self._width)
+        tells_age = has_title or has_times
         for exchange in exchanges:
             if tells_age or exchange.last.due >= old_before:
                 add(exchange)
