@@ -93,7 +93,7 @@ def measure(presses: int = 60, warm_up: float = 3.0, agents: int = 1000) -> list
     relative_to_paused = percentile(both, 0.95) / percentile(still + typed_still, 0.95)
     return [
         Figure("key to screen at max speed, 95th percentile", percentile(both, 0.95), "ms", at_most=50),
-        Figure("the same, relative to paused", relative_to_paused, "×", at_most=1.2),
+        Figure("key to screen at max speed, relative to paused", relative_to_paused, "×", at_most=1.2),
         Figure("key to screen at max speed, median", statistics.median(both), "ms"),
         Figure("pane focused, 95th percentile", percentile(focused, 0.95), "ms"),
         Figure("character typed, 95th percentile", percentile(typed, 0.95), "ms"),
