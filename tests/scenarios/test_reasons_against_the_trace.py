@@ -133,3 +133,9 @@ def test_the_line_of_a_fault_that_replaces_another_gets_its_own_count():
     earlier = sum([cause < replaced for cause in lost])
     assert f"10% loss on all links, {earlier} messages were lost." in moment.line("loss 10%").text
     assert f"80% loss on all links, {len(lost) - earlier} messages have been lost." in moment.line("loss 80%").text
+
+
+@pytest.mark.integration
+def test_a_slow_link_delays_the_message_that_an_agent_sends_as_it_leaves(monkeypatch):
+    compared, sim = compare_with_trace("scaling", 105, 20, monkeypatch)
+    assert compared and sim.lifecycle.left

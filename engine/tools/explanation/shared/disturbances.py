@@ -236,9 +236,12 @@ class DisturbanceLog:
         return 0
 
     def _link_fault(self, event: Event, *settings: FaultKind) -> int:
-        """Return the command that had changed one of the link's `settings` when the message was sent."""
+        """Return the command that had changed one of the link's `settings` when the message was sent.
+
+        That is the setting before the sending event, because a sender that then leaves ends the faults of its links.
+        """
         for setting in settings:
-            active = self._spans.active_at(event[CAUSE], [setting])
+            active = self._spans.active_at(event[CAUSE] - 1, [setting])
             if spans := [span for span in active if span.has_link(event[SOURCE], event[TARGET])]:
                 return spans[-1].start.event  # a link's own setting is newer than that of all links
         return 0
