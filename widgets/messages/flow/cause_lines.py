@@ -8,7 +8,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.flow import FlowArrow
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Obstacle
-from widgets.kit.text import Line, clean, clip, first_fitting
+from widgets.kit.text import Line, clean, clip, first_fitting, shorten
 from widgets.messages.flow.marks import STOPPED, ArrowMark, missed_messages
 from widgets.messages.traffic.causes import cause_texts, obstacle_of
 from widgets.messages.traffic.readings import outcome_ink
@@ -56,8 +56,15 @@ def cause_lines(
     joined = [f"{cause}; {rest}" for rest in listed for cause in whole_causes]
     shortest = f"more types {outcome}"
     joined += [f"{cause}; {rest}" for cause in causes for rest in (counted, f"other types {outcome}", shortest)]
-    joined += [f"{cause}; more {outcome}" for cause in causes]
+    ending = f"; more {outcome}"
+    joined += [cause + ending for cause in (*causes, _clip_name(causes[-1], width - len(ending)))]
     return [_fitting(joined, width, ink)]
+
+
+def _clip_name(cause: str, width: int) -> str:
+    """Fit a `cause` such as `coordinator down` into `width` cells, and keep its last word."""
+    name, space, state = cause.rpartition(" ")
+    return shorten(name, max(1, width - len(space + state))) + space + state
 
 
 def _fitting(texts: Sequence[str], width: int, ink: str) -> Line:
