@@ -19,8 +19,8 @@ ROUND_INTERVAL = 50 * MILLISECOND  # the most, with these parameters
 
 
 def threshold(values, is_reached):
-    """Return the first of the ascending `values` for which `is_reached` is true."""
-    return values[bisect_left(values, True, key=is_reached)]
+    """Return the first of the ascending `values` for which `is_reached` is true, or else the last."""
+    return values[bisect_left(values, True, hi=len(values) - 1, key=is_reached)]
 
 
 def test_the_length_of_a_renewal_at_both_sides():
