@@ -115,7 +115,7 @@ def _describe_messages(evidence: RunEvidence, fates: Fates, telling: Sequence[Me
     """Return a sentence such as `3 of 5 COMMIT messages from r1 to r2 for seq 7 were lost.`"""
     troubled = {message.sender for message in telling}
     messages = [message for message in fates.messages if message.sender in troubled or not fates.senders]
-    if len(fates.receivers) > 1:
+    if fates.receivers or len({message.receiver for message in messages}) <= MAX_ROUTE_NAMES:  # the route names them
         missing = {message.receiver for message in telling}
         messages = [message for message in messages if message.receiver in missing]
     if telling[0].is_disturbed:  # one that is still in flight would seem to have arrived

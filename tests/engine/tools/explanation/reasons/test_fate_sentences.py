@@ -76,6 +76,19 @@ def test_the_sentence_says_what_became_of_the_messages(script, sentence):
     assert describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0)) == sentence
 
 
+def test_the_sentence_names_no_receiver_that_got_all_its_messages():
+    class Broadcaster(Peer):
+        def on_timer(self, name):
+            self.ctx.broadcast(Beat(1))
+
+    class Broadcasts(Beats):
+        roles = (Role("p{}", Broadcaster, 3),)
+
+    evidence = RunEvidence(simulate(Broadcasts, seed=1, script="at 0.5s crash p3", until=2))
+    sentence = describe_fates(evidence, evidence.fates(Beat, since=0, senders=[1]))
+    assert sentence == "The Beat from p2 to p3 was lost because p3 was down."
+
+
 def test_a_sender_that_is_back_has_the_start_and_the_end_of_its_fault():
     evidence = evidence_after("at 1.5s crash p2; at 3.7s restart p2")
     sentence = describe_fates(evidence, evidence.fates(Beat, since=2 * SECOND, senders=[1], to=0))
