@@ -166,6 +166,6 @@ def describe_replacement(evidence: RunEvidence, agent: Agent, since: int) -> str
     previous = 0 if evidence.has_notes_since(0) else None
     for note in evidence.notes(notes.NewView):
         if previous == agent.id != note.agent and note.time >= since:
-            return f"{sim.names[note.agent]} replaced it as primary at {format_moment(note.time)}."
+            return f"{sim.names[note.agent]} replaced {agent.name} as primary at {format_moment(note.time)}."
         previous = note.agent
     return ""

@@ -46,7 +46,7 @@ def test_the_delays_after_a_crash_of_the_primary_add_up(seed, timeout):
     client, backup, new_view = moment.status().points
     assert_names_both_timeouts(moment, client, backup)
     assert new_view.endswith(f"r1 reached that quorum for view 1 at {start}.")
-    assert f"r1 replaced it as primary at {start}." in moment.agent("r0").text
+    assert f"r1 replaced r0 as primary at {start}." in moment.agent("r0").text
 
 
 @pytest.mark.parametrize(("seed", "time"), [(16230, 3), (16730, 4)])
@@ -189,7 +189,7 @@ def test_an_equivocating_primary_splits_the_votes_and_is_replaced():
     later = moment_of(3, script, After(notes.NewView, plus=2))
     assert later.agent("r0").text.startswith("r0 is a backup")
     assert (
-        f"r1 replaced it as primary at {format_moment(notes_of(later.sim, notes.NewView)[0].time)}"
+        f"r1 replaced r0 as primary at {format_moment(notes_of(later.sim, notes.NewView)[0].time)}"
         in later.agent("r0").text
     )
 

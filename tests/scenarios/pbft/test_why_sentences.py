@@ -140,7 +140,7 @@ AGENTS = [
     ("primary down", VIEW_STARTED, "r1", "r1 reached that quorum for view 1 at t=2.64s."),
     (
         "primary down", VIEW_STARTED, "r0",
-        "A request needs matching votes from 5 of the 7 replicas. 6 are running. r1 replaced it as primary at t=2.64s.",
+        "A request needs matching votes from 5 of the 7 replicas. 6 are running. r1 replaced r0 as primary at t=2.64s.",
     ),
     (
         "two primaries down", After(notes.WantsView, plus=0.3), "r1",
