@@ -221,7 +221,7 @@ class TrustLowered(Note):
     contractor: AgentId
     trust: float
     task: str
-    event_text = "{who} halves its trust in {contractor} to {trust:.0%}, because the award of {task} failed."
+    event_text = "{who} lowers its trust in {contractor} to {trust:.0%}, because the award of {task} failed."
 
     display = NoteDisplay(Field("trust", "the contractor's new trust score, from 0 to 1"))
 

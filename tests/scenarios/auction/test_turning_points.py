@@ -117,5 +117,5 @@ def test_the_price_of_each_trade_is_halfway_between_its_two_amounts() -> None:
 def test_events_says_which_failed_award_lowered_the_trust() -> None:
     [sim] = recorded_demo("auction", 22, "at 3.6s crash s-1\nat 3.6s loss 100% c-03 > m-1")
     lines = [line for step in narrated_steps(sim, until=9) for line in step if "its trust" in line]
-    assert lines == ["m-1 halves its trust in c-03 to 50%, because the award of t-04 failed."]
+    assert lines == ["m-1 lowers its trust in c-03 to 50%, because the award of t-04 failed."]
     assert cluster.acting_managers(sim)[0].trust[sim.ids["c-03"]] == 0.5
