@@ -52,4 +52,5 @@ def assert_states(text, rule, *measured, within=0):
     numbers, units = match.groups()[::2], match.groups()[1::2]
     stated = [float(number) * UNITS[unit] for number, unit in zip(numbers, units, strict=True)]
     is_true = list(measured) == pytest.approx(stated, rel=ROUNDING, abs=within)
-    assert is_true, f"A reason says “{match[0]}”, but the run has {list(measured)}"
+    actual = ", ".join([f"{value / UNITS[unit]:.4g}{unit}" for value, unit in zip(measured, units, strict=True)])
+    assert is_true, f"A reason says “{match[0]}”, but the run has {actual}"

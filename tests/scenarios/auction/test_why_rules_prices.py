@@ -87,7 +87,7 @@ def test_the_direction_and_the_end_of_an_english_auction(mode):
 
 
 @pytest.mark.parametrize(
-    ("mode", "cheat", "bids"), [(PURCHASE, "c-01", "2.5,4,6"), (SALE, "c-03", "1,4,6")], ids=["purchase", "sale"]
+    ("mode", "cheat", "bids"), [(PURCHASE, "c-01", "2.5,4,20"), (SALE, "c-03", "1,4,6")], ids=["purchase", "sale"]
 )
 def test_the_weight_of_a_bid_after_a_failed_award(mode, cheat, bids):
     run = run_of(f"at 0s byzantine {cheat} silent", stated_bids=bids, **mode)
@@ -96,6 +96,7 @@ def test_the_weight_of_a_bid_after_a_failed_award(mode, cheat, bids):
     award = next_note(run, notes.Awarded)
     rule, weighted = rule_of(run.sim, award), award.data.price  # the cheat is the runner-up
     verb = {bid / trust: "divides", bid * trust: "multiplies"}.get(weighted)
+    assert verb, f"The bid of {cheat} did not set the price. Change the bids of this test, or check “{rule}”"
     assert_states(rule, f"A manager {verb} each bid by its trust in the bidder")
     assert_states(rule, "trust {} = {}", trust, weighted)
 
