@@ -83,8 +83,11 @@ def _held_payments(evidence: RunEvidence, leader: Manager) -> Points:
     unpaid = [record for record in records if record.state == "done" and not record.paid]
     if unpaid and not can_exchange(evidence.sim, leader.id, leader.partner):
         timeout = brief_duration(partner_timeout(leader))
-        rule = f"A leader pays once its standby has a copy of the result, or has been silent for {timeout}."
-        yield by_rule(rule, f"{leader.name} holds back {plural(len(unpaid), 'payment')}.")
+        since = clock_moment(evidence, leader, leader.last_partner_ack)
+        yield by_rule(
+            f"A leader pays once the other manager has a copy of the result, or after waiting {timeout} for its ack.",
+            f"{leader.name} has waited since {since}, and holds back {plural(len(unpaid), 'payment')}.",
+        )
 
 
 def _witness(evidence: RunEvidence, witness: Witness) -> Points:

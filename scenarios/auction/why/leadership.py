@@ -48,8 +48,10 @@ def silence_start(evidence: RunEvidence, voter: Witness, market: int) -> int:
 def describe_silence(evidence: RunEvidence, voter: Witness, market: int) -> str:
     """Say since when `voter` has had no heartbeat from the leader of `market`."""
     start = format_moment(silence_start(evidence, voter, market))
-    event = "last heard from the other manager" if isinstance(voter, Manager) else "last heard from a manager"
-    return f"{voter.name} {event if market in voter.last_heartbeat else 'has had none since its start'} at {start}."
+    if market not in voter.last_heartbeat:
+        return f"{voter.name} has had no heartbeat since its start at {start}."
+    sender = "the other manager" if isinstance(voter, Manager) else "a manager"
+    return f"{voter.name} last heard from {sender} at {start}."
 
 
 def witness_vote(evidence: RunEvidence, witness: Witness, market: int) -> Statement:
@@ -226,7 +228,8 @@ def takeover(evidence: RunEvidence, note: Noted[notes.TookOver]) -> Points:
     yield by_rule(
         f"A standby can take over after {brief_duration(manager.leadership_lease)} without a heartbeat, with the vote "
         "of the witness or the other manager.",
-        f"{manager.name} had none from {start}{format_moment(since)}, and won the vote at {format_moment(note.time)}.",
+        f"{manager.name} had no heartbeat after {start}{format_moment(since)}, and won the vote at "
+        f"{format_moment(note.time)}.",
     )
     yield from _missing_heartbeats(evidence, manager, since)
     yield from held_back(evidence, manager)

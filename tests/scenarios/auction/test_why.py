@@ -155,14 +155,14 @@ def test_a_failover_is_explained_while_it_lasts_and_afterwards():
     assert during.agent("m-1").text.count("has been down") == 1
     rule, cause = after.line("takes over").points[:2]
     assert rule.endswith(
-        f"s-1 had none from {format_moment(heard)}, and won the vote at {format_moment(after.sim.now)}."
+        f"s-1 had no heartbeat after {format_moment(heard)}, and won the vote at {format_moment(after.sim.now)}."
     )
     assert cause == "m-1 had been down since t=5s."
 
 
 def test_a_restarted_manager_is_a_standby():
     moment = moment_at(commanded("restart"), "at 5s crash m-1", "at 12s restart m-1")
-    assert "has had none since its start at t=12s" in moment.agent("m-1").text
+    assert "has had no heartbeat since its start at t=12s" in moment.agent("m-1").text
     assert "restarts as a standby" in moment.agent("m-1").text
 
 

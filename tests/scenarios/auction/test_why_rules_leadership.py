@@ -83,9 +83,22 @@ def test_the_time_for_which_a_payment_waits_for_the_standby():
     heard = last_arrival(run, messages.HeartbeatAck, "m-1")[TIME]
     next_arrival(run, messages.Result)
     rule = rules_at(run, "m-1")
-    assert_states(rule, "m-1 holds back {} payment", len(notes_of(run.sim, notes.Delivered)))
+    delivered = len(notes_of(run.sim, notes.Delivered))
+    assert_states(rule, "m-1 has waited since t={}, and holds back {} payment", heard, delivered)
     silence = next_note(run, notes.Paid).time - heard
-    assert_states(rule, "or has been silent for {}", silence, within=50 * MILLISECOND)  # it checks once per window
+    assert_states(
+        rule, "or after waiting {} for its ack", silence, within=50 * MILLISECOND
+    )  # it checks once per window
+
+
+def test_a_new_leader_waits_for_its_partner_from_the_takeover():
+    run = run_of(SHORT, "at 1.9s crash m-1", latency=0.001, window=0.05)
+    takeover = next_note(run, notes.TookOver)
+    next_arrival(run, messages.Result, to="s-1")
+    rule = rules_at(run, "s-1")
+    assert_states(rule, "s-1 has waited since t={}", takeover.time)
+    wait = next_note(run, notes.Paid).time - takeover.time
+    assert_states(rule, "or after waiting {} for its ack", wait, within=50 * MILLISECOND)
 
 
 def test_the_time_for_which_a_new_leader_holds_back_old_tasks():

@@ -247,7 +247,7 @@ def test_a_takeover_has_the_silence_and_the_tasks_that_it_holds_back():
     assert later.sim.now - moment.sim.now == 3_850_000
     election = (
         "A standby can take over after 2s without a heartbeat, with the vote of the witness or the other manager. "
-        f"s-1 had none from t=1.05s, and won the vote at {format_moment(moment.sim.now)}."
+        f"s-1 had no heartbeat after t=1.05s, and won the vote at {format_moment(moment.sim.now)}."
     )
     held = f"back 3 tasks until {format_moment(later.sim.now)}."
     assert moment.line("takes over").points[::2] == [election, f"{HOLD} s-1 held {held}"]
