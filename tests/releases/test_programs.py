@@ -21,13 +21,15 @@ from engine.base.duration import SECOND, parse_duration
 HERE = Path(__file__).parent
 LOCK_SERVICE = HERE / "lock_service.py"
 WITH_DEFAULT_RUNS = ("fd11aa0", "71bdb66", "b20f924f")  # Later releases set parameters and a time limit.
+WITHOUT_RECORDING = {HERE / "d4389ff5/scenarios/bells.py"}  # The program of its release runs it.
 VIOLATING = {"own-parcels", "own-rumours", "own-batons"}  # These scripts violate an invariant on purpose.
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning")
 
 
-def files(pattern):
-    return pytest.mark.parametrize("path", sorted(HERE.glob(pattern)), ids=lambda path: str(path.relative_to(HERE)))
+def files(pattern, unless=()):
+    paths = [path for path in sorted(HERE.glob(pattern)) if path not in unless]
+    return pytest.mark.parametrize("path", paths, ids=lambda path: str(path.relative_to(HERE)))
 
 
 def run(capsys, scenario, script, *options):
@@ -38,7 +40,7 @@ def run(capsys, scenario, script, *options):
 
 
 @pytest.mark.integration(everywhere=True)
-@files("*/scenarios/*.py")
+@files("*/scenarios/*.py", unless=WITHOUT_RECORDING)
 def test_a_users_scenario_gives_the_released_result(path, tmp_path, capsys):
     release = path.parents[1]
     script = release / "scripts" / f"own-{path.stem}.txt"
