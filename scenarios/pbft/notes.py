@@ -131,8 +131,9 @@ class NewView(Note):
     display = NoteDisplay(Field("carriedOver", "the sequence numbers taken from earlier views", "kept"))
 
     def get_event_text(self) -> str:
-        carried_over = plural(self.kept, "sequence number") if self.kept else "nothing"
-        return f"View {{view}} started with primary {{who}}; {carried_over} carried over."
+        if not self.kept:
+            return "View {view} started with primary {who}."
+        return f"View {{view}} started with primary {{who}}, which re-proposes {plural(self.kept, 'sequence number')}."
 
 
 class CutsLog(Note):
