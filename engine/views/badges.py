@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from msgspec.structs import replace
 
 from engine.base.duration import NEVER, SECOND, brief_duration, ceil_div
-from engine.base.plural import plural
+from engine.base.plural import plural, plural_noun
 from engine.base.printable import clean
 from engine.base.viewdata.panes import HOLD_GLYPH, PARTITION, ActiveFault
 from engine.runtime.observers.fault_kinds import AGENT_KINDS, DOWN_KINDS, LINK_COMMANDS, FaultKind
@@ -68,17 +68,30 @@ def _partition_badges(sim: Simulation) -> Iterator[_Badge]:
     sides, cut_links, link_cuts = division(sim)
     traits = spans[0].traits
     if len(sides) > MAX_LISTED_SIDES:
-        sizes = f"{len(sides):,} ways"
+        sizes, noun = f"{len(sides):,} ways", ""
     else:
-        sizes = (">" if is_one_way(sim) else "|").join([str(len(side)) for side in sides])
+        counts, noun = _count_sides(sim, sides)
+        sizes = (">" if is_one_way(sim) else "|").join(map(str, counts))
     brief = f"PARTITIONED {sizes}".strip()
-    text = f"{brief} one-way" if is_one_way(sim) else brief
+    text = " ".join(filter(None, (brief, noun, "one-way" if is_one_way(sim) else "")))
     dividing = [span for span in spans if span.target not in link_cuts]
     yield _Badge(ActiveFault(PARTITION, text, brief, f"{traits.glyph} {sizes}", traits.tone), dividing or spans)
     if cut_links:
         text = f"{plural(cut_links, 'link')} cut"
         fault = ActiveFault("cut", f"{traits.glyph} {text}", text, f"{traits.glyph} {cut_links:,}", traits.tone)
         yield _Badge(fault, [span for span in spans if span.target in link_cuts])
+
+
+def _count_sides(sim: Simulation, sides: Sequence[Sequence[int]]) -> tuple[list[int], str]:
+    """Return the size of each side, and the noun for what is counted if that is not every agent.
+
+    Only replicas count towards a quorum, so the other agents are left out if each side has a replica.
+    """
+    sizes, spec = [len(side) for side in sides], sim.declared.profile_spec
+    if spec is None:
+        return sizes, ""
+    replicas = [sum([sim.agents[agent].role == spec.replica_role for agent in side]) for side in sides]
+    return (replicas, plural_noun(spec.replica_role)) if all(replicas) and replicas != sizes else (sizes, "")
 
 
 def _agent_badges(sim: Simulation) -> Iterator[_Badge]:
