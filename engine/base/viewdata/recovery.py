@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from engine.base.tone import Tone
 
-RunState = Literal["stalled", "degraded", "recovered"]
+RunState = Literal["stalled", "degraded", "recovered", "repaired"]
 """The state of a run after a fault. At 80 columns, the title bar of Metrics has nine cells for it."""
 
 
@@ -42,7 +42,7 @@ class RecoveryView(Struct, frozen=True):
         undated_end_label: Replaces `end_label` if the title has no room for the time of the chart. A time beside the
             fault would then be read as that of the fault.
         values: The harms and the delay since `start`, and the waiting work. None if they are not compared.
-        state: The word for the title bar; None if there is neither harm nor a recovery.
+        state: The word for the title bar; None if a fault is active, and there is neither harm nor a recovery.
     """
 
     start: int
