@@ -1,13 +1,14 @@
 """Finds the guide to a scenario, and the faults that it suggests for a run.
 
 A built-in scenario's `guide.py` is imported on first use. It has the texts in `GUIDE`, and a function `faults`, which
-takes the agents and values from the run.
+takes the agents and values from the run. Its `stages.py`, if it has one, declares `STAGES`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from importlib import import_module
+from importlib.util import find_spec
 from types import ModuleType
 
 from msgspec.structs import replace
@@ -15,6 +16,7 @@ from msgspec.structs import replace
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.scenario import Scenario
+from engine.declarations.stages import Stages
 from engine.simulation import Simulation
 from scenarios.launch import launch_sides
 from scenarios.presets import DEMO
@@ -53,10 +55,23 @@ def suggested_faults(kind: type[Scenario], runs: Sequence[Simulation]) -> tuple[
     return declared_faults(kind, runs) or (() if kind.name in REAL_TIME_SCENARIOS else DEFAULT_FAULTS)
 
 
+def stages_of(kind: type[Scenario]) -> Stages:
+    """Return the stages in which `kind` recovers. Only built-in scenarios declare any."""
+    package = _built_in_package(kind)
+    stages: Stages = (
+        import_module(f"{package}.stages").STAGES if package and find_spec(f"{package}.stages") else Stages()
+    )
+    return stages
+
+
 def _guide_module(kind: type[Scenario]) -> ModuleType | None:
-    if declared_by(kind).guide is not None or f"{kind.__module__}:{kind.__name__}" not in BUILT_IN.values():
-        return None
-    return import_module(f"{kind.__module__.removesuffix('.scenario')}.guide")
+    package = _built_in_package(kind)
+    return import_module(f"{package}.guide") if package and declared_by(kind).guide is None else None
+
+
+def _built_in_package(kind: type[Scenario]) -> str:
+    is_built_in = f"{kind.__module__}:{kind.__name__}" in BUILT_IN.values()
+    return kind.__module__.removesuffix(".scenario") if is_built_in else ""
 
 
 def demo_runs(kind: type[Scenario], seed: int) -> list[Simulation]:

@@ -3,7 +3,9 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import StoryStep
 from engine.simulation import Simulation
+from scenarios.auction import stages
 from scenarios.auction.params import AuctionParams
 from scenarios.common.agent_names import names_of
 
@@ -61,19 +63,23 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
     timeout = MAX_PERIODS * max(params.lease, params.gap)
     announce = ["announce leader"] if params.managers == 1 else []  # the command takes one agent
     if not params.is_sale:  # a buyer does no work
-        yield FaultToTry(
-            title="Crash busy contractors",
-            command="\n".join([*announce, "crash state:working"]),
-            effect="A crashed contractor's lease expires, so its task is open again.",
+        yield StoryStep(
+            title="Crash a busy contractor",
+            command="\n".join([*announce, "crash 1 of state:working"]),
+            effect="The lease of {target} expires, so its task is open again.",
             causes="lease-lost about health:crashed",
             timeout=timeout,
+            responses=(stages.NEW_AWARD,),
+            watch_repair="It bids again.",
         )
-    yield FaultToTry(
+    yield StoryStep(
         title="Crash the manager" if params.managers == 1 else "Crash the managers",
         command="crash leader",
-        effect="The standby takes over, and waits before it announces old tasks.",
-        causes=f"took-over and time > {{start.time + {3 * params.lease:g}}}",  # the failover and a lease
+        effect="No task is awarded until the standby takes over.",
+        causes="took-over",
         timeout=timeout,
+        responses=(stages.FAILOVER,),
+        watch_repair="It is the standby now, and the backlog drains.",
     )
     cheats = contractors[:2]
     goods, duty = ("items", "pay") if params.is_sale else ("tasks", "deliver")
@@ -83,12 +89,13 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
     else:  # one cheat may win all remaining tasks
         effect = f"A cheat wins {goods} and does not {duty}, so its leases expire."
         causes = "lease-lost about health:byzantine"
-    yield FaultToTry(
+    yield StoryStep(
         title="Add a cheat" if len(cheats) == 1 else "Add two cheats",
-        command="\n".join([f"byzantine {','.join(cheats)} defaulter", *4 * announce]),
+        command="\n".join([*4 * announce, f"byzantine {','.join(cheats)} defaulter"]),
         effect=effect,
         causes=causes,
         timeout=timeout,
+        responses=(stages.NEW_AWARD,),
     )
 
 
@@ -98,19 +105,19 @@ def _trading_faults(traders: list[str], params: AuctionParams) -> Iterator[Fault
     first, second = traders[:2]
     yield FaultToTry(
         title="Crash a trader",
-        command=f"crash {first}\nannounce {second}",
+        command=f"announce {second}\ncrash {first}",
         effect=f"The others complete tasks without {first}, since no agent is a manager.",
         causes=f"{first} crashed and delivered",
     )
     yield FaultToTry(
         title="Lose all messages",
-        command=f"loss 100%\nannounce {second}",
+        command=f"announce {second}\nloss 100%",
         effect="Trading stops, so each task stays with the agent that has it.",
         stops="traded",
     )
     yield FaultToTry(
         title="Add a cheat",
-        command=f"byzantine {first} defaulter" + 4 * f"\nannounce {second}",
+        command=4 * f"announce {second}\n" + f"byzantine {first} defaulter",
         effect=f"{first} takes tasks and never delivers, so they expire.",
         causes=f"{first} traded and expired",
         timeout=MAX_PERIODS * params.deadline,

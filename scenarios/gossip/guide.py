@@ -1,10 +1,13 @@
 """The guide to the gossip scenario."""
 
+import math
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.gossip import stages
 
 MIN_CYCLES = 60  # that an effect may take
 MIN_AGENTS_FOR_DELAY = 12  # an update reaches fewer agents within 15 s despite the loss
@@ -52,26 +55,39 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     heal = FaultToTry(
         title="Heal",
         command="heal",
-        effect="Updates reach every agent again.",
+        effect="The update crosses over to every agent.",
         causes="coverage = 100% or all-have-version",
         timeout=timeout,
     )
     is_anti_entropy = params.protocol == "anti-entropy"  # a rumour can die out before it reaches every agent
-    yield FaultToTry(
+    if is_anti_entropy and params.update_interval and params.topology == "mesh":
+        # The main view follows the periodic update, and would leave an added one as soon as the partition stops it.
+        work, stops = "", ""
+        causes = f"partition and rumour and coverage >= {math.floor(100 * (len(agents) // 2) / len(agents))}%"
+    else:
+        work, stops, causes = f"rumour {source} hello\n", "coverage = 100%", ""
+    yield StoryStep(
         title="Partition the network",
-        command=f"partition\nrumour {source} hello",
-        effect="New updates stay on the side where they start.",
-        stops="coverage = 100%",
+        command=f"{work}partition",
+        effect="The next update stays on its own side.",
+        causes=causes,
+        stops=stops,
         then=heal if is_anti_entropy else None,
+        timeout=timeout,
+        describe_effect=stages.describe_spread,
+        watch_effect="Messages stop at the partition.",
     )
     if len(agents) >= MIN_AGENTS_FOR_DELAY and params.fanout == 1 and params.interval >= 1:
-        yield FaultToTry(
+        yield StoryStep(
             title="Lose most messages",
             command=f"rumour {source} again\nloss 80%",
-            effect="Updates still spread, but the coverage stays below 100% for 15 s.",
+            effect="Updates spread, but slowly. The coverage stays below 100% for 15 s.",
             causes="link and heard 5 times",
             stops="coverage = 100%",
             timeout=timeout,
+            describe_effect=stages.describe_spread,
+            watch_effect="Most messages are lost.",
+            watch_repair="The update reaches every agent.",
         )
     else:
         state = "informed" if is_anti_entropy else "infective"

@@ -4,8 +4,10 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import DELEGATION_TREE, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import nth_name
+from scenarios.hierarchy import stages
 from scenarios.hierarchy.layout import Layout
 
 GUIDE = Guide(
@@ -31,25 +33,28 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     team = [1, *layout.members(1)[:2]]  # the first lead and its two successors
     if len(team) == 3 and present.issuperset(team):
         lead, successor, next_successor = map(sim.name_of, team)
-        yield FaultToTry(
+        yield StoryStep(
             title="Crash a lead",
             command=f"crash {lead}",
             effect=f"{successor} takes over as the lead of its team.",
             causes=f"{successor} took-over",
-            then=FaultToTry(
+            then=StoryStep(
                 title="Crash its successor",
                 command="crash acting-lead",
                 effect="The next member moves up.",
                 causes=f"{next_successor} took-over",
+                responses=(stages.NEW_LEAD,),
             ),
+            responses=(stages.NEW_LEAD,),
         )
     if layout.span > 1 and (worker := nth_name(sim, "worker", 8)):
         superior = sim.names[layout.home(sim.ids[worker])]
-        yield FaultToTry(
+        yield StoryStep(
             title="Crash a worker",
             command=f"crash {worker}",
             effect=f"{superior} detects the crash, and gives any tasks of {worker} to its siblings.",
             causes=f"{superior} member-lost about {worker}",
+            responses=(stages.LOST_MEMBER,),
         )
     if faulty := nth_name(sim, "worker", 5):
         yield FaultToTry(

@@ -3,7 +3,9 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import StoryStep
 from engine.simulation import Simulation
+from scenarios.negotiation import stages
 
 GUIDE = Guide(
     summary=(
@@ -34,11 +36,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     if sim.params.mode == "bargaining":  # it has no leases
         return
     if sim.params.mode == "resources" and sim.params.policy != "first-come":  # in a deadlock, no process works
-        yield FaultToTry(
+        yield StoryStep(
             title="Crash working processes",
             command="crash state:working",
             effect="A crashed holder blocks its resource until its lease expires.",
             causes="lease-expired",
+            responses=(stages.EXPIRED_LEASE,),
         )
     yield FaultToTry(
         title="Cut off the holders",

@@ -4,8 +4,10 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BAR_CHART, BLOCK_TREE, SEQUENCE_DIAGRAM, VIOLATION, VOTE_MATRIX
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.pbft import stages
 
 MAX_TIMEOUTS = 18  # that an effect may take; each failed view change doubles the wait
 
@@ -41,30 +43,36 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         return
     request = f"pay {clients[0]} {clients[1] if len(clients) > 1 else sim.names[0]} 5"
     timeout = MAX_TIMEOUTS * sim.params.timeout
-    yield FaultToTry(
+    yield StoryStep(
         title="Crash the primary",
-        command=f"crash primary\n{request}",
+        command=f"{request}\ncrash primary",
         effect="The backups time out and change the view.",
         causes="new-view",
         timeout=timeout,
+        responses=(stages.VIEW_CHANGE,),
+        watch_repair="It learns of the new view, and catches up.",
     )
-    yield FaultToTry(
+    yield StoryStep(
         title="Partition the replicas",
-        command=f"partition\n{request}",
+        command=f"{request}\npartition",
         effect="Neither side has a quorum, so nothing commits.",
         stops="executed",
-        then=FaultToTry(
+        then=StoryStep(
             title="Heal",
             command="heal",
             effect="The replicas agree on a view, and execute requests again.",
             causes="executed 8 times",
             timeout=timeout,
+            report="Healed",
         ),
+        report="The replicas are split",
+        watch_effect="The timers back off.",
     )
-    yield FaultToTry(
+    yield StoryStep(
         title="Let the primary lie",
-        command=f"byzantine primary equivocator\n{request}",
+        command=f"{request}\nbyzantine primary equivocator",
         effect="The primary sends conflicting pre-prepares. Correct replicas still agree.",
         causes="equivocates and executed 8 times and agreement holds",
         timeout=timeout,
+        responses=(stages.VIEW_CHANGE,),
     )

@@ -7,8 +7,9 @@ from typing import cast
 from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, STACKED_BAR
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import StoryStep
 from engine.simulation import Simulation
-from scenarios.pow import cluster
+from scenarios.pow import cluster, stages
 from scenarios.pow.scenario import ProofOfWork
 
 MAX_BLOCKS = 80  # block intervals that an effect may take
@@ -47,10 +48,10 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         return
     timeout = MAX_BLOCKS * params.interval
     agreement = " and one-chain holds" if attacker < 0 else ""  # an attacker keeps its own branch
-    yield FaultToTry(
+    yield StoryStep(
         title="Partition the network",
         command="partition",
-        effect="Both sides keep mining, each on its own branch.",
+        effect="Each side mines its own branch.",
         causes="partition and fork 7 times",  # each block of the shorter branch is a fork
         timeout=timeout,
         then=FaultToTry(
@@ -60,15 +61,20 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             causes=f"reorg and max_reorg_depth >= 3{agreement}",
             timeout=timeout,
         ),
+        describe_effect=stages.describe_branches,
+        watch_effect="Which one has more work.",
     )
     # A miner never forks its own block, so forks are rarer if one miner has much of the hash power.
     is_spread = max([miner.power for miner in miners]) / total < SMALL_SHARE
-    yield FaultToTry(
+    yield StoryStep(
         title="Slow the network",
         command=f"latency {format_duration(round(2 * max(params.interval, params.latency) * SECOND))}",
         effect="Forks become frequent. Miners find blocks before they hear of each other's.",
         causes=f"fork 10 times and not mined {22 if is_spread else 50} times",
         timeout=timeout,
+        describe_effect=stages.describe_branches,
+        watch_effect="Blocks arrive after their rivals.",
+        watch_repair="The branch with the most work wins.",
     )
     if len(honest) > 1:
         share = honest[-1].power / total
@@ -81,14 +87,15 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
     """Return a double spend with a majority of the hash power, after which `attacker` has its `share` again."""
     blocks = 16 if share < SMALL_SHARE else 50  # enough to tell `share` from the majority
     too_many = math.ceil(blocks * (share + MAJORITY) / 2)
-    restore = FaultToTry(
+    restore = StoryStep(
         title="Restore the hash power",
         command=f"hashpower {attacker} {share:.4g}",
         effect=f"{attacker} mines about {share:.1%} of the blocks again.",
         causes=f"mined {blocks} times and not {attacker} mined {too_many} times",
         timeout=timeout,
+        report="The majority is over",
     )
-    spend_twice = FaultToTry(
+    spend_twice = StoryStep(
         title="Spend twice",
         command=f"double-spend {attacker} {merchant} 2",
         effect="A private branch reverts a payment that has two confirmations. "
@@ -96,12 +103,14 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
         causes="double_spends_won > {start.double_spends_won}",
         timeout=timeout,
         then=restore,
+        report=f"{attacker} pays {merchant}, and forks in private",
     )
-    return FaultToTry(
+    return StoryStep(
         title=f"Give {attacker} a majority",
         command=f"hashpower {attacker} {MAJORITY}",
         effect=f"{attacker} mines most of the blocks.",
         causes=f"{attacker} mined 14 times and not mined 28 times",
         timeout=timeout,
         then=spend_twice,
+        report=f"{attacker} has {MAJORITY:.0%} of the hash power",
     )

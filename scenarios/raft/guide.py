@@ -5,8 +5,10 @@ from collections.abc import Iterator
 from engine.base.duration import MILLISECOND, SECOND, format_duration, parse_range
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.raft import stages
 
 GUIDE = Guide(
     summary=(
@@ -36,31 +38,35 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     params = sim.params
     if len(names_of(sim, "server")) < 3:  # the followers have no majority
         return
-    yield FaultToTry(
+    yield StoryStep(
         title="Crash the leader",
         command="crash leader",
-        effect="A follower times out, starts a new term, and wins the election.",
+        effect="A follower times out, and wins the next election.",
         causes="leader_changes > {start.leader_changes}",
+        responses=(stages.ELECTION,),
+        watch_repair="It follows the new leader, and copies its log.",
     )
     heal = FaultToTry(
         title="Heal",
         command="heal",
-        effect="The old leader sees the higher term and steps down.",
+        effect="The old leader sees the new term and steps down.",
         causes="steps-down",
     )
-    yield FaultToTry(
+    yield StoryStep(
         title="Isolate the leader",
         command="partition leader | *",
-        effect="The old leader cannot commit, and the other servers elect a new one.",
+        effect="The other servers elect a new leader.",
         causes="leader_changes > {start.leader_changes}",
         then=None if params.check_quorum else heal,  # with CheckQuorum, it steps down before the heal
+        responses=(stages.ELECTION,),
+        report="The leader is cut off",
     )
     if not params.prevote:  # PreVote keeps the term from rising
         _, longest_timeout = parse_range(params.election_timeout)
         yield FaultToTry(
             title="Slow the network",
             command=f"latency {format_duration(longest_timeout + 100 * MILLISECOND)}",
-            effect="Elections time out before the votes arrive, so the term keeps rising.",
+            effect="Each election times out, so the term rises. The votes arrive too late.",
             causes="split_votes > {start.split_votes + 2}",
             timeout=10 * longest_timeout / SECOND,
         )

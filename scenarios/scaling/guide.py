@@ -3,14 +3,20 @@
 import math
 from collections.abc import Iterator
 
+from engine.base.duration import SECOND
 from engine.base.viewdata.chart_guides import LINE_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.scaling import cluster, stages
 from scenarios.scaling.params import ScalingParams
 
 MAX_LEASES = 10  # that the detection of a crash may take
 MAX_SPIKE_FACTOR = 1000
+CALM_LEASES = 2  # without a spike, in which a crash is detected and its tasks are retried
+SPARE_WORKERS = 2  # that the pool may have left over from a spike
+MAX_AWAITED_SPIKES = 3
 
 GUIDE = Guide(
     summary=(
@@ -53,25 +59,51 @@ GUIDE = Guide(
 def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.current_params
-    timeout = MAX_LEASES * params.lease
-    yield FaultToTry(
+    timeout, calm = MAX_LEASES * params.lease, _lead_in(params)
+    yield StoryStep(
         title="Crash a worker",
         command="crash 1 of state:busy",
-        effect="The coordinator suspects {target} and declares it dead. Its tasks return to the queue.",
+        effect="{target} is suspected, then declared dead. Its tasks return to the queue.",
         causes="suspected and dead",
         timeout=timeout,
+        responses=(stages.RECLAIM,),
+        lead_in=calm,
+        watch_repair="The queue stays short, or drains.",
     )
     if params.eject:
-        yield FaultToTry(
+        yield StoryStep(
             title="Make a worker Byzantine",
             command="byzantine 1 of state:busy slow",
-            effect="{target} runs its tasks slowly, and is removed from the pool. "
+            effect="{target} runs slowly, and is removed. "
             "Either the coordinator ejects it for being slow, or a scale-down removes it. "
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
+            responses=(stages.EJECTION,),
+            lead_in=calm,
         )
     if params.loop == "open" and params.arrival_rate:  # in a closed loop, the users wait instead of adding load
         yield _overload(params, len(names_of(sim, "worker")))
+
+
+def _lead_in(params: ScalingParams) -> LeadIn | None:
+    """Return the wait for a calm period, so that the effect of a fault is not that of a spike."""
+    has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
+    if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * params.lease:
+        return None
+    return LeadIn(_is_calm, MAX_AWAITED_SPIKES * params.spike_every, "between two spikes")
+
+
+def _is_calm(sim: Simulation) -> bool:
+    """Return whether the queue is empty, the pool has shrunk since the last spike, and the next one is not near."""
+    params, load = sim.current_params, cluster.clients(sim).load
+    needed = max(params.min_workers, math.ceil(params.arrival_rate / (params.service_rate * params.target)))
+    desired = cluster.desired_size(sim)
+    has_shrunk = params.policy == "fixed" or len(cluster.ready_workers(sim)) == desired <= needed + SPARE_WORKERS
+    ahead = range(
+        sim.now, sim.now + round(CALM_LEASES * params.lease * SECOND), round(params.spike_length * SECOND / 2)
+    )
+    is_spike_near = any(load.rate(time) > params.arrival_rate for time in (*ahead, ahead.stop))
+    return has_shrunk and not is_spike_near and not cluster.count_queued(sim)
 
 
 def _overload(params: ScalingParams, workers: int) -> FaultToTry:
@@ -81,13 +113,15 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
     factor = min(max(10, math.ceil(2 * capacity / params.arrival_rate)), MAX_SPIKE_FACTOR)
     duration = max(40, math.ceil(4 * params.startup))  # the coordinator sheds only once the pool has grown
     if is_fixed or not params.shed:
-        effect, causes = "the queue grows", "queue > {start.queue + 100}"
+        effect, causes = "The queue grows", "queue > {start.queue + 100}"
     else:
-        effect, causes = "the coordinator sheds low-priority tasks", "shed > {start.shed + 100}"
-    return FaultToTry(
+        effect, causes = "Low-priority tasks are shed", "shed > {start.shed + 100}"
+    return StoryStep(
         title="Overload the pool",
         command=f"spike x{factor} for {duration}s",
-        effect=f"The pool cannot keep up, so {effect}.",
+        effect=f"{effect}. The pool cannot keep up.",
         causes=causes,
         timeout=duration,
+        report=f"The load is {factor} times as high",
+        watch_effect="The queue drains after the spike.",
     )

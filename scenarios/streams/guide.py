@@ -3,8 +3,10 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stages import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.streams import stages
 
 GUIDE = Guide(
     summary=(
@@ -38,7 +40,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     consumers, brokers = names_of(sim, "consumer"), names_of(sim, "broker")
     if len(consumers) > 1:
         consumer = consumers[0]
-        yield FaultToTry(
+        yield StoryStep(
             title="Crash a consumer",
             command=f"crash {consumer}",
             effect=(
@@ -46,14 +48,16 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
                 "Others take over its partitions."
             ),
             causes=f"evicted about {consumer} and rebalanced and partitions_moved > {{start.partitions_moved}}",
+            responses=(stages.REBALANCE,),
         )
     if len(brokers) > 1 and sim.params.replication > 1:
-        yield FaultToTry(
+        yield StoryStep(
             title="Crash a broker",
             command=f"crash {brokers[0]}",
             effect=f"The partitions of {brokers[0]} get new leaders. "
             "Writes wait until the controller elects an in-sync replica.",
             causes="fenced and leader-elected",
+            responses=(stages.NEW_LEADERS,),
         )
     if sim.params.acks != "0":  # without acks, the record can be lost during a failover
         yield FaultToTry(

@@ -211,7 +211,7 @@ LIVE: tuple[Action, ...] = (
         "N",
         "next_fault",
         "Next fault",
-        "Run the next suggested fault or its repair, or skip ahead to its effect",
+        "Run the next suggested fault or repair, or skip to its effect or recovery",
         FAULTS,
         40,
     ),

@@ -1,12 +1,13 @@
-"""Runs the faults of a guide one after another in one run, with a repair after each."""
+"""Runs the faults of a guide one after another in one run, each from the fault to the return to normal."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import NamedTuple
 
+from app.runs.control_run.controls import ControlRuns
 from app.runs.live.pacing.driver import Driver
 from app.runs.rewinding.branches import Input
 from app.ui.guides.effects import (
@@ -17,20 +18,31 @@ from app.ui.guides.effects import (
     target_of,
     virtual_duration,
 )
+from app.ui.guides.ending import Closing, Ending
 from app.ui.guides.repairs import Repair, repair_since
-from app.ui.guides.trial import EffectTrial, Verdict
+from app.ui.guides.reports import report_changes
+from app.ui.guides.response import AwaitedResponse
+from app.ui.guides.trial import TIMEOUT_S, EffectTrial, Verdict
 from engine.base.commands.vocabulary import ScenarioCommand
-from engine.base.duration import NEVER
+from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
-from scenarios.guides import suggested_faults
+from engine.declarations.stages import StoryStep
+from engine.runtime.observers.fault_kinds import FaultKind
+from scenarios.guides import stages_of, suggested_faults
 from scenarios.launch import read_script
 from scenarios.registry import REAL_TIME_SCENARIOS
 
-SKIP_AHEAD = "Skip ahead"
+SKIP_TO_EFFECT = "Skip to the effect"
+SKIP_TO_NORMAL = "Skip to the recovery"
+
+FindMoment = Callable[[float], int | None]
+"""The argument of `Driver.skip_ahead`."""
+Resume = Callable[[Callable[[], None]], None]
+"""Calls its argument, which gives the commands that had to wait for a skip. That may raise CommandError."""
 
 
-class _Turn(NamedTuple):
+class Turn(NamedTuple):
     """A step or a repair that was run. It has happened at each position that has the same `inputs` before it."""
 
     inputs: tuple[list[Input], ...]  # of each side, including those of this turn
@@ -40,23 +52,35 @@ class _Turn(NamedTuple):
     step: FaultToTry | None = None
     trial: EffectTrial | None = None
     is_repair: bool = False
-    target: str = ""
+    target: str = ""  # the name of the agent that was chosen, if the command left the choice open
+    report: str = ""  # what its commands did, without a full stop
 
 
 class Walkthrough:
     """The progress through the suggested faults in the runs of `driver`.
 
+    The story of a fault has up to five parts: the fault, its effect, the protocol's own response, the repair, and the
+    return to normal, which `controls` judge if there are any. The next fault is offered only after the last.
+
     It follows from the commands before the current position, so it is right after a rewind and on every branch.
-    A command of the user's own ends the current fault, and the next offer is the repair of whatever is active.
+    A command of the user's own ends the steps of the current fault. The story then goes on with whatever is active.
     That includes the faults of a script or an experiment.
     """
 
-    def __init__(self, driver: Driver) -> None:
+    def __init__(self, driver: Driver, controls: ControlRuns | None = None) -> None:
         self._driver = driver
+        self._controls = controls
         self._runs = driver.runs
         self._kind = type(driver.runs.scenario)
         self._sims = [history.sim for history in driver.runs.histories]
-        self._turns: list[_Turn] = []
+        self.stages = stages_of(self._kind)
+        self.poll_interval = virtual_duration(self._kind, 1 / POLLS_PER_S)
+        """The virtual time (µs) by which a stop may follow what it shows."""
+        self._timeout = virtual_duration(self._kind, TIMEOUT_S)
+        self._turns: list[Turn] = []
+        self._skipped_at: list[tuple[list[Input], ...]] = []  # the inputs at each skip that followed no turn
+        self._responses: dict[Hashable, AwaitedResponse] = {}
+        self._endings: dict[Hashable, Ending] = {}
         self._faults: Sequence[FaultToTry] = ()
         self._faults_key: object = None  # finding the faults of a large run is too slow for every frame
 
@@ -72,18 +96,29 @@ class Walkthrough:
         return self._faults
 
     @property
+    def turn(self) -> Turn | None:
+        """The latest turn, unless the user has given a command since."""
+        past = self._past_turns()
+        return past[-1] if past and past[-1].inputs == self._inputs() else None
+
+    @property
+    def is_followed(self) -> bool:
+        """Whether `advance` was called since the user's latest command."""
+        return self.turn is not None or (bool(self._skipped_at) and self._inputs() in self._skipped_at)
+
+    @property
+    def repaired_step(self) -> FaultToTry | None:
+        """The step that the latest turn has repaired, if it is a repair that directly follows one."""
+        past = self._past_turns()
+        return past[-2].step if len(past) > 1 and past[-1].is_repair and self.turn is not None else None
+
+    @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:
         """The step that gave the latest command, and whether it has had its effect. None after any other command."""
-        turn = self._current_turn()
+        turn = self.turn
         if turn is None or turn.step is None or turn.trial is None:
             return None
         return turn.step, turn.trial.verdict_at(self._driver.sim.now)
-
-    @property
-    def target(self) -> str:
-        """The name of the agent that was chosen for the latest step, if its command left the choice open."""
-        turn = self._current_turn()
-        return turn.target if turn else ""
 
     @property
     def is_waiting(self) -> bool:
@@ -92,15 +127,44 @@ class Walkthrough:
         return effect is not None and effect[1] == "waiting"
 
     @property
+    def response(self) -> AwaitedResponse | None:
+        """The protocol's response to the active fault, if that is part of the story and the effect has been seen."""
+        if not self.stages.responses or self.is_waiting:
+            return None
+        return self._response_to_step() or self._response_to_own_fault()
+
+    @property
+    def ending(self) -> Ending | None:
+        """The return to normal, if the story has come to that."""
+        periods = [sim.fault_log.periods[-1] if sim.fault_log.periods else None for sim in self._sims]
+        if not any(periods) or self.is_waiting or self._next_step_of_fault() or self._repair():
+            return None
+        changes = [sim.fault_log.spans.changes for sim in self._sims]
+        key = self._driver.history.branch.number, *[period and period.events for period in periods], *changes
+        if key not in self._endings:
+            self._endings[key] = Ending(self._sims, self._controls, self.stages.describe_normal, self._timeout)
+        return self._endings[key]
+
+    @property
+    def closing(self) -> Closing | None:
+        """The end of the story that the latest turn belongs to, once the run has reached it."""
+        turn, ending = self.turn, self.ending
+        if ending is None or (turn and not turn.is_repair and not self._has_changed_faults(turn)):
+            return None
+        return ending.closing
+
+    @property
     def offer(self) -> str:
-        """The title of what `advance` does next. It is empty after the last repair."""
-        if self.is_waiting:
-            return SKIP_AHEAD
+        """The title of what `advance` does next. It is empty after the last fault's story."""
+        if skip := self._next_skip():
+            return skip[0]
         action = self._next_action()
         return action.title if action else ""
 
-    def _past_turns(self) -> list[_Turn]:
+    def _past_turns(self) -> list[Turn]:
         """Return the turns that have happened at the current position, in the order of their commands."""
+        if not self._turns:
+            return []
         inputs, now = self._inputs(), self._driver.sim.now
         past = [
             turn
@@ -109,13 +173,54 @@ class Walkthrough:
         ]
         return sorted(past, key=lambda turn: sum(map(len, turn.inputs)))
 
-    def _current_turn(self) -> _Turn | None:
-        """Return the latest turn, unless the user has given a command since."""
-        past = self._past_turns() if self._turns else []
-        return past[-1] if past and past[-1].inputs == self._inputs() else None
-
     def _inputs(self) -> tuple[list[Input], ...]:
         return tuple([history.branch.given[: history.applied_input_count] for history in self._runs.histories])
+
+    def _has_changed_faults(self, turn: Turn) -> bool:
+        """Return whether a fault has started or ended since the time of `turn`. A step that adds load starts none."""
+        spans = [span for sim in self._sims for span in sim.fault_log.spans.between(turn.now, NEVER)]
+        return any(span.start.time >= turn.now or span.end is not None for span in spans)
+
+    def _response_to_step(self) -> AwaitedResponse | None:
+        """Return the response to the latest step while its fault lasts, unless the step had its effect without it."""
+        past = self._past_turns()
+        if not past or not isinstance(step := past[-1].step, StoryStep) or not step.responses:
+            return None
+        turn, spans = past[-1], [span for sim in self._sims for span in sim.fault_log.spans.active()]
+        if not any(span.start.time == turn.now for span in spans):
+            return None
+        key = self._driver.history.branch.number, turn.events
+        if key not in self._responses:
+            limit = turn.now + 2 * max(self._timeout, round(step.timeout * SECOND))  # once for the effect
+            self._responses[key] = AwaitedResponse(self._sims, step.responses, turn.events, limit)
+        response = self._responses[key]
+        return response if response.has_started or self.turn is None else None
+
+    def _response_to_own_fault(self) -> AwaitedResponse | None:
+        """Return the response to a crash or a freeze that is the only fault, if the scenario has expected one."""
+        sim = self._driver.sim
+        spans = sim.fault_log.spans.active()
+        if self.effect or len(spans) != 1 or spans[0].kind not in (FaultKind.CRASH, FaultKind.FREEZE):
+            return None
+        start = spans[0].start
+        key = self._driver.history.branch.number, start.event
+        if key not in self._responses:
+            due = [one for one in self.stages.responses if one.is_due and one.is_due(sim, spans[0].target)]
+            if not due:
+                return None
+            self._responses[key] = AwaitedResponse([sim], due, [start.event], start.time + self._timeout)
+        return self._responses[key]
+
+    def _next_skip(self) -> tuple[str, FindMoment] | None:
+        """Return the title and the target of the skip to the next stop, if that needs no command."""
+        turn = self.turn
+        if turn and turn.trial and self.is_waiting:
+            return SKIP_TO_EFFECT, partial(self._find_verdict, turn.trial)
+        if (response := self.response) and (stage := response.awaited):
+            return stage.title, self._run_until(lambda: response.awaited is not stage)
+        if (ending := self.ending) and ending.closing is None:
+            return SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True)
+        return None
 
     def _next_fault(self) -> FaultToTry | None:
         """Return the first fault that has been neither started nor skipped. Several may have the same title."""
@@ -127,7 +232,7 @@ class Walkthrough:
         return None
 
     def _next_step_of_fault(self) -> FaultToTry | None:
-        turn = self._current_turn()
+        turn = self.turn
         return turn.step.then if turn and turn.step else None
 
     def _next_action(self) -> FaultToTry | Repair | None:
@@ -141,38 +246,77 @@ class Walkthrough:
     # Input
 
     def follow(self, has_time: Callable[[], bool] = lambda: True) -> bool:
-        """Test the latest step's conditions up to the current position. Return False if `has_time` ended that early."""
-        turn = self._current_turn()
-        return turn is None or turn.trial is None or turn.trial.follow(self._driver.sim.now, has_time)
+        """Bring the story up to the current position. Return False if `has_time` ended that early."""
+        turn = self.turn
+        if turn and turn.trial and not turn.trial.follow(self._driver.sim.now, has_time):
+            return False
+        if ending := self.ending:
+            ending.check()
+        return True
 
-    def advance(self, selected: str = "") -> None:
+    def advance(self, selected: str = "", resume: Resume = lambda commands: commands()) -> None:
         """Do what `offer` says. `selected` is the name of the selected agent.
 
+        A step may have to run to the moment for its commands. If that takes long, `resume` gives them later.
         Raises CommandError if the run refuses a step. That fault is then skipped.
         """
-        turn, action = self._current_turn(), self._next_action()
-        if turn and turn.trial and self.is_waiting:
-            self._driver.skip_ahead(partial(self._find_verdict, turn.trial))
-        elif isinstance(action, Repair):
+        if skip := self._next_skip():
+            if not self.is_followed:
+                self._skipped_at.append(self._inputs())
+            self._driver.skip_ahead(skip[1])
+        elif isinstance(action := self._next_action(), Repair):
+            before = self._events()
             try:
                 self._apply("\n".join(action.commands))
             finally:
-                self._record("", is_repair=True)
+                self._record("", is_repair=True, report=report_changes(self._sims, before))
         elif action is not None:
-            self._run_step(action, selected)
+            self._take_skips(self._run_step(action, selected), resume)
+
+    def _take_skips(self, skips: Iterator[FindMoment], resume: Resume) -> None:
+        """Take each of the `skips`. Asking for the next one gives the commands that precede it."""
+        for find_moment in skips:
+            self._driver.skip_ahead(find_moment)
+            if self._driver.is_seeking:
+                self._driver.call_after_skip(partial(resume, partial(self._take_skips, skips, resume)))
+                return
 
     def _find_verdict(self, trial: EffectTrial, seconds: float) -> int | None:
         """Return the virtual time (µs) of the verdict of `trial`, or None if it takes more than `seconds` to find."""
         clock = self._driver.clock
         end = clock() + seconds
-        return max(trial.now, self._driver.sim.now) if trial.follow(NEVER, lambda: clock() < end) else None
+        return trial.now if trial.follow(NEVER, lambda: clock() < end) else None
 
-    def _run_step(self, step: FaultToTry, selected: str) -> None:
+    def _run_until(self, is_done: Callable[[], bool], limit: int = NEVER, *, needs_control: bool = False) -> FindMoment:
+        """Return a skip that tests `is_done` at fixed intervals, up to the virtual time `limit` (µs)."""
+
+        def find_moment(seconds: float) -> int | None:
+            if needs_control and self._controls and not self._controls.catch_up(seconds):
+                return None
+            now = self._driver.sim.now
+            return now if now >= limit or is_done() else (now // self.poll_interval + 1) * self.poll_interval
+
+        return find_moment
+
+    def _has_ended(self) -> bool:
+        """Return whether the story is over, or a script has started another fault."""
+        self.follow()
+        ending = self.ending
+        return ending is None or ending.closing is not None
+
+    def _run_step(self, step: FaultToTry, selected: str) -> Iterator[FindMoment]:
+        """Give the commands of `step`, and yield each skip that must come first. A replayed command ends it."""
         started = "" if self._next_step_of_fault() else step.title
         lines, target, trial = step.command.splitlines() or [""], "", None
+        inputs = self._inputs()
+        yield from self._lead_in(step)
+        before, remark = self._events(), self._remark_on_moment(step)
         try:
             for number, line in enumerate(lines, 1):
-                if not self._wait_for_target(line):
+                if lacks_target(self._kind, self._sims, line):
+                    limit = self._driver.sim.now + SELECTOR_POLLS * self.poll_interval
+                    yield self._run_until(partial(self._has_target, line), limit)
+                if self._inputs() != inputs:
                     return
                 target = target or target_of(line, self._driver.sim)
                 command = complete_command(line, self._driver.sim, selected)
@@ -183,26 +327,37 @@ class Walkthrough:
                         self._apply(command)
                 else:
                     self._apply(command)
+                inputs = self._inputs()
         except CommandError as error:
             self._record(started)
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
-        self._record(started, step, trial, target=target)
+        report = (step.report if isinstance(step, StoryStep) else "") or report_changes(self._sims, before)
+        self._record(started, step, trial, target=target, report=f"{report} {remark}".strip())
+
+    def _lead_in(self, step: FaultToTry) -> Iterator[FindMoment]:
+        """Yield the skips to a moment at which the effect of `step` cannot be taken for that of something else."""
+        sim, controls, ending = self._driver.sim, self._controls, self.ending
+        if controls and ending and ending.closing and ending.closing.outcome != "unrecovered":
+            yield self._run_until(lambda: controls.is_chart_complete, sim.now + self._timeout, needs_control=True)
+        if isinstance(step, StoryStep) and (lead_in := step.lead_in):
+            yield self._run_until(partial(lead_in.is_ready, sim), sim.now + round(lead_in.timeout * SECOND))
+
+    def _remark_on_moment(self, step: FaultToTry) -> str:
+        lead_in = step.lead_in if isinstance(step, StoryStep) else None
+        return lead_in.remark if lead_in and lead_in.is_ready(self._driver.sim) else ""
 
     def _adds_work(self, command: str) -> bool:
         return all(isinstance(one.command, ScenarioCommand) for one in read_script(command, self._kind))
 
-    def _wait_for_target(self, command: str) -> bool:
-        """Run until an agent has the title or state that `command` selects. Return False if a command is replayed."""
-        inputs, interval = self._inputs(), virtual_duration(self._kind, 1 / POLLS_PER_S)
-        for _ in range(SELECTOR_POLLS):
-            if self._inputs() != inputs or not lacks_target(self._kind, self._sims, command):
-                break
-            self._driver.skip_ahead(lambda _: self._driver.sim.now + interval)
-        return self._inputs() == inputs
+    def _has_target(self, command: str) -> bool:
+        return not lacks_target(self._kind, self._sims, command)
 
     def _apply(self, script: str) -> None:
         for scheduled in read_script(script, self._kind):
             self._driver.apply(scheduled)
+
+    def _events(self) -> tuple[int, ...]:
+        return tuple([sim.events for sim in self._sims])
 
     def _record(
         self,
@@ -212,6 +367,7 @@ class Walkthrough:
         *,
         is_repair: bool = False,
         target: str = "",
+        report: str = "",
     ) -> None:
-        events = tuple([sim.events for sim in self._sims])
-        self._turns.append(_Turn(self._inputs(), events, self._driver.sim.now, started, step, trial, is_repair, target))
+        now = self._driver.sim.now
+        self._turns.append(Turn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, report))

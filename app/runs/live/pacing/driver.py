@@ -58,10 +58,13 @@ class _Seek(NamedTuple):
 
 
 class _Skip(NamedTuple):
-    """A seek whose target is still being computed. See `Driver.skip_ahead`."""
+    """A seek whose targets are computed on the way. See `Driver.skip_ahead`."""
 
     find_moment: Callable[[float], int | None]
     resumes: bool
+    given: int  # the number of the branch's inputs that it may have replayed
+    moment: int | None = None  # the target (µs) that it is on the way to
+    on_arrival: Callable[[], None] | None = None
 
 
 class _Search(NamedTuple):
@@ -419,16 +422,25 @@ class Driver:
         self._start_seek(None, NEVER, now)
 
     def skip_ahead(self, find_moment: Callable[[float], int | None]) -> None:
-        """Seek to the virtual time (µs) that `find_moment` returns. A run that was playing continues from there.
+        """Seek to each virtual time (µs) that `find_moment` returns, until it returns one that is not ahead.
 
-        `find_moment` gets a budget in seconds, and is called again if it returns None.
+        `find_moment` gets a budget in seconds, and is called again if it returns None. After a rewind, the skip ends
+        just before the user's next command. A run that was playing continues from there.
         """
-        resumes = self._is_playing
+        resumes, history = self._is_playing, self.history
         self.paused = True
-        self._seek = _Skip(find_moment, resumes)
+        self._report_change()
+        later = history.branch.given[history.applied_input_count :]
+        given = history.applied_input_count + sum([one.has_time and one.now <= self.sim.now for one in later])
+        self._seek = _Skip(find_moment, resumes, given)
         self._continue_seek(SEEK_BUDGET_S)
         if self._seek is not None:
             self._wakeup.set()
+
+    def call_after_skip(self, callback: Callable[[], None]) -> None:
+        """Call `callback` when the skip in progress has arrived. It is not called if the user stops the skip."""
+        assert isinstance(self._seek, _Skip)
+        self._seek = self._seek._replace(on_arrival=callback)
 
     def go_to_moment(self, index: int, now: int) -> None:
         """Pause and seek to the event `index` or the time `now` (µs), whichever comes first."""
@@ -541,14 +553,39 @@ class Driver:
                 seek.on_done(seek.lookahead)
             return
         if isinstance(seek, _Skip):
-            if (moment := seek.find_moment(budget)) is not None:
-                self._start_seek(None, NEVER, moment, resumes=seek.resumes)
+            self._continue_skip(seek, budget)
             return
         if self.history.seek_step(index=seek.event, now=seek.moment, budget_s=budget):
             self._seek = None
             if seek.resumes:
                 self.paused = False
         self.reset_pacing()
+
+    def _continue_skip(self, skip: _Skip, budget: float) -> None:
+        end, history = self.clock() + budget, self.history
+        while budget > 0:
+            moment = skip.moment
+            if moment is None:
+                if (moment := skip.find_moment(budget)) is None:
+                    break
+                if moment <= self.sim.now:
+                    self._end_skip(skip)
+                    return
+                history.seek_start(now=moment, given=skip.given)
+            has_arrived = history.seek_step(now=moment, given=skip.given, budget_s=budget)
+            self.runs.follow_seek(None)
+            if has_arrived and self.sim.now < moment:
+                self._end_skip(skip)
+                return
+            self._seek = skip = skip._replace(moment=None if has_arrived else moment)
+            budget = end - self.clock()
+        self.reset_pacing()
+
+    def _end_skip(self, skip: _Skip) -> None:
+        self.paused = not skip.resumes
+        self.reset_pacing()
+        if skip.on_arrival is not None:
+            skip.on_arrival()
 
     def reset_pacing(self) -> None:
         """Reset the pacing after the run has moved to another position."""

@@ -106,7 +106,10 @@ class LiveScreen(SizedScreen):
         self.commands = CommandController(self, run, app.command_history)
         self._tutorial_forms = TutorialForms(self, run, self.commands)
         self.faults = FaultController(self, run, self.selection, self.filters, self.commands, self._tutorial_forms)
-        self.suggestions = SuggestionController(self, run, panes, self.selection)
+        self.control = ControlRunController(self, run)
+        self.suggestions = SuggestionController(
+            self, run, panes, self.selection, self.commands.repairs, self.control.controls
+        )
         self.commands.on_item_created = self._offer_history
         self.clipboard = ClipboardController(self, run, self.selection, self.commands)
         self.playback = self._create_playback()
@@ -121,7 +124,6 @@ class LiveScreen(SizedScreen):
             playback=self.playback,
             causes=self.causes,
         )
-        self.control = ControlRunController(self, run)
         self.odds = OddsController(self, run, panes.timeline)
         self.metric_detail = MetricDetailController(panes.metrics, driver)
         self.findings = FindingsController(self, run, panes.events, self.pane_layout, self.filters)
@@ -302,7 +304,6 @@ class LiveScreen(SizedScreen):
             self.pending.follow_undo()
             if self.tutorial:
                 self.tutorial.update()
-            self.suggestions.update()
             self.renderer.draw(everything=everything, is_behind_dialog=self.app.screen is not self)
 
     def draw_selection(self) -> None:
@@ -314,6 +315,7 @@ class LiveScreen(SizedScreen):
         self.panes.footer.show(paused=self.driver.paused, unavailable=unavailable, labels=labels, pane=pane)
         offered = self.selection.offered_item
         self.panes.footer.show_history_offer(offered.name if offered else "")
+        self.panes.footer.show_breakpoint(self.alerts.breakpoint)
         self.suggestions.draw()
 
     def _offer_history(self, item: CreatedItem) -> None:
@@ -510,9 +512,7 @@ class LiveScreen(SizedScreen):
             self.search_actions()
 
     def action_next_fault(self) -> None:
-        title = self.suggestions.walkthrough.offer
-        with self.driver.undo_log.one_action(title=title), self.commands.repairs.following():
-            self.suggestions.advance()
+        self.suggestions.advance()
 
     def action_undo_or_go_back(self) -> None:
         was_manual = self.pending.is_manual

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from typing import NamedTuple
 
 from textual.binding import Binding
 from textual.widget import Widget
 
 from app.ui.bindings.actions import BY_ID, LIST_ID, UNDO_ID, Action
 from app.ui.bindings.pane_keys import pane_bindings
+from app.ui.guides.narration import Caption
 from app.ui.screens.key_hints import GAP_CELLS, Hint, KeyHints, displayed_key, has_key
 from widgets.kit.clickable import KEY_INK, LABEL_INK, clickable
 from widgets.kit.glyphs import OMITTED
@@ -18,6 +18,8 @@ from widgets.kit.text import Line, cells, clean, clip, clip_words, line_cells
 
 RESUME = "Resume"
 SPEED = "Speed"
+WATCH = "Watch:"
+STOPPED = "Stopped:"
 UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
 BESIDE_CAPTION = ("pause", "peel", LIST_ID, "help")
@@ -26,22 +28,14 @@ BESIDE_PANE_KEYS = ("manual", "help", "back", UNDO_ID, "pause", LIST_ID, "comman
 _SENTENCE_END = re.compile(r"(?<=\.) ")
 
 
-class Caption(NamedTuple):
-    """The effect of a suggested fault, after a `label` in the colour `ink` that says whether it has occurred."""
-
-    label: str
-    ink: str
-    text: str
-
-
 class LiveFooter(KeyHints):
     """The main keys. Their positions depend only on the width and on the user's key bindings.
 
     Actions of rank 0 are always shown. Unavailable keys are dimmed and keep their place.
     A caption takes the place of the keys, except for those that fit at its right. A click on it acts as escape, so
     that the keys can be restored without a keyboard. While the timeline has the focus, its legend covers the last
-    keys, and so does the offer of an item's history. The keys of a focused pane take the place of the main keys and of
-    a caption.
+    keys, and so do the offer of an item's history and the breakpoint at which the run has stopped. The keys of a
+    focused pane take the place of the main keys. Each of these hides a caption, until `raise_caption` is called.
     """
 
     def __init__(self, actions: tuple[Action, ...]) -> None:
@@ -53,6 +47,8 @@ class LiveFooter(KeyHints):
         self._caption: Caption | None = None
         self._legend: list[Line] = []
         self._offered_item = ""
+        self._breakpoint = ""
+        self._is_caption_raised = False
 
     @property
     def has_pane_keys(self) -> bool:
@@ -68,6 +64,7 @@ class LiveFooter(KeyHints):
         The keys of `pane` come first.
         """
         if (paused, unavailable, labels, pane) != (self._paused, self._unavailable, self._labels, self._pane):
+            self._is_caption_raised &= pane is None or pane is self._pane
             self._labels = labels
             self._pane = pane
             self._paused = paused
@@ -80,6 +77,18 @@ class LiveFooter(KeyHints):
             self._caption = caption
             self.redraw_changed()
 
+    def raise_caption(self) -> None:
+        """Show captions in place of the legend, the keys of a pane or the breakpoint that the footer has now."""
+        self._is_caption_raised = True
+        self.redraw_changed()
+
+    def show_breakpoint(self, text: str) -> None:
+        """Say at which breakpoint the run has stopped. An empty `text` ends that."""
+        if text != self._breakpoint:
+            self._is_caption_raised &= not text
+            self._breakpoint = text
+            self.redraw_changed()
+
     def show_history_offer(self, item: str) -> None:
         """Offer the history of the `item` with this name. An empty name ends the offer."""
         if item != self._offered_item:
@@ -89,16 +98,21 @@ class LiveFooter(KeyHints):
     def show_legend(self, entries: list[Line]) -> None:
         """Draw these entries of the timeline's legend. Without any, draw the caption or the keys again."""
         if entries != self._legend:
+            self._is_caption_raised &= bool(self._legend) or not entries
             self._legend = entries
             self.redraw_changed()
 
     def _fill_line(self, line: Line, width: int) -> None:
-        if self._legend:
+        if self._caption is not None and self._is_caption_raised:
+            self._append_caption(line, self._caption, width)
+        elif self._legend:
             self._append_legend(line, width)
         elif self._offered_item and self._caption is None and has_key(self.app, BY_ID["why"]):
             self._append_history_offer(line, width)
         elif self._pane is not None:
             self._append_pane_keys(line, self._pane, width)
+        elif self._breakpoint:
+            self._append_breakpoint(line, width)
         elif self._caption is None:
             self._append_keys(line, width)
         else:
@@ -132,6 +146,10 @@ class LiveFooter(KeyHints):
         offer = clickable(action.target, [(displayed_key(self.app, action), KEY_INK), (label, "title")])
         self._append_after_first_keys(line, offer, width, replaced=action.id)
 
+    def _append_breakpoint(self, line: Line, width: int) -> None:
+        text = clip(f" {clean(self._breakpoint)}", 2 * width // 3 - cells(STOPPED))
+        self._append_after_first_keys(line, [(STOPPED, "warn!"), (text, "title")], width)
+
     def _append_after_first_keys(self, line: Line, end: Line, width: int, replaced: str = "") -> None:
         """Append the keys that fit before `end` in their usual places, except for the action `replaced`."""
         free = width - line_cells(end)
@@ -146,9 +164,8 @@ class LiveFooter(KeyHints):
         line += [(" " * free, "plain"), *end]
 
     def _append_caption(self, line: Line, caption: Caption, width: int) -> None:
-        free = width - cells(f"{caption.label} ")
-        text = _leading_sentences(clean(caption.text), free)
-        free -= cells(text)
+        sentence = _fit_caption(caption, width)
+        free = width - line_cells(sentence)
         hints: list[Hint] = []
         for action in self._actions:
             if action.id in BESIDE_CAPTION and has_key(self.app, action):
@@ -157,7 +174,7 @@ class LiveFooter(KeyHints):
                 if hint.width <= free:
                     hints.append(hint)
                     free -= hint.width
-        line += clickable(BY_ID["peel"].target, [(caption.label, caption.ink), (f" {text}", "title")])
+        line += clickable(BY_ID["peel"].target, sentence)
         line.append((" " * (free + GAP_CELLS), "plain"))
         self._append_hints(line, hints)
 
@@ -208,6 +225,25 @@ class LiveFooter(KeyHints):
         if action.id != "pause":
             return action
         return action._replace(label=RESUME if self._paused else action.label.ljust(len(RESUME)))
+
+
+def _fit_caption(caption: Caption, width: int) -> Line:
+    """Return the longest form of `caption` that fits in `width`. What has happened comes first, and stays longest."""
+    texts, watch = [clean(text) for text in caption.texts], clean(caption.watch)
+    first_watch = _SENTENCE_END.split(watch)[0]
+    forms = [(text, first_watch) for text in texts] + [(text, "") for text in texts if text]
+    for text, shown in forms:
+        if (free := width - line_cells(_caption_line(caption, text, shown))) >= 0:
+            return _caption_line(caption, text, _leading_sentences(watch, cells(shown) + free) if shown else "")
+    if not texts[-1]:
+        return _caption_line(caption, "", clip_words(first_watch, width - cells(f"{WATCH} ")))
+    return _caption_line(caption, _leading_sentences(texts[-1], width - cells(f"{caption.label} ")), "")
+
+
+def _caption_line(caption: Caption, text: str, watch: str) -> Line:
+    pieces = [(caption.label, caption.ink), (text, "title"), (WATCH if watch else "", "warn!"), (watch, "title")]
+    shown = [(words, ink) for words, ink in pieces if words]
+    return [(f" {words}" if position else words, ink) for position, (words, ink) in enumerate(shown)]
 
 
 def _leading_sentences(text: str, width: int) -> str:

@@ -7,30 +7,22 @@ from collections.abc import Callable
 from functools import partial
 
 from app.base.system.platforms import program_command
+from app.runs.control_run.controls import ControlRuns
+from app.runs.live.commands.timed_repairs import TimedRepairs
 from app.runs.live.pacing.driver import SLICE
-from app.ui.guides.markup import spans, with_parameters
+from app.ui.bindings.actions import Action
+from app.ui.guides.narration import Caption, Narrator
 from app.ui.guides.trial import Verdict
-from app.ui.guides.walkthrough import SKIP_AHEAD, Walkthrough
+from app.ui.guides.walkthrough import SKIP_TO_EFFECT, SKIP_TO_NORMAL, Walkthrough
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.key_hints import displayed_key
-from app.ui.screens.live.bottom.footer import Caption
 from app.ui.screens.live.controls.selection import SelectionController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout.panes import LivePanes
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.errors import CommandError
 from widgets.kit.clickable import with_keys
-from widgets.kit.glyphs import NO, YES
 from widgets.kit.text import cells
-
-VERDICT_LABELS = {
-    "waiting": ("Watch:", "warn!"),
-    "untested": ("Watch:", "warn!"),
-    "seen": (f"{YES} Seen:", "good!"),
-    "missed": (f"{NO} Not seen:", "bad!"),
-    "finished": (f"{NO} Not seen:", "bad!"),
-}
-"""The words before a step's effect, and their ink."""
 
 
 class SuggestionController:
@@ -39,18 +31,32 @@ class SuggestionController:
     There is no offer during a tutorial, in a read-only run, or with real programs.
     """
 
-    def __init__(self, host: ScreenHost, run: ShownRun, panes: LivePanes, selection: SelectionController) -> None:
+    def __init__(
+        self,
+        host: ScreenHost,
+        run: ShownRun,
+        panes: LivePanes,
+        selection: SelectionController,
+        repairs: TimedRepairs,
+        controls: ControlRuns | None,
+    ) -> None:
         self._host = host
         self._run = run
         self._driver = run.driver
         self._panes = panes
         self._selection = selection
-        self.walkthrough = Walkthrough(run.driver)
+        self._repairs = repairs
+        self.walkthrough = Walkthrough(run.driver, controls)
+        self._narrator = Narrator(
+            self.walkthrough, run.driver.sim, self._key_of, self._advice, has_control=controls is not None
+        )
         faults = self.walkthrough.faults
         self._has_faults = bool(faults)
         self._name = shlex.quote(run.session.scenario)
         self._is_caption_dismissed = False
-        titles = [SKIP_AHEAD, *[step.title for fault in faults for step in fault.steps()]]
+        stages = [stage for response in self.walkthrough.stages.responses for stage in response.stages.values()]
+        steps = [step for fault in faults for step in fault.steps()]
+        titles = [SKIP_TO_EFFECT, SKIP_TO_NORMAL, *[stage.title for stage in stages], *[step.title for step in steps]]
         self._title_width = max(map(cells, titles))
 
     @property
@@ -59,7 +65,7 @@ class SuggestionController:
         return self._has_faults and self._host.tutorial is None and not self._driver.runs.refusal
 
     def advance(self) -> None:
-        """Run the next fault or repair, or skip ahead to the effect of the last one."""
+        """Run the next fault or repair, or skip to the next stop in the story of the last one."""
         if self._host.refuse_if_read_only():
             return
         if self._host.tutorial:
@@ -71,12 +77,19 @@ class SuggestionController:
         else:
             self._host.app.clear_notifications()
             self._is_caption_dismissed = False
+            self._panes.footer.raise_caption()
+            as_one_action = partial(self._give_commands, self.walkthrough.offer, object())
+            as_one_action(partial(self.walkthrough.advance, self._selection.agent_name, as_one_action))
+
+    def _give_commands(self, title: str, group: object, commands: Callable[[], None]) -> None:
+        """Call `commands` as a part of the action with this `title`, which one undo takes back."""
+        with self._driver.undo_log.one_action(group=group, title=title), self._repairs.following():
             try:
-                self.walkthrough.advance(self._selection.agent_name)
+                commands()
             except CommandError as error:
                 advice = f"\nThis may need the demo's parameters ({program_command()} play {self._name})."
                 self._host.refuse(error.message + ("" if self._run.is_demo else advice))
-            self._host.draw(everything=True)
+        self._host.draw(everything=True)
 
     def dismiss_caption(self) -> bool:
         """Give the footer back to the keys. Return False if it has no caption."""
@@ -86,20 +99,17 @@ class SuggestionController:
         self.draw()
         return True
 
-    def update(self) -> None:
-        """Test the latest step up to the run's position. What does not fit in this frame is left to `work`."""
-        if not self.walkthrough.follow(self._time_limit(SLICE)):
-            self._driver.wake()
-
     def work(self, seconds: float) -> bool:
-        """Test the latest step for about `seconds`. Return True if work remains."""
-        has_caught_up = self.walkthrough.follow(self._time_limit(seconds))
+        """Follow the story for about `seconds`. Return True if work remains."""
+        has_caught_up = not self.is_enabled or self.walkthrough.follow(self._time_limit(seconds))
         if has_caught_up and self._driver.paused:  # no frames are drawn then
             self.draw()
         return not has_caught_up
 
     def draw(self) -> None:
-        """Show the offer and the caption."""
+        """Show the offer and the caption. What the story needs beyond this frame's time is left to `work`."""
+        if self.is_enabled and not self.walkthrough.follow(self._time_limit(SLICE)):
+            self._driver.wake()
         panes = self._panes
         is_row_full = panes.selection_line.is_wide or panes.timeline.has_odds
         panes.offer.display = self.is_enabled and not is_row_full
@@ -108,16 +118,10 @@ class SuggestionController:
         panes.footer.show_caption(self._caption())
 
     def _caption(self) -> Caption | None:
-        effect = self.walkthrough.effect
-        if effect is None or self._is_caption_dismissed:
-            return None
-        step, verdict = effect
-        effect_text = with_parameters(step.effect, self._driver.sim.params)
-        pieces = spans(effect_text, partial(displayed_key, self._host.app), self.walkthrough.target)
-        text = " ".join("".join([span.text for span in pieces]).split())
-        if advice := self._advice(verdict):
-            text = f"{advice} Expected: {text}"
-        return Caption(*VERDICT_LABELS[verdict], text)
+        return None if self._is_caption_dismissed else self._narrator.caption()
+
+    def _key_of(self, action: Action) -> str:
+        return displayed_key(self._host.app, action)
 
     def _advice(self, verdict: Verdict) -> str:
         """Return what the user can do about an effect that was not seen, or an empty string."""

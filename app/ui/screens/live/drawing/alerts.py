@@ -20,13 +20,20 @@ class RunAlerts:
         self._errors = errors
         self._was_halted = False
         self._held_limit = HELD_PER_PAUSE
-        self._last_stop = run.sim.stops.last
+        self._earlier_stop = run.sim.stops.last
+
+    @property
+    def breakpoint(self) -> str:
+        """The `stop when` condition at which the run is paused; empty once it has moved on."""
+        sim, stop = self._run.sim, self._run.sim.stops.last
+        if stop is None or stop is self._earlier_stop or stop.event != sim.events or not self._run.driver.paused:
+            return ""
+        return f"{stop.condition}, after event {format_count(stop.event)}"
 
     def check(self, status: StatusView) -> None:
         """Show the alerts that have come up since the previous frame."""
         self._check_exceptions()
         self._check_halt(status)
-        self._check_stop_condition()
         self._check_held()
 
     def report_fatal_error(self, error: BaseException) -> None:
@@ -58,11 +65,3 @@ class RunAlerts:
             text = f"{held:,} messages and timers are held in memory."
             self._host.inform(text, advice="Press {command} and type “unhold” to release them.", title="Paused")
         self._held_limit = (held // HELD_PER_PAUSE + 1) * HELD_PER_PAUSE
-
-    def _check_stop_condition(self) -> None:
-        """Report the `stop when` condition that has paused the run."""
-        stop = self._run.sim.stops.last
-        if stop is not None and stop is not self._last_stop:
-            text = f"{stop.condition}, after event {format_count(stop.event)}."
-            self._host.inform(text, advice="Press {pause} to resume.", title="Stopped")
-        self._last_stop = stop

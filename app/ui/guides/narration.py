@@ -1,0 +1,133 @@
+"""The sentence at each stop of a walkthrough: what has happened, and what to watch."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from app.ui.bindings.actions import Action
+from app.ui.guides.effects import virtual_duration
+from app.ui.guides.ending import Closing, Ending
+from app.ui.guides.markup import spans, with_parameters
+from app.ui.guides.response import AwaitedResponse
+from app.ui.guides.trial import Verdict
+from app.ui.guides.walkthrough import Walkthrough
+from engine.base.viewdata.guide import FaultToTry
+from engine.declarations.stages import StoryStep
+from engine.simulation import Simulation
+from engine.views.headline import DISPLAY_TIME_S
+from widgets.kit.glyphs import NO, YES
+
+SEEN, NOT_SEEN = f"{YES} Seen:", f"{NO} Not seen:"
+OUTCOME_LABELS = {
+    "recovered": f"{YES} Recovered",
+    "repaired": f"{YES} Repaired",
+    "damaged": f"{NO} Lasting damage",
+    "unrecovered": f"{NO} Not recovered",
+}
+WATCH_RECOVERY = "Metrics says when the run has recovered."
+WATCH_WORK = "Metrics shows whether work resumes."
+
+
+class Caption(NamedTuple):
+    """A sentence for the footer: a `label` in the colour `ink`, what has happened, and what to `watch`.
+
+    `texts` has what happened at several lengths, the longest first. An empty one allows the footer to leave it out.
+    """
+
+    label: str
+    ink: str
+    texts: tuple[str, ...]
+    watch: str = ""
+
+
+class Narrator:
+    """Puts the position of `walkthrough` in `sim` into words.
+
+    `key_of` returns the user's key for an action. `advise` returns what the user can do about a verdict.
+    """
+
+    def __init__(
+        self,
+        walkthrough: Walkthrough,
+        sim: Simulation,
+        key_of: Callable[[Action], str],
+        advise: Callable[[Verdict], str],
+        *,
+        has_control: bool,
+    ) -> None:
+        self._walkthrough = walkthrough
+        self._sim = sim
+        self._key_of = key_of
+        self._advise = advise
+        self._watch_ending = WATCH_RECOVERY if has_control else WATCH_WORK
+
+    def caption(self) -> Caption | None:
+        """Return the sentence for the present, or None if the user has given a command of their own since `N`."""
+        walkthrough = self._walkthrough
+        if not walkthrough.is_followed:
+            return None
+        effect, response, ending = walkthrough.effect, walkthrough.response, walkthrough.ending
+        if effect and effect[1] in ("missed", "finished"):
+            return self._missing_effect(*effect)
+        if ending and (closing := walkthrough.closing):
+            return self._closing(ending, closing)
+        if response and (caption := self._response(response)):
+            return caption
+        if effect:
+            return self._effect(*effect, response)
+        return self._repair() if ending else None
+
+    def _effect(self, step: FaultToTry, verdict: Verdict, response: AwaitedResponse | None) -> Caption:
+        if verdict != "seen":
+            return self._report(self._plain(step.effect))
+        story = step if isinstance(step, StoryStep) else StoryStep("", "", "")
+        watch = story.watch_effect or (self._watch_ending if self._walkthrough.ending else "")
+        if response and response.awaited:
+            watch = _latest_watch(response)
+        if story.describe_effect:
+            return Caption(YES, "good!", (f"{story.describe_effect(self._sim)}.",), watch)
+        return Caption(SEEN, "good!", (self._plain(step.effect),), watch)
+
+    def _missing_effect(self, step: FaultToTry, verdict: Verdict) -> Caption:
+        text, advice = self._plain(step.effect), self._advise(verdict)
+        return Caption(NOT_SEEN, "bad!", (f"{advice} Expected: {text}" if advice else text,))
+
+    def _response(self, response: AwaitedResponse) -> Caption | None:
+        """Return the latest stage of `response`, unless the effect of a suggested fault is later news."""
+        walkthrough, turn = self._walkthrough, self._walkthrough.turn
+        if response.is_missed:
+            return Caption(NOT_SEEN, "bad!", (_latest_watch(response) or "The protocol has not responded.",))
+        since = turn.trial.now - walkthrough.poll_interval if turn and turn.trial else 0
+        news = [one for one in response.reached if one.sentence and one.note.time > since]
+        return Caption(YES, "good!", (f"{news[-1].sentence}.",), _latest_watch(response)) if news else None
+
+    def _repair(self) -> Caption:
+        step = self._walkthrough.repaired_step
+        watch = step.watch_repair if isinstance(step, StoryStep) else ""
+        return self._report(watch or self._watch_ending)
+
+    def _report(self, watch: str) -> Caption:
+        """Return what the latest turn did. A narrow footer may leave that to the status line."""
+        turn = self._walkthrough.turn
+        return Caption("", "", (f"{turn.report}.", "") if turn and turn.report else ("",), watch)
+
+    def _closing(self, ending: Ending, closing: Closing) -> Caption:
+        label = OUTCOME_LABELS[closing.outcome]
+        if not closing.is_normal:
+            return Caption(f"{label}:", "bad!", tuple([f"{text}." for text in closing.texts]))
+        is_recent = self._sim.now - closing.time <= virtual_duration(type(self._sim.scenario), DISPLAY_TIME_S)
+        present = ending.describe_present() if is_recent else ""
+        if not present:
+            return Caption(f"{label}.", "good!", (*[f"{cost}." for cost in closing.texts], ""))
+        return Caption(f"{label}:", "good!", (*[f"{present}. {cost}." for cost in closing.texts], f"{present}."))
+
+    def _plain(self, effect: str) -> str:
+        """Return the text of an `effect` with the values of the run, and without markup."""
+        turn = self._walkthrough.turn
+        pieces = spans(with_parameters(effect, self._sim.params), self._key_of, turn.target if turn else "")
+        return " ".join("".join([span.text for span in pieces]).split())
+
+
+def _latest_watch(response: AwaitedResponse) -> str:
+    return next((one.stage.watch for one in reversed(response.reached) if one.stage.watch), "")

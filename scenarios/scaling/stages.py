@@ -1,0 +1,59 @@
+"""The stages in which the pool recovers from a fault."""
+
+from typing import Any
+
+from engine.declarations.stages import Response, Stage, Stages, names_faulty_agent
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from scenarios.scaling import cluster, notes
+
+
+def _was_reclaimed(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any], ...]) -> bool:
+    return note.data.task in earlier[0].data.reclaimed
+
+
+def _had_tasks(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any], ...]) -> bool:
+    return bool(note.data.reclaimed) and names_faulty_agent("worker")(sim, note, earlier)
+
+
+def _has_tasks(sim: Simulation, agent: int) -> bool:
+    found = cluster.find_record(sim, agent)
+    return found is not None and bool(found[1].tasks)
+
+
+RECLAIM = Response(
+    detection=Stage(
+        notes.Dead,
+        "{detection.worker} is declared dead, as its lease expired",
+        watch="Others redo its tasks.",
+        title="Skip to the lease's end",
+        accepts=_had_tasks,
+    ),
+    response=None,
+    work=Stage(
+        notes.Done,
+        "Another worker completed task {work.task} of {detection.worker}",
+        watch="The ready workers in the chart.",
+        title="Skip to the retry",
+        accepts=_was_reclaimed,
+    ),
+    is_due=_has_tasks,
+)
+
+EJECTION = Response(
+    detection=Stage(
+        notes.Ejected,
+        "{detection.worker} is ejected from the pool",
+        watch="The other workers take over.",
+        accepts=names_faulty_agent("worker"),
+    ),
+    response=None,
+    work=Stage(
+        notes.Done,
+        "Task {work.task} is the first to complete without {detection.worker}",
+        watch="The queue in the chart.",
+        title="Skip to the next result",
+    ),
+)
+
+STAGES = Stages((RECLAIM, EJECTION))
