@@ -74,7 +74,7 @@ class Stages(NamedTuple):
 class LeadIn(NamedTuple):
     """The state in which a fault shows its effect best. `N` runs to it first, for at most `timeout` virtual seconds.
 
-    `remark` follows the report of the fault if that state was reached, as in "w-1 crashed between two spikes".
+    `remark` follows the report of the fault if that state was reached, as in "w-1 crashed; the load is steady".
     """
 
     is_ready: Callable[[Simulation], bool]

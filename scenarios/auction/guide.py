@@ -79,12 +79,12 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
         causes="took-over",
         timeout=timeout,
         responses=(stages.FAILOVER,),
-        watch_repair="It is the standby now, and the backlog drains.",
+        watch_repair="It returns as the standby.",
     )
     cheats = contractors[:2]
     goods, duty = ("items", "pay") if params.is_sale else ("tasks", "deliver")
     if params.continuous and len(cheats) == 2:
-        effect = f"{' and '.join(cheats)} win {goods} and never {duty}, so their leases expire."
+        effect = f"They win {goods} and never {duty}. The leases of {' and '.join(cheats)} expire."
         causes = "; ".join([f"awarded about {name} and lease-lost about {name}" for name in cheats])
     else:  # one cheat may win all remaining tasks
         effect = f"A cheat wins {goods} and does not {duty}, so its leases expire."
@@ -96,6 +96,7 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
         causes=causes,
         timeout=timeout,
         responses=(stages.NEW_AWARD,),
+        watch_effect="The tasks that wait.",
     )
 
 

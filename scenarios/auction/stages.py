@@ -39,14 +39,14 @@ NEW_AWARD = Response(
     response=Stage(
         notes.Awarded,
         "{response.task} went from {detection.holder} to {response.to} in a new auction",
-        watch="It starts again.",
+        watch="The winner works on it.",
         title="Skip to the new award",
         accepts=_goes_to_another,
     ),
     work=Stage(
         notes.Delivered,
         "{work.who} completed {work.task}, which {detection.holder} had lost",
-        watch="Metrics has the cost.",
+        watch="The tasks that wait.",
         title="Skip to its result",
         accepts=_is_same_task,
     ),
@@ -63,8 +63,8 @@ FAILOVER = Response(
     response=Stage(notes.Awarded, accepts=_is_by_new_manager),
     work=Stage(
         notes.Paid,
-        "{work.who} paid for {work.task}, its first result as the manager",
-        watch="Metrics has the cost.",
+        "{work.who} got its first result, {work.task} from {work.to}",
+        watch="The tasks that wait.",
         title="Skip to the first result",
         accepts=_is_by_new_manager,
     ),

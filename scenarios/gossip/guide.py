@@ -100,10 +100,11 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             timeout=timeout,
         )
     if len(agents) > 2:
-        yield FaultToTry(
+        yield StoryStep(
             title="Falsify updates",
             command=f"byzantine {faulty} liar",
-            effect=f"{faulty} alters the text of updates, which violates `one-text-per-version`.",
+            effect=f"{faulty} alters the text of updates. That violates `one-text-per-version`.",
             causes="one-text-per-version broken",
             timeout=timeout,
+            watch_effect="The false text spreads.",
         )

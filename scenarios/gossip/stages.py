@@ -10,7 +10,9 @@ from scenarios.gossip.tally import Tracked
 def _name(update: Tracked) -> str:
     """Return the name that Agents has for `update`. A later version counts once it has replaced this one."""
     key, version, _ = update.version
-    return f"{key} v{version}" + (" or later" if update.is_superseded else "")
+    if update.is_superseded:
+        return f"{key} v{version} or later"
+    return key if version == 1 else f"{key} v{version}"
 
 
 def describe_spread(sim: Simulation) -> str:

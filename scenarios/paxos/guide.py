@@ -49,7 +49,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             title="Restart one acceptor",
             command=f"restart {crashed[0]}",
             effect="Values are chosen again.",
-            causes="decided",
+            causes="decided and learnt",
         )
         yield FaultToTry(
             title="Crash a majority" if 2 * len(crashed) > len(acceptors) else "Crash too many acceptors",

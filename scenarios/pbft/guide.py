@@ -55,24 +55,25 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     yield StoryStep(
         title="Partition the replicas",
         command=f"{request}\npartition",
-        effect="Neither side has a quorum, so nothing commits.",
+        effect="No side has a quorum, so nothing commits.",
         stops="executed",
         then=StoryStep(
             title="Heal",
             command="heal",
-            effect="The replicas agree on a view, and execute requests again.",
+            effect="The replicas execute requests again. They first agree on a view.",
             causes="executed 8 times",
             timeout=timeout,
-            report="Healed",
+            watch_effect="The run catches up.",
         ),
         report="The replicas are split",
-        watch_effect="The timers back off.",
+        watch_effect="Timers back off.",
     )
     yield StoryStep(
         title="Let the primary lie",
         command=f"{request}\nbyzantine primary equivocator",
-        effect="The primary sends conflicting pre-prepares. Correct replicas still agree.",
+        effect="The primary's proposals conflict. Correct replicas still agree.",
         causes="equivocates and executed 8 times and agreement holds",
+        watch_effect="A view change.",
         timeout=timeout,
         responses=(stages.VIEW_CHANGE,),
     )

@@ -10,11 +10,18 @@ def _is_primary(sim: Simulation, agent: int) -> bool:
 
 
 def describe_normal(sim: Simulation) -> str:
-    """Return the view, if every replica is active in it and has executed as much as the others."""
+    """Return the view, if its replicas are active in it and have all executed the same requests.
+
+    A replica that has asked for a later view alone waits for the next view change, however long that takes.
+    """
     replicas, view = cluster.replicas(sim), cluster.current_view(sim)
-    are_in_view = all(replica.view == cluster.last_active_view(replica) == view for replica in replicas)
-    are_level = len({replica.last_executed for replica in replicas}) == 1
-    return f"all {len(replicas)} replicas are in view {view}" if are_in_view and are_level else ""
+    members = [replica for replica in replicas if replica.view <= view]
+    are_in_view = all(cluster.last_active_view(replica) == view for replica in members)
+    are_level = len({replica.last_executed for replica in members}) == 1
+    if not (are_in_view and are_level) or 3 * len(members) <= 2 * len(replicas):
+        return ""
+    count = f"all {len(replicas)}" if members == replicas else f"{len(members)} of {len(replicas)}"
+    return f"{count} replicas are in view {view}"
 
 
 VIEW_CHANGE = Response(
@@ -27,8 +34,8 @@ VIEW_CHANGE = Response(
     ),
     work=Stage(
         notes.Answered,
-        "{work.who} got the first answer since {response.who} took over",
-        watch="The gap in Metrics closes.",
+        "{work.who} has the first answer of view {response.view}",
+        watch="The run catches up in Metrics.",
         title="Skip to the first reply",
     ),
     is_due=_is_primary,

@@ -54,15 +54,16 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         effect="Each side mines its own branch.",
         causes="partition and fork 7 times",  # each block of the shorter branch is a fork
         timeout=timeout,
-        then=FaultToTry(
+        then=StoryStep(
             title="Heal",
             command="heal",
-            effect="The side with less work reverts its blocks.",
+            effect="The weaker side reverts its blocks. Its branch has less work.",
             causes=f"reorg and max_reorg_depth >= 3{agreement}",
             timeout=timeout,
+            watch_effect="The others follow.",
         ),
         describe_effect=stages.describe_branches,
-        watch_effect="Which one has more work.",
+        watch_effect="Each side extends its own.",
     )
     # A miner never forks its own block, so forks are rarer if one miner has much of the hash power.
     is_spread = max([miner.power for miner in miners]) / total < SMALL_SHARE
@@ -73,7 +74,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         causes=f"fork 10 times and not mined {22 if is_spread else 50} times",
         timeout=timeout,
         describe_effect=stages.describe_branches,
-        watch_effect="Blocks arrive after their rivals.",
+        watch_effect="Blocks arrive too late.",
         watch_repair="The branch with the most work wins.",
     )
     if len(honest) > 1:
@@ -98,12 +99,13 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
     spend_twice = StoryStep(
         title="Spend twice",
         command=f"double-spend {attacker} {merchant} 2",
-        effect="A private branch reverts a payment that has two confirmations. "
-        f"Its recipient, {merchant}, had already accepted it as final.",
+        effect="A private branch reverts a payment. "
+        f"Its recipient, {merchant}, had accepted it after two confirmations.",
         causes="double_spends_won > {start.double_spends_won}",
         timeout=timeout,
         then=restore,
-        report=f"{attacker} pays {merchant}, and forks in private",
+        report=f"{attacker} forks in private",
+        watch_effect="The block tree.",
     )
     return StoryStep(
         title=f"Give {attacker} a majority",
@@ -113,4 +115,5 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
         timeout=timeout,
         then=spend_twice,
         report=f"{attacker} has {MAJORITY:.0%} of the hash power",
+        watch_effect="The hash power bar.",
     )

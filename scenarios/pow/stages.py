@@ -15,7 +15,7 @@ def describe_branches(sim: Simulation) -> str:
     if len(trees) > 2:
         return f"The miners follow {len(trees)} branches"
     longer, shorter = sorted([tree.tip.height - fork_height_of(trees) for tree in trees], reverse=True)
-    return f"The chain has two branches, of {longer} and {plural(shorter, 'block')}"
+    return f"The two branches have {longer} and {plural(shorter, 'block')}"
 
 
 def describe_normal(sim: Simulation) -> str:

@@ -46,11 +46,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         responses=(stages.ELECTION,),
         watch_repair="It follows the new leader, and copies its log.",
     )
-    heal = FaultToTry(
+    heal = StoryStep(
         title="Heal",
         command="heal",
-        effect="The old leader sees the new term and steps down.",
+        effect="The old leader steps down. It sees the higher term.",
         causes="steps-down",
+        watch_effect="It copies the new leader's log.",
     )
     yield StoryStep(
         title="Isolate the leader",
@@ -63,10 +64,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     )
     if not params.prevote:  # PreVote keeps the term from rising
         _, longest_timeout = parse_range(params.election_timeout)
-        yield FaultToTry(
+        yield StoryStep(
             title="Slow the network",
             command=f"latency {format_duration(longest_timeout + 100 * MILLISECOND)}",
-            effect="Each election times out, so the term rises. The votes arrive too late.",
+            effect="Each election times out. The votes arrive too late.",
             causes="split_votes > {start.split_votes + 2}",
             timeout=10 * longest_timeout / SECOND,
+            watch_effect="The term keeps rising.",
+            watch_repair="A candidate gets its votes in time.",
         )

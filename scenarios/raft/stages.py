@@ -22,7 +22,7 @@ def describe_normal(sim: Simulation) -> str:
     state = "follower", leader.term, cluster.last_entry(leader)
     if any((server.raft_state, server.term, cluster.last_entry(server)) != state for server in followers):
         return ""
-    return f"all servers have the log of {leader.name}"
+    return f"all servers follow {leader.name}"
 
 
 ELECTION = Response(
@@ -36,7 +36,7 @@ ELECTION = Response(
     work=Stage(
         Answered,
         "{work.who} got the first answer since {response.who} won",
-        watch="The old leader's log falls behind.",
+        watch="The old leader falls behind.",
         title="Skip to the first reply",
     ),
     is_due=_was_leader,

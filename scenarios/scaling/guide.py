@@ -63,18 +63,18 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     yield StoryStep(
         title="Crash a worker",
         command="crash 1 of state:busy",
-        effect="{target} is suspected, then declared dead. Its tasks return to the queue.",
+        effect="The coordinator declares {target} dead. Its tasks return to the queue.",
         causes="suspected and dead",
         timeout=timeout,
         responses=(stages.RECLAIM,),
         lead_in=calm,
-        watch_repair="The queue stays short, or drains.",
+        watch_repair="The queue and the ready workers in the chart.",
     )
     if params.eject:
         yield StoryStep(
             title="Make a worker Byzantine",
             command="byzantine 1 of state:busy slow",
-            effect="{target} runs slowly, and is removed. "
+            effect="{target} is slow, and is removed. "
             "Either the coordinator ejects it for being slow, or a scale-down removes it. "
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
@@ -90,7 +90,7 @@ def _lead_in(params: ScalingParams) -> LeadIn | None:
     has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
     if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * params.lease:
         return None
-    return LeadIn(_is_calm, MAX_AWAITED_SPIKES * params.spike_every, "between two spikes")
+    return LeadIn(_is_calm, MAX_AWAITED_SPIKES * params.spike_every, "the load is steady")
 
 
 def _is_calm(sim: Simulation) -> bool:
@@ -123,5 +123,6 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
         causes=causes,
         timeout=duration,
         report=f"The load is {factor} times as high",
-        watch_effect="The queue drains after the spike.",
+        describe_effect=stages.describe_queue,
+        watch_effect="The spike ends.",
     )

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from engine.base.plural import plural
 from engine.declarations.stages import Response, Stage, Stages, names_faulty_agent
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
@@ -21,6 +22,13 @@ def _has_tasks(sim: Simulation, agent: int) -> bool:
     return found is not None and bool(found[1].tasks)
 
 
+def describe_queue(sim: Simulation) -> str:
+    """Return the queued tasks, and whether the pool sheds others."""
+    queued = plural(cluster.count_queued(sim), "task")
+    is_shedding = any(manager.degraded for manager in cluster.managers(sim))
+    return f"The queue has {queued}" + (", and others are shed" if is_shedding else "")
+
+
 RECLAIM = Response(
     detection=Stage(
         notes.Dead,
@@ -32,8 +40,8 @@ RECLAIM = Response(
     response=None,
     work=Stage(
         notes.Done,
-        "Another worker completed task {work.task} of {detection.worker}",
-        watch="The ready workers in the chart.",
+        "Another worker redid task {work.task} of {detection.worker}",
+        watch="The size of the pool.",
         title="Skip to the retry",
         accepts=_was_reclaimed,
     ),
@@ -50,8 +58,8 @@ EJECTION = Response(
     response=None,
     work=Stage(
         notes.Done,
-        "Task {work.task} is the first to complete without {detection.worker}",
-        watch="The queue in the chart.",
+        "The pool completed task {work.task} without {detection.worker}",
+        watch="The size of the pool.",
         title="Skip to the next result",
     ),
 )

@@ -6,12 +6,12 @@ from collections.abc import Callable, Sequence
 from typing import Literal, NamedTuple
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.cost import describe_cost
+from app.runs.control_run.cost import describe_cost, describe_remainder
 from app.runs.control_run.faults import name_faults
-from app.runs.control_run.sentences import Texts, describe_recovery, format_span
+from app.runs.control_run.sentences import Texts
 from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import NEVER, format_moment
-from engine.base.plural import plural
+from engine.base.plural import plural, plural_noun
 from engine.declarations.work import work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_spans import FaultSpan
@@ -25,12 +25,14 @@ Outcome = Literal["recovered", "repaired", "damaged", "unrecovered"]
 class Closing(NamedTuple):
     """The end of a fault's story, found at the virtual `time` (µs).
 
-    `texts` give the cost of a run that is back to normal, or else what remains, at several lengths.
+    `texts` give the cost of a run that is back to normal, or else what remains, at several lengths. `present` is a
+    clause about the work of a run that is back to normal.
     """
 
     time: int
     outcome: Outcome
     texts: Texts = ()
+    present: str = ""
 
     @property
     def is_normal(self) -> bool:
@@ -68,6 +70,11 @@ class Ending:
         closing = self._closing
         return closing if closing and closing.time <= self._sims[0].now else None
 
+    @property
+    def is_repaired(self) -> bool:
+        """Whether the latest faults have all ended."""
+        return all(sim.fault_log.periods[-1].repair is not None for sim in self._sims)
+
     def check(self) -> None:
         """Update `closing` for the position of the runs. A control run that is behind leaves it as it is."""
         sim, controls, known = self._sims[0], self._controls, self.closing
@@ -81,20 +88,6 @@ class Ending:
         if found is None or known is None or found.outcome != known.outcome or not found.is_normal:
             self._closing = found or (None if known else self._closing)
         self._is_final = found is not None and snapshot is not None and snapshot.states[-1].is_over and found.is_normal
-
-    def describe_present(self) -> str:
-        """Return a clause about what is true of a run that is back to normal, or an empty string."""
-        if self._describe_normal is not None:
-            return self._describe_normal(self._sims[0])
-        works = [work for work in map(work_of, self._sims) if work is not None]
-        counts = [_done_since_repair(sim) for sim in self._sims]
-        if not works:
-            return ""
-        if len(self._sims) > 1:
-            return "each side has completed work since the repair" if all(counts) else ""
-        if works[0].waiting == 0 and not works[0].is_broadcast:
-            return f"no {works[0].noun} is waiting"
-        return f"{works[0].describe(counts[0])} since the repair" if counts[0] else ""
 
     def _judge(self, snapshot: RecoverySnapshot | None, *, was_normal: bool) -> Closing | None:
         """Return the closing at the present, or None if the story goes on.
@@ -114,8 +107,10 @@ class Ending:
         if lasting:
             return Closing(now, "unrecovered", (f"{name_faults(lasting)} is still active",))
         if snapshot is None:
-            return Closing(now, "repaired")
-        return Closing(now, "recovered" if snapshot.state == "recovered" else "repaired", describe_cost(snapshot))
+            has_worked = len(self._sims) > 1 and all(map(_done_since_repair, self._sims))
+            return Closing(now, "repaired", present="every side is completing work" if has_worked else "")
+        outcome: Outcome = "recovered" if snapshot.state == "recovered" else "repaired"
+        return Closing(now, outcome, describe_cost(snapshot), _describe_work(snapshot))
 
     def _is_settled(self, snapshot: RecoverySnapshot | None, *, has_lasting_fault: bool) -> bool:
         """Return whether waiting longer would show nothing more of a run that is not harmed."""
@@ -133,10 +128,8 @@ class Ending:
         """Return the harm that lasts at present, if there is any."""
         for sim in self._sims:
             if stall := stall_of(sim):
-                return (f"no {stall.work.noun} {stall.work.verb} for {format_span(stall.duration)}",)
-        if snapshot is None or not snapshot.is_harmed:
-            return ()
-        return tuple([text[0].lower() + text[1:] for text in describe_recovery(snapshot)])
+                return (f"no {plural_noun(stall.work.noun)} are being {stall.work.verb}",)
+        return (describe_remainder(snapshot),) if snapshot is not None and snapshot.is_harmed else ()
 
     def _describe_damage(self, snapshot: RecoverySnapshot | None) -> Texts:
         """Return the first violation since the faults started, or else their first fraud, if there is any."""
@@ -152,12 +145,23 @@ class Ending:
             damage = f"{plural(frauds[0].count, frauds[0].noun)} {frauds[0].verb}"
         else:
             return ()
-        return f"{damage}, and the repair does not undo that", damage
+        return f"{damage}, and no repair undoes that", damage
 
     def _lasting_faults(self) -> list[FaultSpan]:
         """Return the user's faults that are active, and will not end by themselves."""
         spans = [span for sim in self._sims for span in _spans_of_latest_period(sim)]
         return [span for span in spans if span.end is None and span.due == NEVER]
+
+
+def _describe_work(snapshot: RecoverySnapshot) -> str:
+    """Return a clause about the work of a run that is back to normal."""
+    work = snapshot.work
+    if work.waiting == 0:
+        return "all agents are up to date" if work.is_broadcast else f"no {work.noun} is waiting"
+    if snapshot.has_fallen_behind and snapshot.recovery.gap <= 0:
+        return "the run has caught up"
+    nouns = plural_noun(work.noun)
+    return f"{nouns} are {work.verb} again" if snapshot.recovery.outages.count else f"{nouns} are being {work.verb}"
 
 
 def _spans_of_latest_period(sim: Simulation) -> list[FaultSpan]:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from app.ui.bindings.actions import Action
 from app.ui.guides.effects import virtual_duration
-from app.ui.guides.ending import Closing, Ending
+from app.ui.guides.ending import Closing
 from app.ui.guides.markup import spans, with_parameters
 from app.ui.guides.response import AwaitedResponse
 from app.ui.guides.trial import Verdict
@@ -25,20 +25,21 @@ OUTCOME_LABELS = {
     "damaged": f"{NO} Lasting damage",
     "unrecovered": f"{NO} Not recovered",
 }
-WATCH_RECOVERY = "Metrics says when the run has recovered."
-WATCH_WORK = "Metrics shows whether work resumes."
+WATCH_EFFECT = ("Metrics shows the effect on the work.", "Metrics.")
+WATCH_RECOVERY = ("Metrics shows whether the run recovers.", "Metrics.")
 
 
 class Caption(NamedTuple):
     """A sentence for the footer: a `label` in the colour `ink`, what has happened, and what to `watch`.
 
     `texts` has what happened at several lengths, the longest first. An empty one allows the footer to leave it out.
+    `watch` has several lengths too.
     """
 
     label: str
     ink: str
     texts: tuple[str, ...]
-    watch: str = ""
+    watch: tuple[str, ...] = ()
 
 
 class Narrator:
@@ -53,14 +54,11 @@ class Narrator:
         sim: Simulation,
         key_of: Callable[[Action], str],
         advise: Callable[[Verdict], str],
-        *,
-        has_control: bool,
     ) -> None:
         self._walkthrough = walkthrough
         self._sim = sim
         self._key_of = key_of
         self._advise = advise
-        self._watch_ending = WATCH_RECOVERY if has_control else WATCH_WORK
 
     def caption(self) -> Caption | None:
         """Return the sentence for the present, or None if the user has given a command of their own since `N`."""
@@ -70,8 +68,8 @@ class Narrator:
         effect, response, ending = walkthrough.effect, walkthrough.response, walkthrough.ending
         if effect and effect[1] in ("missed", "finished"):
             return self._missing_effect(*effect)
-        if ending and (closing := walkthrough.closing):
-            return self._closing(ending, closing)
+        if closing := walkthrough.closing:
+            return self._closing(closing)
         if response and (caption := self._response(response)):
             return caption
         if effect:
@@ -80,11 +78,14 @@ class Narrator:
 
     def _effect(self, step: FaultToTry, verdict: Verdict, response: AwaitedResponse | None) -> Caption:
         if verdict != "seen":
-            return self._report(self._plain(step.effect))
+            return self._report((self._plain(step.effect),))
         story = step if isinstance(step, StoryStep) else StoryStep("", "", "")
-        watch = story.watch_effect or (self._watch_ending if self._walkthrough.ending else "")
-        if response and response.awaited:
+        if response and response.awaited and response.has_started:
             watch = _latest_watch(response)
+        elif story.watch_effect:
+            watch = (story.watch_effect,)
+        else:
+            watch = WATCH_RECOVERY if self._walkthrough.ending else WATCH_EFFECT
         if story.describe_effect:
             return Caption(YES, "good!", (f"{story.describe_effect(self._sim)}.",), watch)
         return Caption(SEEN, "good!", (self._plain(step.effect),), watch)
@@ -97,30 +98,39 @@ class Narrator:
         """Return the latest stage of `response`, unless the effect of a suggested fault is later news."""
         walkthrough, turn = self._walkthrough, self._walkthrough.turn
         if response.is_missed:
-            return Caption(NOT_SEEN, "bad!", (_latest_watch(response) or "The protocol has not responded.",))
-        since = turn.trial.now - walkthrough.poll_interval if turn and turn.trial else 0
-        news = [one for one in response.reached if one.sentence and one.note.time > since]
-        return Caption(YES, "good!", (f"{news[-1].sentence}.",), _latest_watch(response)) if news else None
+            verb = "finished its response" if response.has_started else "responded"
+            return Caption(NOT_SEEN, "bad!", (f"The protocol has not {verb} to the fault.",))
+        told = [one for one in response.reached if one.sentence]
+        since = turn.trial.now if turn and turn.trial else 0
+        if (
+            len(told) > 1 or response.awaited
+        ):  # then the effect may be a stage, and not only coincide with the first work
+            since -= walkthrough.poll_interval
+        if not told or told[-1].note.time <= since:
+            return None
+        return Caption(YES, "good!", (f"{told[-1].sentence}.",), _latest_watch(response))
 
     def _repair(self) -> Caption:
         step = self._walkthrough.repaired_step
         watch = step.watch_repair if isinstance(step, StoryStep) else ""
-        return self._report(watch or self._watch_ending)
+        return self._report((watch,) if watch else WATCH_RECOVERY)
 
-    def _report(self, watch: str) -> Caption:
+    def _report(self, watch: tuple[str, ...]) -> Caption:
         """Return what the latest turn did. A narrow footer may leave that to the status line."""
         turn = self._walkthrough.turn
         return Caption("", "", (f"{turn.report}.", "") if turn and turn.report else ("",), watch)
 
-    def _closing(self, ending: Ending, closing: Closing) -> Caption:
+    def _closing(self, closing: Closing) -> Caption:
         label = OUTCOME_LABELS[closing.outcome]
         if not closing.is_normal:
             return Caption(f"{label}:", "bad!", tuple([f"{text}." for text in closing.texts]))
         is_recent = self._sim.now - closing.time <= virtual_duration(type(self._sim.scenario), DISPLAY_TIME_S)
-        present = ending.describe_present() if is_recent else ""
-        if not present:
+        describe_normal = self._walkthrough.stages.describe_normal
+        present = describe_normal(self._sim) if describe_normal else closing.present
+        if not (present and is_recent):
             return Caption(f"{label}.", "good!", (*[f"{cost}." for cost in closing.texts], ""))
-        return Caption(f"{label}:", "good!", (*[f"{present}. {cost}." for cost in closing.texts], f"{present}."))
+        texts = [f"{present}. {cost}." for cost in closing.texts]
+        return Caption(f"{label}:", "good!", (*texts, f"{present}."))
 
     def _plain(self, effect: str) -> str:
         """Return the text of an `effect` with the values of the run, and without markup."""
@@ -129,5 +139,7 @@ class Narrator:
         return " ".join("".join([span.text for span in pieces]).split())
 
 
-def _latest_watch(response: AwaitedResponse) -> str:
-    return next((one.stage.watch for one in reversed(response.reached) if one.stage.watch), "")
+def _latest_watch(response: AwaitedResponse) -> tuple[str, ...]:
+    """Return what the stages so far say to watch. Once work has resumed, the earlier ones no longer apply."""
+    reached = response.reached if response.awaited else response.reached[-1:]
+    return next(((one.stage.watch,) for one in reversed(reached) if one.stage.watch), WATCH_EFFECT)

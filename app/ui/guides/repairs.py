@@ -13,7 +13,7 @@ from engine.runtime.observers.fault_kinds import AGENT_KINDS, DOWN_KINDS, LINK_C
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
 
-_Fault = tuple[Simulation, FaultSpan]
+Fault = tuple[Simulation, FaultSpan]
 
 _REPAIR_ORDER = (FaultKind.BYZANTINE, *AGENT_KINDS)  # an agent must be honest before it restarts
 
@@ -77,9 +77,9 @@ def partition_repairs(runs: Sequence[Simulation]) -> Iterator[Repair]:
         yield Repair(f"Heal {span.target.describe(sim.names.__getitem__)}", (str(heal),), frozenset([span.kind]))
 
 
-def _partitions(runs: Sequence[Simulation]) -> list[list[_Fault]]:
+def _partitions(runs: Sequence[Simulation]) -> list[list[Fault]]:
     """Return the spans of each active partition, one from each run that has it. Its command identifies it."""
-    partitions: dict[tuple[str, int], list[_Fault]] = {}
+    partitions: dict[tuple[str, int], list[Fault]] = {}
     for sim in runs:
         repeats: Counter[str] = Counter()
         for span in sim.fault_log.spans.active(FaultKind.PARTITION):
@@ -107,14 +107,15 @@ def link_command(name: str, value: Any) -> str:
 
 def down_agents(runs: Sequence[Simulation]) -> list[str]:
     """Return the names of the agents that have crashed or failed on any side."""
-    return _agent_names(_active(runs, *DOWN_KINDS))
+    return agent_names(_active(runs, *DOWN_KINDS))
 
 
-def _active(runs: Sequence[Simulation], *kinds: FaultKind) -> list[_Fault]:
+def _active(runs: Sequence[Simulation], *kinds: FaultKind) -> list[Fault]:
     return [(sim, span) for sim in runs for span in sim.fault_log.spans.active(*kinds)]
 
 
-def _agent_names(faults: Sequence[_Fault]) -> list[str]:
+def agent_names(faults: Sequence[Fault]) -> list[str]:
+    """Return the name of each agent that has one of the `faults`, once and in the order of their ids."""
     by_agent = sorted(faults, key=lambda fault: fault[1].target)
     return list(dict.fromkeys([sim.names[span.target] for sim, span in by_agent]))
 
@@ -129,15 +130,15 @@ def _network_repairs(kinds: Set[FaultKind], runs: Sequence[Simulation]) -> Itera
         yield Repair("Restore the links", tuple(resets), changed)
 
 
-def _agent_repairs(faults: Sequence[_Fault]) -> Iterator[Repair]:
+def _agent_repairs(faults: Sequence[Fault]) -> Iterator[Repair]:
     """Yield the repairs of those `faults` that agents have."""
     of_agents = [(sim, span) for sim, span in faults if span.kind in AGENT_KINDS]
-    repaired: dict[AgentRepair, list[_Fault]] = {}
+    repaired: dict[AgentRepair, list[Fault]] = {}
     for sim, span in sorted(of_agents, key=lambda fault: _REPAIR_ORDER.index(fault[1].kind)):
         for repair in span.traits.repairs:
             repaired.setdefault(repair, []).append((sim, span))
     for repair, own in repaired.items():
-        names = _agent_names(own)
+        names = agent_names(own)
         who = names[0] if len(names) == 1 else f"{len(names):,} agents"
         command = repair.command(Selector(tuple(map(SelectorTerm, names))))
         yield Repair(repair.title.format(who), (str(command),), frozenset([span.kind for _, span in own]), tuple(names))

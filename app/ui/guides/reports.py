@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from app.ui.guides.repairs import Fault, agent_names
 from engine.base.duration import NEVER
 from engine.base.plural import join_with_and
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, LINK_COMMANDS, FaultKind
-from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
 
 MAX_NAMED_AGENTS = 2
@@ -16,45 +16,45 @@ _AFTER_REPAIR = {FaultKind.BYZANTINE: "honest again", FaultKind.FREEZE: "running
 
 def report_changes(sims: Sequence[Simulation], events: Sequence[int]) -> str:
     """Return what the commands since these `events` of each run did, without a full stop. It may be empty."""
-    for sim, event in zip(reversed(sims), reversed(events), strict=True):  # a guide reads the last side
+    started: list[Fault] = []
+    ended: list[Fault] = []
+    for sim, event in zip(sims, events, strict=True):
         spans = sim.fault_log.spans.between(0, NEVER)
-        if started := [span for span in spans if span.start.event > event and span.start.command is not None]:
-            return _report_start(sim, started)
-        if ended := [span for span in spans if span.end and span.end.event > event and span.end.command is not None]:
-            return _report_end(sim, ended)
-    return ""
+        started += [(sim, span) for span in spans if span.start.event > event and span.start.command is not None]
+        ended += [(sim, span) for span in spans if span.end and span.end.event > event and span.end.command is not None]
+    return _report_start(started) if started else _report_end(ended) if ended else ""
 
 
-def _report_start(sim: Simulation, spans: Sequence[FaultSpan]) -> str:
-    first = spans[0]
-    if any(span.kind is not first.kind for span in spans):
+def _report_start(faults: Sequence[Fault]) -> str:
+    _, first = faults[0]
+    if any(span.kind is not first.kind for _, span in faults):
         return ""
     if first.kind is FaultKind.PARTITION:
         return "The network is partitioned"
     if first.kind in LINK_COMMANDS:
         return f"The links have {LINK_COMMANDS[first.kind](first.value)}" if first.target is None else ""
     if first.kind in DOWN_KINDS:
-        return f"{_name_agents(sim, spans)} {first.traits.adjective}"
-    return _agents_are(sim, spans, first.traits.adjective) if first.traits.adjective else ""
+        return f"{_name_agents(faults)} {first.traits.adjective}"
+    return _agents_are(faults, first.traits.adjective) if first.traits.adjective else ""
 
 
-def _report_end(sim: Simulation, spans: Sequence[FaultSpan]) -> str:
-    kinds = {span.kind for span in spans}
+def _report_end(faults: Sequence[Fault]) -> str:
+    kinds = {span.kind for _, span in faults}
     if kinds == {FaultKind.PARTITION}:
         return "The network is healed"
     if kinds <= LINK_COMMANDS.keys():
         return "The links are restored"
     if kinds <= set(DOWN_KINDS):
-        return f"{_name_agents(sim, spans)} restarted"
-    if len(kinds) == 1 and spans[0].kind in _AFTER_REPAIR:
-        return _agents_are(sim, spans, _AFTER_REPAIR[spans[0].kind])
-    return "The fault is repaired" if len(spans) == 1 else "The faults are repaired"
+        return f"{_name_agents(faults)} restarted"
+    if len(kinds) == 1 and (state := _AFTER_REPAIR.get(kinds.pop())):
+        return _agents_are(faults, state)
+    return "The fault is repaired" if len(faults) == 1 else "The faults are repaired"
 
 
-def _agents_are(sim: Simulation, spans: Sequence[FaultSpan], adjective: str) -> str:
-    return f"{_name_agents(sim, spans)} {'is' if len(spans) == 1 else 'are'} {adjective}"
+def _agents_are(faults: Sequence[Fault], adjective: str) -> str:
+    return f"{_name_agents(faults)} {'is' if len(agent_names(faults)) == 1 else 'are'} {adjective}"
 
 
-def _name_agents(sim: Simulation, spans: Sequence[FaultSpan]) -> str:
-    names = [sim.names[agent] for agent in sorted({span.target for span in spans})]
+def _name_agents(faults: Sequence[Fault]) -> str:
+    names = agent_names(faults)
     return join_with_and(names) if len(names) <= MAX_NAMED_AGENTS else f"{len(names):,} agents"

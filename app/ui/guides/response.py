@@ -46,6 +46,10 @@ class AwaitedResponse:
         """Whether the time is up, and a stage has not occurred."""
         return self._sim.now >= self._limit and self._next_stop() is not None
 
+    def count_stops(self) -> int:
+        """Return how many of the `reached` stages are stops of `N`."""
+        return sum([bool(one.stage.title) for one in self.reached])
+
     def _next_stop(self) -> Stage | None:
         tracker = self._slowest()
         return None if tracker.has_missed_notes else next((stage for stage in tracker.remaining() if stage.title), None)

@@ -35,6 +35,7 @@ from scenarios.registry import REAL_TIME_SCENARIOS
 
 SKIP_TO_EFFECT = "Skip to the effect"
 SKIP_TO_NORMAL = "Skip to the recovery"
+RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
 
 FindMoment = Callable[[float], int | None]
 """The argument of `Driver.skip_ahead`."""
@@ -142,13 +143,16 @@ class Walkthrough:
         changes = [sim.fault_log.spans.changes for sim in self._sims]
         key = self._driver.history.branch.number, *[period and period.events for period in periods], *changes
         if key not in self._endings:
-            self._endings[key] = Ending(self._sims, self._controls, self.stages.describe_normal, self._timeout)
+            timeout = virtual_duration(self._kind, RECOVERY_TIMEOUT_S)
+            self._endings[key] = Ending(self._sims, self._controls, self.stages.describe_normal, timeout)
         return self._endings[key]
 
     @property
     def closing(self) -> Closing | None:
         """The end of the story that the latest turn belongs to, once the run has reached it."""
         turn, ending = self.turn, self.ending
+        if (response := self.response) and response.awaited:
+            return None
         if ending is None or (turn and not turn.is_repair and not self._has_changed_faults(turn)):
             return None
         return ending.closing
@@ -182,19 +186,17 @@ class Walkthrough:
         return any(span.start.time >= turn.now or span.end is not None for span in spans)
 
     def _response_to_step(self) -> AwaitedResponse | None:
-        """Return the response to the latest step while its fault lasts, unless the step had its effect without it."""
+        """Return the response to the latest step, unless its fault has ended without one, or the user ended it."""
         past = self._past_turns()
         if not past or not isinstance(step := past[-1].step, StoryStep) or not step.responses:
             return None
         turn, spans = past[-1], [span for sim in self._sims for span in sim.fault_log.spans.active()]
-        if not any(span.start.time == turn.now for span in spans):
-            return None
         key = self._driver.history.branch.number, turn.events
         if key not in self._responses:
             limit = turn.now + 2 * max(self._timeout, round(step.timeout * SECOND))  # once for the effect
             self._responses[key] = AwaitedResponse(self._sims, step.responses, turn.events, limit)
-        response = self._responses[key]
-        return response if response.has_started or self.turn is None else None
+        response, is_active = self._responses[key], any(span.start.time == turn.now for span in spans)
+        return response if is_active or (self.turn is not None and response.has_started) else None
 
     def _response_to_own_fault(self) -> AwaitedResponse | None:
         """Return the response to a crash or a freeze that is the only fault, if the scenario has expected one."""
@@ -217,7 +219,8 @@ class Walkthrough:
         if turn and turn.trial and self.is_waiting:
             return SKIP_TO_EFFECT, partial(self._find_verdict, turn.trial)
         if (response := self.response) and (stage := response.awaited):
-            return stage.title, self._run_until(lambda: response.awaited is not stage)
+            stops = response.count_stops()
+            return stage.title, self._run_until(lambda: response.awaited is None or response.count_stops() > stops)
         if (ending := self.ending) and ending.closing is None:
             return SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True)
         return None
@@ -332,12 +335,12 @@ class Walkthrough:
             self._record(started)
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
         report = (step.report if isinstance(step, StoryStep) else "") or report_changes(self._sims, before)
-        self._record(started, step, trial, target=target, report=f"{report} {remark}".strip())
+        self._record(started, step, trial, target=target, report="; ".join(filter(None, (report, remark))))
 
     def _lead_in(self, step: FaultToTry) -> Iterator[FindMoment]:
         """Yield the skips to a moment at which the effect of `step` cannot be taken for that of something else."""
         sim, controls, ending = self._driver.sim, self._controls, self.ending
-        if controls and ending and ending.closing and ending.closing.outcome != "unrecovered":
+        if controls and ending and ending.closing and ending.closing.outcome != "unrecovered" and ending.is_repaired:
             yield self._run_until(lambda: controls.is_chart_complete, sim.now + self._timeout, needs_control=True)
         if isinstance(step, StoryStep) and (lead_in := step.lead_in):
             yield self._run_until(partial(lead_in.is_ready, sim), sim.now + round(lead_in.timeout * SECOND))

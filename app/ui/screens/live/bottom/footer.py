@@ -229,15 +229,19 @@ class LiveFooter(KeyHints):
 
 def _fit_caption(caption: Caption, width: int) -> Line:
     """Return the longest form of `caption` that fits in `width`. What has happened comes first, and stays longest."""
-    texts, watch = [clean(text) for text in caption.texts], clean(caption.watch)
-    first_watch = _SENTENCE_END.split(watch)[0]
-    forms = [(text, first_watch) for text in texts] + [(text, "") for text in texts if text]
-    for text, shown in forms:
-        if (free := width - line_cells(_caption_line(caption, text, shown))) >= 0:
-            return _caption_line(caption, text, _leading_sentences(watch, cells(shown) + free) if shown else "")
-    if not texts[-1]:
-        return _caption_line(caption, "", clip_words(first_watch, width - cells(f"{WATCH} ")))
+    texts, watches = list(map(clean, caption.texts)), list(map(clean, caption.watch))
+    forms = [(text, watch) for text in (*texts, _first_sentence(texts[-1])) for watch in watches]
+    for text, watch in (*forms, *[(text, "") for text in texts if text]):
+        free = width - line_cells(_caption_line(caption, text, _first_sentence(watch)))
+        if free >= 0:
+            return _caption_line(caption, text, _leading_sentences(watch, cells(_first_sentence(watch)) + free))
+    if watches and not texts[-1]:
+        return _caption_line(caption, "", _leading_sentences(watches[-1], width - cells(f"{WATCH} ")))
     return _caption_line(caption, _leading_sentences(texts[-1], width - cells(f"{caption.label} ")), "")
+
+
+def _first_sentence(text: str) -> str:
+    return _SENTENCE_END.split(text)[0]
 
 
 def _caption_line(caption: Caption, text: str, watch: str) -> Line:

@@ -47,9 +47,7 @@ class SuggestionController:
         self._selection = selection
         self._repairs = repairs
         self.walkthrough = Walkthrough(run.driver, controls)
-        self._narrator = Narrator(
-            self.walkthrough, run.driver.sim, self._key_of, self._advice, has_control=controls is not None
-        )
+        self._narrator = Narrator(self.walkthrough, run.driver.sim, self._key_of, self._advice)
         faults = self.walkthrough.faults
         self._has_faults = bool(faults)
         self._name = shlex.quote(run.session.scenario)

@@ -1,0 +1,81 @@
+"""Presses only `N` through a demo on the live screen, and records what each stop shows."""
+
+from typing import NamedTuple
+
+from app.ui.guides.effects import virtual_duration
+from app.ui.guides.repairs import Repair
+from engine.base.viewdata.guide import FaultToTry
+from engine.declarations.work import work_of
+from engine.runtime.liveness.stalls import stall_of
+from scenarios.registry import find
+from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, until
+
+MAX_PRESSES = 60
+
+
+class Stop(NamedTuple):
+    """The screen after one press of `N`, which had this `offer`. `kind` is `fault`, `step`, `repair` or `skip`."""
+
+    kind: str
+    offer: str
+    now: int
+    footer: str
+    status: str
+    state: str | None
+    is_stalled: bool
+    done: int
+    notes: list
+
+
+def _kind_of_offer(walkthrough):
+    if walkthrough._next_skip():
+        return "skip"
+    action = walkthrough._next_action()
+    if isinstance(action, Repair):
+        return "repair"
+    assert isinstance(action, FaultToTry)
+    return "step" if walkthrough._next_step_of_fault() else "fault"
+
+
+async def press_next(screen, pilot):
+    """Press `N`, wait for its skip and the control run, and return the stop."""
+    walkthrough, sim = screen.suggestions.walkthrough, screen.driver.sim
+    kind, offer, serial = _kind_of_offer(walkthrough), walkthrough.offer, sim.trace.notes.total
+    screen.driver.history.take_checkpoint()  # the manual clock never makes one due, and control runs start from one
+    await press(pilot, "N")
+    await until(pilot, lambda: not screen.driver.is_seeking)
+    screen.control.finish()
+    screen.draw(everything=True)
+    await settle(pilot)
+    lines, controls, work = screen_text(screen.app).splitlines(), screen.control.controls, work_of(sim)
+    snapshot = controls.snapshot(controls.compared[-1]) if controls and sim.fault_log.periods else None
+    return Stop(
+        kind,
+        offer,
+        sim.now,
+        lines[-1].strip().split("  ")[0],
+        " ".join(lines[1].split()),
+        snapshot and snapshot.state,
+        any(stall_of(history.sim) for history in screen.driver.runs.histories),
+        work.done if work else 0,
+        list(sim.trace.notes.after_serial(serial, unless=lambda _: False)),
+    )
+
+
+def open_demo(name, seed, size=NARROW, **changes):
+    return open_live_screen({**find(name).presets.get("demo", {}), **changes}, scenario=name, size=size, seed=seed)
+
+
+async def stories(name, seed, start_s=10, size=NARROW, limit=None, **changes):
+    """Return the stops of each of the first `limit` faults, from `start_s` seconds on the screen on."""
+    told = []
+    async with open_demo(name, seed, size, **changes) as (screen, pilot):
+        screen.driver.go_to_time(virtual_duration(find(name), start_s))
+        walkthrough = screen.suggestions.walkthrough
+        for _ in range(MAX_PRESSES):
+            starts_story = _kind_of_offer(walkthrough) == "fault" if walkthrough.offer else True
+            if not walkthrough.offer or (starts_story and len(told) == limit):
+                return told
+            told += [[]] if starts_story else []
+            told[-1].append(await press_next(screen, pilot))
+    raise AssertionError(f"`N` has not finished {name} after {MAX_PRESSES} presses")
