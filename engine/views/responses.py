@@ -93,6 +93,7 @@ class ResponseTracker:
 
     def _fields_of(self, note: Noted[Any]) -> SimpleNamespace:
         """Return the fields of `note` and its author `who`, with the names of agents in place of their ids."""
-        names, agents = self._sim.names, agent_id_fields(type(note.data))
+        kind: type = type(note.data)
+        names, agents = self._sim.names, agent_id_fields(kind)
         fields = {name: names[value] if name in agents else value for name, value in note.data.items()}
         return SimpleNamespace(**fields, who=author_name(self._sim, note))

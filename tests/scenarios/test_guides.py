@@ -25,6 +25,7 @@ from app.ui.guides.walkthrough import Walkthrough
 from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.errors import CommandError
 from engine.base.viewdata.chart_guides import EVERY_CHART, VIOLATION
+from engine.base.viewdata.guide import FaultToTry
 from engine.base.viewdata.main_view import Lifelines
 from engine.views.badges import active_faults
 from engine.views.framing import Framer
@@ -168,6 +169,11 @@ def check_faults_in_order(name, seed, preset="demo", *, pauses=True):
     faults_at_start = {fault.kind for sim in sims for fault in active_faults(sim, is_plain=True)}
     seen = []
     while offer := walkthrough.offer:
+        if walkthrough._next_skip():  # the response or the recovery
+            walkthrough.advance()
+            continue
+        if isinstance(action := walkthrough._next_action(), FaultToTry):
+            walkthrough._take_skips(walkthrough._lead_in(action), lambda commands: commands())
         controls = [] if pauses else [history.copy_at_position().sim for history in driver.runs.histories]
         walkthrough.advance()
         if walkthrough.is_waiting:

@@ -62,14 +62,14 @@ async def press_next(screen, pilot):
     )
 
 
-def open_demo(name, seed, size=NARROW, **changes):
-    return open_live_screen({**find(name).presets.get("demo", {}), **changes}, scenario=name, size=size, seed=seed)
+def open_demo(name, seed, size=NARROW, **options):
+    return open_live_screen(dict(find(name).presets.get("demo", {})), scenario=name, size=size, seed=seed, **options)
 
 
-async def stories(name, seed, start_s=10, size=NARROW, limit=None, **changes):
+async def stories(name, seed, start_s=10, size=NARROW, limit=None):
     """Return the stops of each of the first `limit` faults, from `start_s` seconds on the screen on."""
     told = []
-    async with open_demo(name, seed, size, **changes) as (screen, pilot):
+    async with open_demo(name, seed, size) as (screen, pilot):
         screen.driver.go_to_time(virtual_duration(find(name), start_s))
         walkthrough = screen.suggestions.walkthrough
         for _ in range(MAX_PRESSES):

@@ -125,12 +125,15 @@ class Demo:
 
 
 def follow_suggestions(name, seed, score, *, with_innocent):
-    """Ask at each stop of `N`, and five seconds on the screen after each repair."""
+    """Ask at the effect of each step of `N`, and five seconds on the screen after each repair."""
     demo, number = Demo(name, seed), seed
-    guide = Walkthrough(demo.driver)
+    guide = Walkthrough(demo.driver, demo.controls)
     while guide.offer:
         demo.history.take_checkpoint()
-        action = guide._next_action()
+        action = None if guide._next_skip() else guide._next_action()
+        if action is None:
+            guide.advance()
+            continue
         if isinstance(action, Repair):
             guide.advance()
             demo.wait(5)
@@ -139,7 +142,7 @@ def follow_suggestions(name, seed, score, *, with_innocent):
                 number += 1
                 demo.add_innocent(INNOCENT[number % len(INNOCENT)])
                 demo.wait(1)
-            guide._run_step(action, "")
+            guide._take_skips(guide._run_step(action, ""), lambda commands: commands())
             while guide.is_waiting:
                 guide.advance()
         demo.ask(score)

@@ -110,8 +110,10 @@ class Walkthrough:
     @property
     def repaired_step(self) -> FaultToTry | None:
         """The step that the latest turn has repaired, if it is a repair that directly follows one."""
-        past = self._past_turns()
-        return past[-2].step if len(past) > 1 and past[-1].is_repair and self.turn is not None else None
+        turn = self.turn
+        if turn is None or not turn.is_repair:
+            return None
+        return next((one.step for one in reversed(self._past_turns()) if one.inputs != turn.inputs), None)
 
     @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:

@@ -189,8 +189,8 @@ class InspectScreen(ModalScreen[None]):
         if any(action.id == one.id for one in INSPECT_FAULTS):
             await self.run_action(action.action)
         elif action.id == "next-fault":  # its offer is in view, and the inspector would hide its story
-            await self.dismiss()
-            await self._host.app.screen.run_action(action.action)
+            self.dismiss()
+            self.app.call_later(self.app.screen.run_action, action.action)
         elif not self._host.refuse_if_read_only():
             advice = f"Press {BY_ID['inspect.close'].target} to close it, then {action.target}."
             self._host.refuse(f"“{action.label}” is not available in the inspector.", advice=advice)

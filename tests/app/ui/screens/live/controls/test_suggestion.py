@@ -6,6 +6,7 @@ import itertools
 
 import pytest
 
+from app.runs.control_run.controls import ControlRuns
 from app.runs.live.launch import start_session
 from app.runs.live.pacing.driver import SEEK_BUDGET_S
 from app.runs.live.session import Session
@@ -46,7 +47,7 @@ def test_a_member_is_dead_in_every_view_when_that_is_seen(seed):
 @pytest.mark.parametrize(
     ("name", "script", "repair"),
     [
-        ("pbft", "at 2s crash primary", "Restart r0"),
+        ("pbft", "at 2s crash r3", "Restart r3"),
         ("gossip", "at 2s partition a-0[1-8] | *", "Heal"),
         ("gossip", "at 1s loss 40%\nat 2s freeze a-01", "Repair the faults"),
         ("scaling", "at 2.9s kill 2", "Restart 2 agents"),
@@ -56,13 +57,15 @@ def test_the_offer_is_the_repair_of_the_faults_of_a_script(name, script, repair)
     kind = find(name)
     session = Session(name, kind.presets["demo"], 1, script=tuple(read_script(script, kind)), paused=True)
     driver = start_session(session, Clock())
-    walkthrough = Walkthrough(driver)
+    walkthrough = Walkthrough(driver, ControlRuns(driver.history))
     first = walkthrough.faults[0].title
     assert walkthrough.offer == first
     driver.go_to_time(3 * SECOND)
     assert walkthrough.offer == repair
     walkthrough.advance()
-    assert walkthrough.offer == first and not list(built_in_faults(driver.sim))
+    assert walkthrough.offer == "Skip to the recovery" and not list(built_in_faults(driver.sim))
+    walkthrough.advance()
+    assert walkthrough.offer == first
     driver.go_to_time(3 * SECOND - 1)
     assert walkthrough.offer == repair
 
@@ -86,27 +89,26 @@ async def go_to_time(screen, pilot, now):
 
 @pytest.mark.parametrize("size", [NARROW, WIDE])
 async def test_key_next_fault_follows_the_run_through_a_fault_its_repair_and_rewinds(size):
-    effect = "The backups time out and change the view."
     async with open_live_screen(**PBFT, size=size) as (screen, pilot):
         sim = screen.sim
         await go_to_time(screen, pilot, SECOND)
         assert offer(screen) == "N Crash the primary" and "c Crash" in footer(screen)
         await press(pilot, "N")
-        assert sim.lifecycle.is_down(sim.ids["r0"])
-        assert offer(screen) == "N Skip ahead" and footer(screen).startswith(f"Watch: {effect}")
+        assert sim.lifecycle.is_down(sim.ids["r0"]) and offer(screen) == "N Skip to the effect"
+        assert footer(screen).startswith("r0 crashed. Watch: The backups time out and change the view.")
         await press(pilot, "N")
         changed = next(note.time for note in sim.trace.notes if note.kind == "new-view")
         seen = sim.now
         assert 0 <= seen - changed < SECOND // 10
-        assert offer(screen) == "N Restart r0" and footer(screen).startswith(f"✓ Seen: {effect}")
+        assert offer(screen) == "N Skip to the first reply" and footer(screen).startswith("✓ r1 took over")
         await go_to_time(screen, pilot, seen + SECOND)
         await press(pilot, "N")
         assert not sim.lifecycle.is_down(sim.ids["r0"])
-        assert offer(screen) == "N Partition the replicas" and "c Crash" in footer(screen)
+        assert offer(screen) == "N Skip to the recovery" and footer(screen).startswith("r0 restarted. Watch:")
 
         for now, expected in (
-            (changed - 1, ("N Skip ahead", "Watch:")),
-            (seen, ("N Restart r0", "✓ Seen:")),
+            (changed - 1, ("N Skip to the effect", "r0 crashed. Watch:")),
+            (seen, ("N Skip to the first reply", "✓ r1 took over")),
             (SECOND // 2, ("N Crash the primary", "space")),
         ):
             await go_to_time(screen, pilot, now)
@@ -116,22 +118,24 @@ async def test_key_next_fault_follows_the_run_through_a_fault_its_repair_and_rew
         await go_to_time(screen, pilot, seen)
         assert offer(screen) == "N Heal" and "c Crash" in footer(screen)
         await press(pilot, "x")
-        assert offer(screen) == "N Restart r0" and footer(screen).startswith("✓ Seen:")
+        assert offer(screen) == "N Skip to the first reply" and footer(screen).startswith("✓ r1 took over")
         await press(pilot, "escape")
-        assert offer(screen) == "N Restart r0" and "c Crash" in footer(screen)
+        assert offer(screen) == "N Skip to the first reply" and "c Crash" in footer(screen)
 
 
 async def test_the_effect_is_found_when_the_user_jumps_past_it():
     async with open_live_screen(**PBFT) as (screen, pilot):
         await press(pilot, "N")
         await go_to_time(screen, pilot, 10 * SECOND)
-        assert footer(screen).startswith("✓ Seen:")
+        assert "has the first answer of view 1" in footer(screen) and offer(screen) == "N Restart r0"
 
 
-async def test_a_repair_by_hand_leads_to_the_next_fault():
+async def test_a_repair_by_hand_leads_to_the_recovery_and_the_next_fault():
     async with open_live_screen(find("gossip").presets["demo"]) as (screen, pilot):
         await press(pilot, "N", "h")
-        assert offer(screen) == "N Lose most messages"
+        assert offer(screen) == "N Skip to the recovery" and "c Crash" in footer(screen)
+        await press(pilot, "N")
+        assert offer(screen) == "N Lose most messages" and footer(screen).startswith("✓ Re")
 
 
 async def test_a_scenario_without_a_guide_gets_the_default_faults_and_their_repairs(monkeypatch):
@@ -139,10 +143,11 @@ async def test_a_scenario_without_a_guide_gets_the_default_faults_and_their_repa
     async with open_live_screen(size=NARROW) as (screen, pilot):
         await press(pilot, "down")
         offers = []
-        for _ in range(6):
+        for _ in range(9):
             offers.append(offer(screen).removeprefix("N "))
             await press(pilot, "N")
-        assert offers[1::2] == ["Restart a-02", "Heal", "Restore the links"]
+        assert offers[1::3] == ["Restart a-02", "Heal", "Restore the links"]
+        assert offers[2::3] == 3 * ["Skip to the recovery"]
         assert offer(screen) == "No more faults" and not screen.run.framer.status().faults
 
 
@@ -165,7 +170,7 @@ async def test_a_condition_that_was_already_true_is_not_called_seen(monkeypatch)
     monkeypatch.setattr(find("gossip"), "guide", Guide(faults=(fault,)), raising=False)
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "N", "N")
-        assert footer(screen).startswith("Watch:") and offer(screen) == "N Restart a-01"
+        assert footer(screen).startswith("a-01 crashed. Watch:") and offer(screen) == "N Restart a-01"
 
 
 async def test_a_users_binding_keeps_the_key(tmp_path):
@@ -189,7 +194,7 @@ async def test_the_footer_names_the_agent_that_a_fault_selects():
         await press(pilot, "N")
         sim = screen.sim
         [crashed] = [sim.names[one] for one in sim.present() if sim.lifecycle.is_down(one)]
-        assert footer(screen).startswith(f"Watch: The coordinator suspects {crashed} ")
+        assert f"Watch: The coordinator declares {crashed} dead." in footer(screen)
 
 
 async def test_a_run_that_has_finished_says_so_and_names_the_demo():
@@ -209,4 +214,4 @@ def test_one_skip_reaches_the_effect_on_a_slow_machine_and_keeps_the_run_playing
     assert driver.is_seeking
     while driver.is_seeking:
         driver._run_slice(SEEK_BUDGET_S)
-    assert (walkthrough.effect[1], walkthrough.offer, driver.paused) == ("seen", "Restart r0", paused)
+    assert (walkthrough.effect[1], walkthrough.offer, driver.paused) == ("seen", "Skip to the first reply", paused)
