@@ -61,7 +61,7 @@ def failover_wait(sim: Simulation, managers: list[Manager]) -> Wait | None:
         if not standby.acting and sim.lifecycle.is_up(standby.id) and has_majority(sim, standby):
             heard = standby.last_heartbeat.get(standby.market, standby.started)
             if timer := timeout_countdown(standby, WATCH_TIMER, heard, standby.election_timeout):
-                texts = f"without a heartbeat, {standby.name} claims leadership in", "no heartbeat: election in"
+                texts = f"without a heartbeat, {standby.name} claims leadership in", "if no heartbeat, election in"
                 found.append(Wait(texts, timer))
     return soonest(found)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Collection, Hashable
 
 from engine.base.viewdata.main_view import Countdown
 from engine.declarations.agent import Agent
@@ -32,3 +32,15 @@ def silence_countdown(
 def can_exchange(sim: Simulation, agent: int, other: int) -> bool:
     """Return whether both agents are running, and no partition blocks either direction between them."""
     return not is_silent(sim, agent, other) and not is_silent(sim, other, agent)
+
+
+def describe_isolation(sim: Simulation, agent: int, peers: Collection[int], noun: str) -> str:
+    """Return a predicate such as `hears from no worker`, or "" if `agent` can exchange messages with one of `peers`."""
+    if not peers or any(can_exchange(sim, agent, peer) for peer in peers):
+        return ""
+    running = [peer for peer in peers if sim.lifecycle.is_up(peer)]
+    if all(is_silent(sim, agent, peer) for peer in running):
+        return f"can reach no {noun}"
+    if all(is_silent(sim, peer, agent) for peer in running):
+        return f"hears from no {noun}"
+    return f"hears from no {noun} that it reaches"

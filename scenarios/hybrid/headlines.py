@@ -50,7 +50,7 @@ def _view_change_headline(sim: Simulation, node: CommitteeNode) -> Iterator[Head
             primary = holders[replica.primary_of(replica.view)]
             wait = view_change_wait(member.name, replica, timer)
             if is_silent(sim, primary, member.id):
-                causes[wait] = f"its primary {sim.names[primary]} is unreachable"
+                causes[wait] = f"{member.name} does not hear its primary {sim.names[primary]}"
             elif timer.duration - timer.remaining > late_after(member.group):
                 causes[wait] = "a request is late"
     if first := soonest(causes):

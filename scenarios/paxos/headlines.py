@@ -30,7 +30,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     if proposers and not any(_reaches_quorum(sim, proposer) for proposer in proposers):
         reached = max([_reached_acceptors(sim, proposer) for proposer in proposers])
         quorum = max(sim.params.phase1_quorum, sim.params.phase2_quorum)
-        full = f"No quorum: a proposer reaches at most {plural(reached, 'acceptor')} and needs {quorum}"
+        full = f"No quorum: a proposer gets replies from at most {plural(reached, 'acceptor')} and needs {quorum}"
         yield Headline((full, "No quorum"), "warn", NO_QUORUM_RANK, "heal" if sim.network.cuts else "")
     elif len(failing) > 1 or any(proposer.failed_ballots >= LONE_FAILED_BALLOTS for proposer in failing):
         yield _failed_ballots_headline(sim, failing)
@@ -57,7 +57,9 @@ def _lost_leader_headline(sim: Simulation, stranded: Sequence[MultiProposer]) ->
     for proposer in stranded:
         if wait := _next_timeout([proposer]):
             leader = sim.name_of(proposer.leader)
-            texts = status_texts(f"{proposer.name} cannot reach its leader {leader}", wait, f"{leader} unreachable")
+            is_one_way = sim.lifecycle.is_up(proposer.leader) and not sim.network.blocks(proposer.id, proposer.leader)
+            problem, state = ("does not hear", "silent") if is_one_way else ("cannot reach", "unreachable")
+            texts = status_texts(f"{proposer.name} {problem} its leader {leader}", wait, f"{leader} {state}")
             yield Headline(texts, "warn", LOST_LEADER_RANK)
             return
 

@@ -13,7 +13,7 @@ from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reason
 from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts, timer_countdown
-from scenarios.common.silence import can_exchange
+from scenarios.common.silence import describe_isolation
 from scenarios.scaling import cluster, waiting
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.why import attacks, autoscaler, load, obstacles, status
@@ -35,8 +35,8 @@ def explained_headlines(sim: Simulation) -> Iterator[ExplainedHeadline]:
         brief = "the coordinator is down"
         headline = Headline((f"{brief}: no tasks are assigned and no results accepted", brief), "warn", BACKLOG_RANK)
         yield ExplainedHeadline(headline, partial(status.stopped_manager, manager=cluster.coordinator(sim)))
-    elif sim.network.cuts and _is_cut_off(sim):
-        texts = ("the coordinator can reach no worker", "no worker is reachable")
+    elif sim.network.cuts and (isolation := _isolation_of_coordinator(sim)):
+        texts = (f"the coordinator {isolation}", "coordinator cut off")
         yield ExplainedHeadline(Headline(texts, "warn", BACKLOG_RANK, "heal"), status.cut_off_coordinator)
     else:
         queued, ready = cluster.count_queued(sim), cluster.records_in_state(sim, "ready")
@@ -69,9 +69,8 @@ def _attack_headlines(sim: Simulation) -> Iterator[ExplainedHeadline]:
         yield ExplainedHeadline(Headline(texts, "warn", ATTACK), partial(attacks.attack, agent=agent))
 
 
-def _is_cut_off(sim: Simulation) -> bool:
-    records = cluster.coordinator(sim).records
-    return bool(records) and not any(can_exchange(sim, COORDINATOR, worker) for worker in records)
+def _isolation_of_coordinator(sim: Simulation) -> str:
+    return describe_isolation(sim, COORDINATOR, cluster.coordinator(sim).records, "worker")
 
 
 def _backlog_headline(sim: Simulation, queued: str) -> ExplainedHeadline:

@@ -163,7 +163,7 @@ def test_finality_counts_down_to_pbfts_view_change():
 def test_a_hybrid_committee_counts_down_to_its_view_change():
     sim = after("hybrid", 1, [(3, "crash miner-1"), (3, "pay miner-2 miner-3 1")], 4, mode="committee")
     timer = status_timer(sim)
-    assert timer.text.startswith("Committee 0 waits: its primary miner-1 is unreachable")
+    assert timer.text.startswith("Committee 0 waits: ") and "does not hear its primary miner-1" in timer.text
     assert timer.ends_after(time_of_next(sim, "wants-view"))
 
 

@@ -59,4 +59,4 @@ def test_paxos_blames_a_missing_quorum_and_not_a_duel():
     sim.apply("crash a-1,a-2,a-3")
     sim.run(until=4)
     [line] = sim.scenario.headlines(sim)
-    assert line.texts[0] == "No quorum: a proposer reaches at most 2 acceptors and needs 3"
+    assert line.texts[0] == "No quorum: a proposer gets replies from at most 2 acceptors and needs 3"

@@ -1,8 +1,9 @@
-"""The status line during a view change that cannot succeed."""
+"""The status line during a view change that cannot succeed, and while a request is late."""
 
 from __future__ import annotations
 
 from scenarios.pbft.headlines import headlines
+from tests.support.demos import recorded_demo
 from tests.support.handlers import expire, started_run
 
 
@@ -13,3 +14,10 @@ def test_a_silent_next_primary_is_named() -> None:
         expire(backup, "progress")
     [headline] = headlines(sim)
     assert headline.texts[0].startswith("Next primary r1 is silent")
+
+
+def test_a_client_with_one_of_two_replies_has_too_few() -> None:
+    (sim,) = recorded_demo("pbft", 17361, "at 1.65s loss 50%")
+    sim.run(until=2.09)
+    [headline] = headlines(sim)
+    assert len(sim.agents[sim.ids["c-1"]].results) == 1 and headline.texts[-1] == "Too few replies to c-1"

@@ -114,6 +114,12 @@ def test_the_coordinator_is_cut_off_only_if_it_reaches_no_worker() -> None:
     ]
 
 
+def test_a_coordinator_whose_tasks_arrive_only_hears_nothing() -> None:
+    sim = started_run("scaling")
+    sim.apply("partition * > coordinator")
+    assert [line.texts[0] for line in headlines(sim)] == ["the coordinator hears from no worker"]
+
+
 @pytest.mark.parametrize(
     ("mode", "text"),
     [

@@ -23,7 +23,7 @@ class Wait(Struct, frozen=True):
     """A timer that progress depends on, and what happens when it expires.
 
     Attributes:
-        texts: Its wordings, longest first. Each leads up to the remaining time, as in "no heartbeat: election in".
+        texts: Its wordings, longest first. Each leads up to the remaining time, as in "if no heartbeat, election in".
             If the outcome has a condition, each wording names it.
         timer: The timer.
         tone: Its colour.
