@@ -38,6 +38,11 @@ def faults_of(evidence: RunEvidence, agent: int, since: int, *kinds: FaultKind) 
     return [span for span in spans if span.target == agent]
 
 
+def is_over(evidence: RunEvidence, span: FaultSpan) -> bool:
+    """Return whether a sentence about the fault `span` needs the past tense."""
+    return evidence.is_past or span.end is not None
+
+
 def own_fault(evidence: RunEvidence, agent: int, since: int, *kinds: FaultKind) -> str:
     """Return a clause about the latest of the `faults_of` the `agent`, or "" if it has had none."""
     spans = faults_of(evidence, agent, since, *kinds)

@@ -46,10 +46,12 @@ class HarmSearch:
         # that many within the limit of events stays in every replay, and counts as untested.
         first_event = max(self.replays.earliest_event, history.sim.events - self.replays.events_left // MIN_REPLAYS)
         self._faults = [fault for fault in faults if fault.start_event >= first_event]
+        self._has_older_faults = len(self._faults) < len(faults)
         self._untested_count = len(faults)
         self._readings_cache: dict[tuple[int, frozenset[int], int], list[ReplayReading]] = {}
         self._readings_in_run: list[ReplayReading] = []
         self._sizes_in_run: Sequence[float] = ()
+        self._sizes_without_faults: Sequence[float] = ()
         self._evidence: list[HarmEvidence] = []
         self._fallback_answer = "The cause is unknown."
 
@@ -86,21 +88,22 @@ class HarmSearch:
     def _search(self) -> Steps[None]:
         self._readings_in_run = yield from self._replay(self._plan_without([]))
         self._sizes_in_run = self._sizes(self._readings_in_run)
-        sizes_without_faults = yield from self._measure(self._plan_without(self._faults))
-        min_effects = self._min_effects(sizes_without_faults)
+        self._sizes_without_faults = yield from self._measure(self._plan_without(self._faults))
+        min_effects = self._min_effects()
         for fault in reversed(self._faults):  # the latest first, because its replays are the shortest
             if evidence := (yield from self._test_necessity(fault, min_effects)):
                 self._evidence.insert(0, evidence)
             self._untested_count -= 1
         if not self._evidence:
-            yield from self._answer_about_all_faults(sizes_without_faults, min_effects)
+            yield from self._answer_about_all_faults(min_effects)
 
-    def _min_effects(self, sizes_without_faults: Sequence[float]) -> dict[int, float]:
+    def _min_effects(self) -> dict[int, float]:
         """Return by how much a cause must change each harm, by the index of its gauge.
 
         A harm that is at least as large without the tested faults has no entry, because they have not caused it.
         """
-        excesses = [in_run - without for in_run, without in zip(self._sizes_in_run, sizes_without_faults, strict=True)]
+        sizes = zip(self._sizes_in_run, self._sizes_without_faults, strict=True)
+        excesses = [in_run - without for in_run, without in sizes]
         return {
             index: max(MIN_SHARE * excess, self._gauges[index].min_effect)
             for index, excess in enumerate(excesses)
@@ -125,11 +128,9 @@ class HarmSearch:
         comparison = yield from compare_seeds(self._measure, without.with_fault(), without, reduced_harms)
         return self._evidence_for([fault], sizes, comparison.harm_index) if comparison.is_clear else None
 
-    def _answer_about_all_faults(
-        self, sizes_without_faults: Sequence[float], min_effects: Mapping[int, float]
-    ) -> Steps[None]:
+    def _answer_about_all_faults(self, min_effects: Mapping[int, float]) -> Steps[None]:
         """Set the answer if no single fault is needed: several are each enough, or the replays show no cause."""
-        faults = self._faults
+        faults, sizes_without_faults = self._faults, self._sizes_without_faults
         them = "the faults" if len(faults) > 1 else "the fault"
         if not min_effects:
             harm = self._quantity(0, faults).clause(sizes_without_faults[0])
@@ -172,6 +173,7 @@ class HarmSearch:
     def _evidence_for(
         self, faults: Sequence[RecordedFault], sizes_without: Sequence[float], harm_index: int
     ) -> HarmEvidence:
+        leaves_harm = sizes_without[harm_index] > self._sizes_without_faults[harm_index]
         return HarmEvidence(
             faults,
             self._quantity(harm_index, faults),
@@ -179,6 +181,7 @@ class HarmSearch:
             size_without=sizes_without[harm_index],
             has_other_faults=len(faults) < len(self._faults),
             effect=self._gauges[harm_index].effect(self._readings_in_run[-1].work),
+            has_other_causes=leaves_harm or self._has_older_faults,
         )
 
     def _quantity(self, harm_index: int, faults: Sequence[RecordedFault]) -> Quantity:

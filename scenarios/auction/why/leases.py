@@ -25,6 +25,7 @@ from scenarios.common.reason_facts import (
     clock_moment,
     faults_of,
     is_disturbed,
+    is_over,
     last_delivered,
     latest_note,
     own_fault,
@@ -137,7 +138,10 @@ def delayed_work(evidence: RunEvidence, holder: int, since: int) -> Points:
     """Yield the fault that has kept `holder` from finishing the work that it began at `since` (µs)."""
     attacks = faults_of(evidence, holder, since, FaultKind.BYZANTINE)
     if attacks and attacks[-1].value == "defaulter":
-        yield f"As a defaulter, {evidence.names([holder])} underbids and reports progress, but never finishes."
+        action = "underbids and reports progress, but never finishes"
+        if is_over(evidence, attacks[-1]):
+            action = "underbid and reported progress, but never finished"
+        yield f"As a defaulter, {evidence.names([holder])} {action}."
     elif fault := own_fault(evidence, holder, since, FaultKind.SLOWDOWN, FaultKind.FREEZE):
         yield f"{fault}, but its bids promise its normal speed."
 
@@ -235,7 +239,7 @@ def returned_task(evidence: RunEvidence, note: Noted[notes.GivenBack]) -> Points
     else:
         yield _missing_skill(winner.name, award.task)
     if any(span.value == "overbidder" for span in faults_of(evidence, winner.id, awarded, FaultKind.BYZANTINE)):
-        yield f"As an overbidder, {winner.name} underbids for every task, even without a free slot or the skill."
+        yield f"As an overbidder, {winner.name} underbid for every task, even without a free slot or the skill."
 
 
 def _expired_bid(evidence: RunEvidence, manager: Manager, award: TaskAward) -> Points:

@@ -68,11 +68,12 @@ def trust_rule(params: AuctionParams) -> str:
     return f"A manager {verb} each bid by its trust in the bidder. A failed award lowers that trust."
 
 
-def fake_bid(manager: Manager) -> Statement:
-    """State how `manager` profits as a shill."""
+def fake_bid(manager: Manager, *, is_past: bool = False) -> Statement:
+    """State how `manager` profits as a shill, or how it did in an award that `is_past`."""
+    fakes, keeps = ("faked", "kept") if is_past else ("fakes", "keeps")
     return by_rule(
         "Bids are sealed, so a winner cannot check the second price.",
-        f"As a shill, {manager.name} fakes a second bid that equals the winning one, and keeps the difference.",
+        f"As a shill, {manager.name} {fakes} a second bid equal to the winning one, and {keeps} the difference.",
     )
 
 
@@ -86,7 +87,7 @@ def _price(manager: Manager, record: TaskRecord, reasons: RoundReasons) -> State
     if record.rule == "first-price":
         return by_rule(f"The {best} bid wins, and sets the price.")
     if manager.mode == "shill":
-        return fake_bid(manager)
+        return fake_bid(manager, is_past=True)
     if record.price == manager.price_at_step(record.task, 0):
         return by_rule(f"A winner without a close rival gets the {worst} price that the manager accepts.")
     rule = f"The {best} bid wins, and the price is the {worst} bid with which it would still have won."
@@ -269,7 +270,7 @@ def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
     window = _window_from(evidence, manager, name, calls.messages[0].sent) if calls.messages else manager.bid_window
     yield by_rule(window_rule(window), f"{bidder.name}{asked} bid for {name} arrived at {time}.")
     if bidder.mode == "late":
-        yield f"In the mode late, {bidder.name} holds each bid back for longer than that."
+        yield f"In the mode late, {bidder.name} held each bid back for longer than that."
     else:
         yield from filter(is_disturbed, (calls, bids))
 

@@ -63,12 +63,13 @@ def attack(evidence: RunEvidence, agent: Agent) -> Points:
         yield by_rule(f"With reads={sim.params.reads}, a leader needs a majority for every reply.")
 
 
-def broken_rule(name: str, mode: str) -> Statement:
-    """Return the rule that the server `name` breaks in `mode`, and what it does instead."""
+def broken_rule(name: str, mode: str, *, has_ended: bool = False) -> Statement:
+    """Return the rule that the server `name` breaks in `mode`, which perhaps `has_ended`, and what it does instead."""
     if mode not in BROKEN_RULES:
         return Statement("")
     rule, action = BROKEN_RULES[mode]
-    return by_rule(rule, f"In the mode {mode}, {name} {action}.")
+    subject = f"{name} had the mode {mode}, in which a server" if has_ended else f"In the mode {mode}, {name}"
+    return by_rule(rule, f"{subject} {action}.")
 
 
 def describe_restart(evidence: RunEvidence, agent: int, start: int, end: int) -> str:

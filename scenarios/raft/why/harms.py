@@ -190,7 +190,7 @@ def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
     for span in sorted(faulty, key=lambda span: (span.value in READ_MODES) != is_about_reads):
         restart = attacks.describe_restart(evidence, span.target, span.start.time, min(span.end_time, period.end))
         if span.value not in attacks.RESTART_MODES or restart:
-            yield attacks.broken_rule(sim.names[span.target], span.value)
+            yield attacks.broken_rule(sim.names[span.target], span.value, has_ended=span.end is not None)
             yield restart if span.value in attacks.RESTART_MODES else ""
     drifts = [span for span in spans if span.kind is FaultKind.DRIFT]
     if is_about_reads and drifts and sim.params.reads == "lease":

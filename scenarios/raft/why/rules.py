@@ -14,6 +14,7 @@ from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.quorum_reasons import describe_timer_fault, own_notes, sent_before, with_exact_label
 from scenarios.raft import messages as m
 from scenarios.raft import notes
+from scenarios.raft.params import RaftParams
 from scenarios.raft.reconfiguration import MAX_CATCH_UP_ROUNDS
 from scenarios.raft.server import Server
 from scenarios.raft.why import elections, replication, status
@@ -53,7 +54,7 @@ def _higher_term(evidence: RunEvidence, server: Server, sender: int, label: str)
     elected = [note for note in evidence.notes(notes.Elected) if note.data.term == term]
     failed = term - elections.last_term_with_leader(evidence, term + 1)
     yield by_rule(
-        "A leader steps down when any message has a higher term than its own.",
+        _step_down_rule(server.params),
         f"{server.name} got term {term} in the {label} from {sim.names[sender]} at {format_moment(sim.now)}.",
         f"{failed} elections without a winner had raised the term." if failed > 1 else "",
     )
@@ -63,6 +64,15 @@ def _higher_term(evidence: RunEvidence, server: Server, sender: int, label: str)
         yield sent_before(evidence.fates(m.Heartbeat, since=successor.time, to=server.id), sim.now)
     else:
         yield from [one for one in evidence.notes(notes.Stands) if one.data.term == term and not one.data.tentative][:1]
+
+
+def _step_down_rule(params: RaftParams) -> str:
+    """Return the rule for a higher term, with the exceptions of `Server.ignores_term_of`."""
+    if params.check_quorum or params.reads == "lease":
+        option = "CheckQuorum" if params.check_quorum else "lease reads"
+        return f"With {option}, a leader steps down at a higher term, but ignores a RequestVote outside a transfer."
+    rule = "A leader steps down when any message has a higher term than its own"
+    return f"{rule}, except in a pre-vote." if params.prevote else f"{rule}."
 
 
 def _entry_appended(evidence: RunEvidence, note: Noted[notes.Received]) -> Points:

@@ -11,7 +11,7 @@ from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.tools.explanation.reasons.statements import by_rule
-from scenarios.common.reason_facts import faults_of, is_disturbed, latest_note, own_fault
+from scenarios.common.reason_facts import faults_of, is_disturbed, is_over, latest_note, own_fault
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.client import resend_timeout
 from scenarios.scaling.faults import SLOWDOWN
@@ -56,11 +56,13 @@ def missing_result(evidence: RunEvidence, manager: Manager, worker: int, task: i
 def delayed_work(evidence: RunEvidence, worker: int, since: int) -> str:
     """Say which fault has slowed or stopped the work of `worker` from the time `since` (µs) on, or return ""."""
     name = evidence.names([worker])
-    modes = [span.value for span in faults_of(evidence, worker, since, FaultKind.BYZANTINE)]
-    if "hoarder" in modes:
-        return f"As a hoarder, {name} sends heartbeats but finishes no task."
-    if "slow" in modes:
-        return f"In the mode slow, {name} takes {SLOWDOWN}× as long for a task, while its heartbeats stay on time."
+    attacks = {span.value: span for span in faults_of(evidence, worker, since, FaultKind.BYZANTINE)}
+    if span := attacks.get("hoarder"):
+        sends, finishes = ("sent", "finished") if is_over(evidence, span) else ("sends", "finishes")
+        return f"As a hoarder, {name} {sends} heartbeats but {finishes} no task."
+    if span := attacks.get("slow"):
+        takes, stay = ("took", "stayed") if is_over(evidence, span) else ("takes", "stay")
+        return f"In the mode slow, {name} {takes} {SLOWDOWN}× as long for a task, while its heartbeats {stay} on time."
     fault = own_fault(evidence, worker, since, FaultKind.SLOWDOWN, FaultKind.FREEZE)
     return f"{fault}." if fault else ""
 

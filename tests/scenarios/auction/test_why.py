@@ -243,7 +243,7 @@ def test_a_price_that_trust_has_changed_comes_with_its_calculation():
 def test_the_price_of_a_shill_is_its_fake_bid():
     moment = moment_at(After(notes.Awarded, task="t-08"), "at 7s byzantine m-1 shill", seed=16375)
     answer = moment.line("t-08 awarded")
-    assert "fake second bid" in answer.question and "m-1 fakes a second bid" in answer.points[0]
+    assert "fake second bid" in answer.question and "m-1 faked a second bid" in answer.points[0]
     assert "lowest bid wins" not in answer.text
 
 

@@ -103,7 +103,7 @@ def test_the_weight_of_a_bid_after_a_failed_award(mode, cheat, bids):
 
 def test_the_fake_bid_of_a_shill():
     award, rule, bids = first_award(SHORT, "at 0s byzantine m-1 shill")
-    assert_states(rule, "fakes a second bid that equals the winning one")
+    assert_states(rule, "faked a second bid equal to the winning one")
     assert award.price == bids[award.to], rule
 
 

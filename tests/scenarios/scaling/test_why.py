@@ -132,7 +132,7 @@ def test_an_ejection_for_slow_tasks_has_the_average_that_decided_it():
     rule, mode = moment.line("ejects w-1").points
     limit, pace = map(float, re.findall(r"([\d.]+)×", rule))
     assert limit == 4 <= pace == pytest.approx(ejected.data.pace / 1000, abs=0.05)
-    assert "w-1 takes 8× as long" in mode
+    assert "w-1 took 8× as long" in mode
 
 
 # The queue

@@ -64,6 +64,7 @@ class HarmEvidence(NamedTuple):
         size_without: The size in the replay.
         has_other_faults: Whether the replay kept other faults. It then differs from the control run, which has none.
         effect: The name of the harm, such as `the backlog`.
+        has_other_causes: Whether other faults add to the harm, or were not tested.
     """
 
     faults: Sequence[RecordedFault]
@@ -72,6 +73,7 @@ class HarmEvidence(NamedTuple):
     size_without: float
     has_other_faults: bool
     effect: str
+    has_other_causes: bool = False
 
 
 def describe_repair_evidence(sim: Simulation, evidence: RepairEvidence) -> str:
@@ -91,21 +93,30 @@ def describe_causes(sim: Simulation, faults: Sequence[RecordedFault]) -> str:
 def describe_causes_of_harms(sim: Simulation, found: Sequence[HarmEvidence]) -> list[str]:
     """Return a sentence for each harm, such as `Cause of the backlog: the crash of w-1, since t=3s.`
 
-    If most of a count remains without the faults, a second sentence gives that rest.
+    If most of a count remains without the faults, a second sentence gives that rest. If other faults add to a harm, its
+    sentence starts with `One cause` or `Causes`.
     """
-    causes: dict[tuple[str, str], list[str]] = {}
+    by_harm: dict[tuple[str, str], list[HarmEvidence]] = {}
     for one in found:
         is_part = bool(one.quantity.noun) and 0 < one.size_in_run < 2 * one.size_without
         key = (f"a part of {one.effect}", f" {describe_size_without(one)}") if is_part else (one.effect, "")
-        causes.setdefault(key, []).append("; or ".join([name_with_period(sim, fault) for fault in one.faults]))
-    return [f"Cause of {effect}: {'; '.join(names)}.{rest}" for (effect, rest), names in causes.items()]
+        by_harm.setdefault(key, []).append(one)
+    sentences = []
+    for (effect, rest), causes in by_harm.items():
+        names = "; ".join([_name_faults(sim, one) for one in causes])
+        lead = "Causes" if len(causes) > 1 else "One cause" if causes[0].has_other_causes and not rest else "Cause"
+        sentences.append(f"{lead} of {effect}: {names}.{rest}")
+    return sentences
+
+
+def _name_faults(sim: Simulation, evidence: HarmEvidence) -> str:
+    return "; or ".join([name_with_period(sim, fault) for fault in evidence.faults])
 
 
 def describe_harm_evidence(sim: Simulation, evidence: HarmEvidence) -> str:
     """Return the sentences that name the faults, and give the size of the harm without them."""
-    names = "; or ".join([name_with_period(sim, fault) for fault in evidence.faults])
     either = " Each alone is enough." if len(evidence.faults) > 1 else ""
-    return f"Cause: {names}.{either} {describe_size_without(evidence)}"
+    return f"Cause: {_name_faults(sim, evidence)}.{either} {describe_size_without(evidence)}"
 
 
 def describe_size_without(evidence: HarmEvidence) -> str:

@@ -159,11 +159,21 @@ def _predicate(evidence: RunEvidence, messages: Sequence[MessageFate]) -> str:
             return f"{was} intercepted by the Byzantine mode of {receiver}"
         case MessageOutcome.DROPPED:
             return f"{was} dropped at {receiver}"
-        case MessageOutcome.QUEUED:
+        case MessageOutcome.QUEUED if any(map(evidence.sim.lifecycle.is_frozen, receivers)):
             return f"{is_still} waiting for {receiver} to thaw"
+        case MessageOutcome.QUEUED:
+            return f"had waited at {receiver}, which was frozen{_last_freeze(evidence, receivers)}"
         case MessageOutcome.HELD:
             return f"{is_still} held"
     return f"{is_still} in flight"
+
+
+def _last_freeze(evidence: RunEvidence, agents: Collection[int]) -> str:
+    """Return a suffix with the period of the last freeze of `agents`, which have thawed, if they share it."""
+    spans = evidence.sim.fault_log.spans.between(0, evidence.sim.now, FaultKind.FREEZE)
+    latest = {span.target: (span.start.time, span.end_time) for span in spans if span.target in agents}
+    periods = {f" from {format_moment(start)} to {format_moment(end)}" for start, end in latest.values()}
+    return periods.pop() if len(periods) == 1 else ""
 
 
 def _delay(messages: Sequence[MessageFate]) -> str:

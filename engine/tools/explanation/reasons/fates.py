@@ -35,7 +35,7 @@ class MessageOutcome(Enum):
     DROPPED = auto()
     """The receiver dropped the message for another reason, such as its expiry."""
     QUEUED = auto()
-    """The message waits at its frozen receiver."""
+    """The message waits at its receiver, which is frozen, or has just thawed and not handled it yet."""
     HELD = auto()
     """A `hold` command keeps it."""
 
@@ -124,7 +124,7 @@ def _outcome(sim: Simulation, message: SentMessage, fault: FaultSpan | None, *, 
         case Kind.HELD if sim.lifecycle.is_frozen(event[TARGET]):
             return MessageOutcome.QUEUED
         case Kind.HELD if fault is not None and fault.kind is FaultKind.FREEZE:
-            return MessageOutcome.RECEIVER_DOWN if sim.lifecycle.is_down(event[TARGET]) else MessageOutcome.IN_FLIGHT
+            return MessageOutcome.RECEIVER_DOWN if sim.lifecycle.is_down(event[TARGET]) else MessageOutcome.QUEUED
         case Kind.HELD:
             return MessageOutcome.HELD
     if fault is not None and fault.kind is FaultKind.BYZANTINE:

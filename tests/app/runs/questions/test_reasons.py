@@ -86,3 +86,55 @@ def test_a_cause_names_its_effect_unless_the_reason_has_named_that_fault():
     sentences, search = causes("pbft", 1, "at 3s crash r0", 4.5)
     assert sentences == ["Cause of the outage: the crash of r0, since t=3s."]
     assert search.name_causes({search.causes[0].start_event}) == []
+
+
+def scheduled(name, seed, script, until, **params):
+    """Return the moment `until` of a run whose commands were in a script, and its history."""
+    history = history_of(name, seed, script.split("; "), until, params)
+    return Moment(history), history
+
+
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "until", "start"),
+    [
+        (
+            "gossip",
+            17348,
+            "at 3.11s freeze a-15; at 7.07s loss 30%",
+            11.21,
+            "One cause of the drop in updates received: 30% loss",
+        ),
+        (
+            "auction",
+            15103,
+            "at 5.5s announce leader; at 5.5s crash state:working; at 7.7s restart *; at 12.7s crash leader; "
+            "at 21.9s restart m-1; at 26.9s byzantine c-01,c-02 defaulter" + "; at 26.9s announce leader" * 4,
+            43.3,
+            "One cause of the leases lost: the crash of c-02, c-03, c-05",
+        ),
+    ],
+)
+def test_a_fault_is_not_the_only_cause_if_others_add_to_the_harm(name, seed, script, until, start):
+    moment, history = scheduled(name, seed, script, until)
+    search = search_for_harm(history, moment.headline, moment.controls)
+    list(search.steps())
+    assert search.name_causes(set())[0].startswith(start)
+
+
+def test_an_attack_that_has_ended_is_in_the_past_tense():
+    script = "at 5s byzantine c-01 overbidder; at 10.8s byzantine * honest"
+    answer = scheduled("auction", 17352, script, 12.98)[0].status()
+    assert answer.question == "c-01 is honest again" and "c-01 underbid for every task" in answer.text
+
+
+def test_messages_that_waited_for_a_thaw_were_not_in_flight():
+    answer = scheduled("raft", 1, "at 2s freeze leader; at 2.6s thaw *", 2.7)[0].line("s4 steps down")
+    assert answer.points[-1] == (
+        "All 7 heartbeat messages from s3 to s4 since t=2.22s had waited at s4, which was frozen from t=2s to t=2.6s."
+    )
+
+
+def test_the_rule_for_a_higher_term_has_the_exception_of_check_quorum():
+    moment, _ = scheduled("raft", 1, "at 2s partition * > s1; at 4s heal", 4.5, servers=3, check_quorum=True)
+    rule = "With CheckQuorum, a leader steps down at a higher term, but ignores a RequestVote outside a transfer."
+    assert moment.line("s2 steps down").text.startswith(rule)

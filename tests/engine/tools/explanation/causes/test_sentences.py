@@ -129,5 +129,5 @@ def test_the_causes_of_one_harm_share_a_sentence():
     sim, faults = faults_of("at 3s crash p1\nat 4s crash p2")
     found = [HarmEvidence([fault], Quantity(), 9, 1, has_other_faults=True, effect="the outage") for fault in faults]
     assert describe_causes_of_harms(sim, found) == [
-        "Cause of the outage: the crash of p1, since t=3s; the crash of p2, since t=4s."
+        "Causes of the outage: the crash of p1, since t=3s; the crash of p2, since t=4s."
     ]
