@@ -18,12 +18,12 @@ from engine.base.viewdata.flow import Priority as Priority
 class Party(NamedTuple):
     """An end of some arrows: the `roles`, separated by spaces, and a `name` that replaces theirs in the heading.
 
-    A name that `is_title`, such as `leader`, is followed by the agents that have lately sent from this end.
+    A name such as `leader` is a title if it has `holds`. The live agents for which that function is true follow it.
     """
 
     roles: str
     name: str = ""
-    is_title: bool = False
+    holds: Callable[[Any], bool] | None = None
 
 
 class MessageArrow(NamedTuple):

@@ -25,21 +25,25 @@ class MessageWords(NamedTuple):
     name: str
     short: str
     item: str | Callable[[Any], str] = ""
+    is_resent: bool = True
 
 
 _DECLARED: dict[type, MessageWords] = {}  # not an attribute of the class, whose subclasses may use any name
 
 
-def called(name: str = "", *, short: str = "", item: str | Callable[[Any], str] = "") -> Callable[[C], C]:
+def called(
+    name: str = "", *, short: str = "", item: str | Callable[[Any], str] = "", is_resent: bool = True
+) -> Callable[[C], C]:
     """Return a decorator that gives a message class its plain `name`, by default its label.
 
     `item` follows the name in a list, and says what one message is about. It is a function of the message, or a
-    template with the message as its argument, such as `for {.task}`. A subclass inherits none of these.
+    template with the message as its argument, such as `for {.task}`. Unless the type `is_resent`, no second message
+    about an item is a retry. A subclass inherits none of these.
     """
 
     def declare(kind: C) -> C:
         default = MessageWords(name, name) if name else declared_words(kind)
-        _DECLARED[kind] = MessageWords(default.name, short or default.short, item)
+        _DECLARED[kind] = MessageWords(default.name, short or default.short, item, is_resent)
         return kind
 
     return declare
@@ -72,6 +76,12 @@ def short_words_of(message: Any) -> str:
     """Return the name of `message` for a narrow pane."""
     kind = type(_content_of(message))
     return declared_words(kind).short if has_fixed_label(kind) else label_of(message)
+
+
+def is_resent(message: Any) -> bool:
+    """Return whether the protocol ever retries a message of this type."""
+    words = _DECLARED.get(type(_content_of(message)))
+    return words is None or words.is_resent
 
 
 def item_of(message: Any) -> str:

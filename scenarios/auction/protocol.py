@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from engine.declarations.agent import Agent
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.auction import messages as m
+from scenarios.auction.manager import Manager
 from scenarios.auction.params import AuctionParams
 
 MANAGERS = "manager standby"
@@ -33,9 +35,13 @@ PROTOCOL = ProtocolSpec(
 )
 
 
+def _is_leader(agent: Agent) -> bool:
+    return isinstance(agent, Manager) and agent.is_leader
+
+
 @diagram_for(AuctionParams)
 def _arrows(params: AuctionParams) -> Iterator[PlacedArrow]:
-    manager, contractors = Party(MANAGERS, "manager", is_title=True), Party("contractor")
+    manager, contractors = Party(MANAGERS, "manager", holds=_is_leader), Party("contractor")
     if params.managers > 1:
         manager = Party(MANAGERS)
     yield from between(manager, contractors, m.Call)

@@ -76,7 +76,7 @@ def _only_update(message: Push | Answer) -> str:
     return f"with {message.entries[0].key} v{message.entries[0].version}" if len(message.entries) == 1 else ""
 
 
-@called("push", item=_only_update)
+@called("push", item=_only_update, is_resent=False)
 class Push(Message):
     """The sender's database (anti-entropy) or hot rumours (rumour mongering). `asks` requests an answer (push-pull)."""
 
@@ -116,7 +116,7 @@ class Pull(Message):
     )
 
 
-@called("reply", item=_only_update)
+@called("reply", item=_only_update, is_resent=False)
 class Answer(Message):
     """The reply to a pull or push-pull: updates that the requester may lack."""
 

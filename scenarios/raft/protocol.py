@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from engine.declarations.agent import Agent
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.declarations.profile_spec import ProfileSpec
 from scenarios.raft import messages as m
 from scenarios.raft.params import RaftParams
+from scenarios.raft.server import Server
 from scenarios.raft.stores import Answer, Answered, Ask, Redirect
 
 PROTOCOL = ProtocolSpec(
@@ -34,11 +36,19 @@ PROFILE = ProfileSpec(
 )
 
 
+def _is_leader(agent: Agent) -> bool:
+    return isinstance(agent, Server) and agent.raft_state == "leader"
+
+
+def _is_candidate(agent: Agent) -> bool:
+    return isinstance(agent, Server) and agent.raft_state in ("pre-candidate", "candidate")
+
+
 @diagram_for(RaftParams)
 def _arrows(_: RaftParams) -> Iterator[PlacedArrow]:
     clients, servers = Party("client"), Party("server")
-    leader, followers = Party("server", "leader", is_title=True), Party("server", "followers")
-    candidate, voters = Party("server", "candidate", is_title=True), Party("server", "other servers")
+    leader, followers = Party("server", "leader", holds=_is_leader), Party("server", "followers")
+    candidate, voters = Party("server", "candidate", holds=_is_candidate), Party("server", "other servers")
     yield from between(
         candidate,
         voters,

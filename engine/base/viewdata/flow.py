@@ -25,13 +25,15 @@ class FlowEnd(Struct, frozen=True):
         name: Its word in the heading, such as `contractors`.
         roles: The roles that it stands for, as `Lane` names them.
         agents: The present agents of these roles.
-        is_title: Whether `name` is a title such as `leader`, which belongs to the latest senders from this end.
+        is_title: Whether `name` is a title such as `leader`.
+        holders: The live agents that have this title now.
     """
 
     name: str
     roles: frozenset[str]
     agents: frozenset[int]
     is_title: bool = False
+    holders: frozenset[int] = frozenset()
 
 
 class FlowArrow(Struct, frozen=True):

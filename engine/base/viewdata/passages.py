@@ -57,7 +57,7 @@ class Passage(Struct, frozen=True):
         number: Identifies it in commands.
         label: The name to display; by default its kind.
         summary: For a view that also shows its fields.
-        is_past: It was dropped by a fault that has ended, or because its receiver had left.
+        is_past: It was dropped by a fault that has ended, or because its receiver had shut itself down.
     """
 
     sent: int
@@ -87,14 +87,17 @@ class Lane(Struct, frozen=True):
     tone: Tone = "accent"
     is_background: bool = False  # such as heartbeats
     is_minor: bool = False  # the scenario declares message kinds, but not this one
+    is_resent: bool = True  # whether the protocol ever retries such a message
     ended: tuple[Passage, ...] = ()  # delivered, dropped or held, oldest first
     moving: tuple[Passage, ...] = ()
+    held: tuple[Passage, ...] = ()  # those of `ended` that a hold or a freeze still keeps
 
 
 class Obstacle(Enum):
     """A kind of reason for which a message is lost, held, late or not sent."""
 
     DOWN = auto()
+    REMOVED = auto()  # by the command `leave`
     FROZEN = auto()
     PARTITION = auto()
     LOSS = auto()
@@ -131,6 +134,7 @@ class DeliveryFaults(Struct, frozen=True):
     active_since: int = NEVER  # the start of the oldest active fault that is not part of the setup
     down: frozenset[int] = frozenset()
     frozen: frozenset[int] = frozenset()
+    removed: frozenset[int] = frozenset()  # by the command `leave`
     lossy_links: frozenset[tuple[int, int]] = frozenset()  # (sender, receiver) of those with their own loss rate
     is_network_lossy: bool = False  # whether the other links lose messages
     has_recovered: bool = False  # whether the control run has shown that the faults no longer do harm

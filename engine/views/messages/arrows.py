@@ -49,6 +49,7 @@ class ArrowBuilder:
         self._rare: set[tuple[str, str, str]] = set()  # those that have once left the lanes, such as a handshake
         self._nouns: Sequence[str] = ()
         self._roles: Sequence[str] = ()
+        self._titles: tuple[object, list[Party]] = (None, [])  # the parameters, and their parties that are titles
         self._built_from: object = None
         self._arrows: tuple[FlowArrow, ...] = ()
 
@@ -61,7 +62,12 @@ class ArrowBuilder:
             self._nouns, self._roles, self._built_from = nouns, singular_roles(self._sim), None
             self._forget_later_agents()
         self._add_new_types(lanes)
-        built_from = self._sim.current_params, membership, len(self._seen), len(self._rare)
+        params = self._sim.current_params
+        if params != self._titles[0]:
+            parties = dict.fromkeys([one for placed in declared_arrows(params) for one in (placed.left, placed.right)])
+            self._titles = params, [party for party in parties if party.holds]
+        holders = [self._holders(party) for party in self._titles[1]]
+        built_from = params, membership, len(self._seen), len(self._rare), holders
         if built_from != self._built_from:
             self._built_from, self._arrows = built_from, self._build()
         return self._arrows
@@ -224,10 +230,20 @@ class ArrowBuilder:
             role = self._roles[self._nouns.index(min(left_roles))]
             names = [with_article(role), PEERS]
         left_end, right_end = (
-            FlowEnd(party.name or name, roles, self._agents_in(roles), party.is_title)
+            FlowEnd(party.name or name, roles, self._agents_in(roles), party.holds is not None, self._holders(party))
             for party, name, roles in zip((left, right), names, (left_roles, right_roles), strict=True)
         )
         return left_end, right_end
+
+    def _holders(self, party: Party) -> frozenset[int]:
+        """Return the live agents that have the title of `party` now."""
+        if party.holds is None:
+            return frozenset()
+        sim, roles = self._sim, party.roles.split()
+        agents = [agent for agent in sim.present() if sim.lifecycle.roles[agent] in roles]
+        return frozenset(
+            [agent for agent in agents if sim.lifecycle.is_alive(agent) and party.holds(sim.agents[agent])]
+        )
 
     def _agents_in(self, roles: frozenset[str]) -> frozenset[int]:
         return frozenset([agent for agent in self._sim.present() if self._nouns[agent] in roles])

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from engine.base.duration import NEVER
 from engine.base.viewdata.passages import DROPPED, DeliveryFaults, Passage
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, MESSAGE_FAULTS, FaultKind
-from engine.views.messages.fault_words import active_causes, active_delays
+from engine.views.messages.fault_words import active_causes, active_delays, removed_agents
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -28,6 +28,7 @@ def delivery_faults(sim: Simulation) -> DeliveryFaults:
         active_since=min([span.start.time for span in spans.active() if not span.is_setup], default=NEVER),
         down=frozenset([span.target for span in spans.active(*DOWN_KINDS)]),
         frozen=frozenset([span.target for span in spans.active(FaultKind.FREEZE)]),
+        removed=removed_agents(sim),
         lossy_links=frozenset([pair for pair, link in network.links.items() if link.loss]),
         is_network_lossy=bool(network.default_link.loss),
         causes=active_causes(sim),
@@ -39,7 +40,7 @@ class Repairs:
     """The partitions, loss rates and downtimes that have ended since the time `since` (µs)."""
 
     def __init__(self, sim: Simulation, since: int) -> None:
-        self._departures = sim.lifecycle.departures
+        self._departures, self._removed = sim.lifecycle.departures, removed_agents(sim)
         spans = sim.fault_log.spans
         ended = [(span, span.end.event) for span in spans.between(since, sim.now) if span.end]
         self._partitions = spans.active(FaultKind.PARTITION)
@@ -48,9 +49,9 @@ class Repairs:
         self._loss_repairs = [(span, index) for span, index in ended + lowered if span.kind is FaultKind.LOSS]
 
     def has_ended(self, drop: Passage) -> bool:
-        """Return whether the fault that dropped this message has ended, or its receiver had left (not a fault)."""
+        """Return whether the fault that dropped this message has ended, or its receiver had shut itself down."""
         if drop.fate == "dropped" and drop.target in self._departures and self._departures[drop.target] <= drop.due:
-            return True
+            return drop.target not in self._removed
         if drop.fate == "cut":
             earlier = [span for span in self._partitions if not drop.index or span.start.event < drop.index]
             return not any(span.target.blocks(drop.source, drop.target) for span in earlier)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.agent_names import format_agents, format_one_way
 from engine.base.commands.values import format_percent
-from engine.base.duration import brief_duration
+from engine.base.duration import NEVER, brief_duration
 from engine.base.viewdata.passages import ActiveCause, DelayFault, Obstacle
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
@@ -25,6 +25,7 @@ def active_causes(sim: Simulation) -> tuple[ActiveCause, ...]:
     spans = sim.fault_log.spans
     return (
         *_agent_causes(sim, Obstacle.DOWN, spans.active(*DOWN_KINDS), "down"),
+        *_removal_causes(sim),
         *_agent_causes(sim, Obstacle.FROZEN, spans.active(FaultKind.FREEZE), "frozen"),
         *[ActiveCause(Obstacle.PARTITION, _partition_texts(sim, cut)) for cut in reversed(sim.network.cuts)],
         *_loss_causes(sim),
@@ -43,6 +44,18 @@ def active_delays(sim: Simulation) -> tuple[DelayFault, ...]:
             for span in sim.fault_log.spans.active(*_DELAYING_KINDS)
         ]
     )
+
+
+def removed_agents(sim: Simulation) -> frozenset[int]:
+    """Return the agents that the command `leave` has removed. Unlike a shutdown by the protocol, that is a fault."""
+    return frozenset([span.target for span in sim.fault_log.spans.between(0, NEVER, FaultKind.DEPARTURE)])
+
+
+def _removal_causes(sim: Simulation) -> Iterator[ActiveCause]:
+    if agents := removed_agents(sim):
+        names, have = format_agents(agents, sim.name_of), "has" if len(agents) == 1 else "have"
+        texts = f"{names} {have} left", f"{names} left", f"{len(agents):,} left"
+        yield ActiveCause(Obstacle.REMOVED, texts if len(agents) > 1 else texts[:2])
 
 
 def _agent_causes(sim: Simulation, obstacle: Obstacle, spans: Sequence[FaultSpan], state: str) -> Iterator[ActiveCause]:
@@ -83,11 +96,14 @@ def _one_way_texts(
     sim: Simulation, senders: frozenset[int], receivers: frozenset[int], *, is_complete: bool
 ) -> tuple[str, ...]:
     """Return the ways to name a one-way partition. One that `is_complete` is named by its smaller side."""
-    text = format_one_way(receivers, senders, sim.name_of)
-    if is_complete and len(receivers) <= len(senders):
-        text = f"{format_agents(receivers, sim.name_of)} {'hears' if len(receivers) == 1 else 'hear'} nothing"
-    elif is_complete:
-        text = f"no agent hears {format_agents(senders, sim.name_of)}"
+    if not is_complete:
+        text = format_one_way(receivers, senders, sim.name_of)
+    elif len(receivers) <= len(senders):
+        names = format_agents(receivers, sim.name_of)
+        text = f"{names} hears nothing" if len(receivers) == 1 else f"{names} do not hear the rest"
+    else:
+        names = format_agents(senders, sim.name_of)
+        text = f"no agent hears {names}" if len(senders) == 1 else f"the rest do not hear {names}"
     return f"one-way partition: {text}", text, "one-way partition", "partition"
 
 

@@ -17,12 +17,13 @@ from zlib import crc32
 from msgspec.structs import replace
 
 from engine.base.commands.vocabulary import Hold, Unhold
-from engine.base.duration import SECOND
+from engine.base.duration import NEVER, SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.passages import LANE_EVENTS, DeliveryFaults, Lane, Passage
-from engine.declarations.message_words import short_words_of, words_of
+from engine.declarations.message_words import is_resent, short_words_of, words_of
 from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.topology.topology import Star
 from engine.runtime.trace.value_text import Formatters
 from engine.views.messages.drops import delivery_faults, mark_past_drops
@@ -61,7 +62,7 @@ class LaneBuilder:
         trailing = takewhile(attrgetter("quiet"), reversed(sim.declared.message_kinds))
         self._last_kinds = {style.kind for style in trailing}
         self._histories: dict[tuple[str, str, str, str], deque[Passage]] = {}  # by lane, oldest first
-        self._held: dict[int, Passage] = {}  # those of the histories that are still held, by number
+        self._held: dict[int, Passage] = {}  # those of the histories that were held, by number
         self.nouns: Sequence[str] = ()
         """The role of each agent by id, as the lanes name it. Call `lanes` first."""
         self._route_ranks: dict[tuple[str, str, str], int] = {}
@@ -87,17 +88,32 @@ class LaneBuilder:
         """
         self._read_faults_and_roles()
         self._read_new_events()
-        moving_by_key: dict[tuple[str, str, str, str], list[Passage]] = {}
-        for message in moving:
-            moving_by_key.setdefault(self._key_of(message), []).append(message)
+        moving_by_key, held_by_key = self._by_key(moving), self._by_key(self._still_held())
         keys = map(_LaneKey._make, {*self._histories, *moving_by_key})
-        lanes = [self._lane(key, self._histories.get(key, ()), moving_by_key.get(key, ())) for key in keys]
+        lanes = [self._lane(key, moving_by_key.get(key, ()), held_by_key.get(key, ())) for key in keys]
         lanes.sort(key=self._protocol_order)
         first_of_kind = {lane.kind: lane for lane in reversed(lanes)}
         lanes.sort(key=lambda lane: (lane.kind in self._last_kinds, lane is not first_of_kind[lane.kind]))
         return tuple(lanes)
 
-    def _lane(self, key: _LaneKey, ended: Sequence[Passage], moving: Sequence[Passage]) -> Lane:
+    def _by_key(self, messages: Sequence[Passage]) -> dict[tuple[str, str, str, str], list[Passage]]:
+        by_key: dict[tuple[str, str, str, str], list[Passage]] = {}
+        for message in messages:
+            by_key.setdefault(self._key_of(message), []).append(message)
+        return by_key
+
+    def _still_held(self) -> list[Passage]:
+        """Return the messages that wait for an `unhold`, or for the end of their receiver's present freeze."""
+        if not self._held:
+            return []
+        by_command = self._sim.holds.held
+        freezes = {span.target: span.start.event for span in self._sim.fault_log.spans.active(FaultKind.FREEZE)}
+        return [
+            one for one in self._held.values() if one.number in by_command or one.index > freezes.get(one.target, NEVER)
+        ]
+
+    def _lane(self, key: _LaneKey, moving: Sequence[Passage], held: Sequence[Passage]) -> Lane:
+        ended = self._histories.get(key, ())
         style = self._styles.get(key.kind) or _automatic_style(key.kind)
         summary = (moving or ended)[-1].summary
         assert isinstance(summary, Summary)
@@ -112,8 +128,10 @@ class LaneBuilder:
             tone=style.tone,
             is_background=style.quiet,
             is_minor=bool(self._declared_kinds) and key.kind not in self._declared_kinds,
+            is_resent=is_resent(summary.message),
             ended=tuple(ended),
             moving=tuple(moving),
+            held=tuple(held),
         )
 
     def _key_of(self, message: Passage) -> tuple[str, str, str, str]:

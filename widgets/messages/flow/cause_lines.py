@@ -11,7 +11,7 @@ from engine.base.viewdata.passages import Lane, Obstacle
 from widgets.kit.text import Line, clean, clip, first_fitting, shorten
 from widgets.messages.flow.marks import STOPPED, ArrowMark, missed_messages
 from widgets.messages.traffic.causes import cause_texts, obstacle_of
-from widgets.messages.traffic.readings import outcome_ink
+from widgets.messages.traffic.readings import outcome_ink, outcome_of
 from widgets.messages.traffic.window import RateWindow
 
 _ROWS_FOR_TWO_LINES = 3
@@ -33,7 +33,7 @@ def cause_lines(
     marks = [mark for _, mark in drawn]
     reported = {arrow.words for arrow, mark in drawn if mark.has_missed}
     unreported = [lane for lane in hidden if lane.words not in reported]
-    missing = [(lane, missed) for lane in unreported if (missed := missed_messages([lane], view, window))]
+    missing = [(lane, missed) for lane in unreported if (missed := missed_messages([lane], window))]
     hitting = {obstacle for mark in marks if mark is not STOPPED for obstacle in mark.obstacles}
     hitting.update([obstacle_of(one, view.faults) for _, missed in missing for one in missed])
     others = set() if view.faults.has_recovered else set(STOPPED.obstacles) - {Obstacle.BYZANTINE}
@@ -43,9 +43,8 @@ def cause_lines(
     ink = "bad" if hitting & _LOSING or view.faults.down else "warn"
     if not missing:
         return [_fitting(causes, width, ink)]
-    lost = [lane for lane, missed in missing if any(one.fate != "held" for one in missed)]
-    outcome, lanes = ("lost", lost) if lost else ("held", [lane for lane, _ in missing])
-    names = list(dict.fromkeys([clean(lane.words) for lane in lanes]))
+    outcome = outcome_of([one for _, missed in missing for one in missed])
+    names = list(dict.fromkeys([clean(lane.words) for lane, _ in missing]))
     lead = f"also {outcome}" if reported else outcome
     listed = [f"{lead}: {', '.join(names)}"]
     listed += [f"{lead}: {names[0]} and {len(names) - 1} more"] * (len(names) > 1)

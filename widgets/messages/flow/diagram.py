@@ -11,8 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.base.duration import NEVER
-from engine.base.viewdata.flow import FlowArrow, FlowEnd
+from engine.base.viewdata.flow import FlowArrow
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Passage
 from widgets.kit.routing import Point
@@ -67,16 +66,14 @@ class FlowDiagram:
     ) -> list[Line]:
         """Return the headings, the arrows and the cause."""
         sections = self._sections_for(view.arrows, height)
-        every = traffic_of(view.arrows, lanes)
-        by_arrow = {id(one.arrow): one for one in every}
+        by_arrow = {id(one.arrow): one for one in traffic_of(view.arrows, lanes)}
         shown = [[_turn_of([by_arrow[id(one)] for one in row], window) for row in section] for section in sections]
         rows = [row for section in shown for row in section]
         marks = marks_of(rows, view, window)
         lines: list[Line] = []
         self._drawn = {}
         for section in shown:
-            ends = section[0].arrow.left, section[0].arrow.right
-            lines.append(heading_line(view, [(end, _holders(end, every, view, window)) for end in ends], self._width))
+            lines.append(heading_line(view, section[0].arrow, self._width))
             for row in section:
                 lines.append(self._arrow_line(view, row, marks[len(self._drawn)], window, playback, len(lines)))
         drawn_lanes = {id(lane) for row in rows for lane in row.lanes}
@@ -135,20 +132,3 @@ class FlowDiagram:
 def _turn_of(sharing: Sequence[ArrowTraffic], window: RateWindow) -> ArrowTraffic:
     """Return the last of the arrows `sharing` a row that is in use, or else the first."""
     return next((one for one in reversed(sharing[1:]) if one.is_in_use(window)), sharing[0])
-
-
-def _holders(end: FlowEnd, every: Sequence[ArrowTraffic], view: NetworkView, window: RateWindow) -> list[int]:
-    """Return the agents that hold the title of `end`, if it has one.
-
-    A title of recovery, such as `candidate`, ends when its agent sends under another title.
-    """
-    if not end.is_title:
-        return []
-    own = [one for one in every if one.arrow.senders == end]
-    holders = latest_senders(own, view, window)
-    if not holders or not all(one.arrow.is_recovery for one in own):
-        return holders
-    since = max([message.sent for one in own for message in (*one.moving, one.last) if message])
-    others = [one for one in every if one.arrow.senders.is_title and one.arrow.senders != end]
-    later = [message for one in others for message in (*one.ended_between(since, NEVER), *one.moving)]
-    return sorted({*holders} - {message.source for message in later if message.sent > since})

@@ -7,7 +7,7 @@ from itertools import product
 
 from engine.base.duration import NEVER
 from engine.base.plural import plural_noun
-from engine.base.viewdata.flow import FlowEnd
+from engine.base.viewdata.flow import FlowArrow, FlowEnd
 from engine.base.viewdata.panes import NetworkView
 from widgets.kit.text import Line, cells, clean, clip
 from widgets.messages.flow.arrow_traffic import ACTIVE_BARS, ArrowTraffic
@@ -29,9 +29,9 @@ def latest_senders(traffic: Sequence[ArrowTraffic], view: NetworkView, window: R
     return sorted(senders - view.faults.down - view.faults.frozen or senders)
 
 
-def heading_line(view: NetworkView, ends: Sequence[tuple[FlowEnd, Sequence[int]]], width: int) -> Line:
-    """Draw the two `ends` at the edges, each with the agents that hold its title."""
-    left_names, right_names = [_names(view, end, holders) for end, holders in ends]
+def heading_line(view: NetworkView, arrow: FlowArrow, width: int) -> Line:
+    """Draw the two ends of `arrow` at the edges, each with the agents that hold its title."""
+    left_names, right_names = _names(view, arrow.left), _names(view, arrow.right)
     fitting = (pair for pair in product(left_names, right_names) if cells("".join(pair)) + _GAP <= width)
     left, right = next(fitting, (left_names[-1], right_names[-1]))
     left = clip(left, max((width - _GAP) // 2, width - _GAP - cells(right)))
@@ -39,9 +39,10 @@ def heading_line(view: NetworkView, ends: Sequence[tuple[FlowEnd, Sequence[int]]
     return [(left + " " * (width - cells(left + right)) + right, "title!")]
 
 
-def _names(view: NetworkView, end: FlowEnd, holders: Sequence[int]) -> list[str]:
+def _names(view: NetworkView, end: FlowEnd) -> list[str]:
     """Return the ways to name `end`, the longest first."""
     role = clean(end.name)
+    holders = sorted(end.holders - view.faults.frozen or end.holders)
     agents = holders if end.is_title else sorted(end.agents) if len(end.agents) == 1 else []
     if len(agents) > _MAX_NAMES:
         return [plural_noun(role)]

@@ -34,7 +34,7 @@ class ArrowMark(NamedTuple):
 
 
 NO_MARK = ArrowMark()
-_SILENCING = frozenset(Obstacle) - {Obstacle.DROP_COMMAND, Obstacle.HOLD_COMMAND, Obstacle.DISCARDED}
+_SILENCING = frozenset(Obstacle) - {Obstacle.DROP_COMMAND, Obstacle.HOLD_COMMAND, Obstacle.DISCARDED, Obstacle.REMOVED}
 IDLE = ArrowMark(("idle",), "dim")
 STOPPED = ArrowMark(("stopped",), obstacles=_SILENCING)
 
@@ -61,15 +61,13 @@ def _fault_marks(rows: Sequence[ArrowTraffic], view: NetworkView, window: RateWi
     return marks
 
 
-def missed_messages(lanes: Sequence[Lane], view: NetworkView, window: RateWindow) -> list[Passage]:
+def missed_messages(lanes: Sequence[Lane], window: RateWindow) -> list[Passage]:
     """Return the messages that an active fault has lost lately, and those that are still held."""
-    faults, since = view.faults, active_since(window)
+    since = active_since(window)
     missed = []
     for lane in lanes:
         missed += [one for one in between(lane.ended, since, window.end) if one.fate in DROPPED and not one.is_past]
-        if faults.changed_at or faults.frozen:
-            held = [one for one in lane.ended if one.fate == "held" and one.due < window.end]
-            missed += [one for one in held if one.target in faults.frozen or one.due >= faults.changed_at]
+        missed += [one for one in lane.held if one.due < window.end]
     return missed
 
 
@@ -83,8 +81,8 @@ def _all_lost(row: ArrowTraffic, window: RateWindow) -> list[Passage]:
 
 def _flow_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> ArrowMark:
     """Return the mark for messages that are sent, but do not arrive in time."""
-    missed = missed_messages(row.lanes, view, window) or _all_lost(row, window)
-    loss = _loss_mark(row, missed, view, window) if missed else NO_MARK
+    missed = missed_messages(row.lanes, window) or _all_lost(row, window)
+    loss = _missed_mark(row, missed, view, window) if missed else NO_MARK
     delay = _delay_mark(row, view, window) if view.faults.delays else NO_MARK
     if not (loss.texts and delay.texts):
         return loss if loss.texts else delay
@@ -92,16 +90,24 @@ def _flow_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> Arro
     return loss._replace(texts=(both, *loss.texts), obstacles=loss.obstacles | delay.obstacles)
 
 
-def _loss_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, window: RateWindow) -> ArrowMark:
+def _missed_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, window: RateWindow) -> ArrowMark:
+    """Return the mark for messages that are lost, held, or some of each."""
+    lost, held = [one for one in missed if one.fate != "held"], [one for one in missed if one.fate == "held"]
+    obstacles = frozenset([obstacle_of(one, view.faults) for one in missed])
+    count = f"{len(held):,} held"
+    if not lost:
+        receivers = _names(view, {one.target for one in held})
+        are_frozen = obstacles == {Obstacle.FROZEN}
+        named = (f"{count} for {receivers}", f"held for {receivers}") if are_frozen else ()
+        return ArrowMark((*named, count, "held"), outcome_ink("held"), obstacles, has_missed=True)
+    texts = _loss_texts(row, lost, view, window)
+    if held:
+        texts = (*[f"{text}, {count}" for text in texts], "lost, held")
+    return ArrowMark(texts, outcome_ink("lost"), obstacles, has_missed=True)
+
+
+def _loss_texts(row: ArrowTraffic, lost: Sequence[Passage], view: NetworkView, window: RateWindow) -> tuple[str, ...]:
     """Name the agents that miss all of their messages, or else give the share since the last fault or repair."""
-    lost = [one for one in missed if one.fate != "held"]
-    outcome, failed = ("lost", lost) if lost else ("held", missed)
-    obstacles = frozenset([obstacle_of(one, view.faults) for one in failed])
-    if outcome == "held":
-        receivers = _names(view, {one.target for one in failed})
-        count = f"{len(failed):,} held"
-        texts = (f"{count} for {receivers}", f"held for {receivers}") if Obstacle.FROZEN in obstacles else ()
-        return ArrowMark((*texts, count, "held"), outcome_ink(outcome), obstacles, has_missed=True)
     first_sent = min([one.sent for one in lost])
     since_first = [one for one in row.ended_between(first_sent, window.end) if one.sent >= first_sent]
     counted = [one for lane in row.lanes for one in window.select(lane.ended)]
@@ -109,11 +115,9 @@ def _loss_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, 
     if not count_lost:  # the last fault is newer than these losses
         counted, count_lost = since_first, _count_lost(since_first)
     amounts = _amounts(count_lost, len(counted))
-    is_random = view.faults.is_network_lossy and Obstacle.LOSS in obstacles
+    is_random = view.faults.is_network_lossy and any(one.fate == "lost" for one in lost)
     named = () if is_random else _named_losses(row.arrow, view, lost, since_first)
-    return ArrowMark(
-        (*named, *[f"{amount} lost" for amount in amounts], "lost"), outcome_ink(outcome), obstacles, has_missed=True
-    )
+    return *named, *[f"{amount} lost" for amount in amounts], "lost"
 
 
 def _count_lost(messages: Sequence[Passage]) -> int:
@@ -140,7 +144,9 @@ def _named_losses(
     min_losses = _MIN_LOSSES_AMONG_PEERS if is_among_peers else 1
     if receivers.isdisjoint(reached):
         are_few = len(receivers) <= _MAX_NAMES or (bool(arrived) and len(senders) == 1)
-        if receivers <= view.faults.down or (are_few and len(lost) >= min_losses * len(receivers)):
+        if receivers <= view.faults.down | view.faults.removed or (
+            are_few and len(lost) >= min_losses * len(receivers)
+        ):
             return (f"lost to {_names(view, receivers)}",)
     if arrived and senders.isdisjoint(heard) and len(senders) <= min(_MAX_NAMES, len(lost) // min_losses):
         return (f"lost from {_names(view, senders)}",)

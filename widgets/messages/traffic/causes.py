@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection
 
 from engine.base.plural import plural
 from engine.base.viewdata.passages import ActiveCause, DeliveryFaults, Obstacle, Passage
 from widgets.kit.text import Line, clean, clip, first_fitting
-from widgets.messages.traffic.readings import MIN_FOR_SHARE, Reading, format_share, outcome_ink
+from widgets.messages.traffic.readings import MIN_FOR_SHARE, Reading, format_share, outcome_ink, outcome_of
 
 _CAUSES_WITHOUT_A_FAULT = (
     ActiveCause(Obstacle.DROP_COMMAND, ("drop command",)),
@@ -23,6 +24,8 @@ def obstacle_of(message: Passage, faults: DeliveryFaults) -> Obstacle:
     if message.fate == "held":
         return Obstacle.FROZEN if message.target in faults.frozen else Obstacle.HOLD_COMMAND
     if message.fate == "dropped":
+        if message.target in faults.removed:
+            return Obstacle.REMOVED
         return Obstacle.DOWN if message.target in faults.down else Obstacle.DISCARDED
     is_lossy = faults.is_network_lossy or (message.source, message.target) in faults.lossy_links
     return Obstacle.LOSS if is_lossy else Obstacle.DROP_COMMAND
@@ -35,8 +38,11 @@ def cause_texts(faults: DeliveryFaults, hitting: Collection[Obstacle], others: C
     causes += [one.texts for one in known if one.obstacle in others and one.obstacle not in hitting]
     if len(causes) < 2:
         return [clean(text) for texts in causes for text in texts]
-    levels = range(max(map(len, causes)))
-    joined = ["; ".join([texts[min(level, len(texts) - 1)] for texts in causes]) for level in levels]
+    *fuller, shortest = [
+        Counter([texts[min(level, len(texts) - 1)] for texts in causes]) for level in range(max(map(len, causes)))
+    ]
+    joined = ["; ".join(texts) for texts in fuller if len(texts) == len(causes)]
+    joined.append("; ".join([text if count == 1 else plural(count, text) for text, count in shortest.items()]))
     counted = [f"{text} + {len(causes) - 1} more" for text in causes[0]]
     return [*map(clean, dict.fromkeys([*joined, *counted])), plural(len(causes), "fault")]
 
@@ -45,9 +51,9 @@ def loss_line(faults: DeliveryFaults, total: Reading, width: int) -> Line:
     """Return the fullest sentence about the `total` that fits in `width` cells; nothing if all messages arrived."""
     if not total.missed:
         return []
-    outcome, missed = total.main_outcome()
-    amount = _amount(len(missed), len(total.counted))
-    causes = cause_texts(faults, {obstacle_of(message, faults) for message in missed})
+    outcome = outcome_of(total.missed)
+    amount = _amount(len(total.missed), len(total.counted))
+    causes = cause_texts(faults, {obstacle_of(message, faults) for message in total.missed})
     options = [*[f"{amount} {outcome}: {cause}" for cause in causes], f"{amount} {outcome}"]
     return [(first_fitting(options, width, clip(options[-1], width)), outcome_ink(outcome))]
 

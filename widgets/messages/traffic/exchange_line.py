@@ -7,11 +7,11 @@ from heapq import nlargest
 from typing import NamedTuple
 
 from engine.base.viewdata.panes import NetworkView
-from engine.base.viewdata.passages import DROPPED, Passage
+from engine.base.viewdata.passages import Passage
 from widgets.kit.text import Line, cells, clean, clip, clip_line, fitting_fields, format_seconds, shorten
 from widgets.messages.traffic.lanes import ARROW, label_ink
 from widgets.messages.traffic.latest import ListedExchange
-from widgets.messages.traffic.readings import outcome_ink
+from widgets.messages.traffic.readings import outcome_ink, outcome_of
 
 _MIN_WORDS_WITH_TIME = 24  # cells beside two names, below which rows have no time
 _MAX_NAMES = 4
@@ -104,18 +104,20 @@ def _groups(view: NetworkView, agents: frozenset[int], role: str) -> list[list[_
 
 def _outcomes(view: NetworkView, exchange: ListedExchange, until: int) -> list[list[_Piece]]:
     """Return the ways to say which messages were lost or held."""
-    failed = [one for one in exchange.messages if one.index and one.due < until and one.fate != "arrived"]
-    lost = [one for one in failed if one.fate in DROPPED]
-    if not failed:
+    missed = [one for one in exchange.messages if one.index and one.due < until and one.fate != "arrived"]
+    if not missed:
         return [[]]
-    outcome, missed = ("lost", lost) if lost else ("held", failed)
+    outcome = outcome_of(missed)
     ink, receivers = outcome_ink(outcome), {one.target for one in missed}
     if len(missed) == len(exchange.messages):
         return [[_Piece(f" {outcome}", ink)]]
     counted = [_Piece(f", {len(missed):,} {outcome}", ink)]
     if len(receivers) > 1 or len(missed) < sum([one.target in receivers for one in exchange.messages]):
         return [counted]
-    return [[_Piece(f", {outcome} {'to' if lost else 'for'} {clean(view.names[min(receivers)])}", ink)], counted]
+    return [
+        [_Piece(f", {outcome} {'for' if outcome == 'held' else 'to'} {clean(view.names[min(receivers)])}", ink)],
+        counted,
+    ]
 
 
 def _fields(exchange: ListedExchange, width: int) -> str:

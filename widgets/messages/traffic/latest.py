@@ -94,7 +94,7 @@ def _sendings(
         for item, messages in by_item.items():
             ended = [one for one in messages if one.index and one.due < window.tick]
             senders, receivers = frozenset([source]), frozenset([one.target for one in messages])
-            routes = {(item, source, one.target): one for one in messages if item}
+            routes = {(item, source, one.target): one for one in messages if item and lane.is_resent}
             is_retry = any(route in earlier and _is_retry(lane, earlier[route], one) for route, one in routes.items())
             if ended:
                 is_to_all = len(receivers) >= _MIN_FOR_ALL and receivers | senders == role | senders

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import chain
 from typing import NamedTuple
 
@@ -139,6 +139,12 @@ def format_share(part: int, total: int) -> str:
     return f"{min(99, percent)}%" if percent else "<1%"
 
 
+def outcome_of(missed: Iterable[Passage]) -> str:
+    """Return `lost`, `held` or `lost or held` for some messages that have not arrived."""
+    outcomes = {"held" if one.fate == "held" else "lost" for one in missed}
+    return outcomes.pop() if len(outcomes) == 1 else "lost or held"
+
+
 def outcome_ink(outcome: str) -> str:
-    """Return the ink of a text about messages that are `lost` or `held`."""
-    return "bad" if outcome == "lost" else "warn"
+    """Return the ink of a text about messages that have this `outcome_of`."""
+    return "warn" if outcome == "held" else "bad"

@@ -105,6 +105,10 @@ def check_mark(moment, arrow, row):
     return "none"
 
 
+def leads_or_campaigns(agent):
+    return agent.raft_state != "follower" if hasattr(agent, "raft_state") else agent.is_leader
+
+
 def check_moment(moment, size):
     sim, view = moment.sim, moment.view
     lines = diagram_lines(view, size)
@@ -121,8 +125,13 @@ def check_moment(moment, size):
         except AssertionError as error:
             raise AssertionError(f"{row} at {sim.now}\n" + "\n".join(lines)) from error
         named = {sim.ids[word] for word in row.senders.replace(",", "").split() if word in sim.ids}
-        senders = {one[SOURCE] for one in moment.on_arrow(arrow, moment.moving) if sim.lifecycle.is_up(one[SOURCE])}
-        assert not named or senders <= named or arrow.is_recovery, lines
+        if arrow.senders.is_title:
+            assert all(sim.lifecycle.is_alive(agent) and leads_or_campaigns(sim.agents[agent]) for agent in named), (
+                lines
+            )
+        else:
+            senders = {one[SOURCE] for one in moment.on_arrow(arrow, moment.moving)}
+            assert not named or set(filter(sim.lifecycle.is_up, senders)) <= named, lines
     text = " ".join(below_arrows(lines)[:2])
     shown_words = {arrow.words for arrow, row in zip(drawn, rows, strict=True) if "lost" in row.mark}
     shown_labels = {label for arrow in view.arrows if arrow.words in shown_words for label in arrow.labels}

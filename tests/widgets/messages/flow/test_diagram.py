@@ -5,10 +5,14 @@ import re
 import pytest
 
 from app.ui.screens.live.controls.view_filter import filter_view
+from engine.base.viewdata.passages import Obstacle
+from engine.runtime.events import MESSAGE
 from engine.views.framing import Framer
+from scenarios.pow.messages import Inv
 from tests.support.demos import demo, recorded_demo, watch
 from tests.support.traffic import arrow_rows, below_arrows, diagram_lines, message, network, texts
 from widgets.messages.flow.diagram import FlowDiagram
+from widgets.messages.traffic.causes import cause_texts
 from widgets.messages.traffic.playback import Playback
 
 SMALL, MEDIUM, LARGE = (28, 6), (39, 10), (68, 15)
@@ -87,6 +91,11 @@ def test_a_heading_names_the_agents_that_lead(name, seconds, script, senders):
     assert next(row.senders for row in rows if row.label in ("award", "heartbeat")) == senders
 
 
+def test_a_heading_names_no_leader_while_all_servers_follow():
+    view = view_at("raft", 0.72, "at 0.6s crash leader; at 0.65s restart *", seed=17414)
+    assert next(row.senders for row in arrow_rows(diagram_lines(view, MEDIUM)) if row.label == "heartbeat") == "leader"
+
+
 @pytest.mark.integration
 def test_a_view_change_moves_no_row():
     sim = demo("pbft")
@@ -134,6 +143,18 @@ def test_the_steps_of_pbft_stop_with_the_primary():
         ("partition m-1 | c-01", "call for proposals", "lost to c-01", "partition: m-1 cut off from c-01"),
         ("partition * > c-01", "call for proposals", "lost to c-01", "one-way partition: c-01 hears nothing"),
         ("partition c-01 > *", "bid", "lost from c-01", "one-way partition: no agent hears c-01"),
+        (
+            "partition * > c-01,c-02",
+            "call for proposals",
+            "lost to c-01, c-02",
+            "one-way partition: c-01, c-02 do not hear the rest",
+        ),
+        (
+            "partition c-01,c-02 > *",
+            "bid",
+            "lost from c-01, c-02",
+            "one-way partition: the rest do not hear c-01, c-02",
+        ),
         ("latency 300ms", "bid", "takes 0.3s", "300ms latency on all links"),
         ("latency 2s m-1 > c-01", "call for proposals", "takes 2s to c-01", "2s latency from m-1 to c-01"),
         ("freeze c-01", "call for proposals", "4 held for c-01", "c-01 is frozen"),
@@ -143,6 +164,34 @@ def test_the_steps_of_pbft_stop_with_the_primary():
 def test_a_fault_shows_on_its_arrow_with_its_cause(script, label, mark, cause):
     lines = diagram_lines(view_at("auction", 7, f"at 3s {script}"), LARGE)
     assert (marks(lines)[label], below_arrows(lines)[0]) == (mark, cause)
+
+
+def test_an_arrow_that_loses_some_messages_and_holds_others_says_both():
+    (sim,) = recorded_demo("pow", 17418, "at 20s freeze miner-[1-3]\nat 22s loss 1%")
+    sim.run(until=45)
+    held = sum(isinstance(one[MESSAGE], Inv) for queue in sim.lifecycle.frozen_queues.values() for one in queue)
+    assert marks(diagram_lines(Framer(sim).network(), LARGE))["announcement"] == f"2% lost, {held} held"
+
+
+def test_a_later_fault_does_not_restart_the_count_of_held_messages():
+    view = view_at("pbft", 2.3, "at 1s hold commit * > r1,r2; at 1.9s loss 1%", seed=17434)
+    assert marks(diagram_lines(view, LARGE))["COMMIT"] == "40 held"
+
+
+def test_a_second_freeze_does_not_count_the_messages_of_the_first():
+    view = view_at("auction", 7, "at 1s freeze c-01; at 4s thaw c-01; at 6.99s freeze c-01")
+    assert not any("held" in mark for mark in marks(diagram_lines(view, LARGE)).values())
+
+
+def test_messages_to_an_agent_that_the_user_has_removed_are_lost():
+    lines = diagram_lines(view_at("scaling", 6, "at 3s leave w-2", seed=17404), LARGE)
+    assert (marks(lines)["assigned task"], below_arrows(lines)[0]) == ("lost to w-2", "w-2 has left")
+
+
+def test_faults_with_the_same_short_name_are_counted():
+    view = view_at("messaging", 4.14, "at 2.26s partition a-04 > *; at 3.49s partition * > a-01", seed=17331)
+    texts = cause_texts(view.faults, {Obstacle.PARTITION, Obstacle.LOSS})
+    assert "2 partitions; 10% loss" in texts and not any("partition; partition" in text for text in texts)
 
 
 def test_a_small_pane_has_the_word_lost_the_cause_and_a_word_about_its_hidden_types():

@@ -19,6 +19,7 @@ def sentence(sim, width=78):
         (["crash a-02"], "N% of messages lost: a-02 is down"),
         (["crash a-02,a-03"], "N% of messages lost: a-02, a-03 are down"),
         (["freeze a-02"], "N% of messages held: a-02 is frozen"),
+        (["crash a-02", "freeze a-03"], "N% of messages lost or held: a-02 is down; a-03 is frozen"),
         (["loss 100%"], "all messages lost: 100% packet loss on all links"),
         (["loss 90% a-02 - *"], "N% of messages lost: 90% packet loss on links of a-02"),
         (["hold push"], "all messages held: hold command"),

@@ -91,6 +91,14 @@ def test_peers_that_repeat_themselves_without_a_loss_do_not_retry():
     assert len(set(pushes)) < len(pushes) and "again" not in "".join(rows)
 
 
+def test_a_new_gossip_exchange_after_a_loss_is_no_retry():
+    sim = demo("gossip", 17401)
+    sim.schedule("at 3s partition * > a-0[1-6]")
+    sim.run(until=9)
+    rows = "".join(listed(Framer(sim).network(), (68, 60)))
+    assert "lost" in rows and "again" not in rows
+
+
 def test_old_messages_are_dim_and_the_title_gives_their_age():
     def draw(now):
         view = network(message(1, 4, 6), now=now)
