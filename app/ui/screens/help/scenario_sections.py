@@ -16,7 +16,7 @@ from engine.base.viewdata.guide import ChartGuide, Guide
 from engine.base.viewdata.main_view import MainViewPart
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.labels import label_of_type
+from engine.declarations.labels import display_of, label_of_type
 from engine.declarations.message_words import message_words
 from engine.declarations.misbehaviour import describe_with_role
 from engine.declarations.scenario import Scenario
@@ -40,7 +40,10 @@ CONTROL_LEGEND = (
     "that it is catching up. {compare} opens it side by side. "
     "The control is one run, not an average, so a difference can be luck, above all in mining."
 )
-MESSAGE_NAMES = "These types of message have another name in the log, and in commands such as `drop` and `hold`:"
+MESSAGE_NAMES = (
+    "Each type of message is followed by what its receiver does. Some have another name in the log, and in commands "
+    "such as `drop` and `hold`."
+)
 
 
 class Topic(NamedTuple):
@@ -91,11 +94,17 @@ def reference_section(topic: Topic) -> HelpSection:
 
 
 def _message_rows(runs: Sequence[Simulation]) -> list[tuple[str, str]]:
-    """Return the plain words and the label of each type of message that has both, in alphabetical order."""
+    """Return the plain words of each type of message with its other name and its rule, in alphabetical order."""
     protocols = filter(None, [sim.declared.protocol_spec for sim in runs])
-    names = {(message_words(kind), label_of_type(kind)) for protocol in protocols for kind in protocol.routes}
-    rows = [(words, f"`{quote(label)}`") for words, label in names if words.casefold() != label.casefold()]
-    return sorted(rows, key=lambda row: (row[0].casefold(), row))
+    rows = {(message_words(kind), _describe_message(kind)) for protocol in protocols for kind in protocol.routes}
+    return sorted([row for row in rows if row[1]], key=lambda row: (row[0].casefold(), row))
+
+
+def _describe_message(kind: type) -> str:
+    """Return the label of the message class `kind`, unless it equals its plain words, and its receiver's rule."""
+    label = label_of_type(kind)
+    name = f"`{quote(label)}`" if label.casefold() != message_words(kind).casefold() else ""
+    return ": ".join(filter(None, [name, display_of(kind).rule]))
 
 
 def _with_example(meaning: str, example: str) -> str:

@@ -70,9 +70,17 @@ def test_the_reference_leads_from_the_words_of_each_message_to_a_command_for_it(
     for sim in runs:
         for kind in filter(has_fixed_label, sim.declared.protocol_spec.routes):
             words = message_words(kind)
-            typed = [label.strip("`") for term, label in rows if term == words]
+            typed = [text.split("`")[1] for term, text in rows if term == words and text.startswith("`")]
             typed += [words] if " " not in words else []
             assert any(is_named(kind, parse(f"hold {one}").command.target.kind) for one in typed), words
+
+
+def test_the_reference_gives_the_rule_of_each_message():
+    _, *runs = launch_sides(find("gossip"), {}, 0)
+    blocks = reference_section(Topic(find("gossip"), runs)).blocks
+    rows = dict(blocks[blocks.index(Paragraph(MESSAGE_NAMES)) + 1].rows)
+    assert rows["push"].startswith("Keep each update that is newer than the stored version.")
+    assert rows["join reply"].startswith("`JoinReply`: Add the sender to the partial view")
 
 
 async def test_the_help_opens_from_the_inspector_and_returns_to_it():
