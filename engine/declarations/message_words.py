@@ -20,11 +20,12 @@ C = TypeVar("C", bound=type)
 
 
 class MessageWords(NamedTuple):
-    """The `name` of a type of message, a `short` one for a narrow pane, and the template or function for its `item`."""
+    """The `name` of a type of message, and a `short` one for a narrow pane. `called` describes the other fields."""
 
     name: str
     short: str
     item: str | Callable[[Any], str] = ""
+    detail: str | Callable[[Any], str] | None = None
     is_resent: bool = True
 
 
@@ -32,18 +33,24 @@ _DECLARED: dict[type, MessageWords] = {}  # not an attribute of the class, whose
 
 
 def called(
-    name: str = "", *, short: str = "", item: str | Callable[[Any], str] = "", is_resent: bool = True
+    name: str = "",
+    *,
+    short: str = "",
+    item: str | Callable[[Any], str] = "",
+    detail: str | Callable[[Any], str] | None = None,
+    is_resent: bool = True,
 ) -> Callable[[C], C]:
     """Return a decorator that gives a message class its plain `name`, by default its label.
 
     `item` follows the name in a list, and says what one message is about. It is a function of the message, or a
-    template with the message as its argument, such as `for {.task}`. Unless the type `is_resent`, no second message
-    about an item is a retry. A subclass inherits none of these.
+    template with the message as its argument, such as `for {.task}`. A message without an item is followed by its
+    `detail`, which has the same form, or else by its fields. Unless the type `is_resent`, a second message about an
+    item is no retry. A subclass inherits none of these.
     """
 
     def declare(kind: C) -> C:
         default = MessageWords(name, name) if name else declared_words(kind)
-        _DECLARED[kind] = MessageWords(default.name, short or default.short, item, is_resent)
+        _DECLARED[kind] = MessageWords(default.name, short or default.short, item, detail, is_resent)
         return kind
 
     return declare
@@ -87,10 +94,20 @@ def is_resent(message: Any) -> bool:
 def item_of(message: Any) -> str:
     """Return what `message` is about, such as `for t-07`; empty if its class does not say, or if it is malformed."""
     content = _content_of(message)
-    if (words := _DECLARED.get(type(content))) is None:
-        return ""
+    words = _DECLARED.get(type(content))
+    return "" if words is None else _fill_in(words.item, content)
+
+
+def detail_of(message: Any) -> str | None:
+    """Return the words that stand for the fields of `message`, such as `with 3 updates`; None if its class has none."""
+    content = _content_of(message)
+    words = _DECLARED.get(type(content))
+    return None if words is None or words.detail is None else _fill_in(words.detail, content)
+
+
+def _fill_in(template: str | Callable[[Any], str], content: Any) -> str:
     try:
-        return words.item(content) if callable(words.item) else words.item.format(content)
+        return template(content) if callable(template) else template.format(content)
     except SCENARIO_ERRORS:  # a Byzantine agent can put anything into a field
         return ""
 

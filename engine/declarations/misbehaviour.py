@@ -29,6 +29,11 @@ def report_action(agent: Agent) -> None:
     world_of(agent).lifecycle.report_action(agent.id)
 
 
+def report_forgery(agent: Agent, to: int, message: Any) -> None:
+    """Tell the engine that a `message` which `agent` sends with `say` is false. It sees other changes itself."""
+    world_of(agent).lifecycle.record_lie(agent.id, to, message, "forged")
+
+
 class WakeTimer(Struct, frozen=True):
     """The name of the timer that a misbehaviour sets for itself."""
 

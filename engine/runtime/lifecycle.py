@@ -6,19 +6,21 @@ import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, TypeVar
 
 from msgspec.structs import replace
 
 from engine.base.errors import ScenarioError, StateError
 from engine.base.streams import Stream
 from engine.base.tone import Health
+from engine.base.viewdata.passages import Lie
 from engine.declarations.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
 from engine.declarations.authoring.overrides import declared_by, effective_definition
 from engine.declarations.authoring.validation import check_name, errors_attributed_to
 from engine.declarations.durable import copy_durable_state
 from engine.declarations.envelope import Envelope
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
+from engine.declarations.labels import label_of
 from engine.declarations.misbehaviour import Acknowledgement, Misbehaviour, WakeTimer, overridden_hooks
 from engine.declarations.theory import FAILED
 from engine.runtime.agent_checks import RESERVED, check_engine_attributes, check_new_agent
@@ -63,6 +65,8 @@ class Lifecycle:
         self.yet_to_act: set[int] = set()
         """The Byzantine agents whose behaviour has not acted yet. Only a run with `record` keeps track of them, so that
         the notes of first actions do not guide a search."""
+        self.lies: dict[tuple[int, str, str], Lie] = {}
+        """The latest lies of the Byzantine agents, by sender, label and receiver's role. They need `record` too."""
         self.crash_points = CrashPoints(sim)
         self.deferred = DeferredActions(sim)
         self.max_down: Mapping[str, int] = {}
@@ -278,6 +282,7 @@ class Lifecycle:
         previous, was_up = self.interceptors.get(agent), self.health[agent] == Health.UP
         self._install_interceptor(instance)
         self.yet_to_act.discard(agent)
+        self.lies = {key: lie for key, lie in self.lies.items() if lie.sender != agent}
         if previous is not None and was_up:
             self._sim.guarded(agent, lambda: self.hooks(previous, "ends").ends(instance))
         if mode != "honest" and self._sim.record:
@@ -308,6 +313,12 @@ class Lifecycle:
         if agent in self.yet_to_act and not _is_same(usual, actual):
             self.report_action(agent)
         return actual
+
+    def record_lie(self, agent: int, to: int, message: Any, how: Literal["altered", "forged"]) -> None:
+        """Record that `agent` sends a false `message` to the agent `to`, if the run has `record`."""
+        if self._sim.record and self._sim.network.is_agent(to):
+            label = label_of(message)
+            self.lies[agent, label, self.roles[to]] = Lie(self._sim.now, agent, to, label, how)
 
     def record_activity(self, agent: int) -> None:
         """Record that `agent` handles an event. This is the effect of a mode that the agent reads itself."""
@@ -359,6 +370,9 @@ class Lifecycle:
     def _intercept_outgoing(self, agent: int, to: int, message: Any) -> Any:
         result = self.hooks(self.interceptors[agent], "outgoing").outgoing(self._sim.agents[agent], to, message)
         self.report_if_changed(agent, [message], _as_list(result))
+        for sent in _as_list(result) if self._sim.record else ():
+            if not _is_same(message, sent):
+                self.record_lie(agent, to, sent, "altered")
         return result
 
     def _intercept_incoming(self, interceptor: Misbehaviour, agent: Agent, sender: int, message: Any) -> Any:
@@ -560,6 +574,7 @@ class Lifecycle:
             "misbehaved": sorted(self.misbehaved),
             "yet to act": sorted(self.yet_to_act),
             "counters before mode": self.counters_before_mode,
+            "lies": self.lies,
             "crash points": self.crash_points.state(),
         }
 
@@ -581,6 +596,7 @@ class Lifecycle:
         self.misbehaved = set(state["misbehaved"])
         self.yet_to_act = set(state["yet to act"])
         self.counters_before_mode = dict(state["counters before mode"])
+        self.lies = dict(state["lies"])
         self.crash_points.load(state["crash points"])
         handlers = self._sim.handlers
         for agent, (health, instance) in enumerate(zip(self.health, self._sim.agents, strict=True)):

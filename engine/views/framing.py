@@ -270,6 +270,7 @@ class Framer:
             causes=self._causes_so_far(),
             news=news,
             faults=self._lane_builder.faults,
+            lies=tuple(sim.lifecycle.lies.values()),
             colours_agents=self._colours_agents,
             lanes=lanes,
             arrows=self._arrow_builder.arrows(lanes, self._lane_builder.nouns, layout.version),

@@ -340,7 +340,7 @@ LEADERSHIP_TERM = Field("term", "numbers the periods of leadership")
 LEADERSHIP_MARKET = Field("market", "the market whose managers are concerned, counted from 0")
 
 
-@called("heartbeat")
+@called("heartbeat", detail="in term {.term}")
 class Heartbeat(InTerm):
     """The leader's request to renew its leadership lease."""
 
@@ -361,7 +361,7 @@ class Heartbeat(InTerm):
     )
 
 
-@called("heartbeat ack")
+@called("heartbeat ack", detail="in term {.term}")
 class HeartbeatAck(InTerm):
     """A voter's renewal of the leadership lease. `stale` requests a full copy of the records."""
 
@@ -384,7 +384,7 @@ class HeartbeatAck(InTerm):
     )
 
 
-@called("vote request")
+@called("vote request", detail="for term {.term}")
 class Claim(InTerm):
     """A candidate's request for a vote in a new term."""
 
@@ -403,7 +403,7 @@ class Claim(InTerm):
     )
 
 
-@called("vote")
+@called("vote", detail="for term {.term}")
 class Grant(InTerm):
     """A vote, and a promise to reject earlier terms. `extension` also covers the leases of those terms."""
 
@@ -422,7 +422,7 @@ class Grant(InTerm):
     )
 
 
-@called("stale-term notice", short="stale term")
+@called("stale-term notice", short="stale term", detail="")
 class Later(InTerm):
     """A notice to a deposed manager that a higher term exists."""
 
@@ -450,7 +450,7 @@ class Entry(Message):
         return f"{self.task.id} {self.state}"
 
 
-@called("copy of records", short="copy")
+@called("copy of records", short="copy", detail="")
 class Update(InTerm):
     """Records for the other manager; all of them if `full`. It is resent until `Copied` arrives."""
 
@@ -472,7 +472,7 @@ class Update(InTerm):
     )
 
 
-@called("copy ack")
+@called("copy ack", detail="")
 class Copied(Message):
     """The confirmation that update `number` is stored durably."""
 
@@ -490,7 +490,7 @@ class Copied(Message):
     )
 
 
-@called("takeover notice", short="takeover")
+@called("takeover notice", short="takeover", detail="for term {.term}")
 class Takeover(InTerm):
     """A new leader's request for a contractor's tasks. It is resent until `Holding` arrives."""
 
@@ -503,7 +503,7 @@ class Takeover(InTerm):
     )
 
 
-@called("task status")
+@called("task status", detail="")
 class Holding(InTerm):
     """A contractor's running (`works`), unpaid (`did`) and `paid` tasks, each as task, round and price."""
 

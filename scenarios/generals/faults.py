@@ -8,7 +8,7 @@ from typing import Any
 
 from engine.base.errors import CommandError
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Dictated, Misbehaviour, world_of
+from engine.declarations.misbehaviour import Dictated, Misbehaviour, report_forgery, world_of
 from engine.protocols.signing import secret_key, sign
 from scenarios.generals.general import COMMANDER, General
 from scenarios.generals.messages import MESSAGE_TYPES, Order, OrderMessage, Retreat
@@ -72,7 +72,9 @@ class Ambush(Misbehaviour):
             accomplices = [other for other in others if other not in loyal][: m - 1]
             path = (COMMANDER,) if agent.id == COMMANDER else (COMMANDER, *accomplices, agent.id)
             blanks = (b"",) * len(path) if agent.params.algorithm == "sm" else ()
-            self.say(agent, loyal[0], forge(agent, Retreat(agent.campaign.number, path, blanks), "retreat"))
+            forgery = forge(agent, Retreat(agent.campaign.number, path, blanks), "retreat")
+            report_forgery(agent, loyal[0], forgery)
+            self.say(agent, loyal[0], forgery)
         return True
 
 

@@ -6,6 +6,7 @@ from typing import Annotated, ClassVar
 
 from msgspec import Meta
 
+from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.message_words import called
 from engine.declarations.messages import Message
@@ -76,7 +77,15 @@ def _only_update(message: Push | Answer) -> str:
     return f"with {message.entries[0].key} v{message.entries[0].version}" if len(message.entries) == 1 else ""
 
 
-@called("push", item=_only_update, is_resent=False)
+def _count_updates(message: Push | Answer) -> str:
+    return f"with {plural(len(message.entries), 'update')}" if message.entries else "without updates"
+
+
+def _count_known(message: Feedback) -> str:
+    return f"({len(message.new):,} new, {len(message.known):,} known)"
+
+
+@called("push", item=_only_update, is_resent=False, detail=_count_updates)
 class Push(Message):
     """The sender's database (anti-entropy) or hot rumours (rumour mongering). `asks` requests an answer (push-pull)."""
 
@@ -95,7 +104,7 @@ class Push(Message):
     )
 
 
-@called("pull")
+@called("pull", detail="")
 class Pull(Message):
     """A request for the updates that are newer than `known`."""
 
@@ -116,7 +125,7 @@ class Pull(Message):
     )
 
 
-@called("reply", item=_only_update, is_resent=False)
+@called("reply", item=_only_update, is_resent=False, detail=_count_updates)
 class Answer(Message):
     """The reply to a pull or push-pull: updates that the requester may lack."""
 
@@ -133,7 +142,7 @@ class Answer(Message):
     )
 
 
-@called("reply of version 2", short="reply v2")
+@called("reply of version 2", short="reply v2", detail=_count_updates)
 class AnswerV2(Answer):
     """An answer of version 2. It also carries the advertisement of its sender; version 1 ignores that field."""
 
@@ -147,7 +156,7 @@ class AnswerV2(Answer):
     )
 
 
-@called("checksum")
+@called("checksum", detail="")
 class Checksum(Message):
     """The start of an anti-entropy exchange in version 2: a hash of the sender's database. Version 1 cannot read it."""
 
@@ -177,7 +186,7 @@ class Mismatch(Message):
     )
 
 
-@called("feedback")
+@called("feedback", detail=_count_known)
 class Feedback(Message):
     """The receiver's report of which rumours were new to it and which it already had."""
 
@@ -194,7 +203,7 @@ class Feedback(Message):
     )
 
 
-@called("join request", short="join")
+@called("join request", short="join", detail="")
 class Hello(Message):
     """An announcement that the sender has joined or restarted."""
 
@@ -208,7 +217,7 @@ class Hello(Message):
     )
 
 
-@called("join reply")
+@called("join reply", detail="")
 class Welcome(Message):
     """The reply to a hello."""
 
@@ -221,7 +230,7 @@ class Welcome(Message):
     )
 
 
-@called("warning")
+@called("warning", detail="")
 class Warn(Message):
     """A first-hand report that a peer does not reply."""
 

@@ -12,7 +12,7 @@ from msgspec import field
 from msgspec.structs import replace
 
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour, world_of
+from engine.declarations.misbehaviour import Misbehaviour, report_forgery, world_of
 from engine.protocols.authentication import Authenticated
 from engine.protocols.ledger import transfer_error
 from engine.protocols.replicated import Batch, Request, digest_of, request_digest, short_digest
@@ -137,6 +137,7 @@ class Equivocator(Misbehaviour):
             if colluder != agent.id:
                 for version in versions:
                     self.send(agent, version, colluder)
+        report_forgery(agent, agent.others[-1], versions[-1])
         agent.ctx.note(notes.Equivocates(message.seq, message.view, self.seen < message.view))
         self.seen = message.view
         return versions
@@ -252,6 +253,7 @@ class Forger(Misbehaviour):
         if isinstance(agent, Replica) and is_current_pre_prepare(agent, message):
             for to, forgery in self.forgeries(agent, message):
                 world_of(agent).meters.count("forged")
+                report_forgery(agent, to, forgery)
                 self.say(
                     agent, to, agent.with_authentication(forgery)
                 )  # authenticated with its own keys, so the check fails
@@ -294,6 +296,8 @@ class TwoFaced(Misbehaviour):
         self.told = True
         for replica in range(agent.n):
             self.say(agent, replica, conflicting if replica % 2 else message)
+            if replica % 2:
+                report_forgery(agent, replica, conflicting)
         return None
 
 

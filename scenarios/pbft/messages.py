@@ -227,7 +227,7 @@ class NewView(Authenticated):
     )
 
 
-@called("status report", short="status")
+@called("status report", short="status", detail="at seq {.executed}")
 class Status(Authenticated):
     """A stalled replica's progress, from which the others work out what to retransmit (Castro & Liskov 2002)."""
 
@@ -252,7 +252,7 @@ class Status(Authenticated):
     )
 
 
-@called("missed batch")
+@called("missed batch", detail="for seq {.seq}")
 class Committed(Authenticated):
     """A claim that `batch` committed with the sequence number `seq`. A replica executes it on f+1 matching claims."""
 
@@ -274,7 +274,7 @@ class Committed(Authenticated):
     )
 
 
-@called("request for state", short="get state")
+@called("request for state", short="get state", detail="at seq {.seq}")
 class Fetch(Authenticated):
     """A lagging replica's request for the state at the checkpoint `seq`."""
 
@@ -290,7 +290,7 @@ class Fetch(Authenticated):
     )
 
 
-@called("state transfer", short="state")
+@called("state transfer", short="state", detail="at seq {.snapshot.seq}")
 class State(Authenticated):
     """The state at a checkpoint. The receiver installs it if f+1 replicas have reported the same digest."""
 

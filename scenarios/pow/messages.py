@@ -7,6 +7,7 @@ from typing import Annotated
 
 from msgspec import Meta
 
+from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.message_words import called
 from engine.declarations.messages import Message
@@ -38,7 +39,14 @@ def _only_item(word: str, message: Inv | GetData) -> str:
     return f"{word} {items[0]}" if len(items) == 1 else ""
 
 
-@called("announcement", item=partial(_only_item, "of"))
+def _count_items(word: str, message: Inv | GetData) -> str:
+    """Return `word` and the numbers of blocks and transactions in `message`."""
+    counts = ((len(message.blocks), "block"), (len(message.transfers), "transaction"))
+    items = " and ".join([plural(count, noun) for count, noun in counts if count])
+    return items and f"{word} {items}"
+
+
+@called("announcement", item=partial(_only_item, "of"), detail=partial(_count_items, "of"))
 class Inv(Message):
     """An announcement of blocks and transactions that the sender has."""
 
@@ -55,7 +63,7 @@ class Inv(Message):
     )
 
 
-@called("request", item=partial(_only_item, "for"))
+@called("request", item=partial(_only_item, "for"), detail=partial(_count_items, "for"))
 class GetData(Message):
     """A request for blocks and transactions."""
 
@@ -72,7 +80,7 @@ class GetData(Message):
     )
 
 
-@called("not-found reply", short="not found")
+@called("not-found reply", short="not found", detail=lambda message: f"for {plural(len(message.blocks), 'block')}")
 class NotFound(Message):
     """A reply that lists requested blocks that the sender does not have."""
 
@@ -85,7 +93,7 @@ class NotFound(Message):
     )
 
 
-@called("request for headers", short="get headers")
+@called("request for headers", short="get headers", detail="")
 class GetHeaders(Message):
     """A request for the headers after the first `locator` block that is on the receiver's active chain."""
 
@@ -99,7 +107,7 @@ class GetHeaders(Message):
     )
 
 
-@called("block headers", short="headers")
+@called("block headers", short="headers", detail=lambda message: f"of {plural(len(message.headers), 'block')}")
 class Headers(Message):
     """A reply with consecutive headers, oldest first."""
 
@@ -113,7 +121,7 @@ class Headers(Message):
     )
 
 
-@called("purchase order", short="order")
+@called("purchase order", short="order", detail="paid by {.payment:.4}")
 class Order(Message):
     """An order that tells a merchant which transaction pays for it."""
 

@@ -6,6 +6,7 @@ from typing import Annotated, Any
 
 from msgspec import Meta
 
+from engine.base.plural import plural
 from engine.declarations.agent import Agent, handler_of
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay
 from engine.declarations.message_words import called
@@ -63,7 +64,7 @@ class Submit(Message):
     )
 
 
-@called("task ack", short="ack")
+@called("task ack", short="ack", detail=lambda message: f"for {plural(len(message.tasks), 'task')}")
 class Accepted(Message):
     """The ack of submitted tasks."""
 
@@ -156,7 +157,7 @@ class Refused(Message):
     )
 
 
-@called("registration")
+@called("registration", detail="")
 class Hello(Message):
     """A worker's registration. `session` increases with each one, and `afresh` means that it has lost its tasks."""
 
@@ -181,7 +182,7 @@ class Hello(Message):
     )
 
 
-@called("not-registered reply", short="unknown")
+@called("not-registered reply", short="unknown", detail="")
 class Unknown(Message):
     """The reply to a heartbeat from an unregistered worker. It repeats the heartbeat's `session`."""
 
@@ -195,7 +196,7 @@ class Unknown(Message):
     )
 
 
-@called("heartbeat")
+@called("heartbeat", detail=lambda message: f"at {message.busy / 1000:.0%} utilization")
 class Heartbeat(Message):
     """A heartbeat with the utilization since the last one, in thousandths.
 
@@ -233,7 +234,7 @@ class Heartbeat(Message):
     )
 
 
-@called("order to terminate", short="terminate")
+@called("order to terminate", short="terminate", detail="")
 class Retire(Message):
     """An order to leave the pool. It applies only up to this session."""
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour, report_action
+from engine.declarations.misbehaviour import Misbehaviour, report_action, report_forgery
 from scenarios.workflow import messages
 from scenarios.workflow.mocks import EMPTY_RESULT
 from scenarios.workflow.worker import WORK, Worker
@@ -40,7 +40,9 @@ class Fabricates(Misbehaviour):
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if not isinstance(message, messages.Assign):
             return message
-        self.say(agent, sender, messages.Result(message.task.token, EMPTY_RESULT))
+        result = messages.Result(message.task.token, EMPTY_RESULT)
+        report_forgery(agent, sender, result)
+        self.say(agent, sender, result)
         return None
 
 

@@ -16,7 +16,7 @@ from engine.base.tone import Health, Tone
 from engine.base.viewdata.flow import FlowArrow
 from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN, WITHOUT
 from engine.base.viewdata.main_view import StageView
-from engine.base.viewdata.passages import Cause, DeliveryFaults, Fate, Lane, MessageSummary, Passage
+from engine.base.viewdata.passages import Cause, DeliveryFaults, Fate, Lane, Lie, MessageSummary, Passage
 
 HOLD_GLYPH = "▷"
 
@@ -254,6 +254,7 @@ class NetworkView(Struct, frozen=True):
     causes: tuple[Cause, ...] = ()  # the trace of the selection, if one was asked for
     news: News | None = None
     faults: DeliveryFaults = DeliveryFaults()
+    lies: tuple[Lie, ...] = ()  # of the agents that are Byzantine now
     colours_agents: bool = False  # whether it uses the agents' colours
     colours_kinds: bool = False  # whether it has a diagram in the colours of the kinds; the pane sets this
     lanes: tuple[Lane, ...] = ()  # in the protocol's order

@@ -142,6 +142,16 @@ class DeliveryFaults(Struct, frozen=True):
     delays: tuple[DelayFault, ...] = ()
 
 
+class Lie(Struct, frozen=True):
+    """The `time` (µs) at which a Byzantine `sender` last altered or forged a message with this `label`."""
+
+    time: int
+    sender: int
+    receiver: int
+    label: str
+    how: Literal["altered", "forged"]
+
+
 class Cause(Struct, frozen=True):
     """A step of a causal trace: a message or an agent's own action. Steps are numbered from 1, where they began."""
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.base.plural import plural
 from engine.base.viewdata.flow import FlowArrow
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Obstacle
@@ -48,13 +47,12 @@ def cause_lines(
     lead = f"also {outcome}" if reported else outcome
     listed = [f"{lead}: {', '.join(names)}"]
     listed += [f"{lead}: {names[0]} and {len(names) - 1} more"] * (len(names) > 1)
-    counted = f"{plural(len(names), 'other type')} {outcome}"
+    unnamed = f"other messages {outcome}", f"more messages {outcome}"
     if rows >= _ROWS_FOR_TWO_LINES:
-        return [_fitting(causes, width, ink), _fitting([*listed, counted], width, outcome_ink(outcome))]
+        return [_fitting(causes, width, ink), _fitting([*listed, *unnamed], width, outcome_ink(outcome))]
     whole_causes = causes[:3]
     joined = [f"{cause}; {rest}" for rest in listed for cause in whole_causes]
-    shortest = f"more types {outcome}"
-    joined += [f"{cause}; {rest}" for cause in causes for rest in (counted, f"other types {outcome}", shortest)]
+    joined += [f"{cause}; {rest}" for cause in causes for rest in unnamed]
     ending = f"; more {outcome}"
     joined += [cause + ending for cause in (*causes, _clip_name(causes[-1], width - len(ending)))]
     return [_fitting(joined, width, ink)]

@@ -1,7 +1,7 @@
 """Compose the diagram: the arrows under their headings, the cause of any fault, and the latest exchanges.
 
 manager m-1                    contractors
-├ call for proposals ──●── lost to c-02 ▶│
+├ call for proposals ──●── to c-02 lost ▶│
 │◀───●────────────────────────────── bid ┤
 c-02 is down
 7.0s bid for t-07         c-01, c-05 → m-1

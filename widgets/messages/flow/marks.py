@@ -1,4 +1,4 @@
-"""The mark of a fault on each arrow: its messages are lost, held or late, or they have stopped."""
+"""The mark of a fault on each arrow: its messages are lost, held, false or late, or they have stopped."""
 
 from __future__ import annotations
 
@@ -80,14 +80,38 @@ def _all_lost(row: ArrowTraffic, window: RateWindow) -> list[Passage]:
 
 
 def _flow_mark(row: ArrowTraffic, view: NetworkView, window: RateWindow) -> ArrowMark:
-    """Return the mark for messages that are sent, but do not arrive in time."""
+    """Return the mark for messages that are sent, but are false or do not arrive in time."""
     missed = missed_messages(row.lanes, window) or _all_lost(row, window)
     loss = _missed_mark(row, missed, view, window) if missed else NO_MARK
     delay = _delay_mark(row, view, window) if view.faults.delays else NO_MARK
-    if not (loss.texts and delay.texts):
-        return loss if loss.texts else delay
-    both = f"{loss.texts[0]}, {delay.texts[0]}"
-    return loss._replace(texts=(both, *loss.texts), obstacles=loss.obstacles | delay.obstacles)
+    lie = _lie_mark(row.arrow, view, window) if view.lies else NO_MARK
+    return _joined(_joined(loss, lie), delay)
+
+
+def _joined(first: ArrowMark, second: ArrowMark) -> ArrowMark:
+    """Return a mark with the fullest texts of both if they fit, and otherwise with those of the `first`."""
+    if not (first.texts and second.texts):
+        return first if first.texts else second
+    both = f"{first.texts[0]}, {second.texts[0]}"
+    return first._replace(texts=(both, *first.texts), obstacles=first.obstacles | second.obstacles)
+
+
+def _lie_mark(arrow: FlowArrow, view: NetworkView, window: RateWindow) -> ArrowMark:
+    """Name the Byzantine agents that have lately altered or forged a message on `arrow`."""
+    since = active_since(window)
+    lies = [
+        lie
+        for lie in view.lies
+        if lie.time >= since
+        and lie.label in arrow.labels
+        and lie.sender in arrow.senders.agents
+        and lie.receiver in arrow.receivers.agents
+    ]
+    if not lies:
+        return NO_MARK
+    how = " or ".join(sorted({lie.how for lie in lies}))
+    texts = f"{how} by {_names(view, {lie.sender for lie in lies})}", how
+    return ArrowMark(texts, obstacles=frozenset([Obstacle.BYZANTINE]))
 
 
 def _missed_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, window: RateWindow) -> ArrowMark:
@@ -147,12 +171,12 @@ def _named_losses(
         if receivers <= view.faults.down | view.faults.removed or (
             are_few and len(lost) >= min_losses * len(receivers)
         ):
-            return (f"lost to {_names(view, receivers)}",)
+            return (f"to {_names(view, receivers)} lost",)
     if arrived and senders.isdisjoint(heard) and len(senders) <= min(_MAX_NAMES, len(lost) // min_losses):
-        return (f"lost from {_names(view, senders)}",)
+        return (f"from {_names(view, senders)} lost",)
     shared = set.intersection(*[{one.source, one.target} for one in lost]) & senders & receivers
     if len(shared) == 1 and shared.isdisjoint(reached | heard):
-        return (f"lost to and from {_names(view, shared)}",)
+        return (f"to and from {_names(view, shared)} lost",)
     return ()
 
 

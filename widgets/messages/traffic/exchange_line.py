@@ -8,15 +8,17 @@ from typing import NamedTuple
 
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Passage
+from engine.declarations.message_words import detail_of
 from widgets.kit.text import Line, cells, clean, clip, clip_line, fitting_fields, format_seconds, shorten
 from widgets.messages.traffic.lanes import ARROW, label_ink
 from widgets.messages.traffic.latest import ListedExchange
 from widgets.messages.traffic.readings import outcome_ink, outcome_of
 
-_MIN_WORDS_WITH_TIME = 24  # cells beside two names, below which rows have no time
+_MIN_WORDS_WITH_TIME = 24  # cells beside two names, below which a time crowds a row
 _MAX_NAMES = 4
 _MIN_NAME_WIDTH = 5
 _MIN_WORDS_WIDTH = 7
+_MIN_CLIPPED_WORDS_WIDTH = 4
 _GAP = 1
 
 
@@ -37,7 +39,7 @@ class ExchangeLine(NamedTuple):
 
 
 def has_room_for_times(view: NetworkView, width: int) -> bool:
-    """Return whether rows of `width` cells start with their times."""
+    """Return whether a row of `width` cells has room for its time without being shortened much."""
     return width >= _MIN_WORDS_WITH_TIME + len(ARROW) + sum(nlargest(2, map(len, view.names)))
 
 
@@ -77,7 +79,10 @@ def time_text(view: NetworkView, time: int) -> str:
 
 
 def _routes(view: NetworkView, exchange: ListedExchange, until: int, room: int) -> Iterator[list[_Piece]]:
-    """Yield the ways to say who sent to whom and what did not arrive, the longest first. The last one clips names."""
+    """Yield the ways to say who sent to whom and what did not arrive, the longest first. The last one clips names.
+
+    If even that leaves too little for the type, it omits the sender instead.
+    """
     lane = exchange.lane
     senders = _groups(view, exchange.senders, lane.senders)
     receivers = [[_Piece("all", "plain")]] if exchange.is_to_all else _groups(view, exchange.receivers, lane.receivers)
@@ -88,7 +93,9 @@ def _routes(view: NetworkView, exchange: ListedExchange, until: int, room: int) 
     route = [*source, _Piece(ARROW), *target, *outcome]
     left_for_names = room - min(_MIN_WORDS_WIDTH, cells(clean(lane.short_words))) - len(ARROW) - _width(outcome)
     limit = max(_MIN_NAME_WIDTH, left_for_names // 2, left_for_names - min(_width(source), _width(target)))
-    yield [piece if piece.agent is None else piece._replace(text=shorten(piece.text, limit)) for piece in route]
+    clipped = [piece if piece.agent is None else piece._replace(text=shorten(piece.text, limit)) for piece in route]
+    is_crowded = room - _width(clipped) < min(_MIN_CLIPPED_WORDS_WIDTH, cells(clean(lane.short_words)))
+    yield [_Piece(ARROW.lstrip()), *target, *outcome] if is_crowded else clipped
 
 
 def _groups(view: NetworkView, agents: frozenset[int], role: str) -> list[list[_Piece]]:
@@ -114,17 +121,18 @@ def _outcomes(view: NetworkView, exchange: ListedExchange, until: int) -> list[l
     counted = [_Piece(f", {len(missed):,} {outcome}", ink)]
     if len(receivers) > 1 or len(missed) < sum([one.target in receivers for one in exchange.messages]):
         return [counted]
-    return [
-        [_Piece(f", {outcome} {'for' if outcome == 'held' else 'to'} {clean(view.names[min(receivers)])}", ink)],
-        counted,
-    ]
+    name = clean(view.names[min(receivers)])
+    named = f", held for {name}" if outcome == "held" else f", {len(missed):,} to {name} {outcome}"
+    return [[_Piece(named, ink)], counted]
 
 
 def _fields(exchange: ListedExchange, width: int) -> str:
-    """Return the leading fields that fit in `width` cells, and that the exchange's first and last messages share."""
+    """Return the detail or the leading fields that fit in `width` cells, if the first and last message share them."""
     first, last = exchange.messages[0].summary, exchange.last.summary
     if first is None or last is None or len(exchange.senders) > 1:
         return ""
+    if (detail := detail_of(last.message)) is not None:
+        return fitting_fields([detail] if detail and detail == detail_of(first.message) else [], width)
     return fitting_fields([field for field in last.fields if field in first.fields], width)
 
 

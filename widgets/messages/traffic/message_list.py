@@ -75,7 +75,7 @@ class MessageList:
         if step is not None and not is_foreign:
             exchanges = [*[one for one in exchanges if step.last not in one.messages], step][-count:]
         lines: list[Line] = []
-        has_times = has_room_for_times(view, self._width)
+        has_times = count > 1 or has_room_for_times(view, self._width)  # or two rows would look like one exchange
 
         def add(exchange: ListedExchange) -> None:
             drawn = exchange_line(view, exchange, agent, window.tick, self._width, has_time=has_times)

@@ -67,6 +67,9 @@ def check_mark(moment, arrow, row):
     assert not row.dots or moving or ended[-1][TIME] == sim.now
     assert row.dots or not [one for one in moving if one[KIND] in ARRIVALS] or len(moment.moving) > 400
     mark = re.sub(r", (some|takes) .*", "", row.mark)
+    if match := re.search(r"(^|, )(altered|forged)( by (.+))?$", mark):
+        assert not match[4] or all(sim.agents[agent].mode != "honest" for agent in agents_in(sim, match[4]))
+        mark = mark[: match.start()]
     if mark == "stopped":
         stopped = {one for one in sim.present() if not sim.lifecycle.is_up(one)}
         assert not [one for one in moving if one[KIND] in ARRIVALS]
@@ -77,7 +80,7 @@ def check_mark(moment, arrow, row):
         return "idle"
     mark = re.sub(r"^(\d)/(\d)", r"\1 of \2", mark)
     assert "lost" in mark or not moment.new_losses(ended)
-    if match := re.fullmatch("lost (to and from|to|from) (.+)", mark):
+    if match := re.fullmatch("(to and from|to|from) (.+) lost", mark):
         agents, ends = agents_in(sim, match[2]), {"to": [TARGET], "from": [SOURCE]}.get(match[1], [SOURCE, TARGET])
         assert agents <= {one[end] for one in lost for end in ends}
         assert all(any(one[end] in agents for end in ends) for one in moment.new_losses(ended))
@@ -141,7 +144,7 @@ def check_moment(moment, size):
         for one in moment.new_losses(moment.ended)
         if one not in on_rows and label_of(one[MESSAGE]) not in shown_labels
     ]:
-        assert re.search("lost:|(types?|more) lost", text), lines
+        assert re.search("lost:|(messages|more) lost", text), lines
         seen["hidden"] += 1
     if any(row.mark not in ("", "idle") for row in rows):
         assert re.search("down|cut off|partition|hears? |loss|latency|faults|discarded|Byzantine", text), lines

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import product
 
 import pytest
@@ -14,7 +15,7 @@ from scenarios.auction.messages import Bid
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
 from tests.support.app import play_to, press, screen_text
-from tests.support.demos import demo, watch
+from tests.support.demos import demo, partition_command, watch
 from tests.support.random_faults import demo_screen
 from tests.support.traffic import broadcast, diagram_lines, message, network, texts
 from tests.support.views import summary
@@ -46,7 +47,7 @@ def test_the_list_says_who_sent_what_to_whom_and_what_became_of_it():
     ("targets", "lost", "text"),
     [
         (range(1, 8), (), "miner-1 → all"),
-        (range(1, 8), (3,), "miner-1 → all, lost to miner-4"),
+        (range(1, 8), (3,), "miner-1 → all, 1 to miner-4 lost"),
         (range(1, 8), (3, 4), "miner-1 → all, 2 lost"),
         (range(1, 8), range(1, 8), "miner-1 → all lost"),
         (range(1, 7), (), "miner-1 → 6 miners"),
@@ -80,7 +81,7 @@ def test_a_retry_says_so():
     sim.apply("crash r0")
     watch(sim, 5)
     rows = [row.partition(" ")[2] for row in listed(Framer(sim).network(), (68, 24), selected=sim.ids["c-1"])]
-    assert rows[1:3] == ["REQUEST 1 c-1 → r0 lost", "REQUEST 1 again c-1 → all, lost to r0"]
+    assert rows[1:3] == ["REQUEST 1 c-1 → r0 lost", "REQUEST 1 again c-1 → all, 1 to r0 lost"]
 
 
 def test_peers_that_repeat_themselves_without_a_loss_do_not_retry():
@@ -120,13 +121,42 @@ def test_the_list_prefers_other_recent_messages_to_heartbeats():
     [
         (60, "0.0s bid items=[hammer, anvil] cost=5 miner-1 → miner-2"),
         (50, "0.0s bid items=[hammer, anvil] miner-1 → miner-2"),
-        (28, "bid miner-1 → miner-2"),
-        (19, "bid mine…1 → mine…2"),
+        (28, "0.0s bid miner-1 → miner-2"),
+        (24, "0.0s bid mine…1 → mine…2"),
+        (19, "0.0s bid → miner-2"),
     ],
 )
 def test_a_narrow_row_drops_its_fields_before_it_shortens_a_name(width, text):
     bid = replace(message(1, 0, 1, "bid"), summary=summary("bid", "items=[hammer, anvil]", "cost=5"))
     assert listed(network(bid), (width, 9))[1] == text
+
+
+def test_rows_that_are_seconds_apart_keep_their_times_in_a_narrow_pane():
+    sim = demo("pow", 17222)
+    sim.schedule("at 20s partition miner-[1-4] | *")
+    sim.run(until=60)
+    rows = listed(Framer(sim).network(), (35, 13))[1:]
+    assert len(rows) > 1 and all(re.match(r"\d+\.\ds \w{3}.* → ", row) for row in rows), rows
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", ["gossip", "auction", "pow", "pbft", "scaling"])
+def test_a_featured_demo_lists_no_raw_field(name):
+    sim = demo(name, 17220)
+    framer, rows = Framer(sim), []
+    for command in ("loss 20%", partition_command(sim), "heal", f"crash {sim.names[0]}", "restart *", "loss 0%"):
+        sim.apply(command)
+        for _ in range(4):
+            watch(sim, 1.5)
+            rows += listed(framer.network(), (100, 80))
+    assert rows and [row for row in rows if "=" in row] == []
+
+
+def test_an_empty_reply_says_so_in_words():
+    sim = demo("gossip", 17220)
+    sim.schedule("at 4s partition a-0[1-8] | *")
+    sim.run(until=8)
+    assert any("reply without updates" in row for row in listed(Framer(sim).network(), (68, 40)))
 
 
 def test_the_list_of_a_playing_run_changes_a_page_at_a_time():
