@@ -14,7 +14,7 @@ from engine.declarations.describe import summary_of
 from engine.declarations.display import DisplayArguments, Field, arguments_of
 from engine.declarations.envelope import ENVELOPE_DISPLAYS, Envelope
 from engine.declarations.labels import display_of, is_declared, label_of
-from engine.declarations.message_words import item_of
+from engine.declarations.message_words import detail_of, item_of
 from engine.declarations.messages import Wrapped
 from engine.runtime.trace.value_text import ValueFormatter, is_empty, record_fields
 
@@ -93,6 +93,12 @@ class Summary(Struct, eq=False):
             named = [one.summary() for one in self.field_values() if one.is_in_summary]
             self.formatted = tuple(map(printable, [*self.unnamed_content(), *named]))
         return self.formatted
+
+    @property
+    def details(self) -> tuple[str, ...]:
+        """The plain words that its class declares for the fields, such as `with 3 updates`, or else the fields."""
+        detail = detail_of(self.message)
+        return self.fields if detail is None else (printable(detail),) if detail else ()
 
     @property
     def text(self) -> str:

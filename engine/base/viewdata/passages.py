@@ -39,6 +39,9 @@ class MessageSummary(Protocol):
     def fields(self) -> tuple[str, ...]: ...
 
     @property
+    def details(self) -> tuple[str, ...]: ...
+
+    @property
     def text(self) -> str: ...
 
 

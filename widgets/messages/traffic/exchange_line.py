@@ -8,7 +8,6 @@ from typing import NamedTuple
 
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Passage
-from engine.declarations.message_words import detail_of
 from widgets.kit.text import Line, cells, clean, clip, clip_line, fitting_fields, format_seconds, shorten
 from widgets.messages.traffic.lanes import ARROW, label_ink
 from widgets.messages.traffic.latest import ListedExchange
@@ -127,13 +126,11 @@ def _outcomes(view: NetworkView, exchange: ListedExchange, until: int) -> list[l
 
 
 def _fields(exchange: ListedExchange, width: int) -> str:
-    """Return the detail or the leading fields that fit in `width` cells, if the first and last message share them."""
+    """Return the leading details that fit in `width` cells, and that the exchange's first and last messages share."""
     first, last = exchange.messages[0].summary, exchange.last.summary
     if first is None or last is None or len(exchange.senders) > 1:
         return ""
-    if (detail := detail_of(last.message)) is not None:
-        return fitting_fields([detail] if detail and detail == detail_of(first.message) else [], width)
-    return fitting_fields([field for field in last.fields if field in first.fields], width)
+    return fitting_fields([detail for detail in last.details if detail in first.details], width)
 
 
 def _width(route: Sequence[_Piece]) -> int:
