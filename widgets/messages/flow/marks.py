@@ -110,8 +110,7 @@ def _lie_mark(arrow: FlowArrow, view: NetworkView, window: RateWindow) -> ArrowM
     if not lies:
         return NO_MARK
     how = " or ".join(sorted({lie.how for lie in lies}))
-    texts = f"{how} by {_names(view, {lie.sender for lie in lies})}", how
-    return ArrowMark(texts, obstacles=frozenset([Obstacle.BYZANTINE]))
+    return ArrowMark((f"{how} by {_names(view, {lie.sender for lie in lies})}", how))
 
 
 def _missed_mark(row: ArrowTraffic, missed: Sequence[Passage], view: NetworkView, window: RateWindow) -> ArrowMark:

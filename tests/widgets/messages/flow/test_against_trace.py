@@ -146,7 +146,7 @@ def check_moment(moment, size):
     ]:
         assert re.search("lost:|(messages|more) lost", text), lines
         seen["hidden"] += 1
-    if any(row.mark not in ("", "idle") for row in rows):
+    if any(not re.fullmatch("|idle|(altered|forged)( by .+)?", row.mark) for row in rows):
         assert re.search("down|cut off|partition|hears? |loss|latency|faults|discarded|Byzantine", text), lines
     return seen
 
