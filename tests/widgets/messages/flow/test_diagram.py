@@ -166,6 +166,7 @@ def test_a_fault_shows_on_its_arrow_with_its_cause(script, label, mark, cause):
     assert (marks(lines)[label], below_arrows(lines)[0]) == (mark, cause)
 
 
+@pytest.mark.integration
 def test_an_arrow_that_loses_some_messages_and_holds_others_says_both():
     (sim,) = recorded_demo("pow", 17418, "at 20s freeze miner-[1-3]\nat 22s loss 1%")
     sim.run(until=45)

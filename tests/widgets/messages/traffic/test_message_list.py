@@ -131,6 +131,7 @@ def test_a_narrow_row_drops_its_fields_before_it_shortens_a_name(width, text):
     assert listed(network(bid), (width, 9))[1] == text
 
 
+@pytest.mark.integration
 def test_rows_that_are_seconds_apart_keep_their_times_in_a_narrow_pane():
     sim = demo("pow", 17222)
     sim.schedule("at 20s partition miner-[1-4] | *")
