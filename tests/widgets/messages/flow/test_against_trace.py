@@ -67,6 +67,9 @@ def check_mark(moment, arrow, row):
     assert not row.dots or moving or ended[-1][TIME] == sim.now
     assert row.dots or not [one for one in moving if one[KIND] in ARRIVALS] or len(moment.moving) > 400
     mark = re.sub(r", (some|takes) .*", "", row.mark)
+    if match := re.search(r"(^|, )(altered|forged)( by (.+))?$", mark):
+        assert not match[4] or all(sim.agents[agent].mode != "honest" for agent in agents_in(sim, match[4]))
+        mark = mark[: match.start()]
     if mark == "stopped":
         stopped = {one for one in sim.present() if not sim.lifecycle.is_up(one)}
         assert not [one for one in moving if one[KIND] in ARRIVALS]
@@ -77,7 +80,7 @@ def check_mark(moment, arrow, row):
         return "idle"
     mark = re.sub(r"^(\d)/(\d)", r"\1 of \2", mark)
     assert "lost" in mark or not moment.new_losses(ended)
-    if match := re.fullmatch("lost (to and from|to|from) (.+)", mark):
+    if match := re.fullmatch("(to and from|to|from) (.+) lost", mark):
         agents, ends = agents_in(sim, match[2]), {"to": [TARGET], "from": [SOURCE]}.get(match[1], [SOURCE, TARGET])
         assert agents <= {one[end] for one in lost for end in ends}
         assert all(any(one[end] in agents for end in ends) for one in moment.new_losses(ended))
@@ -105,6 +108,10 @@ def check_mark(moment, arrow, row):
     return "none"
 
 
+def leads_or_campaigns(agent):
+    return agent.raft_state != "follower" if hasattr(agent, "raft_state") else agent.is_leader
+
+
 def check_moment(moment, size):
     sim, view = moment.sim, moment.view
     lines = diagram_lines(view, size)
@@ -121,8 +128,13 @@ def check_moment(moment, size):
         except AssertionError as error:
             raise AssertionError(f"{row} at {sim.now}\n" + "\n".join(lines)) from error
         named = {sim.ids[word] for word in row.senders.replace(",", "").split() if word in sim.ids}
-        senders = {one[SOURCE] for one in moment.on_arrow(arrow, moment.moving) if sim.lifecycle.is_up(one[SOURCE])}
-        assert not named or senders <= named or arrow.is_recovery, lines
+        if arrow.senders.is_title:
+            assert all(sim.lifecycle.is_alive(agent) and leads_or_campaigns(sim.agents[agent]) for agent in named), (
+                lines
+            )
+        else:
+            senders = {one[SOURCE] for one in moment.on_arrow(arrow, moment.moving)}
+            assert not named or set(filter(sim.lifecycle.is_up, senders)) <= named, lines
     text = " ".join(below_arrows(lines)[:2])
     shown_words = {arrow.words for arrow, row in zip(drawn, rows, strict=True) if "lost" in row.mark}
     shown_labels = {label for arrow in view.arrows if arrow.words in shown_words for label in arrow.labels}
@@ -132,9 +144,9 @@ def check_moment(moment, size):
         for one in moment.new_losses(moment.ended)
         if one not in on_rows and label_of(one[MESSAGE]) not in shown_labels
     ]:
-        assert re.search("lost:|(types?|more) lost", text), lines
+        assert re.search("lost:|(messages|more) lost", text), lines
         seen["hidden"] += 1
-    if any(row.mark not in ("", "idle") for row in rows):
+    if any(not re.fullmatch("|idle|(altered|forged)( by .+)?", row.mark) for row in rows):
         assert re.search("down|cut off|partition|hears? |loss|latency|faults|discarded|Byzantine", text), lines
     return seen
 
