@@ -128,8 +128,9 @@ def _axis_labels(metric: MetricView, low: float, high: float, rows: int) -> list
     if rows < 2:
         return []
     values = ticks(low, high, max(3, min(6, rows // 3 + 1)))
-    if metric.value.replace(",", "").isdecimal():  # a count has no fractional ticks
-        values = [value for value in values if float(value).is_integer()]
+    whole = [value for value in values if float(value).is_integer()]
+    if metric.value.replace(",", "").isdecimal() and len(whole) > 1:  # a count has no fractional ticks
+        values = whole
     places = [rows - 1 - min(rows - 1, int(rows * (value - low) / (high - low))) for value in values]
     return list(zip(places, labels(values, metric.is_share), strict=True))
 

@@ -37,6 +37,16 @@ def test_now_is_the_right_edge_unless_other_seeds_ran_longer() -> None:
     assert lines[7].endswith("░")
 
 
+@pytest.mark.parametrize(
+    ("value", "peak", "scale"),
+    [("43", 43.0, ["40", "20", "0"]), ("0", 0.4, ["0.4", "0.2", "0.0"]), ("1", 1.0, ["1", "0"])],
+)
+def test_a_low_chart_has_a_scale(value: str, peak: float, scale: list[str]) -> None:
+    metric = replace(RISING, value=value, series=(peak, float(value)))
+    lines = text(draw(plan_layout([metric], 0, FigureView("done"), 60, 10), None))
+    assert [line.partition("┤")[0].strip() for line in lines if "┤" in line] == scale
+
+
 def test_the_legend_shows_the_values_at_the_cursor() -> None:
     others = FigureView("done", OTHERS)
     assert drawn(others)[-1] == " now   █ this run 8  ⠒ median of 40 other seeds 4"
