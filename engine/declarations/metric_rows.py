@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
+from engine.base.thinning import thin
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.note_glyphs import GLYPHS
@@ -62,16 +63,17 @@ def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
     rows = {}
     for spec in scenario.metrics:
         if spec.recent and sim.record:
-            view = builder.row(spec, recent_value(sim, spec), sim.series.recent.get(spec.name, ()), is_recent=True)
+            samples = sim.series.plotted_samples(spec.name, is_recent=True)
+            view = builder.row(spec, recent_value(sim, spec), samples, is_recent=True)
             view = replace(view, whole_run=format_metric(measured.get(spec.name), percent=spec.is_share))
         else:
-            view = builder.row(spec, measured.get(spec.name), sim.series.measured_samples(spec.name))
+            view = builder.row(spec, measured.get(spec.name), sim.series.plotted_samples(spec.name))
         rows[spec.name] = view
     values = declared_by(scenario).measure_live(sim)
     for live in declared_by(scenario).live_metrics:
         is_share = live.replaces in rows and rows[live.replaces].is_share
         spec = MetricSpec(live.name, live.help, live.unit, is_share=is_share)
-        samples = sim.series.measured_samples(live.name)
+        samples = sim.series.plotted_samples(live.name)
         view = builder.row(spec, values[live.name], samples, is_recent=live.unit.endswith("/s"))
         whole_run = rows[live.replaces].value if view.window and live.replaces in rows else ""
         rows[live.row_name] = replace(
@@ -116,10 +118,10 @@ class _RowBuilder:
         if period := sim.fault_log.open_period:  # keep the fault in view, with a part of the time before it
             span = max(span, (sim.now - period.start.time) * 3 // 2)
         count = max(TREND_POINTS // 2, min(len(series.times), span // series.interval))
-        stride = max(1, count // TREND_POINTS)
-        self._trend = slice(max(0, len(series.times) - count) // stride * stride, None, stride)
+        self._trend_step = step = max(1, count // TREND_POINTS)
+        self._trend_start = max(0, len(series.times) - count) // step * step
 
-    def row(self, spec: MetricSpec, value: Any, samples: Sequence[float], *, is_recent: bool = False) -> MetricView:
+    def row(self, spec: MetricSpec, value: Any, samples: tuple[float, ...], *, is_recent: bool = False) -> MetricView:
         """Return the row of a metric that has `value` after `samples`."""
         view = metric_view(spec, value, self._series, self._theories.get(spec.name), self._marks, samples)
         latest = float(value) if isinstance(value, (int, float)) else math.nan
@@ -127,7 +129,7 @@ class _RowBuilder:
             view,
             window=self._window if is_recent else 0,
             cumulative=spec.cumulative and not is_recent,
-            trend=(*samples[self._trend], latest) if samples else None,
+            trend=(*_thin_by(samples[self._trend_start :], self._trend_step), latest) if samples else None,
         )
 
 
@@ -160,18 +162,18 @@ def metric_view(
     series: Series,
     theory: Theory | None = None,
     marks: tuple[tuple[int, str, Tone], ...] = (),
-    samples: Sequence[float] | None = None,
+    samples: tuple[float, ...] | None = None,
 ) -> MetricView:
     """Return the row for one metric, with its `samples` (default: its series) and the theoretical value at each."""
     if samples is None:
-        samples = series.measured_samples(spec.name)
+        samples = series.plotted_samples(spec.name)
     step = max(1, len(samples) // SERIES_POINTS)
-    points = tuple(samples[::step])
+    points = _thin_by(samples, step)
     theory = theory or Theory()
     expected = theory.words or (
         "" if theory.value is None else format_metric(float(theory.value), percent=spec.is_share)
     )
-    theory_points = tuple(series.expected.get(spec.name, ())[::step])
+    theory_points = _thin_by(tuple(series.expected.get(spec.name, ())), step)
     if not series.expected and theory.number is not None:  # a declared constant
         theory_points = (theory.number,) * len(points)
     unit = _singular(spec.unit) if value == 1 else spec.unit
@@ -188,6 +190,15 @@ def metric_view(
         marks=marks if points else (),
         is_share=spec.is_share,
     )
+
+
+def _thin_by(samples: tuple[float, ...], step: int) -> tuple[float, ...]:
+    """Return one value for every `step` samples, and one for the rest. Peaks and dips are kept."""
+    if step == 1:
+        return samples
+    count, rest = divmod(len(samples), step)
+    complete = thin(samples[: count * step], count)  # cached until another interval is complete
+    return (*complete, thin(samples[-2 * rest :], 2)[-1]) if rest else complete
 
 
 def _theory_caveat(theory: Theory, *, percent: bool) -> str:

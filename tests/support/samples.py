@@ -26,6 +26,7 @@ NEED_ALL_SAMPLES = (
     "app/runs/live/several_runs/*",
     "app/runs/sweeps/*",
     "engine/declarations/authoring/test_mistakes.py",
+    "engine/declarations/test_metric_rows.py",
     "engine/declarations/test_theory.py",
     "engine/runtime/checkpoints/*",
     "engine/runtime/observers/*",

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
-from itertools import pairwise
 from math import ceil, isfinite
 
+from engine.base.thinning import thin_to_latest
 from engine.base.tone import Tone
 from widgets.kit.canvas import BRAILLE
 from widgets.kit.sheet import Sheet
@@ -161,13 +161,8 @@ def _lighter(ink: str) -> str:
     return f"{lighter}/{lighter}"
 
 
-def column_peaks(values: Sequence[float], width: int) -> Iterable[float]:
-    """Reduce a series to `width` values: the maximum of each equal interval, and finally the latest value.
-
-    With any other statistic, peaks would appear and disappear as the intervals grow.
-    """
-    if not values:
-        return []
-    ends = [ceil(len(values) * column / width) for column in range(width)]
-    intervals = [values[min(start, end - 1) : end] for start, end in pairwise(ends)]
-    return [*[max(filter(isfinite, interval), default=interval[-1]) for interval in intervals], *values[-1:]]
+def column_peaks(values: Sequence[float], width: int) -> Sequence[float]:
+    """Return a series as `width` values that end with the latest one. A longer series keeps its peaks and dips."""
+    if len(values) > width or not values:
+        return thin_to_latest(tuple(values), width)
+    return [values[ceil(len(values) * column / width) - 1] for column in range(1, width + 1)]

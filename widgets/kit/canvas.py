@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from engine.base.thinning import thin_to_latest
+
 DOT_BITS = ((0x01, 0x08), (0x02, 0x10), (0x04, 0x20), (0x40, 0x80))  # by row, then column (Unicode, block 2800)
 BRAILLE = (" ", *(chr(0x2800 + bits) for bits in range(1, 256)))
 """The character for each dot pattern. The empty pattern is a space."""
@@ -62,11 +64,11 @@ class Raster:
 def sparkline_dots(values: tuple[float, ...], width: int, low: float, high: float) -> bytearray:
     """Return the dot patterns of a sparkline that is `width` cells wide and one cell high.
 
-    A long series is resampled, and a short one is right-aligned. `low` and `high` are the values of the lowest and the
+    A long series is thinned, and a short one is right-aligned. `low` and `high` are the values of the lowest and the
     highest row of dots. NaN leaves a gap.
     """
     raster = Raster(width, 1)
-    dots = [*resample(values, 2 * width)[:-1], *values[-1:]]  # end at the value that is printed beside it
+    dots = thin_to_latest(values, 2 * width)
     span = high - low
     previous_level: int | None = None
     first = 2 * width - len(dots)
@@ -84,18 +86,3 @@ def sparkline_dots(values: tuple[float, ...], width: int, low: float, high: floa
                 raster.dot(x, between)
         previous_level = level
     return raster.bits
-
-
-def resample(values: tuple[float, ...], parts: int) -> list[float]:
-    """Return the means of `parts` equal intervals of a series, or the series itself if it is no longer than that."""
-    size = len(values)
-    if size <= parts:
-        return list(values)
-    means: list[float] = []
-    start = 0
-    for part in range(parts):
-        end = (part + 1) * size // parts
-        chunk = values[start:end]
-        means.append(sum(chunk) / len(chunk))
-        start = end
-    return means

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import lru_cache
 from math import isfinite, nan
 
+from engine.base.thinning import thin_to_latest
 from widgets.kit.canvas import BRAILLE, sparkline_dots
 from widgets.kit.text import Line
 
@@ -21,12 +22,11 @@ def sparkline(series: tuple[float, ...], width: int) -> Line:
 
     The scale is not drawn, so it always includes zero: a small change must not look like a large one.
     """
-    count = min(len(series), width)
-    bars = _bars([series[(bar + 1) * len(series) // count - 1] for bar in range(count)]).rjust(width)
+    bars = _bars(thin_to_latest(series, width)).rjust(width)
     return [(bars[:-1], "dim"), (bars[-1:], "plain")]
 
 
-def _bars(values: list[float]) -> str:
+def _bars(values: tuple[float, ...]) -> str:
     """Return a bar for each value, or a space if it is not finite. Only the bottom of the scale has the lowest bar."""
     finite = tuple(filter(isfinite, values))
     lowest = min(finite, default=0.0)

@@ -6,10 +6,12 @@ import math
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import accumulate
+from operator import le
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.commands.vocabulary import Command
 from engine.base.duration import SECOND
+from engine.base.thinning import thin
 from engine.runtime.liveness.stalls import WorkReading
 
 if TYPE_CHECKING:
@@ -303,6 +305,9 @@ class Series:
     (`Scenario.states`), `expected` the theoretical values, and `recent` the values over the recent window (NaN if
     there is none).
 
+    `extremes` keeps what the dropped samples showed. It has a value for each interval up to the latest halving, which
+    includes the peaks and dips. `plotted_samples` reads it.
+
     After `MetricSampler.keep_tail`, `tail` has the time, the states and a few values of the last minute, at a fixed
     interval. A timeline then stays exact in a long run.
     """
@@ -318,6 +323,7 @@ class Series:
         self.states: list[bytes] = []
         self.work = WorkReading()  # only the latest is kept
         self.recent: dict[str, list[float]] = {}
+        self.extremes: dict[tuple[str, bool], tuple[float, ...]] = {}  # by name, and whether of the `recent` values
         self.tail: list[tuple[int, bytes, Mapping[str, float]]] = []
 
     @property
@@ -354,11 +360,20 @@ class Series:
         for name, values in self.values.items():
             values.append(sample.get(name, values[-1] if values else 0.0))
         if len(self.times) >= SERIES_POINTS:
+            self._keep_extremes()
             self.interval *= 2
             self.times, self.states = self.times[::2], self.states[::2]
             self.values = {name: values[::2] for name, values in self.values.items()}
             self.expected = {name: values[::2] for name, values in self.expected.items()}
             self.recent = {name: values[::2] for name, values in self.recent.items()}
+
+    def _keep_extremes(self) -> None:
+        """Update `extremes` before a halving. A series that has never fallen needs none."""
+        for is_recent, columns in ((False, self.values), (True, self.recent)):
+            for name in columns:
+                samples = self.plotted_samples(name, is_recent=is_recent)
+                if (name, is_recent) in self.extremes or not all(map(le, samples, samples[1:])):
+                    self.extremes[name, is_recent] = thin(samples, len(samples) // 2)
 
     def _append_with_gaps(self, columns: dict[str, list[float]], sample: Mapping[str, float | None]) -> None:
         for name in sample:
@@ -389,6 +404,12 @@ class Series:
         """
         unknown = bisect_left(self.times, self.first_times.get(name, 0))
         return (math.nan,) * unknown + self[name][unknown:]
+
+    def plotted_samples(self, name: str, *, is_recent: bool = False) -> tuple[float, ...]:
+        """Return the `measured_samples` of `name`, or its `recent` ones, with the peaks and dips of dropped samples."""
+        samples = tuple(self.recent.get(name, ())) if is_recent else self.measured_samples(name)
+        extremes = self.extremes.get((name, is_recent), ())
+        return extremes + samples[len(extremes) :]
 
     def names(self) -> Iterable[str]:
         """Return the names of the sampled metrics."""

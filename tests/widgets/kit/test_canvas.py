@@ -1,6 +1,6 @@
 """Braille dots, lines and sparklines."""
 
-from widgets.kit.canvas import Raster, resample, sparkline_dots
+from widgets.kit.canvas import Raster, sparkline_dots
 
 
 def test_a_dot_sets_its_bit_in_the_cell() -> None:
@@ -67,9 +67,9 @@ def test_a_short_sparkline_is_right_aligned() -> None:
     assert [bool(b) for b in bits] == [False, False, False, True]
 
 
-def test_a_long_series_is_resampled_to_means() -> None:
-    assert resample(tuple(float(v) for v in range(10)), 5) == [0.5, 2.5, 4.5, 6.5, 8.5]
-    assert resample((1.0, 2.0), 5) == [1.0, 2.0]
+def test_a_long_sparkline_keeps_a_peak() -> None:
+    long = (0.0,) * 30 + (3.0,) + (0.0,) * 69
+    assert sparkline_dots(long, 2, 0.0, 3.0) == sparkline_dots((0.0, 3.0, 0.0, 0.0), 2, 0.0, 3.0)
 
 
 def test_a_sparkline_ends_at_the_last_value() -> None:

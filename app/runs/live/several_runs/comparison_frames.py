@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from app.runs.live.several_runs.comparison import TwoBranches
 from app.runs.live.several_runs.side_by_side_frames import RunsFramer
+from engine.base.thinning import thin
 from engine.base.viewdata.main_view import MainViewPart, StageView
 from engine.base.viewdata.panes import AgentRow, AgentsView, Column, Inspection, MetricView, NarrationLine, StatusView
 from engine.views.frame_inputs import DEFAULT_INPUTS, FrameInputs
@@ -201,4 +202,5 @@ def _resample_series(series: tuple[float, ...], points: int, until: int, now: in
     if not series or (until >= now and len(series) == points):
         return series
     reach = until / now * points if now else points
+    series = thin(series, max(1, math.ceil(reach)))
     return tuple([series[int(index / reach * len(series))] if index < reach else math.nan for index in range(points)])

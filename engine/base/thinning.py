@@ -1,0 +1,44 @@
+"""Reduces a time series to fewer values without losing its peaks and dips."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from itertools import pairwise
+from math import isfinite, nan
+
+
+@lru_cache(maxsize=256)  # most frames draw the same series as the frame before
+def thin(values: tuple[float, ...], count: int) -> tuple[float, ...]:
+    """Return one value for each of `count` equal intervals of a series, or the series itself if it is no longer.
+
+    An interval gives its highest value, or its lowest if that is a dip: lower than the intervals on both sides. If it
+    has both a peak and a dip, the dip takes the place of the interval before. With a mean or with every nth value, a
+    short outage would appear and disappear as the intervals grow. An interval without a finite value gives NaN.
+    """
+    if len(values) <= count:
+        return values
+    ends = [-(-len(values) * index // count) for index in range(count + 1)]
+    intervals = [values[start:end] for start, end in pairwise(ends)]
+    if not isfinite(sum(values)):
+        intervals = [tuple(filter(isfinite, interval)) or (nan,) for interval in intervals]
+    lows, highs = [*map(min, intervals), nan], [*map(max, intervals), nan]  # a comparison with NaN is false
+    thinned = highs[:-1]
+    for index in range(1, count):
+        if lows[index] < lows[index - 1] and not lows[index] > lows[index + 1]:
+            is_peak = highs[index] > highs[index - 1] and not highs[index] < highs[index + 1]
+            thinned[index - 1 if is_peak else index] = lows[index]
+    return tuple(thinned)
+
+
+def thin_to_latest(values: tuple[float, ...], count: int) -> tuple[float, ...]:
+    """Return `thin(values, count)`, but end with the latest value, which is the one that is printed beside a chart.
+
+    A peak or a dip in the last interval takes the place of the interval before.
+    """
+    if len(values) <= count or count < 2:
+        return values[max(0, len(values) - count) :]
+    *earlier, before, last = thin(values, count)
+    latest = values[-1]
+    level = latest if isfinite(latest) else 0.0
+    is_extreme = abs(last - level) > (abs(before - level) if isfinite(before) else 0.0)
+    return (*earlier, last if is_extreme else before, latest)
