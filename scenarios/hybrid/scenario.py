@@ -246,6 +246,9 @@ class Hybrid(ProofOfWork):
         unpaid = sum(len(node.unpaid) for node in sim.alive(CommitteeNode))
         return super().tx_pending(sim) if self.params.mode == "gadget" else unpaid
 
+    def tx_unconfirmed(self, sim: Simulation) -> int:
+        return super().tx_unconfirmed(sim) if self.params.mode == "gadget" else self.tx_pending(sim)
+
     def sample(self, sim: Simulation) -> Mapping[str, float]:
         return {**super().sample(sim), "slashable": self.slashable(sim), "conflicting": self.conflicting(sim)}
 

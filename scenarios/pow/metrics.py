@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND, seconds
 from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
 from engine.protocols.ledger import Transfer
@@ -192,7 +192,7 @@ class PowMetrics(Scenario):
         theory="about T·(1 + x(1 − Σ s²)), T = mean time between mined blocks, x = mean delay / T, "
         "s = a miner's share of the hash power; with retargeting every N blocks, "
         "N/(N−1) times the target, or N/(N−2) with retarget_intervals=minus-one",
-        recent=Ratio(lambda sim: (sim.seconds, cluster.canonical_chain(sim).tip.height)),
+        recent=Ratio(cluster.tip_time_and_height),
     )
     def mean_block_interval(self, sim: Simulation) -> float | None:
         """mean time between blocks of the canonical chain"""
@@ -215,7 +215,7 @@ class PowMetrics(Scenario):
 
     @metric(unit="tx")
     def tx_pending(self, sim: Simulation) -> int:
-        """transactions sent but not yet confirmed"""
+        """transactions in the live nodes' mempools and wallets, or on the canonical chain, that are not confirmed"""
         chain = cluster.canonical_chain(sim)
         ledger = chain.miner.tree.ledger
         known: dict[str, Transfer] = {}  # by id; most nodes have the same ones
@@ -224,6 +224,14 @@ class PowMetrics(Scenario):
             if node.wallet.outbox:
                 known |= {transfer.id: transfer for transfer in node.wallet.outbox.values()}
         waiting = sum([transfer.nonce >= ledger.nonce(transfer.sender) for transfer in known.values()])
+        return waiting + chain.tip.transfers - self.tx_confirmed(sim)
+
+    @live_metric(unit="tx", replaces="tx_pending")
+    def tx_unconfirmed(self, sim: Simulation) -> int:
+        """transactions sent but not yet confirmed, including those in the blocks of other branches"""
+        chain = cluster.canonical_chain(sim)
+        included = chain.miner.tree.ledger.nonce
+        waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in miners(sim)])
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
 
     @metric(unit="hashes", cumulative=True)
