@@ -90,9 +90,9 @@ class AuctionMetrics(AuctionObservers):
         busy, available = cluster.slot_times(sim)
         return busy / available if available else None
 
-    @metric(unit="s", recent=Ratio.mean_of("wait"))
+    @metric(unit="s", recent=Ratio.mean_of("wait at start"))
     def wait_mean(self, sim: Simulation) -> float | None:
-        """mean time from a task's arrival to the start of its successful execution"""
+        """mean time from a task's arrival until it starts; the whole run counts only successful executions"""
         return self._distribution_mean(sim, "wait")
 
     tasks_refused = counter("tasks_refused", "tasks that all contractors refused")

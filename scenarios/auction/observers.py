@@ -11,7 +11,7 @@ from engine.declarations.decorators import hears, sees
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from scenarios.auction import notes, task_stream
+from scenarios.auction import cluster, notes, task_stream
 from scenarios.auction.messages import COUNTED, UPKEEP, Call
 from scenarios.auction.params import AuctionParams
 from scenarios.auction.task_stream import COMPACT_EVERY
@@ -74,6 +74,12 @@ class AuctionObservers(Scenario):
             cost = min(held.cost, self.params.max_price(held.task))
             trade = replace(trade, quote=held.quotes[trade.to].cost, cost=cost, is_capped=cost < held.cost)
         sim.note(noted.agent, trade)
+
+    @hears(notes.Began)
+    def record_wait_at_start(self, sim: Simulation, noted: Noted[notes.Began]) -> None:
+        """Record how long a task has waited. Unlike `record_wait_time`, this does not wait until it is completed."""
+        if task := cluster.running_task(sim, noted.agent, noted.data.task):
+            sim.meters.observe("wait at start", seconds(max(0, noted.time - task.released)))
 
     @hears(notes.Delivered)
     def record_wait_time(self, sim: Simulation, noted: Noted[notes.Delivered]) -> None:

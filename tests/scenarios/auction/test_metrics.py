@@ -265,3 +265,22 @@ def test_efficiency_is_recomputed_after_departures() -> None:
     after = sim.metrics()["efficiency"]
     sim.view_cache.clear()
     assert after == sim.metrics()["efficiency"] != before
+
+
+@pytest.mark.integration
+def test_the_recent_wait_covers_the_tasks_that_started_in_the_window() -> None:
+    sim = launch("auction", Auction.presets["demo"], 17435, "at 4s crash m-1,s-1", record=True)
+    waits = []
+    for until in (4, 13.1):
+        sim.run(until=until)
+        waits += [row.value for row in sim.scenario.metric_views(sim) if row.name == "wait_mean"]
+    assert float(waits[0]) == pytest.approx(sim.metrics()["wait_mean"], abs=0.02)
+    assert waits[1] == "–"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("mode", ["contract-net", "single-item", "neighbours"])
+def test_a_task_has_the_same_wait_at_its_start_as_at_its_end(mode: str) -> None:
+    waits = simulate("auction", {"mode": mode}, seed=1).meters.distributions
+    assert waits["wait at start"].count == waits["wait"].count > 0
+    assert waits["wait at start"].total == pytest.approx(waits["wait"].total)

@@ -106,7 +106,8 @@ def scaling_values(replay):
 def auction_values(replay):
     first_ends = {note.data.task: note for note in reversed(replay.notes) if type(note.data).__name__ == "Ended"}
     done = [note for note in first_ends.values() if note.data.became == "done" and note.time >= replay.start]
-    waits = [max(0, note.data.waited) / SECOND for note in replay.recent("Delivered")]
+    waits = [wait for time, wait in replay.values["wait at start"] if time >= replay.start]
+    assert len(waits) == len(replay.recent("Began"))
     return {"completion_rate": replay.rate(done), "wait_mean": mean(waits)}
 
 
