@@ -19,6 +19,7 @@ from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.passages import Cause, DeliveryFaults, Fate, Lane, MessageSummary, Passage
 
 HOLD_GLYPH = "▷"
+WINDOW_STEPS = 10  # the recent window of a metric slides in this many steps
 
 
 class Column(Struct, frozen=True):
@@ -413,8 +414,11 @@ class MetricView(Struct, frozen=True):
 
     @property
     def description(self) -> str:
-        """The help text, after the time that the value covers."""
-        return f"{self.period}: {self.help or self.name}" if self.period else self.help or self.name
+        """The help text, after the time that the value covers. A window slides in steps, so its length is a range."""
+        period = self.period
+        if self.window:
+            period = f"last {seconds(self.window - self.window // WINDOW_STEPS):.10g}–{seconds(self.window):.10g}s"
+        return f"{period}: {self.help or self.name}" if period else self.help or self.name
 
 
 class OtherSeeds(Struct, frozen=True):

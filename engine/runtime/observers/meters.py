@@ -12,12 +12,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from engine.base.commands.vocabulary import Command
 from engine.base.duration import SECOND
 from engine.base.thinning import thin
+from engine.base.viewdata.panes import WINDOW_STEPS
 from engine.runtime.liveness.stalls import WorkReading
 
 if TYPE_CHECKING:
     from engine.runtime.calendar import Calendar
 
-RATE_BUCKETS = 10  # the recent window slides in this many steps
+RATE_BUCKETS = WINDOW_STEPS  # one for each step of the recent window
 SERIES_POINTS = 512
 LATEST_COMMANDS = 200  # as many as Events has lines
 TAIL_POINTS = 200  # a little more than a minute
