@@ -7,7 +7,6 @@ from itertools import pairwise
 from math import isfinite, nan
 
 
-@lru_cache(maxsize=256)  # most frames draw the same series as the frame before
 def thin(values: tuple[float, ...], count: int) -> tuple[float, ...]:
     """Return one value for each of `count` equal intervals of a series, or the series itself if it is no longer.
 
@@ -17,11 +16,26 @@ def thin(values: tuple[float, ...], count: int) -> tuple[float, ...]:
     """
     if len(values) <= count:
         return values
-    ends = [-(-len(values) * index // count) for index in range(count + 1)]
-    intervals = [values[start:end] for start, end in pairwise(ends)]
+    if len(values) % count == 0 and never_falls(values):  # most metrics are counts
+        step = len(values) // count
+        return values[step - 1 :: step]
+    return _extremes(values, count)
+
+
+def never_falls(values: tuple[float, ...]) -> bool:
+    """Return whether all values are finite, and none is lower than the one before."""
+    return isfinite(sum(values)) and sorted(values) == list(values)
+
+
+@lru_cache(maxsize=256)  # most frames draw the same series as the frame before
+def _extremes(values: tuple[float, ...], count: int) -> tuple[float, ...]:
+    step, rest = divmod(len(values), count)
+    ends = [-(-len(values) * index // count) for index in range(count + 1)] if rest else range(0, len(values) + 1, step)
+    intervals = [sorted(values[start:end]) for start, end in pairwise(ends)]
     if not isfinite(sum(values)):
-        intervals = [tuple(filter(isfinite, interval)) or (nan,) for interval in intervals]
-    lows, highs = [*map(min, intervals), nan], [*map(max, intervals), nan]  # a comparison with NaN is false
+        intervals = [one if isfinite(sum(one)) else sorted(filter(isfinite, one)) or [nan] for one in intervals]
+    lows = [*[interval[0] for interval in intervals], nan]  # a comparison with NaN is false
+    highs = [*[interval[-1] for interval in intervals], nan]
     thinned = highs[:-1]
     for index in range(1, count):
         if lows[index] < lows[index - 1] and not lows[index] > lows[index + 1]:

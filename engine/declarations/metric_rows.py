@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 SERIES_POINTS = 64
-TREND_POINTS = 36
+MIN_TREND_POINTS = 18
 TREND_WINDOWS = 3  # a sparkline covers at least this many recent windows
 
 
@@ -81,7 +81,7 @@ def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
         )
     labels = declared_by(scenario).metric_labels
     order = dict.fromkeys([*declared_by(scenario).foremost, *labels, *rows])
-    declared = [replace(rows[name], label=labels.get(name, rows[name].label)) for name in order if name in rows]
+    declared = [replace(rows[name], label=str(labels.get(name, rows[name].label))) for name in order if name in rows]
     return (*declared, *_operation_count(sim))
 
 
@@ -117,9 +117,7 @@ class _RowBuilder:
         span = TREND_WINDOWS * self._window
         if period := sim.fault_log.open_period:  # keep the fault in view, with a part of the time before it
             span = max(span, (sim.now - period.start.time) * 3 // 2)
-        count = max(TREND_POINTS // 2, min(len(series.times), span // series.interval))
-        self._trend_step = step = max(1, count // TREND_POINTS)
-        self._trend_start = max(0, len(series.times) - count) // step * step
+        self._trend = slice(-max(MIN_TREND_POINTS, span // series.interval), None)
 
     def row(self, spec: MetricSpec, value: Any, samples: tuple[float, ...], *, is_recent: bool = False) -> MetricView:
         """Return the row of a metric that has `value` after `samples`."""
@@ -129,7 +127,7 @@ class _RowBuilder:
             view,
             window=self._window if is_recent else 0,
             cumulative=spec.cumulative and not is_recent,
-            trend=(*_thin_by(samples[self._trend_start :], self._trend_step), latest) if samples else None,
+            trend=(*samples[self._trend], latest) if samples else None,
         )
 
 
@@ -194,7 +192,7 @@ def metric_view(
 
 def _thin_by(samples: tuple[float, ...], step: int) -> tuple[float, ...]:
     """Return one value for every `step` samples, and one for the rest. Peaks and dips are kept."""
-    if step == 1:
+    if step == 1 or not samples:
         return samples
     count, rest = divmod(len(samples), step)
     complete = thin(samples[: count * step], count)  # cached until another interval is complete

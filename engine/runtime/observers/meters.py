@@ -6,12 +6,11 @@ import math
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import accumulate
-from operator import le
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.commands.vocabulary import Command
 from engine.base.duration import SECOND
-from engine.base.thinning import thin
+from engine.base.thinning import never_falls, thin
 from engine.base.viewdata.panes import WINDOW_STEPS
 from engine.runtime.liveness.stalls import WorkReading
 
@@ -373,7 +372,7 @@ class Series:
         for is_recent, columns in ((False, self.values), (True, self.recent)):
             for name in columns:
                 samples = self.plotted_samples(name, is_recent=is_recent)
-                if (name, is_recent) in self.extremes or not all(map(le, samples, samples[1:])):
+                if (name, is_recent) in self.extremes or not never_falls(samples):
                     self.extremes[name, is_recent] = thin(samples, len(samples) // 2)
 
     def _append_with_gaps(self, columns: dict[str, list[float]], sample: Mapping[str, float | None]) -> None:
