@@ -11,6 +11,7 @@ from engine.base.duration import seconds
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import live_metric, metric
 from engine.declarations.recent import Ratio
+from engine.declarations.sampled_metrics import Unsampled
 from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
 from scenarios.gossip import cluster, propagation
@@ -119,12 +120,12 @@ class GossipMetrics(GossipObservers):
     metric_labels: ClassVar[Mapping[str, str]] = {
         "coverage": "coverage",
         "residue": "residue",
-        "time_to_all": "time to all",
-        "rounds_to_all": "rounds to all",
+        "time_to_all": Unsampled("time to all"),  # `sample` reads a gauge instead
+        "rounds_to_all": Unsampled("rounds to all"),
         "redundant_share": "duplicates",
         "messages_per_agent": "messages/agent",
         "updates_per_agent": "updates/agent",
-        "last_informed_cycle": "last cycle",
+        "last_informed_cycle": Unsampled("last cycle"),
     }
 
     def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
@@ -149,16 +150,13 @@ class GossipMetrics(GossipObservers):
         return with_secondary(rows.values(), secondary)
 
     def sample(self, sim: Simulation) -> dict[str, float]:
-        """Return the metrics that are cheap to sample, and the coverage of each update."""
+        """Return the sampled metrics, and the coverage of each update."""
         count = len(sim.agents)
         live = max(1, cluster.live_count(sim))
         return {
             **{f"heard {key}": update.holders / live for key, update in cluster.published_updates(sim).items()},
+            "redundant_share": 0.0,  # until it has a value
+            **super().sample(sim),
             **({"time_to_all": sim.meters.gauges["time to all"]} if "time to all" in sim.meters.gauges else {}),
-            "coverage": self.coverage(sim),
-            "residue": self.residue(sim),
-            "messages_per_agent": self.messages_per_agent(sim),
-            "updates_per_agent": self.updates_per_agent(sim),
             "received_per_agent": traffic_of(sim).received / count,
-            "redundant_share": self.redundant_share(sim) or 0.0,
         }

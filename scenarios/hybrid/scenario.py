@@ -242,15 +242,12 @@ class Hybrid(ProofOfWork):
 
     @metric(unit="tx")
     def tx_pending(self, sim: Simulation) -> int:
-        """transactions sent but not yet confirmed"""
+        """unconfirmed transactions in the live nodes' mempools and wallets, or on the canonical chain"""
         unpaid = sum(len(node.unpaid) for node in sim.alive(CommitteeNode))
         return super().tx_pending(sim) if self.params.mode == "gadget" else unpaid
 
     def tx_unconfirmed(self, sim: Simulation) -> int:
         return super().tx_unconfirmed(sim) if self.params.mode == "gadget" else self.tx_pending(sim)
-
-    def sample(self, sim: Simulation) -> Mapping[str, float]:
-        return {**super().sample(sim), "slashable": self.slashable(sim), "conflicting": self.conflicting(sim)}
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         params = self.params

@@ -13,6 +13,7 @@ from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
 from engine.declarations.recent import Ratio
+from engine.declarations.sampled_metrics import Unsampled, measure_sampled
 from engine.declarations.scenario import Scenario
 from engine.protocols.ledger import Transfer
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
@@ -30,23 +31,6 @@ WINDOW_BLOCKS = 20  # the recent window, in block intervals
 BLOCK_INTERVAL = "block interval"  # a distribution, with a value for each block that extends the longest public chain
 REVERTED_BLOCKS = "reverted blocks"  # a counter, and a table of the latest ones with the start of their forks
 REMEMBERED_REVERTED_BLOCKS = 256
-SAMPLED_METRICS = (
-    "blocks_mined",
-    "height",
-    "stale_rate",
-    "heights_forked",
-    "reorgs",
-    "mean_block_interval",
-    "difficulty",
-    "tx_confirmed",
-    "attacker_revenue",
-    "propagation_p50",
-    "propagation_p90",
-    "double_spends_tried",
-    "double_spends_won",
-    "tx_pending",
-    "max_reorg_depth",
-)
 
 
 class PowMetrics(Scenario):
@@ -68,12 +52,12 @@ class PowMetrics(Scenario):
         "max_reorg_depth": "deepest reorg",
         "propagation_p90": "propagation p90",
         "heights_forked": "forked",
-        "revenue_share": "of main chain",
+        "revenue_share": Unsampled("of main chain"),
         "double_spends_tried": "double spends",
-        "rival_share": "rival blocks",
-        "hashes": "hashes",
-        "refused_blocks": "bad blocks",
-        "refused_transfers": "bad tx",
+        "rival_share": Unsampled("rival blocks"),
+        "hashes": Unsampled("hashes"),
+        "refused_blocks": Unsampled("bad blocks"),
+        "refused_transfers": Unsampled("bad tx"),
     }
 
     def __init__(self, params: Any = None) -> None:
@@ -215,7 +199,7 @@ class PowMetrics(Scenario):
 
     @metric(unit="tx")
     def tx_pending(self, sim: Simulation) -> int:
-        """transactions in the live nodes' mempools and wallets, or on the canonical chain, that are not confirmed"""
+        """unconfirmed transactions in the live nodes' mempools and wallets, or on the canonical chain"""
         chain = cluster.canonical_chain(sim)
         ledger = chain.miner.tree.ledger
         known: dict[str, Transfer] = {}  # by id; most nodes have the same ones
@@ -273,9 +257,8 @@ class PowMetrics(Scenario):
     refused_transfers = counter(notes.RefusedTransfer, "rejections of transactions, summed over nodes", unit="times")
 
     def sample(self, sim: Simulation) -> Mapping[str, float]:
-        """Return the metrics that are cheap enough to record as time series."""
-        names = (*self.foremost, *SAMPLED_METRICS)
-        return {name: value for name in names if (value := getattr(self, name)(sim)) is not None}
+        """Return the sampled metrics. Counts stay integers, which the default would convert."""
+        return {name: value for name, value in measure_sampled(self, sim).items() if isinstance(value, (int, float))}
 
     def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
         """Return the rows. Those of an attack are secondary without one, and so is a constant difficulty."""

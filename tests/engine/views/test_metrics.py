@@ -1,15 +1,18 @@
 """The rows of the Metrics pane: their order, their labels, and rates over a sliding window."""
 
 import re
+from typing import ClassVar
 
 import pytest
 
+from engine.base.duration import SECOND
 from engine.declarations.decorators import live_metric, metric
 from engine.declarations.metric_rows import metric_views
 from engine.declarations.recent import Ratio
 from engine.views.metrics import with_whole_run
 from scenarios.launch import launch
 from scenarios.pow.scenario import ProofOfWork
+from scenarios.registry import find
 from tests.bugs.textbook.abd import Abd
 from tests.support.examples import RELAY
 from tests.support.scenarios import SINGLE
@@ -173,3 +176,35 @@ def test_only_the_wait_of_a_client_is_called_latency():
 @pytest.mark.parametrize(("name", "period"), [("pbft", "last 2.7–3s"), ("raft", "last 0.45–0.5s")])
 def test_the_description_of_a_recent_value_gives_the_shortest_and_the_longest_window(name, period):
     assert rows(launch(name, {}, 1, record=True))["throughput"].description.startswith(f"{period}: ")
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", SINGLE)
+def test_a_new_metric_needs_only_its_method_and_a_label(name):
+    base = find(name)
+
+    class Extended(base):
+        metric_labels: ClassVar = {"age_of_run": "age", **base.metric_labels}
+
+        @metric(unit="s")
+        def age_of_run(self, sim):
+            """seconds since the start"""
+            return sim.seconds
+
+    sim = launch(Extended, {}, 1, record=True)
+    sim.run(until=0.05)
+    row = list(rows(sim).values())[len(base.foremost)]
+    assert (row.label, row.series) == ("age", tuple([time / SECOND for time in sim.series.times]))
+    assert sim.sample_error is None
+
+
+def test_an_unsampled_metric_has_a_row_and_no_series_unless_it_is_foremost():
+    class Hashing(ProofOfWork):
+        foremost = ("hashes",)
+
+    plain, hashing = (launch(kind, {}, 1, record=True) for kind in (ProofOfWork, Hashing))
+    for sim in (plain, hashing):
+        sim.run(until=0.02)
+    row = rows(plain)["hashes"]
+    assert (type(row.label), row.label, row.series) == (str, "hashes", ())
+    assert len(rows(hashing)["hashes"].series) == 3
