@@ -1,4 +1,4 @@
-"""What the Metrics pane shows for proof of work."""
+"""The rows of the Metrics pane for proof of work."""
 
 from __future__ import annotations
 
