@@ -113,7 +113,7 @@ def network_reference() -> str:
 
 
 FAULT_ORDER = (
-    "Press {next-fault} to inject and [repair](../interface.md#faults) these faults, one at a time. "
+    "Press {next-fault} to [follow](../reference/screen.md#suggested-faults) each fault to its recovery. "
     "With other parameters, the faults and their agents can differ."
 )
 

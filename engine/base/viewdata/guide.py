@@ -18,8 +18,8 @@ class FaultToTry(Struct, frozen=True):
     """A fault for the user to inject, and its effect in the `demo` preset, or with the defaults if there is none.
 
     On the live screen, `N` runs the faults of a guide in order in one run. It shows the first sentence of `effect`, or
-    more if it fits. After a fault's last step, it repairs the common commands, such as `crash`. Repair a command of
-    your own with `then`.
+    more if it fits. After a fault's last step, it repairs the common commands, such as `crash`, and skips to the
+    recovery. Repair a command of your own with `then`.
 
     `swarmscope check` tests each fault in a run of its own, with seed 7. It gives the command when the run would have
     been on the screen for 10 s, and watches for another 30 s. What the fault `stops` must be absent from the last 15 s.
@@ -28,8 +28,8 @@ class FaultToTry(Struct, frozen=True):
     Attributes:
         title: The fault's name.
         command: The command, from which the help derives the keys. `crash` alone applies to the selected agent, and
-            `partition` alone is the dialog's default. Further lines may hold commands of the scenario that add work, so
-            that the fault has something to affect.
+            `partition` alone is the dialog's default. Other lines may hold commands of the scenario that add work, so
+            that the fault has something to affect. Put them first, so that the status line names the fault.
         effect: The effect that the user will see. `{target}` stands for the agent that `1 of state:STATE` selects, and
             `{params.NAME}` for the value of a parameter.
         causes: A condition that becomes true after the command, and not without it. It lets `check` test `effect`, so
