@@ -78,6 +78,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             "Either the coordinator ejects it for being slow, or a scale-down removes it. "
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
+            timeout=2 * timeout,  # a slow worker gets few tasks
             responses=(stages.EJECTION,),
             lead_in=calm,
         )
@@ -103,7 +104,8 @@ def _is_calm(sim: Simulation) -> bool:
         sim.now, sim.now + round(CALM_LEASES * params.lease * SECOND), round(params.spike_length * SECOND / 2)
     )
     is_spike_near = any(load.rate(time) > params.arrival_rate for time in (*ahead, ahead.stop))
-    return has_shrunk and not is_spike_near and not cluster.count_queued(sim)
+    is_shrinking = bool(cluster.records_in_state(sim, "draining"))
+    return has_shrunk and not is_shrinking and not is_spike_near and not cluster.count_queued(sim)
 
 
 def _overload(params: ScalingParams, workers: int) -> FaultToTry:

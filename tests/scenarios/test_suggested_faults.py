@@ -147,7 +147,7 @@ def test_a_miner_gets_its_earlier_hash_power_back(change, script, share):
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "command", "effect"),
-    [("scaling", "switch policy fixed", "so the queue grows"), ("gossip", "leave a-05", "a-06 alters the text")],
+    [("scaling", "switch policy fixed", "The queue grows"), ("gossip", "leave a-05", "a-06 alters the text")],
 )
 def test_the_offers_follow_a_change_during_the_run(name, command, effect):
     driver, walkthrough = start_walkthrough(name, {})

@@ -66,9 +66,11 @@ class Narrator:
         if not walkthrough.is_followed:
             return None
         effect, response, ending = walkthrough.effect, walkthrough.response, walkthrough.ending
-        if effect and effect[1] in ("missed", "finished"):
+        closing, turn = walkthrough.closing, walkthrough.turn
+        is_later = closing and turn and turn.trial and closing.time > turn.trial.now
+        if effect and effect[1] in ("missed", "finished") and not is_later:
             return self._missing_effect(*effect)
-        if closing := walkthrough.closing:
+        if closing:
             return self._closing(closing)
         if response and (caption := self._response(response)):
             return caption
@@ -130,7 +132,8 @@ class Narrator:
         if not (present and is_recent):
             return Caption(f"{label}.", "good!", (*[f"{cost}." for cost in closing.texts], ""))
         texts = [f"{present}. {cost}." for cost in closing.texts]
-        return Caption(f"{label}:", "good!", (*texts, f"{present}."))
+        costs = [f"{cost[0].lower()}{cost[1:]}." for cost in closing.texts]  # the label then says what is true now
+        return Caption(f"{label}:", "good!", (*texts, *costs) or (f"{present}.",))
 
     def _plain(self, effect: str) -> str:
         """Return the text of an `effect` with the values of the run, and without markup."""

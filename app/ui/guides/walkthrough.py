@@ -132,7 +132,8 @@ class Walkthrough:
     @property
     def response(self) -> AwaitedResponse | None:
         """The protocol's response to the active fault, if that is part of the story and the effect has been seen."""
-        if not self.stages.responses or self.is_waiting:
+        effect = self.effect
+        if not self.stages.responses or (effect and effect[1] != "seen"):
             return None
         return self._response_to_step() or self._response_to_own_fault()
 

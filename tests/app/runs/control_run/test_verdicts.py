@@ -240,10 +240,10 @@ WORST_EFFECTS = {
     "gossip": [{"less work"}, {"less work"}, {"violation"}],
     "auction": [{"failed work"}, {"delay"}, {"failed work"}],
     "pow": [{"failed work"}, {"failed work"}, {"fraud"}],
-    "pbft": [{"less work"}, {"stall"}, {"less work"}],
-    "scaling": [{"less work"}, {"delay", "less work", None}, {"failed work"}],
+    "pbft": [{"less work", "delay"}, {"stall"}, {"less work", "delay"}],
+    "scaling": [{"less work", "delay"}, {"delay", "less work", None}, {"failed work"}],
 }
-"""The possible first effects in the last verdict on each suggested fault. Scaling can retire a slow worker in time."""
+"""The possible first effects in the last verdict on each suggested fault. A run may have caught up by the repair."""
 
 
 def follow_suggested_faults(name, seed):
@@ -281,4 +281,5 @@ def test_each_suggested_fault_gets_a_verdict_that_names_its_harm(name, seed):
     expected_work = done(name, seed, without, first["repaired"])
     history.go_to_time(round(first["repaired"] * SECOND))
     less = [effect["amount"] for effect in first["verdicts"][-1]["effects"] if effect["kind"] == "less work"]
-    assert less == [expected_work - work_of(history.sim).done]
+    gap = expected_work - work_of(history.sim).done
+    assert less == ([gap] if gap > 0 else [])
