@@ -4,7 +4,7 @@ from engine.declarations.stages import Response, Stage, Stages
 from scenarios.blackboard import notes
 
 DEMOTION = Response(
-    Stage(notes.Demoted, watch="The others go on."),
+    Stage(notes.Demoted, watch="The others continue."),
     None,
     Stage(
         notes.Posted,

@@ -15,7 +15,7 @@ def _is_of_same_team(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any
 
 _NEXT_RESULTS = Stage(
     notes.Returned,
-    "{work.who} sent results to {work.lead}, so the job goes on",
+    "{work.who} sent results to {work.lead}, so the job continues",
     title="Skip to the next results",
     accepts=_is_of_same_team,
 )

@@ -4,7 +4,7 @@ from engine.declarations.stages import Response, Stage, Stages
 from scenarios.negotiation import notes
 
 EXPIRED_LEASE = Response(
-    Stage(notes.LeaseExpired, watch="Others go on."),
+    Stage(notes.LeaseExpired, watch="Others continue."),
     None,
     Stage(
         notes.Finished,

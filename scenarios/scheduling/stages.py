@@ -6,7 +6,7 @@ from scenarios.scheduling import notes
 _NEXT_RESULT = Stage(
     notes.Completed, "{work.worker} completed {work.task} without {detection.worker}", title="Skip to the next result"
 )
-_WATCH = "The other workers go on."
+_WATCH = "The other workers continue."
 
 DEAD_WORKER = Response(Stage(notes.WorkerDead, watch=_WATCH), None, _NEXT_RESULT)
 SLOW_WORKER = Response(Stage(notes.WorkerSlow, watch=_WATCH), None, _NEXT_RESULT)

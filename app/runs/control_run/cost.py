@@ -1,4 +1,4 @@
-"""What a fault has cost once the run is back to normal, and what remains if it is not."""
+"""Sentences about the cost of a fault after the recovery, and about the harm that remains without one."""
 
 from __future__ import annotations
 

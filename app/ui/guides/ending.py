@@ -90,7 +90,7 @@ class Ending:
         self._is_final = found is not None and snapshot is not None and snapshot.states[-1].is_over and found.is_normal
 
     def _judge(self, snapshot: RecoverySnapshot | None, *, was_normal: bool) -> Closing | None:
-        """Return the closing at the present, or None if the story goes on.
+        """Return the closing at the present, or None if the story continues.
 
         A run that `was_normal` stays so until it is harmed again.
         """

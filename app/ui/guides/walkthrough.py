@@ -64,7 +64,7 @@ class Walkthrough:
     return to normal, which `controls` judge if there are any. The next fault is offered only after the last.
 
     It follows from the commands before the current position, so it is right after a rewind and on every branch.
-    A command of the user's own ends the steps of the current fault. The story then goes on with whatever is active.
+    A command of the user's own ends the steps of the current fault. The story then continues with whatever is active.
     That includes the faults of a script or an experiment.
     """
 
