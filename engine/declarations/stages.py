@@ -74,12 +74,12 @@ class Stages(NamedTuple):
 class LeadIn(NamedTuple):
     """The state in which a fault shows its effect best. `N` runs to it first, for at most `timeout` virtual seconds.
 
-    `remark` follows the report of the fault if that state was reached, as in "w-1 crashed; the load is steady".
+    `goal` names that state, as in "Skipped 20 s to a steady load".
     """
 
     is_ready: Callable[[Simulation], bool]
     timeout: float
-    remark: str = ""
+    goal: str
 
 
 class StoryStep(FaultToTry, frozen=True):

@@ -84,7 +84,7 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
     cheats = contractors[:2]
     goods, duty = ("items", "pay") if params.is_sale else ("tasks", "deliver")
     if params.continuous and len(cheats) == 2:
-        effect = f"They win {goods} and never {duty}. The leases of {' and '.join(cheats)} expire."
+        effect = f"The cheats win {goods} and never {duty}. The leases of {' and '.join(cheats)} expire."
         causes = "; ".join([f"awarded about {name} and lease-lost about {name}" for name in cheats])
     else:  # one cheat may win all remaining tasks
         effect = f"A cheat wins {goods} and does not {duty}, so its leases expire."
@@ -96,7 +96,7 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
         causes=causes,
         timeout=timeout,
         responses=(stages.NEW_AWARD,),
-        watch_effect="The tasks that wait.",
+        watch_effect="Their leases expire.",
     )
 
 

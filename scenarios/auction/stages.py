@@ -46,7 +46,7 @@ NEW_AWARD = Response(
     work=Stage(
         notes.Delivered,
         "{work.who} completed {work.task}, which {detection.holder} had lost",
-        watch="The tasks that wait.",
+        watch="The backlog in Metrics.",
         title="Skip to its result",
         accepts=_is_same_task,
     ),
@@ -57,14 +57,14 @@ FAILOVER = Response(
     detection=Stage(
         notes.TookOver,
         "{detection.who} took over as the manager",
-        watch="It awards the tasks that wait.",
+        watch="It awards new tasks.",
         title="Skip to the takeover",
     ),
     response=Stage(notes.Awarded, accepts=_is_by_new_manager),
     work=Stage(
         notes.Paid,
         "{work.who} got its first result, {work.task} from {work.to}",
-        watch="The tasks that wait.",
+        watch="The backlog in Metrics.",
         title="Skip to the first result",
         accepts=_is_by_new_manager,
     ),

@@ -86,7 +86,8 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             stops="coverage = 100%",
             timeout=timeout,
             describe_effect=stages.describe_spread,
-            watch_effect="Most messages are lost.",
+            report="80% of the messages are lost",
+            watch_effect="Few messages arrive.",
             watch_repair="The update reaches every agent.",
         )
     else:
@@ -106,5 +107,5 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect=f"{faulty} alters the text of updates. That violates `one-text-per-version`.",
             causes="one-text-per-version broken",
             timeout=timeout,
-            watch_effect="The false text spreads.",
+            watch_effect="Metrics counts false updates.",
         )

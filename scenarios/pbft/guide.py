@@ -66,7 +66,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             watch_effect="The run catches up.",
         ),
         report="The replicas are split",
-        watch_effect="Timers back off.",
+        watch_effect="The clients wait.",
     )
     yield StoryStep(
         title="Let the primary lie",

@@ -28,7 +28,7 @@ VIEW_CHANGE = Response(
     detection=Stage(notes.ViewChange, watch="The replicas agree on a new view."),
     response=Stage(
         notes.NewView,
-        "{response.who} took over as the primary of view {response.view}",
+        "{response.who} started view {response.view} as the new primary",
         watch="It serves the waiting clients.",
         title="Skip to the new view",
     ),

@@ -57,25 +57,27 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         then=StoryStep(
             title="Heal",
             command="heal",
-            effect="The weaker side reverts its blocks. Its branch has less work.",
+            effect="One side reverts its blocks. Its branch has less work by then.",
             causes=f"reorg and max_reorg_depth >= 3{agreement}",
             timeout=timeout,
             watch_effect="The others follow.",
         ),
         describe_effect=stages.describe_branches,
-        watch_effect="Each side extends its own.",
+        watch_effect="Blocks stay on their side.",
     )
     # A miner never forks its own block, so forks are rarer if one miner has much of the hash power.
     is_spread = max([miner.power for miner in miners]) / total < SMALL_SHARE
+    latency = format_duration(round(2 * max(params.interval, params.latency) * SECOND))
     yield StoryStep(
         title="Slow the network",
-        command=f"latency {format_duration(round(2 * max(params.interval, params.latency) * SECOND))}",
+        command=f"latency {latency}",
+        report=f"Messages now take {latency}",
         effect="Forks become frequent. Miners find blocks before they hear of each other's.",
         causes=f"fork 10 times and not mined {22 if is_spread else 50} times",
         timeout=timeout,
         describe_effect=stages.describe_branches,
-        watch_effect="Blocks arrive too late.",
-        watch_repair="The branch with the most work wins.",
+        watch_effect="Miners build on old tips.",
+        watch_repair="The next blocks decide which branch wins.",
     )
     if len(honest) > 1:
         share = honest[-1].power / total
@@ -91,29 +93,29 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
     restore = StoryStep(
         title="Restore the hash power",
         command=f"hashpower {attacker} {share:.4g}",
-        effect=f"{attacker} mines about {share:.1%} of the blocks again.",
+        effect=f"{attacker} mines fewer blocks. It has {share:.1%} of the hash power again.",
         causes=f"mined {blocks} times and not {attacker} mined {too_many} times",
         timeout=timeout,
-        report="The majority is over",
+        report=f"{attacker} has lost its majority",
+        watch_effect="Whether a fork is left.",
     )
     spend_twice = StoryStep(
         title="Spend twice",
         command=f"double-spend {attacker} {merchant} 2",
-        effect="A private branch reverts a payment. "
-        f"Its recipient, {merchant}, had accepted it after two confirmations.",
+        effect=f"A reorg reverts its payment. The recipient, {merchant}, had accepted it after two confirmations.",
         causes="double_spends_won > {start.double_spends_won}",
         timeout=timeout,
         then=restore,
-        report=f"{attacker} forks in private",
-        watch_effect="The block tree.",
+        report=f"{attacker} starts a double spend",
+        watch_effect="The private branch wins.",
     )
     return StoryStep(
         title=f"Give {attacker} a majority",
         command=f"hashpower {attacker} {MAJORITY}",
-        effect=f"{attacker} mines most of the blocks.",
+        effect=f"{attacker} mines most blocks.",
         causes=f"{attacker} mined 14 times and not mined 28 times",
         timeout=timeout,
         then=spend_twice,
-        report=f"{attacker} has {MAJORITY:.0%} of the hash power",
-        watch_effect="The hash power bar.",
+        report=f"{attacker} has a majority",
+        watch_effect="Its blocks in the tree.",
     )

@@ -64,9 +64,11 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     )
     if not params.prevote:  # PreVote keeps the term from rising
         _, longest_timeout = parse_range(params.election_timeout)
+        latency = format_duration(longest_timeout + 100 * MILLISECOND)
         yield StoryStep(
             title="Slow the network",
-            command=f"latency {format_duration(longest_timeout + 100 * MILLISECOND)}",
+            command=f"latency {latency}",
+            report=f"Messages now take {latency}",
             effect="Each election times out. The votes arrive too late.",
             causes="split_votes > {start.split_votes + 2}",
             timeout=10 * longest_timeout / SECOND,

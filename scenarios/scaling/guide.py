@@ -63,12 +63,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     yield StoryStep(
         title="Crash a worker",
         command="crash 1 of state:busy",
-        effect="The coordinator declares {target} dead. Its tasks return to the queue.",
+        effect="{target} is declared dead. Its tasks return to the queue.",
         causes="suspected and dead",
         timeout=timeout,
         responses=(stages.RECLAIM,),
         lead_in=calm,
-        watch_repair="The queue and the ready workers in the chart.",
+        watch_repair="Whether it rejoins the pool.",
     )
     if params.eject:
         yield StoryStep(
@@ -91,7 +91,7 @@ def _lead_in(params: ScalingParams) -> LeadIn | None:
     has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
     if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * params.lease:
         return None
-    return LeadIn(_is_calm, MAX_AWAITED_SPIKES * params.spike_every, "the load is steady")
+    return LeadIn(_is_calm, MAX_AWAITED_SPIKES * params.spike_every, "a steady load")
 
 
 def _is_calm(sim: Simulation) -> bool:
@@ -117,14 +117,14 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
     if is_fixed or not params.shed:
         effect, causes = "The queue grows", "queue > {start.queue + 100}"
     else:
-        effect, causes = "Low-priority tasks are shed", "shed > {start.shed + 100}"
+        effect, causes = "Tasks are shed, by priority", "shed > {start.shed + 100}"
     return StoryStep(
         title="Overload the pool",
         command=f"spike x{factor} for {duration}s",
         effect=f"{effect}. The pool cannot keep up.",
         causes=causes,
         timeout=duration,
-        report=f"The load is {factor} times as high",
+        report=f"A spike multiplies the load by {factor}",
         describe_effect=stages.describe_queue,
         watch_effect="The spike ends.",
     )

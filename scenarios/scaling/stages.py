@@ -41,7 +41,7 @@ RECLAIM = Response(
     work=Stage(
         notes.Done,
         "Another worker redid task {work.task} of {detection.worker}",
-        watch="The size of the pool.",
+        watch="Whether the pool grows.",
         title="Skip to the retry",
         accepts=_was_reclaimed,
     ),
@@ -59,7 +59,7 @@ EJECTION = Response(
     work=Stage(
         notes.Done,
         "The pool completed task {work.task} without {detection.worker}",
-        watch="The size of the pool.",
+        watch="Whether the pool grows.",
         title="Skip to the next result",
     ),
 )

@@ -142,6 +142,7 @@ async def test_the_crash_of_a_worker_is_told_between_two_spikes(start_s):
         crash, _, retry = [await press_next(screen, pilot) for _ in range(3)]
         load = clients(screen.sim).load
         assert {load.rate(time) for time in range(crash.now - 5 * SECOND, retry.now, SECOND)} == {2.0}
+        assert re.match(r"Skipped [\d.]+ s to a steady load\. w-\d+ crashed\.", crash.footer)
         assert "Another worker redid task" in retry.footer
 
 
@@ -288,7 +289,7 @@ async def test_the_legend_of_a_focused_timeline_does_not_hide_the_sentence():
         await press(pilot, "t", "N")
         assert footer(screen).startswith("r0 crashed.")
         await press(pilot, "N")
-        assert footer(screen).startswith("✓ r1 took over")
+        assert footer(screen).startswith("✓ r1 started view 1")
 
 
 async def test_a_breakpoint_is_reported_in_the_footer_and_covers_no_pane():

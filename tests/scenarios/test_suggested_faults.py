@@ -140,7 +140,7 @@ def test_every_offered_fault_of_a_featured_scenario_has_its_effect_and_is_repair
 )
 def test_a_miner_gets_its_earlier_hash_power_back(change, script, share):
     driver, walkthrough = start_walkthrough("pow", change, script)
-    assert f"miner-8 mines about {share:.1%} of the blocks again." in take_every_offer(walkthrough)
+    assert f"miner-8 mines fewer blocks. It has {share:.1%} of the hash power again." in take_every_offer(walkthrough)
     assert hash_power_shares(driver.sim)[driver.sim.ids["miner-8"]] == pytest.approx(share, abs=1e-4)
 
 

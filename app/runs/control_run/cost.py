@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from app.runs.control_run.recovery import NOTICEABLE, HarmSign
 from app.runs.control_run.sentences import Texts, describe_harm, format_span
 from app.runs.control_run.snapshot import RecoverySnapshot
-from engine.base.duration import SECOND
 from engine.base.plural import plural, plural_noun
 from engine.base.viewdata.formatting import format_metric
 
@@ -66,8 +65,8 @@ def _costs(snapshot: RecoverySnapshot) -> Iterator[Texts]:
         yield _lag(snapshot)
     if delays:
         own, normal = map(format_metric, delays)
-        extra = format_span(round((delays[0] - delays[1]) * SECOND))
-        yield f"a {snapshot.delay_name} of {own}s instead of {normal}s", f"{extra} of delay"
+        brief = f"a spread time of {own}s" if work.spread_time else f"a mean delay of {own}s"
+        yield f"a {snapshot.delay_name} of {own}s instead of {normal}s", brief
 
 
 def _lag(snapshot: RecoverySnapshot) -> Texts:
@@ -76,5 +75,4 @@ def _lag(snapshot: RecoverySnapshot) -> Texts:
     if recovery.gap >= NOTICEABLE and not work.is_broadcast:
         fewer = plural(recovery.gap, f"fewer {work.noun}")
         return f"{fewer} {work.verb}", fewer
-    noun = "delivery" if work.is_broadcast else work.noun  # of an update to one agent
-    return f"a lag of up to {plural(recovery.worst, noun)}", f"a lag of {plural(recovery.worst, noun)}"
+    return f"a lag of up to {plural(recovery.worst, work.noun)}", f"up to {plural(recovery.worst, f'late {work.noun}')}"

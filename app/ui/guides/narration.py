@@ -120,7 +120,7 @@ class Narrator:
     def _report(self, watch: tuple[str, ...]) -> Caption:
         """Return what the latest turn did. A narrow footer may leave that to the status line."""
         turn = self._walkthrough.turn
-        return Caption("", "", (f"{turn.report}.", "") if turn and turn.report else ("",), watch)
+        return Caption("", "", (*(turn.reports if turn else ()), ""), watch)
 
     def _closing(self, closing: Closing) -> Caption:
         label = OUTCOME_LABELS[closing.outcome]

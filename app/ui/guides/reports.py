@@ -32,7 +32,7 @@ def _report_start(faults: Sequence[Fault]) -> str:
     if first.kind is FaultKind.PARTITION:
         return "The network is partitioned"
     if first.kind in LINK_COMMANDS:
-        return f"The links have {LINK_COMMANDS[first.kind](first.value)}" if first.target is None else ""
+        return f"The links are set to “{LINK_COMMANDS[first.kind](first.value)}”" if first.target is None else ""
     if first.kind in DOWN_KINDS:
         return f"{_name_agents(faults)} {first.traits.adjective}"
     return _agents_are(faults, first.traits.adjective) if first.traits.adjective else ""

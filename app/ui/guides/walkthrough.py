@@ -8,6 +8,7 @@ from functools import partial
 from typing import NamedTuple
 
 from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.sentences import format_span
 from app.runs.live.pacing.driver import Driver
 from app.runs.rewinding.branches import Input
 from app.ui.guides.effects import (
@@ -36,6 +37,7 @@ from scenarios.registry import REAL_TIME_SCENARIOS
 SKIP_TO_EFFECT = "Skip to the effect"
 SKIP_TO_NORMAL = "Skip to the recovery"
 RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
+MAX_UNREPORTED_SKIP_S = 2  # on the screen, before a fault
 
 FindMoment = Callable[[float], int | None]
 """The argument of `Driver.skip_ahead`."""
@@ -54,7 +56,7 @@ class Turn(NamedTuple):
     trial: EffectTrial | None = None
     is_repair: bool = False
     target: str = ""  # the name of the agent that was chosen, if the command left the choice open
-    report: str = ""  # what its commands did, without a full stop
+    reports: tuple[str, ...] = ()  # what it did, at several lengths
 
 
 class Walkthrough:
@@ -275,7 +277,7 @@ class Walkthrough:
             try:
                 self._apply("\n".join(action.commands))
             finally:
-                self._record("", is_repair=True, report=report_changes(self._sims, before))
+                self._record("", is_repair=True, reports=_as_sentences(report_changes(self._sims, before)))
         elif action is not None:
             self._take_skips(self._run_step(action, selected), resume)
 
@@ -314,9 +316,9 @@ class Walkthrough:
         """Give the commands of `step`, and yield each skip that must come first. A replayed command ends it."""
         started = "" if self._next_step_of_fault() else step.title
         lines, target, trial = step.command.splitlines() or [""], "", None
-        inputs = self._inputs()
+        inputs, asked_at = self._inputs(), self._driver.sim.now
         yield from self._lead_in(step)
-        before, remark = self._events(), self._remark_on_moment(step)
+        before, skips = self._events(), self._describe_lead_in(step, self._driver.sim.now - asked_at)
         try:
             for number, line in enumerate(lines, 1):
                 if lacks_target(self._kind, self._sims, line):
@@ -338,7 +340,7 @@ class Walkthrough:
             self._record(started)
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
         report = (step.report if isinstance(step, StoryStep) else "") or report_changes(self._sims, before)
-        self._record(started, step, trial, target=target, report="; ".join(filter(None, (report, remark))))
+        self._record(started, step, trial, target=target, reports=_as_sentences(report, skips))
 
     def _lead_in(self, step: FaultToTry) -> Iterator[FindMoment]:
         """Yield the skips to a moment at which the effect of `step` cannot be taken for that of something else."""
@@ -348,9 +350,14 @@ class Walkthrough:
         if isinstance(step, StoryStep) and (lead_in := step.lead_in):
             yield self._run_until(partial(lead_in.is_ready, sim), sim.now + round(lead_in.timeout * SECOND))
 
-    def _remark_on_moment(self, step: FaultToTry) -> str:
-        lead_in = step.lead_in if isinstance(step, StoryStep) else None
-        return lead_in.remark if lead_in and lead_in.is_ready(self._driver.sim) else ""
+    def _describe_lead_in(self, step: FaultToTry, duration: int) -> tuple[str, ...]:
+        """Return a sentence at several lengths about the skip of `duration` µs before `step`, if users will notice it."""
+        if duration <= virtual_duration(self._kind, MAX_UNREPORTED_SKIP_S):
+            return ()
+        skipped, lead_in = f"Skipped {format_span(duration)}", step.lead_in if isinstance(step, StoryStep) else None
+        return (
+            (f"{skipped} to {lead_in.goal}", skipped) if lead_in and lead_in.is_ready(self._driver.sim) else (skipped,)
+        )
 
     def _adds_work(self, command: str) -> bool:
         return all(isinstance(one.command, ScenarioCommand) for one in read_script(command, self._kind))
@@ -373,7 +380,13 @@ class Walkthrough:
         *,
         is_repair: bool = False,
         target: str = "",
-        report: str = "",
+        reports: tuple[str, ...] = (),
     ) -> None:
         now = self._driver.sim.now
-        self._turns.append(Turn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, report))
+        self._turns.append(Turn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, reports))
+
+
+def _as_sentences(report: str, skips: Sequence[str] = ()) -> tuple[str, ...]:
+    """Return `report` after each form of the sentence about a skip, and then alone. It may be empty."""
+    forms = [*[(skip, report) for skip in skips], (report,)]
+    return tuple(filter(None, [" ".join([f"{text}." for text in form if text]) for form in forms]))

@@ -100,7 +100,7 @@ async def test_key_next_fault_follows_the_run_through_a_fault_its_repair_and_rew
         changed = next(note.time for note in sim.trace.notes if note.kind == "new-view")
         seen = sim.now
         assert 0 <= seen - changed < SECOND // 10
-        assert offer(screen) == "N Skip to the first reply" and footer(screen).startswith("✓ r1 took over")
+        assert offer(screen) == "N Skip to the first reply" and footer(screen).startswith("✓ r1 started view 1")
         await go_to_time(screen, pilot, seen + SECOND)
         await press(pilot, "N")
         assert not sim.lifecycle.is_down(sim.ids["r0"])
@@ -108,7 +108,7 @@ async def test_key_next_fault_follows_the_run_through_a_fault_its_repair_and_rew
 
         for now, expected in (
             (changed - 1, ("N Skip to the effect", "r0 crashed. Watch:")),
-            (seen, ("N Skip to the first reply", "✓ r1 took over")),
+            (seen, ("N Skip to the first reply", "✓ r1 started view 1")),
             (SECOND // 2, ("N Crash the primary", "space")),
         ):
             await go_to_time(screen, pilot, now)
@@ -118,7 +118,7 @@ async def test_key_next_fault_follows_the_run_through_a_fault_its_repair_and_rew
         await go_to_time(screen, pilot, seen)
         assert offer(screen) == "N Heal" and "c Crash" in footer(screen)
         await press(pilot, "x")
-        assert offer(screen) == "N Skip to the first reply" and footer(screen).startswith("✓ r1 took over")
+        assert offer(screen) == "N Skip to the first reply" and footer(screen).startswith("✓ r1 started view 1")
         await press(pilot, "escape")
         assert offer(screen) == "N Skip to the first reply" and "c Crash" in footer(screen)
 
@@ -194,7 +194,7 @@ async def test_the_footer_names_the_agent_that_a_fault_selects():
         await press(pilot, "N")
         sim = screen.sim
         [crashed] = [sim.names[one] for one in sim.present() if sim.lifecycle.is_down(one)]
-        assert f"Watch: The coordinator declares {crashed} dead." in footer(screen)
+        assert f"Watch: {crashed} is declared dead." in footer(screen)
 
 
 async def test_a_run_that_has_finished_says_so_and_names_the_demo():
