@@ -38,7 +38,7 @@ def describe_normal(sim: Simulation) -> str:
     update, live = propagation.followed(sim), cluster.live_count(sim)
     if update is None or propagation.count_informed(sim) < live:
         return ""
-    return f"all {live:,} agents have {_name(update)}"
+    return f"all {live:,} have {_name(update)}" if update.is_superseded else f"all {live:,} agents have {_name(update)}"
 
 
 STAGES = Stages(describe_normal=describe_normal)

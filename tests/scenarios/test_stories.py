@@ -113,7 +113,7 @@ async def test_gossip_follows_the_update_in_the_main_view():
         stops = [await press_next(screen, pilot) for _ in range(4)]
         version = propagation.followed_update(screen.sim).version
         assert stops[1].footer.startswith(f"✓ 8 of 16 agents have f1 v{version}.")
-        assert stops[3].footer.startswith(f"✓ Recovered: all 16 agents have f1 v{version}")
+        assert re.match(rf"✓ Recovered: all 16 (agents )?have f1 v{version}\b", stops[3].footer)
         assert propagation.count_informed(screen.sim) == 16
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from app.runs.control_run.recovery import NOTICEABLE, HarmSign
 from app.runs.control_run.sentences import Texts, describe_harm, format_span
 from app.runs.control_run.snapshot import RecoverySnapshot
+from engine.base.duration import SECOND
 from engine.base.plural import plural, plural_noun
 from engine.base.viewdata.formatting import format_metric
 
@@ -65,7 +66,7 @@ def _costs(snapshot: RecoverySnapshot) -> Iterator[Texts]:
         yield _lag(snapshot)
     if delays:
         own, normal = map(format_metric, delays)
-        brief = f"a spread time of {own}s" if work.spread_time else f"a mean delay of {own}s"
+        brief = f"a {'spread time' if work.spread_time else 'mean delay'} of {format_span(round(delays[0] * SECOND))}"
         yield f"a {snapshot.delay_name} of {own}s instead of {normal}s", brief
 
 

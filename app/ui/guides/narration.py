@@ -42,7 +42,7 @@ class Caption(NamedTuple):
     watch: tuple[str, ...] = ()
 
 
-class Narrator:
+class CaptionWriter:
     """Puts the position of `walkthrough` in `sim` into words.
 
     `key_of` returns the user's key for an action. `advise` returns what the user can do about a verdict.

@@ -45,7 +45,7 @@ Resume = Callable[[Callable[[], None]], None]
 """Calls its argument, which gives the commands that had to wait for a skip. That may raise CommandError."""
 
 
-class Turn(NamedTuple):
+class StoryTurn(NamedTuple):
     """A step or a repair that was run. It has happened at each position that has the same `inputs` before it."""
 
     inputs: tuple[list[Input], ...]  # of each side, including those of this turn
@@ -80,7 +80,7 @@ class Walkthrough:
         self.poll_interval = virtual_duration(self._kind, 1 / POLLS_PER_S)
         """The virtual time (µs) by which a stop may follow what it shows."""
         self._timeout = virtual_duration(self._kind, TIMEOUT_S)
-        self._turns: list[Turn] = []
+        self._turns: list[StoryTurn] = []
         self._skipped_at: list[tuple[list[Input], ...]] = []  # the inputs at each skip that followed no turn
         self._responses: dict[Hashable, AwaitedResponse] = {}
         self._endings: dict[Hashable, Ending] = {}
@@ -99,7 +99,7 @@ class Walkthrough:
         return self._faults
 
     @property
-    def turn(self) -> Turn | None:
+    def turn(self) -> StoryTurn | None:
         """The latest turn, unless the user has given a command since."""
         past = self._past_turns()
         return past[-1] if past and past[-1].inputs == self._inputs() else None
@@ -170,7 +170,7 @@ class Walkthrough:
         action = self._next_action()
         return action.title if action else ""
 
-    def _past_turns(self) -> list[Turn]:
+    def _past_turns(self) -> list[StoryTurn]:
         """Return the turns that have happened at the current position, in the order of their commands."""
         if not self._turns:
             return []
@@ -185,7 +185,7 @@ class Walkthrough:
     def _inputs(self) -> tuple[list[Input], ...]:
         return tuple([history.branch.given[: history.applied_input_count] for history in self._runs.histories])
 
-    def _has_changed_faults(self, turn: Turn) -> bool:
+    def _has_changed_faults(self, turn: StoryTurn) -> bool:
         """Return whether a fault has started or ended since the time of `turn`. A step that adds load starts none."""
         spans = [span for sim in self._sims for span in sim.fault_log.spans.between(turn.now, NEVER)]
         return any(span.start.time >= turn.now or span.end is not None for span in spans)
@@ -351,7 +351,7 @@ class Walkthrough:
             yield self._run_until(partial(lead_in.is_ready, sim), sim.now + round(lead_in.timeout * SECOND))
 
     def _describe_lead_in(self, step: FaultToTry, duration: int) -> tuple[str, ...]:
-        """Return a sentence at several lengths about the skip of `duration` µs before `step`, if users will notice it."""
+        """Return a sentence at several lengths about the skip of `duration` µs before `step`, unless it is short."""
         if duration <= virtual_duration(self._kind, MAX_UNREPORTED_SKIP_S):
             return ()
         skipped, lead_in = f"Skipped {format_span(duration)}", step.lead_in if isinstance(step, StoryStep) else None
@@ -383,7 +383,9 @@ class Walkthrough:
         reports: tuple[str, ...] = (),
     ) -> None:
         now = self._driver.sim.now
-        self._turns.append(Turn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, reports))
+        self._turns.append(
+            StoryTurn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, reports)
+        )
 
 
 def _as_sentences(report: str, skips: Sequence[str] = ()) -> tuple[str, ...]:

@@ -11,7 +11,7 @@ from app.runs.control_run.controls import ControlRuns
 from app.runs.live.commands.timed_repairs import TimedRepairs
 from app.runs.live.pacing.driver import SLICE
 from app.ui.bindings.actions import Action
-from app.ui.guides.narration import Caption, Narrator
+from app.ui.guides.narration import Caption, CaptionWriter
 from app.ui.guides.trial import Verdict
 from app.ui.guides.walkthrough import SKIP_TO_EFFECT, SKIP_TO_NORMAL, Walkthrough
 from app.ui.screens.interfaces import app_services
@@ -47,7 +47,7 @@ class SuggestionController:
         self._selection = selection
         self._repairs = repairs
         self.walkthrough = Walkthrough(run.driver, controls)
-        self._narrator = Narrator(self.walkthrough, run.driver.sim, self._key_of, self._advice)
+        self._captions = CaptionWriter(self.walkthrough, run.driver.sim, self._key_of, self._advice)
         faults = self.walkthrough.faults
         self._has_faults = bool(faults)
         self._name = shlex.quote(run.session.scenario)
@@ -116,7 +116,7 @@ class SuggestionController:
         panes.footer.show_caption(self._caption())
 
     def _caption(self) -> Caption | None:
-        return None if self._is_caption_dismissed else self._narrator.caption()
+        return None if self._is_caption_dismissed else self._captions.caption()
 
     def _key_of(self, action: Action) -> str:
         return displayed_key(self._host.app, action)
