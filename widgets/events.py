@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ClassVar, NamedTuple
 
 from textual import events
@@ -14,7 +14,9 @@ from textual.reactive import reactive
 from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine
+from engine.base.viewdata.story_lines import brief_text, stage_of
 from widgets.event_folding import fold
+from widgets.event_rows import STAGE_GAP, Folded
 from widgets.kit.glyphs import ELLIPSIS, TONE
 from widgets.kit.line_list import LineList
 from widgets.kit.palette import text_ink
@@ -33,16 +35,25 @@ def mark_of(tone: Tone) -> str:
     return _MARKS.get(tone, " ")
 
 
+def _identity(line: NarrationLine) -> tuple[int, int, str]:
+    return line.time, line.index, line.text
+
+
 class _Row(NamedTuple):
     time: str
     mark: str
     text: str
     tone: Tone
-    newest: bool
+    is_bold: bool
     sentence: int  # the index of the sentence
     wrapped: tuple[str, ...]  # the text of all rows of the sentence
     offset: int  # the index of this row in `wrapped`
     is_summary: bool
+    followers: tuple[_Row, ...] = ()  # the later stages that share this row of a folded list
+
+
+def _with_followers(rows: Sequence[_Row]) -> list[_Row]:
+    return [part for row in rows for part in (row, *row.followers)]
 
 
 class EventList(LineList):
@@ -77,8 +88,9 @@ class EventList(LineList):
         selected = self.selected_line
         self._lines = lines
         self._lay_out()
-        if selected is not None:
-            self.cursor = self._first_row(lines.index(selected)) if selected in lines else None
+        if selected is not None:  # its part in the story may have changed
+            same = (position for position, line in enumerate(lines) if _identity(line) == _identity(selected))
+            self.cursor = next(map(self._first_row, same), None)
         self.rows_changed()
 
     @property
@@ -129,12 +141,12 @@ class EventList(LineList):
     @property
     def newest_line(self) -> NarrationLine | None:
         """The last sentence that is not folded."""
-        return self._lines[self._rows[-1].sentence] if self._rows else None
+        return self._lines[_with_followers(self._rows[-1:])[-1].sentence] if self._rows else None
 
     @property
     def folded_count(self) -> int:
         """The number of sentences that a folded list leaves out."""
-        return len(self._lines) - len({row.sentence for row in self._rows})
+        return len(self._lines) - len({row.sentence for row in _with_followers(self._rows)})
 
     @property
     def hidden_counts(self) -> tuple[int, int]:
@@ -205,30 +217,44 @@ class EventList(LineList):
         self._gutter = len(f" {format_seconds(latest, self._decimals)}s")
         self._text_width = max(8, self.size.width - self._gutter - 5)  # 5: the mark, three spaces and the scroll bar
         self._is_foldable = self._may_fold
-        folded = fold(self._lines, self.visible_rows, self._text_width) if self._is_foldable else {}
+        folded = fold(self._lines, self.visible_rows, self._text_width, self._format_time) if self._is_foldable else {}
         self.is_folded = bool(folded)
         self._rows = self._rows_of(folded or self._all_wrapped())
         self.rows = len(self._rows)
 
-    def _all_wrapped(self) -> dict[int, tuple[str, ...]]:
-        return {sentence: wrap(clean(line.text), self._text_width) for sentence, line in enumerate(self._lines)}
+    def _format_time(self, time: int) -> str:
+        return f"{format_seconds(time, self._decimals)}s"
 
-    def _rows_of(self, texts: Mapping[int, tuple[str, ...]]) -> list[_Row]:
-        """Return the rows for the wrapped `texts` of sentences, whose indexes are the keys."""
+    def _all_wrapped(self) -> dict[int, Folded]:
+        width = self._text_width
+        return {sentence: (wrap(clean(line.text), width), ()) for sentence, line in enumerate(self._lines)}
+
+    def _rows_of(self, texts: Mapping[int, Folded]) -> list[_Row]:
+        """Return the rows for the wrapped `texts` of sentences, whose indexes are the keys.
+
+        The stages of a story are bold. In a list that has none, the newest sentence is.
+        """
         rows: list[_Row] = []
-        gutter, last = self._gutter, len(self._lines) - 1
-        for sentence, wrapped in texts.items():
-            line, is_newest = self._lines[sentence], sentence == last
-            time = f"{format_seconds(line.time, self._decimals)}s"
-            mark = mark_of(line.tone)
+        lines, gutter = self._lines, self._gutter
+        bold = {sentence for sentence in texts if stage_of(lines[sentence])} or {len(lines) - 1}
+        for sentence, (wrapped, later) in texts.items():
+            line, is_bold = lines[sentence], sentence in bold
+            time, mark = self._format_time(line.time).rjust(gutter), mark_of(line.tone)
+            followers = tuple([self._follower(other) for other in later]) if later else ()
             for offset, text in enumerate(wrapped):
                 rows.append(
-                    _Row(
-                        time.rjust(gutter), mark, text, line.tone, is_newest, sentence, wrapped, offset, line.is_summary
-                    )
+                    _Row(time, mark, text, line.tone, is_bold, sentence, wrapped, offset, line.is_summary, followers)
                 )
-                time = mark = ""
+                time, mark = " " * gutter, ""
         return rows
+
+    def _follower(self, sentence: int) -> _Row:
+        """Return the part of a row for a sentence that follows another one in it."""
+        line = self._lines[sentence]
+        time, text = STAGE_GAP + self._format_time(line.time), clean(brief_text(line))
+        return _Row(
+            time, mark_of(line.tone), text, line.tone, bool(stage_of(line)), sentence, (text,), 0, line.is_summary
+        )
 
     def on_resize(self) -> None:
         """Rewrap the sentences."""
@@ -265,13 +291,15 @@ class EventList(LineList):
 
     def draw_row(self, index: int, width: int) -> Line:
         """Return the time, the tone mark and the text of a row. Only a failure or a fault's cost has coloured text."""
-        row = self._displayed_row(index)
-        ink = "plain" if row.tone == "warn" and not row.is_summary else text_ink(row.tone)
-        return [
-            (row.time + " ", "dim"),
-            (fit(row.mark, 1) + " ", row.tone if row.tone in _MARKS else "dim"),
-            (row.text, f"{ink}!" if row.newest or row.is_summary else ink),
-        ]
+        drawn: Line = []
+        for part in _with_followers([self._displayed_row(index)]):
+            ink = "plain" if part.tone == "warn" and not part.is_summary else text_ink(part.tone)
+            drawn += [
+                (part.time + " ", "dim"),
+                (fit(part.mark, 1) + " ", part.tone if part.tone in _MARKS else "dim"),
+                (part.text, f"{ink}!" if part.is_bold or part.is_summary else ink),
+            ]
+        return drawn
 
 
 class FindingList(EventList):
@@ -293,7 +321,7 @@ class FindingList(EventList):
         row = super()._displayed_row(index)
         if self._lines[row.sentence].index <= self._current_event:
             return row
-        return row._replace(mark=_LATER_MARK if row.time.strip() else "", tone="dim", newest=False)
+        return row._replace(mark=_LATER_MARK if row.time.strip() else "", tone="dim", is_bold=False)
 
 
 class EventsPane(Pane):

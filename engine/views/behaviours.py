@@ -5,6 +5,7 @@ The former are made from its help. `Misbehaviour` describes the form.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from engine.declarations.authoring.overrides import declared_by
@@ -47,6 +48,12 @@ def describe_intent(sim: Simulation, who: str, mode: str) -> str:
     """Return a sentence such as `s1 will forget its log when it restarts`; empty if the help has another form."""
     summary = behaviour_summary(sim, who, mode)
     return f"{who} {summary}" if summary.startswith(_FUTURE) else ""
+
+
+def shared_intent(sim: Simulation, names: Sequence[str], mode: str) -> str:
+    """Return a predicate such as `will forget its log` if it holds for each of the named agents, or an empty string."""
+    summaries = [behaviour_summary(sim, who, mode) for who in names]
+    return summaries[0] if all(summary.startswith(_FUTURE) for summary in summaries) else ""
 
 
 def describe_start(sim: Simulation, who: str, mode: str) -> str:

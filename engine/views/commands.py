@@ -13,12 +13,15 @@ from engine.declarations.theory import verb_of
 from engine.runtime.observers.active_faults import asks_for_fault, link_setting
 from engine.runtime.observers.meters import UserCommand
 from engine.runtime.trace.trace import Noted
+from engine.views.agent_groups import describe_group
 from engine.views.behaviours import describe_intent
 from engine.views.events import lines_of_event
 from engine.views.headline import COMMANDED, DISPLAY_TIME_S, note_texts
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
+
+MAX_JOINED_SENTENCES = 3
 
 _NOTED_IF_EFFECTIVE = (c.Crash, c.Restart, c.Freeze, c.Thaw, c.Leave, c.Join, c.Heal, c.Skew, c.Slow, c.Byzantine)
 _ManualCommand = c.Hold | c.Unhold | c.DropMessage | c.DeliverMessage | c.DuplicateMessage | c.EditMessage
@@ -47,11 +50,21 @@ def command_headline(sim: Simulation, speed: float, *, is_playing: bool = False)
     note, line = described[0]
     if note.kind == "join":  # a warning about the newcomer says more than that it joined
         note, line = next((one for one in described if one[1].tone == "warn"), described[0])
-    texts = note_texts(sim, note, line)
-    if others := sum([other.kind == note.kind for other, _ in described[1:]]):
-        texts = (*[f"{text} (and {others:,} more)" for text in texts], texts[-1])
+    alike = [one for one in described if one[0].kind == note.kind]
+    texts = _describe_all(sim, alike) if len(alike) > 1 else note_texts(sim, note, line)
     tone = "accent" if line.tone == "plain" else line.tone
     return Headline(texts, tone, COMMANDED, index=given.index, time=None if _is_intent(sim, note) else given.time)
+
+
+def _describe_all(sim: Simulation, described: list[tuple[Noted, NarrationLine]]) -> tuple[str, ...]:
+    """Return the status line for several notes of one kind and event, and then any shorter forms."""
+    note, line = described[0]
+    if texts := describe_group(sim, [note for note, _ in described], line.text):
+        return texts
+    whole = "; ".join([line.text.removesuffix(".") for _, line in described[:MAX_JOINED_SENTENCES]])
+    first = note_texts(sim, note, line)
+    counted = [f"{text} (the first of {len(described):,} lines in Events)" for text in first]
+    return (*([whole] if len(described) <= MAX_JOINED_SENTENCES else []), *counted, first[-1])
 
 
 def _is_intent(sim: Simulation, note: Noted) -> bool:

@@ -196,11 +196,7 @@ def _engine_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | No
             text, tone = f"Links changed: {detail}.", "accent"
         case "slowed":
             factor = data["factor"]
-            text = (
-                f"{who} now runs {factor:g}× slower."
-                if factor > 1
-                else f"{who} now runs {round(1 / factor, 3):g}× faster."
-            )
+            text = f"{who} now runs {describe_speed(factor)}."
             text, tone = (f"{who} runs at normal speed again.", "good") if factor == 1 else (text, "warn")
         case "clock":
             text, tone = f"{who}'s clock is {describe_clock(data)}.", "warn"
@@ -215,6 +211,11 @@ def _engine_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | No
         case _:
             return None
     return NarrationLine(event.time, text, tone)
+
+
+def describe_speed(factor: float) -> str:
+    """Describe the speed of an agent whose steps take `factor` times as long as usual."""
+    return f"{factor:g}× slower" if factor > 1 else f"{round(1 / factor, 3):g}× faster"
 
 
 def describe_clock(data: Mapping[str, Any]) -> str:

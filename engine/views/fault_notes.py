@@ -7,12 +7,12 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import NEVER, brief_duration
-from engine.base.plural import abbreviate_list
 from engine.base.viewdata.panes import NarrationLine
 from engine.runtime.events import NOBODY
 from engine.runtime.observers.fault_kinds import AGENT_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
+from engine.views.agent_groups import MAX_NAMED_AGENTS, name_agents
 from engine.views.memoize import memoize
 
 if TYPE_CHECKING:
@@ -85,9 +85,10 @@ def _describe_fault(sim: Simulation, spans: Sequence[FaultSpan]) -> str:
         return f"partition {first.target.describe(sim.name_of)}"
     if first.kind not in AGENT_KINDS:
         return str(first.start.command or first.noun)
-    names = [sim.names[span.target] for span in spans if span.kind is first.kind]
+    agents = [span.target for span in spans if span.kind is first.kind]
+    who = name_agents(sim, agents) if len(agents) > MAX_NAMED_AGENTS else ", ".join(map(sim.name_of, agents))
     values = dict.fromkeys(filter(None, [_describe_value(span) for span in spans if span.kind is first.kind]))
-    return f"{abbreviate_list(names)} {first.traits.adjective}" + (f" ({', '.join(values)})" if values else "")
+    return f"{who} {first.traits.adjective}" + (f" ({', '.join(values)})" if values else "")
 
 
 def _describe_value(span: FaultSpan) -> str:

@@ -39,6 +39,7 @@ from engine.declarations.durable import durable_attributes
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.declarations.scenario import Scenario
+from engine.declarations.stages import Response
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.liveness.stalls import unsettled_invariant
 from engine.runtime.observers.fault_spans import FaultSpan
@@ -100,13 +101,15 @@ PARTS = ("agents", "network", "exchanges", "sequence", "log", "pending", "main_v
 class Framer:
     """Builds the views of one run. It keeps only caches: the state of the screen arrives as `FrameInputs`."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: Simulation, responses: Sequence[Response] = ()) -> None:
+        """Events tells the story of a fault by the stages of the scenario's `responses`."""
         self.sim = sim
+        self._responses = responses
         self._layout: Layout | None = None
         self._layout_of: tuple[Any, ...] = ()
         self._layout_version = 0
         self._event_lines = EventLines(MAX_EVENT_LINES)
-        self._story = Story(sim)
+        self._story = Story(sim, self._responses)
         self._narrated = 0  # the number of notes already turned into event lines
         self._echoed = 0  # the event of the last command that got its line
         self._expired = 0  # the time (µs) of the last line about the end of a fault's duration
@@ -388,7 +391,7 @@ class Framer:
         self._update_event_lines()
         if inputs.has_tutorial:
             return self._event_lines.lines()
-        return self._story.with_roles(self._event_lines.by_key())
+        return self._story.listed(self._event_lines)
 
     def _update_event_lines(self) -> None:
         sim = self.sim
@@ -396,16 +399,19 @@ class Framer:
         if sim.restores != self._restores:  # after a rewind the notes differ, so start again
             self._restores, self._narrated, self._echoed, self._expired = sim.restores, 0, 0, 0
             self._event_lines.clear()
-            self._story = Story(sim)
+            self._story = Story(sim, self._responses)
         unnoted = self._new_changes()
         by_notes = declared_by(type(sim.scenario)).narrate is Scenario.narrate
+        staged = self._story.start_reading(self._narrated)
         for note in trace.notes.after_serial(
-            self._narrated, unless=lambda note_class: by_notes and never_narrated(note_class)
+            self._narrated, unless=lambda kind: by_notes and never_narrated(kind) and kind not in staged
         ):
             while unnoted and unnoted[0][0] <= note.index:
                 self._add_change(unnoted.popleft()[1])
             if not (by_notes and is_silent(note.data)):
                 self._add_line(note)
+            if type(note.data) in staged:
+                self._story.add_stage_note(note)
         for _, change in unnoted:
             self._add_change(change)
         self._narrated = trace.note_count

@@ -3,15 +3,16 @@
 The record of faults decides which lines report a fault or a repair. The other roles follow from a line's tone, from
 whether it is a key event or names a faulty agent, and from how often the run reports the same thing anyway. Only an
 outcome is declared, by its note. Roles decide which lines a full pane keeps in view, and which ones explain the status
-line.
+line. If the scenario declares its responses, their stages come before the roles that are guessed.
 """
 
 from __future__ import annotations
 
 import re
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections import Counter, deque
 from collections.abc import Hashable, Mapping, Sequence
+from contextlib import suppress
 from heapq import merge
 from itertools import pairwise
 from operator import attrgetter
@@ -21,19 +22,26 @@ from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine, StoryRole
+from engine.base.viewdata.story_lines import as_story_line
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
+from engine.declarations.stages import Response
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
+from engine.views.agent_groups import describe_group
+from engine.views.events import EventLines
 from engine.views.fault_notes import fault_index, start_line
+from engine.views.stage_lines import StageLines
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 ROUTINE_COUNT = 4  # a topic with this many lines is routine
 MAX_STEPS = 200  # that are kept of one story
+MAX_GROUP_STEPS = 20  # that are kept of one command for many agents
 LATEST_WARNINGS = 2  # that end a story
+_CHANGE_ROLES = ("fault", "ended", "repair")
 _FAILURE_KINDS = frozenset({"broken", "failed", "standstill"})
 _ALARMING_TONES = ("warn", "bad")
 _RECOVERY_TONES = ("good", "accent")
@@ -48,6 +56,28 @@ class _Topic(NamedTuple):
     names_faulty_agent: bool = False
 
 
+class _Group:
+    """The notes of one kind with which a command has changed one or more agents. `text` describes the first."""
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+        self._forms: tuple[str, ...] | None = None
+        self.notes: list[Noted] = []
+
+    def add(self, note: Noted) -> None:
+        """Add the note of another agent."""
+        self.notes.append(note)
+        self._forms = None
+
+    def forms(self, sim: Simulation) -> tuple[str, ...]:
+        """Return the result of `describe_group`."""
+        if self._forms is None:
+            self._forms = ()
+            with suppress(*SCENARIO_ERRORS):  # the line of the note reports an exception from `narrate`
+                self._forms = describe_group(sim, self.notes, self._text)
+        return self._forms
+
+
 class _Step(NamedTuple):
     """A line of a fault, a repair or a command, or the first line on its topic since the latest fault or repair."""
 
@@ -57,6 +87,7 @@ class _Step(NamedTuple):
     is_key_event: bool
     faults: int  # the number of the story's faults up to this line
     spans: Sequence[FaultSpan] = ()  # the faults whose start it reports
+    group: _Group | None = None
 
     @property
     def relevance(self) -> tuple[int, bool, bool]:
@@ -77,8 +108,13 @@ def _subject_of(note: Noted) -> Hashable:
 class Story:
     """The roles of the lines since the latest fault period of `sim` began. Add each line, oldest first."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: Simulation, responses: Sequence[Response] = ()) -> None:
         self._sim = sim
+        self._stages = StageLines(sim, responses)
+        self._has_stages = bool(responses)
+        self._listed: tuple[NarrationLine, ...] | None = None  # None if it is out of date
+        self._listed_faults = (0, 0)  # the numbers of periods and of changes to the faults at that time
+        self._group = _Group("")  # the latest
         self._period = 0  # the number of periods that began before the latest line
         self._faults = 0
         self._outcome: _Topic | None = None  # of the newest line that says how the latest fault has turned out
@@ -92,6 +128,7 @@ class Story:
 
     def add(self, key: Hashable, line: NarrationLine, note: Noted | None, *, is_commanded: bool) -> None:
         """Add `line`, which Events lists under `key`. It describes `note`, or else repeats a command."""
+        self._listed = None
         periods = self._sim.fault_log.periods
         number = bisect_left(periods, line.index, key=attrgetter("events"))
         if number != self._period:
@@ -106,11 +143,11 @@ class Story:
         elif spans := spans or (self._claim_spans(line.index) if is_answer else []):
             self._faults += 1
             self._outcome = None
-            self._add_step(key, _Step(line, "fault", topic, True, self._faults, spans))
+            self._add_answer(key, _Step(line, "fault", topic, True, self._faults, spans), note)
         elif is_repair and (is_answer or topic.kind in ENGINE_NOTE_KINDS):
-            self._add_step(key, _Step(line, "repair", topic, True, self._faults))
+            self._add_answer(key, _Step(line, "repair", topic, True, self._faults), note)
         elif period is not None and is_answer:
-            self._add_step(key, _Step(line, "command", topic, True, self._faults))
+            self._add_answer(key, _Step(line, "command", topic, True, self._faults), note)
         elif period is not None and note:
             self._add_consequence(key, line, note)
         if period is None or (period.end is not None and period.end.time < line.time):
@@ -118,7 +155,20 @@ class Story:
 
     def add_expiry(self, key: Hashable, line: NarrationLine) -> None:
         """Add `line`, which says that the duration of a fault is over."""
+        self._listed = None
         self._add_step(key, _Step(line, "repair", _Topic("", line.tone), True, self._faults))
+
+    def start_reading(self, serial: int) -> frozenset[type]:
+        """Prepare for the notes after `serial`. Return the classes of those that `add_stage_note` needs."""
+        notes = self._sim.trace.notes
+        if notes.total - len(notes) > serial:
+            self._stages.skip_lost_notes()
+        return self._stages.note_classes if self._sim.fault_log.periods else frozenset()
+
+    def add_stage_note(self, note: Noted) -> None:
+        """Add a `note` that may show a stage of a response. It need not have a line."""
+        if self._stages.add(note):
+            self._listed = None
 
     def _start_period(self, number: int) -> None:
         """Start another story. It keeps the failures, and the faults that outlast the previous one."""
@@ -167,6 +217,17 @@ class Story:
         start, by_name = sim.fault_log.periods[self._period - 1].events, fault_index(sim).events_by_name
         return any(start < event <= line.index for word in _WORD.findall(line.text) for event in by_name.get(word, ()))
 
+    def _add_answer(self, key: Hashable, step: _Step, note: Noted | None) -> None:
+        """Add the `step` of a fault, a repair or a command. The steps for the agents of one command form a group."""
+        if note is None:
+            self._add_step(key, step)
+            return
+        if [(other.index, other.kind) for other in self._group.notes[:1]] != [(note.index, note.kind)]:
+            self._group = _Group(step.line.text)
+        self._group.add(note)
+        if len(self._group.notes) <= MAX_GROUP_STEPS:
+            self._add_step(key, step._replace(group=self._group))
+
     def _add_step(self, key: Hashable, step: _Step) -> None:
         if step.role in ("fault", "repair"):
             self._since_change.clear()
@@ -182,7 +243,40 @@ class Story:
         except SCENARIO_ERRORS:  # the timeline reports it
             return False
 
-    def with_roles(self, lines: Mapping[Hashable, NarrationLine]) -> tuple[NarrationLine, ...]:
+    def listed(self, lines: EventLines) -> tuple[NarrationLine, ...]:
+        """Return the `lines` with their roles and stages, and with the stages that have no line among them."""
+        log = self._sim.fault_log
+        faults = len(log.periods), log.spans.changes
+        if self._listed is None or faults != self._listed_faults:
+            self._listed, self._listed_faults = self._with_stages(self._with_roles(lines.by_key())), faults
+        return self._listed
+
+    def _with_stages(self, lines: tuple[NarrationLine, ...]) -> tuple[NarrationLine, ...]:
+        if not (self._has_stages and self._sim.fault_log.periods):
+            return lines
+        stages = dict(self._stages.by_serial())
+        marked = list(lines)
+        for position, line in enumerate(lines):
+            if line.role in _CHANGE_ROLES:
+                stages.pop(line.note, None)
+                marked[position] = replace(as_story_line(line), stage="change")
+            elif line.note in stages:
+                marked[position] = replace(stages.pop(line.note), role=line.role, text=line.text)
+        for stage in stages.values():
+            position = bisect_right(marked, stage.time, key=attrgetter("time"))
+            while position and marked[position - 1].time == stage.time and marked[position - 1].index > stage.index:
+                position -= 1
+            marked.insert(position, stage)
+        return tuple(marked)
+
+    def _with_role(self, key: Hashable, line: NarrationLine, role: StoryRole) -> NarrationLine:
+        """Return `line` with its `role`, and with the sentences of its group."""
+        step = self._steps.get(key)
+        if step and step.group and (forms := step.group.forms(self._sim)):
+            return replace(as_story_line(line), role=role, folded=f"{forms[0]}.", brief=f"{forms[-1]}.")
+        return replace(line, role=role)
+
+    def _with_roles(self, lines: Mapping[Hashable, NarrationLine]) -> tuple[NarrationLine, ...]:
         """Return the `lines` with their roles, after those lines of the story that are too old to be among them."""
         if not self._sim.fault_log.periods:
             return tuple(lines.values())
@@ -190,9 +284,9 @@ class Story:
         known = dict(self._latest.values()) | {key: step.line for key, step in self._steps.items()}
         unlisted = self._unlisted_faults(roles)
         roles = {key: role for key, role in roles.items() if role != "fault" or known[key].index not in unlisted}
-        older = [replace(known[key], role=role) for key, role in roles.items() if key not in lines]
+        older = [self._with_role(key, known[key], role) for key, role in roles.items() if key not in lines]
         older += [start_line(self._sim, spans) for spans in unlisted.values()]
-        newer = [replace(line, role=roles[key]) if key in roles else line for key, line in lines.items()]
+        newer = [self._with_role(key, line, roles[key]) if key in roles else line for key, line in lines.items()]
         return tuple(merge(sorted(older, key=attrgetter("time")), newer, key=attrgetter("time")))
 
     def lines_since(self, event: int) -> list[NarrationLine]:
@@ -205,7 +299,7 @@ class Story:
         steps = [step for step in self._steps.values() if (step.role, step.line.tone) != ("notable", "plain")]
         responses = [step.line for before, step in pairwise(steps) if (before.role, step.role) == ("repair", "notable")]
         warnings = [line for _, line in self._latest.values() if line.tone in _ALARMING_TONES]
-        marked = [line for line in self.with_roles({}) if (line.role, line.tone) != ("notable", "plain")]
+        marked = [line for line in self._with_roles({}) if (line.role, line.tone) != ("notable", "plain")]
         return [*responses, *warnings[-LATEST_WARNINGS:], *marked] if steps else []
 
     def _unlisted_faults(self, roles: Mapping[Hashable, StoryRole]) -> dict[int, list[FaultSpan]]:

@@ -1,9 +1,12 @@
-"""The state of the update in the main view, in the words with which `N` tells of a fault and the recovery."""
+"""The stages of an update's spread during a fault, and its state in the words with which `N` tells the story."""
+
+from typing import Any
 
 from engine.base.duration import SECOND
-from engine.declarations.stages import Stages
+from engine.declarations.stages import Response, Stage, Stages
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from scenarios.gossip import cluster, propagation
+from scenarios.gossip import cluster, notes, propagation
 from scenarios.gossip.tally import Tracked
 
 
@@ -39,4 +42,28 @@ def describe_normal(sim: Simulation) -> str:
     return f"all {live:,} agents have {_name(update)}"
 
 
-STAGES = Stages(describe_normal=describe_normal)
+def _is_during_fault(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any], ...]) -> bool:
+    return bool(sim.fault_log.spans.between(note.time, note.time))
+
+
+def _is_same_version(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any], ...]) -> bool:
+    return (note.data.key, note.data.version) == (earlier[0].data.key, earlier[0].data.version)
+
+
+# Gossip detects no fault. Its story is what becomes of an update that is published during one.
+_PUBLICATION = Stage(
+    notes.Rumour, "{detection.who} published {detection.key} v{detection.version}", accepts=_is_during_fault
+)
+_ENDS_OF_SPREAD = {
+    notes.Agreed: "All live agents have {work.key} v{work.version}",
+    notes.AllHaveVersion: "All live agents have {work.key} v{work.version} or later, after {work.after}",
+    notes.Cold: "{work.key} v{work.version} died out; {work.left} of {work.of} agents missed it",
+}
+SPREADS = tuple(
+    [
+        Response(_PUBLICATION, None, Stage(note, sentence, accepts=_is_same_version))
+        for note, sentence in _ENDS_OF_SPREAD.items()
+    ]
+)
+
+STAGES = Stages(SPREADS, describe_normal)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 def role_nouns(sim: Simulation) -> tuple[str, ...]:
     """Return each agent's role by id, as a plural if several agents have had it."""
     roles = singular_roles(sim)
-    nouns = {role: _inflect(role, count) for role, count in Counter(roles).items()}
+    nouns = {role: inflect(role, count) for role, count in Counter(roles).items()}
     return tuple([nouns[role] for role in roles])
 
 
@@ -52,6 +52,7 @@ def route_ranks(sim: Simulation, nouns: Sequence[str]) -> dict[tuple[str, str, s
     return {route: rank for rank, route in enumerate(dict.fromkeys(routes))}
 
 
-def _inflect(noun: str, count: int) -> str:
+def inflect(noun: str, count: int) -> str:
+    """Return the form of a role's `noun` for `count` agents. Some roles are plurals already."""
     is_plural = noun.endswith("s") and not noun.endswith("ss")
     return noun if count == 1 or is_plural else plural_noun(noun)

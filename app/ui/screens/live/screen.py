@@ -59,6 +59,7 @@ from engine.base.errors import CommandError
 from engine.simulation import Simulation
 from engine.tools.explanation.histories.created_items import CreatedItem
 from engine.views.framing import Framer
+from scenarios.guides import stages_of
 from scenarios.registry import is_file_name
 from widgets.agents.pane import AgentsPane
 from widgets.events import EventsPane
@@ -93,7 +94,8 @@ class LiveScreen(SizedScreen):
         app = app_services(self.app)
         self.driver = driver
         self.session = session
-        self.run = run = ShownRun(driver, session, framer or Framer(driver.sim))
+        framer = framer or Framer(driver.sim, stages_of(type(driver.sim.scenario)).responses)
+        self.run = run = ShownRun(driver, session, framer)
         self.panes = panes = LivePanes(len(run.sims), self.ACTIONS, lambda: driver.runs.next_branch)
         if driver.runs.refusal:  # the footer keeps these keys and dims them; the help and the palette omit them
             self.ACTIONS = tuple([action for action in self.ACTIONS if action.id not in MUTATING])

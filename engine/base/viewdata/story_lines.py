@@ -1,0 +1,49 @@
+"""The lines of Events that belong to the story of a fault."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from msgspec.structs import asdict
+
+from engine.base.viewdata.panes import NarrationLine
+
+StoryStage = Literal["", "change", "detection", "response", "work"]
+"""The stage that a line reports. A `change` is a fault or a repair."""
+
+COMMAND_ROLES = ("fault", "ended", "repair", "command")
+"""The roles of the lines that answer a command."""
+
+
+class StoryLine(NarrationLine, frozen=True):
+    """A line with the forms that it has in a folded list.
+
+    Attributes:
+        stage: Its stage. Only a scenario that declares its responses has stages.
+        folded: The sentence that replaces `text`, if any. The lines of one command for several agents share it.
+        brief: A shorter sentence for a row that has several stages, if there is one.
+    """
+
+    stage: StoryStage = ""
+    folded: str = ""
+    brief: str = ""
+
+
+def as_story_line(line: NarrationLine) -> StoryLine:
+    """Return `line` with the attributes of a StoryLine."""
+    return line if isinstance(line, StoryLine) else StoryLine(**asdict(line))
+
+
+def stage_of(line: NarrationLine) -> StoryStage:
+    """Return the stage that `line` reports, or an empty string."""
+    return line.stage if isinstance(line, StoryLine) else ""
+
+
+def folded_text(line: NarrationLine) -> str:
+    """Return the sentence that a folded list has for `line`."""
+    return (line.folded if isinstance(line, StoryLine) else "") or line.text
+
+
+def brief_text(line: NarrationLine) -> str:
+    """Return the shortest sentence for `line`."""
+    return (line.brief if isinstance(line, StoryLine) else "") or folded_text(line)
