@@ -4,12 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from msgspec.structs import replace
+
 from engine.base.viewdata.panes import NarrationLine, StoryRole
-from engine.base.viewdata.story_lines import COMMAND_ROLES, StoryStage, folded_text, stage_of
+from engine.base.viewdata.story_lines import (
+    CHANGE_ROLES,
+    COMMAND_ROLES,
+    StoryStage,
+    as_story_line,
+    brief_text,
+    folded_text,
+    is_related,
+    stage_of,
+)
 from widgets.event_rows import Folded, RowPacker
 from widgets.kit.text import clean, clip_lines, format_seconds, wrap
-
-_CHANGE_ROLES = ("fault", "ended", "repair")
 
 
 def _format_time(time: int) -> str:
@@ -30,9 +39,38 @@ def fold(
     if len(story) <= rows and sum([len(wrap(clean(line.text), width)) for line in story]) <= rows:
         return {}
     candidates = _Candidates(lines, start)
-    if candidates.at_stage("change"):
-        return _fold_to_stages(candidates, RowPacker(lines, rows, width, format_time))
-    return _fold_by_roles(candidates, rows, width)
+    if not candidates.at_stage("change"):
+        return _fold_by_roles(candidates, rows, width)
+    folded = _fold_to_stages(candidates, RowPacker(lines, rows, width, format_time))
+    story_lines = {*candidates.at_stage("change", "detection", "response", "work"), *candidates.summary}
+    hidden = story_lines - _shown(folded)
+    if hidden and (joined := _with_repair_in_fault(candidates, format_time)):
+        repair, fault = candidates.changes
+        other = _fold_to_stages(_Candidates(joined, start), RowPacker(joined, rows, width, format_time))
+        if fault in other and len(story_lines - {repair} - _shown(other)) < len(hidden):
+            return other
+    return folded
+
+
+def _shown(folded: dict[int, Folded]) -> set[int]:
+    return {position for first, (_, later) in folded.items() for position in (first, *later)}
+
+
+def _with_repair_in_fault(candidates: _Candidates, format_time: Callable[[int], str]) -> list[NarrationLine]:
+    """Return the lines with the repair as a remark on its fault, which takes less room.
+
+    The result is empty unless the story has one fault and one repair, and has continued since.
+    """
+    lines, changes = list(candidates.lines), candidates.changes
+    if [lines[position].role for position in changes] != ["repair", "ended"]:
+        return []
+    repair, fault = changes
+    if not candidates.current([*candidates.at_stage("detection", "response", "work"), *candidates.summary]):
+        return []
+    text = f"{brief_text(lines[fault]).removesuffix('.')} (repaired at {format_time(lines[repair].time)})."
+    lines[fault] = replace(as_story_line(lines[fault]), folded=text, brief=text)
+    lines[repair] = replace(as_story_line(lines[repair]), role="", stage="")
+    return lines
 
 
 class _Candidates:
@@ -57,7 +95,7 @@ class _Candidates:
         routine = [one for one in others if (lines[one].index, lines[one].tone) not in commanded]
         self.newest_first = sorted({*self.notable, *routine}, reverse=True)
         """Also the routine lines, except those of a large group that have no role."""
-        self.changes = self.having(*_CHANGE_ROLES)
+        self.changes = self.having(*CHANGE_ROLES)
         """The faults and the repairs."""
         self.summary = self.current([position for position in self.notable if lines[position].is_summary])[:1]
         """The cost of the faults, unless it may be out of date."""
@@ -77,26 +115,39 @@ class _Candidates:
 
 def _fold_to_stages(candidates: _Candidates, packer: RowPacker) -> dict[int, Folded]:
     """Return the stages of the story. Other lines get only the rows that the stages leave."""
-    having, changes = candidates.having, candidates.changes
-    stages = candidates.at_stage("detection", "response", "work")
-    response = candidates.at_stage("response")[:1]
+    lines, having, changes = candidates.lines, candidates.having, candidates.changes
+    stages, responses = candidates.at_stage("detection", "response", "work"), candidates.at_stage("response")
     newest = max([changes[0], *stages[:1], *candidates.summary])
     faults = having("fault") or having("ended")[:1]
-    packer.require([*having("failure")[-1:], *having("outcome"), faults[0], newest, *response])
+    packer.require([*having("failure")[-1:], *having("outcome"), faults[0], newest, *responses[:1]])
 
     command = [position for position in having("command")[:1] if position > newest]
-    guesses = [*([] if stages else having("detection")), *candidates.current(having("recovery"))]
     packer.offer([*faults, *command, changes[0], *candidates.summary])
-    if len(changes) <= packer.capacity // 2:  # otherwise the response matters more than the earlier faults
+    if len(changes) <= packer.capacity // 2:  # otherwise the responses matter more than the earlier faults
         packer.offer_in_order(changes)
+    packer.offer([position for position in stages if position > max(responses, default=0)])
+    packer.offer(responses)
     packer.offer(stages)
     packer.offer_in_order(changes)
-    packer.offer(guesses)
+    packer.offer(_stand_ins(candidates, max(stages, default=0)))
 
-    others = [*having("detection", "recovery"), *candidates.notable, *candidates.newest_first]
-    lines = candidates.lines
+    unusual = [one for one in candidates.notable if lines[one].tone != "plain" or is_related(lines[one])]
+    others = [*having("detection", "recovery", "command"), *unusual, *candidates.newest_first]
     packer.fill([one for one in others if lines[one].role != "ended" and not lines[one].is_summary])
     return packer.folded()
+
+
+def _stand_ins(candidates: _Candidates, last_stage: int) -> list[int]:
+    """Return the lines that tell what the declared stages do not, such as how a restarted agent has caught up.
+
+    `last_stage` is the position of the newest stage of a response, or 0.
+    """
+    lines, having = candidates.lines, candidates.having
+    latest_fault = having("fault", "ended")[0]
+    summary = [one for one in candidates.notable if lines[one].is_summary and one > latest_fault]
+    related = [one for one in candidates.notable if is_related(lines[one]) and one > last_stage]
+    detection = [] if last_stage else having("detection")
+    return [*summary[:1], *detection, *candidates.current(having("recovery")), *related[:1]]
 
 
 def _fold_by_roles(candidates: _Candidates, rows: int, width: int) -> dict[int, Folded]:

@@ -4,16 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 
+from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine
 from engine.base.viewdata.story_lines import brief_text, folded_text
+from widgets.kit.glyphs import TONE
 from widgets.kit.text import cells, clean, clip_lines, wrap
 
-STAGE_GAP = "  "  # before the time of a sentence that follows another one in its row
+STAGE_GAP = "   "  # before the time of a sentence that follows another one in its row
 MAX_STAGES_IN_ROW = 3
-_MARK_CELLS = 3  # between a time and its sentence
+MARKS = {tone: TONE[tone] for tone in ("good", "warn", "bad")}  # the marks that need no legend
 
 Folded = tuple[tuple[str, ...], tuple[int, ...]]
 """The wrapped text of a line, and the positions of the lines whose brief texts follow it in its only row."""
+
+
+def mark_of(tone: Tone) -> str:
+    """Return the mark before a sentence with this tone, or a space."""
+    return MARKS.get(tone, " ")
 
 
 class RowPacker:
@@ -91,7 +98,8 @@ class RowPacker:
                 folded[position] = whole, ()
                 continue
             brief = self._brief(position)
-            needed = len(STAGE_GAP + self._format_time(self._lines[position].time)) + _MARK_CELLS + cells(brief[0])
+            line = self._lines[position]
+            needed = cells(f"{STAGE_GAP}{self._format_time(line.time)} {mark_of(line.tone)}".rstrip() + f" {brief[0]}")
             if len(brief) == 1 and needed <= room and len(folded[first][1]) + 1 < MAX_STAGES_IN_ROW:
                 folded[first] = self._brief(first), (*folded[first][1], position)
                 room -= needed

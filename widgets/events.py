@@ -16,23 +16,17 @@ from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine
 from engine.base.viewdata.story_lines import brief_text, stage_of
 from widgets.event_folding import fold
-from widgets.event_rows import STAGE_GAP, Folded
-from widgets.kit.glyphs import ELLIPSIS, TONE
+from widgets.event_rows import MARKS, STAGE_GAP, Folded, mark_of
+from widgets.kit.glyphs import ELLIPSIS
 from widgets.kit.line_list import LineList
 from widgets.kit.palette import text_ink
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line, clean, clip_lines, fit, format_count, format_seconds, wrap
 
 EVENTS_VIEW, FINDINGS_VIEW = VIEWS = ("log", "findings")
-_MARKS = {tone: TONE[tone] for tone in ("good", "warn", "bad")}  # the marks that need no legend
 _LATER_MARK = ">"
 _MILLISECONDS_MIN_WIDTH = 50  # a narrower pane rounds times to 0.1 s
 _RESERVED_TIME_US = 99 * SECOND  # the time column fits this, so that sentences are not rewrapped at 10 s
-
-
-def mark_of(tone: Tone) -> str:
-    """Return the mark before a sentence with this tone, or a space."""
-    return _MARKS.get(tone, " ")
 
 
 def _identity(line: NarrationLine) -> tuple[int, int, str]:
@@ -291,12 +285,14 @@ class EventList(LineList):
 
     def draw_row(self, index: int, width: int) -> Line:
         """Return the time, the tone mark and the text of a row. Only a failure or a fault's cost has coloured text."""
+        row = self._displayed_row(index)
         drawn: Line = []
-        for part in _with_followers([self._displayed_row(index)]):
+        for part in (row, *row.followers):
+            mark = fit(part.mark, 1) + " " if part is row or part.tone in MARKS else ""
             ink = "plain" if part.tone == "warn" and not part.is_summary else text_ink(part.tone)
             drawn += [
                 (part.time + " ", "dim"),
-                (fit(part.mark, 1) + " ", part.tone if part.tone in _MARKS else "dim"),
+                (mark, part.tone if part.tone in MARKS else "dim"),
                 (part.text, f"{ink}!" if part.is_bold or part.is_summary else ink),
             ]
         return drawn

@@ -54,14 +54,14 @@ class StageLines:
             return False
         if number != self._period:
             self._period, self._rounds, self._lines = number, [], None
-        is_used = any([one.chains.extend(note) for one in self._rounds])
+        uses = sum([one.chains.extend(note) for one in self._rounds])
         end = periods[number - 1].end
         if end is None or note.time <= end.time:  # a later detection has another cause
             detected = [one for one in self._responses if type(note.data) is one.detection.note]
-            is_used |= any([self._add_detection(response, note) for response in detected])
-        if is_used:
+            uses += sum([self._add_detection(response, note) for response in detected])
+        if uses:
             self._lines = None
-        return is_used
+        return uses > 0
 
     def skip_lost_notes(self) -> None:
         """End the rounds that are in progress, because the trace has dropped notes that may continue them."""
@@ -73,7 +73,7 @@ class StageLines:
         if self._period != len(self._sim.fault_log.periods):
             return {}
         if self._lines is None:
-            self._lines = {line.note: line for one in self._rounds for line in self._lines_of(one)}
+            self._lines = {line.note: line for one in self._told_rounds() for line in self._lines_of(one)}
         return self._lines
 
     def _add_detection(self, response: Response, note: Noted) -> bool:
@@ -89,6 +89,20 @@ class StageLines:
             self._rounds.remove(outdated)
         self._rounds = [*self._rounds, _Round(response, fault, chains)][-MAX_ROUNDS:]
         return True
+
+    def _told_rounds(self) -> Iterator[_Round]:
+        """Yield the rounds that start with the first, the latest and the latest completed detection of each kind.
+
+        Several responses may share a detection, and differ in how they end.
+        """
+        series: dict[tuple[int, Stage], list[tuple[int, _Round]]] = {}
+        for one in self._rounds:
+            series.setdefault((one.fault, one.response.detection), []).append((one.chains.longest()[0].serial, one))
+        for rounds in series.values():
+            starts = [start for start, _ in rounds]
+            completed = [start for start, one in rounds if one.chains.is_closed]
+            told = min(starts), max(starts), max(completed, default=0)
+            yield from [one for start, one in rounds if start in told]
 
     def _lines_of(self, one: _Round) -> Iterator[StoryLine]:
         for reached in one.chains.reached():

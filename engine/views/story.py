@@ -22,7 +22,7 @@ from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine, StoryRole
-from engine.base.viewdata.story_lines import as_story_line
+from engine.base.viewdata.story_lines import CHANGE_ROLES, as_story_line
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
@@ -41,7 +41,6 @@ ROUTINE_COUNT = 4  # a topic with this many lines is routine
 MAX_STEPS = 200  # that are kept of one story
 MAX_GROUP_STEPS = 20  # that are kept of one command for many agents
 LATEST_WARNINGS = 2  # that end a story
-_CHANGE_ROLES = ("fault", "ended", "repair")
 _FAILURE_KINDS = frozenset({"broken", "failed", "standstill"})
 _ALARMING_TONES = ("warn", "bad")
 _RECOVERY_TONES = ("good", "accent")
@@ -255,13 +254,16 @@ class Story:
         if not (self._has_stages and self._sim.fault_log.periods):
             return lines
         stages = dict(self._stages.by_serial())
+        related = {step.line.index for step in self._steps.values() if step.topic.names_faulty_agent}
         marked = list(lines)
         for position, line in enumerate(lines):
-            if line.role in _CHANGE_ROLES:
+            if line.role in CHANGE_ROLES:
                 stages.pop(line.note, None)
                 marked[position] = replace(as_story_line(line), stage="change")
             elif line.note in stages:
                 marked[position] = replace(stages.pop(line.note), role=line.role, text=line.text)
+            elif line.role and line.index in related:
+                marked[position] = replace(as_story_line(line), is_related=True)
         for stage in stages.values():
             position = bisect_right(marked, stage.time, key=attrgetter("time"))
             while position and marked[position - 1].time == stage.time and marked[position - 1].index > stage.index:

@@ -54,11 +54,11 @@ def _is_same_version(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any
 
 # Gossip detects no fault. Its story is what becomes of an update that is published during one.
 _PUBLICATION = Stage(
-    notes.Rumour, "{detection.who} published {detection.key} v{detection.version}", accepts=_is_during_fault
+    notes.Rumour, "{detection.who} published update {detection.key} v{detection.version}", accepts=_is_during_fault
 )
 _ENDS_OF_SPREAD = {
-    notes.Agreed: "All live agents have {work.key} v{work.version}",
-    notes.AllHaveVersion: "All live agents have {work.key} v{work.version} or later, after {work.after}",
+    notes.Agreed: "Update {work.key} v{work.version} reached all live agents",
+    notes.AllHaveVersion: "All live agents have {work.key} v{work.version} or later after {work.after}",
     notes.Cold: "{work.key} v{work.version} died out; {work.left} of {work.of} agents missed it",
 }
 SPREADS = tuple(

@@ -1,8 +1,10 @@
 """The lines that a full Events pane keeps after a fault."""
 
 import pytest
+from msgspec.structs import replace
 
 from engine.base.viewdata.panes import NarrationLine
+from engine.base.viewdata.story_lines import StoryLine, as_story_line, brief_text
 from tests.support.app import open_live_screen, press, screen_text, settle, within
 from widgets.event_folding import fold
 
@@ -17,7 +19,9 @@ def lines_of(*texts):
 
 
 def shown(lines, rows, width=40):
-    return [row for wrapped in fold(lines, rows, width).values() for row in wrapped]
+    """Return the text of each row, with a bar between the sentences that share one."""
+    folded = fold(lines, rows, width).values()
+    return [" | ".join([row, *[brief_text(lines[one]) for one in later]]) for texts, later in folded for row in texts]
 
 
 STORY = ("routine 1", "fault", "routine 2", "detection", "notable", "recovery", "routine 3", "routine 4")
@@ -70,9 +74,9 @@ def test_long_lines_are_cut_to_keep_the_story():
     assert shown(lines, 3, 16) == ["fault with…", "detection with…", "recovery"]
 
 
-def test_the_fault_of_a_group_counts_its_other_agents():
-    crashes = [NarrationLine(0, f"a{number} crashed.", "bad", 1, role="fault") for number in range(5)]
-    assert shown([*crashes, *lines_of(*STORY)[3:]], 3)[0] == "a0 crashed (and 4 more)"
+def test_the_fault_of_a_group_has_one_row():
+    crashes = [StoryLine(0, f"a{number} crashed.", "bad", 1, role="fault", folded="5 crashed.") for number in range(5)]
+    assert shown([*crashes, *lines_of(*STORY)[3:]], 3) == ["5 crashed.", "detection", "recovery"]
 
 
 @pytest.mark.integration
@@ -105,3 +109,56 @@ def test_an_outcome_takes_the_place_of_the_newest_notable_line():
     lines = lines_of("fault", "detection", "outcome", "notable", "routine")
     assert shown(lines, 3) == ["fault", "detection", "outcome"]
     assert shown(lines, 4) == ["fault", "detection", "outcome", "notable"]
+
+
+def staged(*texts):
+    """Return the lines of a scenario with stages. A first word such as `Response` names a declared stage."""
+    lines = lines_of(*[f"routine {text}" if text[0].isupper() else text for text in texts])
+    for position, (line, text) in enumerate(zip(lines, texts, strict=True)):
+        if text[0].isupper():
+            lines[position] = replace(as_story_line(line), text=text, stage=text.split()[0].lower())
+        elif line.role in ("fault", "ended", "repair"):
+            lines[position] = replace(as_story_line(line), stage="change")
+    return lines
+
+
+STAGES = ("fault", "detection", "Detection", "routine 1", "Response", "Work", "recovery", "notable", "routine 2")
+NARROW = 12  # no two sentences fit into a row
+
+
+def test_few_rows_keep_the_fault_the_response_and_the_newest_stage():
+    assert shown(staged(*STAGES), 3, NARROW) == ["fault", "Response", "Work"]
+    assert shown(staged(*STAGES, "summary"), 3, NARROW) == ["fault", "Response", "summary"]
+    assert shown(staged(*STAGES), 4, NARROW) == ["fault", "Detection", "Response", "Work"]
+
+
+def test_a_violation_and_an_outcome_come_before_the_stages():
+    lines = staged("fault", "Response", "failure", "outcome", "Work", "routine")
+    assert shown(lines, 2, NARROW) == ["failure", "outcome"]
+    assert shown(lines, 4, NARROW) == ["fault", "failure", "outcome", "Work"]
+
+
+def test_the_oldest_stages_share_a_row_before_any_is_hidden():
+    lines = staged("fault", "Detection", "routine", "Response", "Work", "notable", "routine")
+    assert shown(lines, 3) == ["fault | Detection", "Response", "Work"]
+    assert shown(lines, 2) == ["fault | Detection", "Response | Work"]
+
+
+def test_other_lines_get_only_the_rows_that_the_stages_leave():
+    lines = staged("fault", "Detection", "routine 1", "Response", "Work", "routine 2", "routine 3")
+    assert shown(lines, 5) == ["fault", "Detection", "Response", "Work", "routine 3"]
+
+
+def test_a_long_stage_is_wrapped_instead_of_cut():
+    lines = staged("fault", "Detection", "Response", "summary of a cost that is longer than one row", "routine")
+    assert shown(lines, 3) == ["fault | Response", "summary of a cost that is longer than", "one row"]
+
+
+def test_a_repair_becomes_a_remark_on_its_fault_if_that_makes_room_for_a_stage():
+    lines = staged("ended", "Detection", "Response with a sentence that fills its row", "repair", "Work " + "w" * 40)
+    assert shown(lines, 3, 46) == ["ended (repaired at 0.000s). | Detection", lines[2].text, lines[4].text]
+
+
+def test_a_second_fault_is_shown_before_the_detection():
+    lines = staged("fault 1", "Detection", "Response", "fault 2", "Work", "routine")
+    assert shown(lines, 4, NARROW) == ["fault 1", "Response", "fault 2", "Work"]

@@ -11,7 +11,9 @@ from engine.base.viewdata.panes import NarrationLine
 StoryStage = Literal["", "change", "detection", "response", "work"]
 """The stage that a line reports. A `change` is a fault or a repair."""
 
-COMMAND_ROLES = ("fault", "ended", "repair", "command")
+CHANGE_ROLES = ("fault", "ended", "repair")
+"""The roles of the lines that report a fault or a repair."""
+COMMAND_ROLES = (*CHANGE_ROLES, "command")
 """The roles of the lines that answer a command."""
 
 
@@ -22,11 +24,13 @@ class StoryLine(NarrationLine, frozen=True):
         stage: Its stage. Only a scenario that declares its responses has stages.
         folded: The sentence that replaces `text`, if any. The lines of one command for several agents share it.
         brief: A shorter sentence for a row that has several stages, if there is one.
+        is_related: Whether it is no stage, but an unusual line of an event that concerns a faulty agent.
     """
 
     stage: StoryStage = ""
     folded: str = ""
     brief: str = ""
+    is_related: bool = False
 
 
 def as_story_line(line: NarrationLine) -> StoryLine:
@@ -37,6 +41,11 @@ def as_story_line(line: NarrationLine) -> StoryLine:
 def stage_of(line: NarrationLine) -> StoryStage:
     """Return the stage that `line` reports, or an empty string."""
     return line.stage if isinstance(line, StoryLine) else ""
+
+
+def is_related(line: NarrationLine) -> bool:
+    """Return whether `line` is an unusual line of an event that concerns a faulty agent."""
+    return isinstance(line, StoryLine) and line.is_related
 
 
 def folded_text(line: NarrationLine) -> str:

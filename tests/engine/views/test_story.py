@@ -2,7 +2,6 @@
 
 import pytest
 
-from engine.base.plural import abbreviate_list
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import MAX_EVENT_LINES, Framer
 from tests.support.demos import recorded_demo
@@ -74,7 +73,7 @@ def test_an_active_fault_has_a_line_after_the_trace_has_lost_its_note():
 def test_a_group_that_is_too_large_to_list_has_one_line():
     lines = lines_at(framer_of("gossip", "join 234\ncrash *"), 0.1)
     (text,) = [line.text for line in lines if line.role == "fault"]
-    assert text == f"Fault: {abbreviate_list([f'a-{number:02}' for number in range(1, 251)])} crashed."
+    assert text == "Fault: 250 gossipers crashed."
 
 
 def test_lines_have_no_roles_before_a_fault_or_in_a_tutorial():

@@ -22,7 +22,7 @@ from engine.declarations.misbehaviour import describe_with_role
 from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from scenarios.guides import declared_guide, guide_of, suggested_faults
+from scenarios.guides import declared_guide, guide_of, stages_of, suggested_faults
 from scenarios.presets import DEMO
 from scenarios.registry import REAL_TIME_SCENARIOS
 
@@ -39,6 +39,11 @@ CONTROL_LEGEND = (
     "between them, and ends when the run has recovered. The table has a column for the control run, in which … means "
     "that it is catching up. {compare} opens it side by side. "
     "The control is one run, not an average, so a difference can be luck, above all in mining."
+)
+EVENTS_LEGEND = (
+    "After a fault, Events keeps its story in view: the fault, its detection, the protocol's response, the first work "
+    "after that, the repair and the return to normal. These stages are bold, and may share a row, each after its time. "
+    "{story} lists every line."
 )
 MESSAGE_NAMES = (
     "Each type of message is followed by what its receiver does. Some have another name in the log, and in commands "
@@ -159,6 +164,8 @@ def _fault_blocks(topic: Topic) -> Iterator[Block]:
     if faults:
         select = "To select an agent, click it, or press {agents} and use the arrow keys."
         yield Paragraph(f"{topic.notice} {select} {preset}", is_remark=True)
+    if len(topic.runs) == 1 and stages_of(topic.kind).responses:
+        yield Paragraph(EVENTS_LEGEND, is_remark=True)
 
 
 def _metric_blocks(topic: Topic) -> Iterator[Block]:
