@@ -67,7 +67,7 @@ def _with_repair_in_fault(candidates: _Candidates, format_time: Callable[[int], 
     repair, fault = changes
     if not candidates.current([*candidates.at_stage("detection", "response", "work"), *candidates.summary]):
         return []
-    text = f"{brief_text(lines[fault]).removesuffix('.')} (repaired at {format_time(lines[repair].time)})."
+    text = f"{brief_text(lines[fault]).removesuffix('.')}; repaired at {format_time(lines[repair].time)}."
     lines[fault] = replace(as_story_line(lines[fault]), folded=text, brief=text)
     lines[repair] = replace(as_story_line(lines[repair]), role="", stage="")
     return lines

@@ -40,10 +40,12 @@ class RowPacker:
         """The most lines that can be shown."""
 
     def require(self, positions: Sequence[int]) -> None:
-        """Add the first lines. If they do not all fit, each gets a row as far as there are rows, and is cut."""
-        if self._add(positions):
+        """Add the first lines. If they do not all fit, leave out one after the first two, or else cut them."""
+        wanted = list(dict.fromkeys(positions))
+        choices = [wanted, *[[one for one in wanted if one != omitted] for omitted in reversed(wanted[2:])]]
+        if any(map(self._add, choices)):
             return
-        heights = dict.fromkeys(list(dict.fromkeys(positions))[: self._rows], 1)
+        heights = dict.fromkeys(wanted[: self._rows], 1)
         for position in heights:
             heights[position] = min(len(self._brief(position)), 1 + self._rows - sum(heights.values()))
         self._folded = {one: (clip_lines(self._brief(one), heights[one], self._width), ()) for one in sorted(heights)}

@@ -3,6 +3,7 @@
 from typing import Any
 
 from engine.base.duration import SECOND
+from engine.declarations.notes import Note
 from engine.declarations.stages import Response, Stage, Stages
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
@@ -56,7 +57,7 @@ def _is_same_version(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any
 _PUBLICATION = Stage(
     notes.Rumour, "{detection.who} published update {detection.key} v{detection.version}", accepts=_is_during_fault
 )
-_ENDS_OF_SPREAD = {
+_ENDS_OF_SPREAD: dict[type[Note], str] = {
     notes.Agreed: "Update {work.key} v{work.version} reached all live agents",
     notes.AllHaveVersion: "All live agents have {work.key} v{work.version} or later after {work.after}",
     notes.Cold: "{work.key} v{work.version} died out; {work.left} of {work.of} agents missed it",

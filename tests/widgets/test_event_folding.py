@@ -154,9 +154,14 @@ def test_a_long_stage_is_wrapped_instead_of_cut():
     assert shown(lines, 3) == ["fault | Response", "summary of a cost that is longer than", "one row"]
 
 
+def test_a_violation_is_not_cut_to_make_room_for_the_cost():
+    lines = staged("fault", "failure of an invariant, with more details than fit", "routine", "summary " + "s" * 30)
+    assert shown(lines, 3) == ["fault", "failure of an invariant, with more", "details than fit"]
+
+
 def test_a_repair_becomes_a_remark_on_its_fault_if_that_makes_room_for_a_stage():
     lines = staged("ended", "Detection", "Response with a sentence that fills its row", "repair", "Work " + "w" * 40)
-    assert shown(lines, 3, 46) == ["ended (repaired at 0.000s). | Detection", lines[2].text, lines[4].text]
+    assert shown(lines, 3, 46) == ["ended; repaired at 0.000s. | Detection", lines[2].text, lines[4].text]
 
 
 def test_a_second_fault_is_shown_before_the_detection():

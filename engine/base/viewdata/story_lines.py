@@ -6,12 +6,12 @@ from typing import Literal
 
 from msgspec.structs import asdict
 
-from engine.base.viewdata.panes import NarrationLine
+from engine.base.viewdata.panes import NarrationLine, StoryRole
 
 StoryStage = Literal["", "change", "detection", "response", "work"]
 """The stage that a line reports. A `change` is a fault or a repair."""
 
-CHANGE_ROLES = ("fault", "ended", "repair")
+CHANGE_ROLES: tuple[StoryRole, ...] = ("fault", "ended", "repair")
 """The roles of the lines that report a fault or a repair."""
 COMMAND_ROLES = (*CHANGE_ROLES, "command")
 """The roles of the lines that answer a command."""
