@@ -1,4 +1,4 @@
-"""Finds out whether a PBFT group is stalled, and which timer it waits for."""
+"""Finds out whether a PBFT group is stalled, and which votes and timers it waits for."""
 
 from __future__ import annotations
 
@@ -7,11 +7,13 @@ from collections.abc import Iterator
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Countdown, Wait
+from engine.protocols.quorums import Votes
 from engine.simulation import Simulation
 from engine.views.parts.countdowns import soonest, timer_countdown
 from scenarios.common.silence import can_exchange
 from scenarios.pbft import cluster
 from scenarios.pbft.client import Client
+from scenarios.pbft.log import Slot
 from scenarios.pbft.params import PbftParams
 from scenarios.pbft.replica import Replica
 
@@ -106,6 +108,24 @@ def next_timeout(sim: Simulation) -> Wait | None:
     # The primary's own timer cannot start a view change without those of the backups.
     backups = [replica for replica in up if not replica.is_primary]
     return soonest(_view_change_waits(backups)) or soonest(_client_waits(sim))
+
+
+def accepted_slot(replica: Replica, seq: int, view: int) -> Slot | None:
+    """Return the slot of `seq` if `replica` has accepted a pre-prepare for it in `view`."""
+    slot = replica.log.get(seq)
+    return slot if slot is not None and slot.view == view else None
+
+
+def _voters(votes: Votes, slot: Slot, replicas: int) -> set[int]:
+    mask = votes.get(slot.vote_key(), 0)
+    return {voter for voter in range(replicas) if mask >> voter & 1}
+
+
+def counted_voters(replica: Replica, slot: Slot) -> set[int]:
+    """Return the replicas whose votes count in the phase that `slot` is in."""
+    if slot.prepared:
+        return _voters(slot.commits, slot, replica.n)
+    return {replica.primary_of(slot.view), *_voters(slot.prepares, slot, replica.n)}
 
 
 def _up_replicas(sim: Simulation) -> list[Replica]:

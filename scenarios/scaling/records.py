@@ -12,6 +12,7 @@ from scenarios.scaling.messages import NO_WORKER
 
 ACTIVE_STATES = frozenset({"ready", "suspected", "starting"})  # they count towards the pool size
 DELAY_SAMPLES = 20  # the latest heartbeats, from which the manager estimates the network delay
+NOTABLE_PACE = 1500  # thousandths; a worker whose tasks take longer than this counts as slow
 LASTING_SAMPLES = 5  # the consecutive heartbeats that show a delay to be lasting
 
 

@@ -26,11 +26,11 @@ def waits(sim: Simulation) -> tuple[Wait, ...]:
 def _first_lease_wait(sim: Simulation) -> Wait | None:
     """Return the first of the leases that managers wait for, including the coordinator's leases for team leads."""
     managers = dict.fromkeys([*cluster.managers(sim), cluster.coordinator(sim)])
-    found = [_lease_wait(sim, manager, record) for manager in managers for record in manager.records.values()]
+    found = [lease_wait(sim, manager, record) for manager in managers for record in manager.records.values()]
     return soonest([wait for wait in found if wait is not None])
 
 
-def _lease_wait(sim: Simulation, manager: Manager, record: WorkerRecord) -> Wait | None:
+def lease_wait(sim: Simulation, manager: Manager, record: WorkerRecord) -> Wait | None:
     """Return the time until `manager` gives up on a silent worker or an overdue task, or None if it has neither."""
     if not sim.lifecycle.is_up(manager.id) or record.state == "starting":
         return None

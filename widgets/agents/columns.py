@@ -11,15 +11,20 @@ from widgets.kit.text import cells, clean, fit, line_cells
 
 LOAD_BAR_WIDTH = 6
 STATE_TITLE = "state"
+ACTIVITY_TITLE = "activity"
 TITLE_GAP = 2  # cells between two titles, so that they do not read as one
 _WIDE = 45  # cells from which the table has the secondary columns
 _WHOLE_NAME = 14  # a name of up to this many cells is shortened only after the state
 _MAX_ROLE_WIDTH = 12
+_BRIEF_ACTIVITY = 18  # cells for an activity in the zoomed pane, where the numbers come first
+_FULL_ACTIVITY = 32  # cells for an activity, before a pane that is not zoomed has other columns
+_LONGEST_ACTIVITY = 48
+_STATE_COLUMN_WIDTH = 14
 _MAX_TEXT_WIDTH = 28  # of a state or a cell
 
 
 class DrawnColumn(NamedTuple):
-    """A column to the right of the state. `key` is role, load, or the index of a scenario's column."""
+    """A column to the right of the state. `key` is state, role, load, or the index of a scenario's column."""
 
     key: str | int
     title: str
@@ -42,6 +47,7 @@ class TableLayout(NamedTuple):
     others: tuple[DrawnColumn, ...] = ()
     is_value_first: bool = False  # whether the pinned values replace the states, because not both fit
     describes_faults: bool = False  # whether only faulty agents have pinned values
+    has_activities: bool = False  # whether they replace the states
 
 
 class ColumnWidths:
@@ -53,6 +59,7 @@ class ColumnWidths:
         """The indices of the scenario's columns in which agents have differed."""
         self._cells = [0] * len(columns)  # 0 until a column has had a value
         self._name = self._role = self._side = 0
+        self._member_name = 0  # of the longest name, other than those of the agents that are listed first
         self._has_load = False
         self._state = 0  # of the longest status with all its faults
         self._row = 0  # of the longest row's status, with one fault, and its pinned values
@@ -67,6 +74,7 @@ class ColumnWidths:
     def measure_names(self, rows: Sequence[AgentRow]) -> None:
         """Measure the names and roles of all `rows`."""
         self._name = max([cells(clean(row.name)) for row in rows], default=0)
+        self._member_name = max([cells(clean(row.name)) for row in rows if not row.is_first], default=self._name)
         roles = {row.role for row in rows}
         self._role = min(_MAX_ROLE_WIDTH, max(len("role"), *map(cells, roles))) if len(roles) > 1 else 0
 
@@ -118,6 +126,27 @@ class ColumnWidths:
         is_value_first = self._healthy_row > state and not self.needs_header
         describes_faults = not self._healthy_row and not self.needs_header
         return TableLayout(name, self._side, state, pinned, tuple(others), is_value_first, describes_faults)
+
+    def fit_with_activities(self, width: int, *, has_header: bool, is_zoomed: bool) -> TableLayout:
+        """Return the columns that fit in `width` cells if activities replace the states.
+
+        The activities have a fixed width, so that no column moves when a row gets longer. In a narrow pane, the long
+        name of a coordinator takes its cells from its own row only.
+        """
+        room = width - 2 - (self._side and self._side + 1)
+        name = min(self._name if room - self._name >= _BRIEF_ACTIVITY else self._member_name, width // 2)
+        room = max(0, room - name)
+        activity = min(room, _BRIEF_ACTIVITY if is_zoomed else _FULL_ACTIVITY)
+        main, extra = self._optional_fields(width)
+        fields = [*[self._field(index) for index in self._pinned_indices()], *main, *extra] if has_header else []
+        others, room = _fitting_fields([field for field in fields if field.key != "role"], room - activity)
+        others.sort(key=lambda field: field.key if isinstance(field.key, int) else len(self.columns))
+        growth = min(room, _FULL_ACTIVITY - activity)
+        labels = [DrawnColumn("state", STATE_TITLE, _STATE_COLUMN_WIDTH, "left")]
+        labels += [field for field in fields if field.key == "role"]
+        labels, room = _fitting_fields(labels if is_zoomed and has_header else [], room - growth)
+        activity = min(_LONGEST_ACTIVITY, activity + growth + room)
+        return TableLayout(name, self._side, activity, others=(*others, *labels), has_activities=True)
 
     def _pinned_indices(self) -> list[int]:
         return [index for index, column in enumerate(self.columns) if column.is_pinned and self._cells[index]]

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import ClassVar, NamedTuple
 
 from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
+from engine.base.viewdata.activities import Concern
 from engine.base.viewdata.panes import AgentRow, AgentsView
+from widgets.agents.folding import choose_lines, concerns_of
 from widgets.agents.legend import OTHER, agent_glyph, draw_legend
-from widgets.agents.status import draw_status
+from widgets.agents.status import draw_activity, with_category
 from widgets.agents.summary import side_badge, summarize
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.glyphs import CURSOR, LOST
@@ -49,7 +52,10 @@ class AgentGrid(CachedDrawing, can_focus=True):
         self.selected_id: int | None = None
         """The id of the selected agent."""
         self._view = AgentsView(columns=(), rows=())
+        self._rows: Sequence[AgentRow] = ()  # with the tone and the category of each activity that stands out
+        self._concerns: dict[int, Concern] = {}
         self._grid: list[GridLine] = []
+        self._lines_in_view: list[int] = []
         self._label_width = 0
         self._pitch = 1  # cells per agent
         self._top = 0  # the first line in view
@@ -60,6 +66,12 @@ class AgentGrid(CachedDrawing, can_focus=True):
         if view == self._view:
             return
         self._view = view
+        self._concerns = concerns = concerns_of(view)
+        self._rows = view.rows
+        if concerns and (activities := view.activities):
+            self._rows = [
+                with_category(row, activities.get(row.id)) if row.id in concerns else row for row in view.rows
+            ]
         if view.rows and not any(row.id == self.selected_id for row in view.rows):
             self.selected_id = next(
                 (row.id for row in view.rows if row.id > (self.selected_id or -1)), view.rows[-1].id
@@ -81,24 +93,34 @@ class AgentGrid(CachedDrawing, can_focus=True):
         if not self._grid:
             return []
         legend_height = max(legend_height, height - 1 - len(self._grid))
-        legend, explained = draw_legend(self._view.rows, width, legend_height)
+        legend, explained = draw_legend(self._rows, width, legend_height)
         room = height - 1 - len(legend)
         overflows = len(self._grid) > room
         self._visible_lines = max(1, room - overflows)
         y, x = self._selected_position()
         self._top = max(0, y - self._visible_lines + 1, min(self._top, y, len(self._grid) - self._visible_lines))
-        end = self._top + self._visible_lines
-        lines = [self._draw_glyphs(line, explained) for line in self._grid[self._top : end]]
+        concerns = [self._concerns.get(line.rows[0].id, Concern.NONE) for line in self._grid]
+        self._lines_in_view = in_view = choose_lines(concerns, self._top, self._visible_lines, y)
+        lines = [self._draw_glyphs(self._grid[index], explained) for index in in_view]
         lines += [[] for _ in range(self._visible_lines - len(lines))]
         if overflows:
-            hidden = [row for line in self._grid[: self._top] + self._grid[end:] for row in line.rows]
+            hidden = [row for index, line in enumerate(self._grid) if index not in in_view for row in line.rows]
             lines.append(summarize(hidden, self._view.sides, width))
         return [*lines, *legend, self._draw_details(self._grid[y].rows[x], width)]
 
     def _fill_grid(self, width: int, height: int) -> None:
-        """Break each side into lines, with a space between glyphs if all of them still fit."""
+        """Break each side into lines, with a space between glyphs if all of them still fit.
+
+        If they do not fit even without the spaces, each side starts with the agents that stand out.
+        """
+        self._break_into_lines(self._rows, width, height)
+        if self._concerns and len(self._grid) > height:
+            concern_of = self._concerns.get
+            self._break_into_lines(sorted(self._rows, key=lambda row: -concern_of(row.id, 0)), width, height)
+
+    def _break_into_lines(self, agents: Sequence[AgentRow], width: int, height: int) -> None:
         by_side: dict[str, list[AgentRow]] = {}
-        for row in self._view.rows:
+        for row in agents:
             by_side.setdefault(self._view.sides.get(row.id, ""), []).append(row)
         self._label_width = max(map(len, by_side), default=0)
         for pitch in (2, 1):
@@ -140,7 +162,7 @@ class AgentGrid(CachedDrawing, can_focus=True):
     def _draw_details(self, row: AgentRow, width: int) -> Line:
         line: Line = [(CURSOR, "chosen!"), (f"{clean(row.name)} ", "chosen!")]
         room = max(0, width - 1 - line_cells(line))
-        line += draw_status(row, self._view.marks.get(row.id, ""), "", room, is_value_first=False)
+        line += draw_activity(row, self._view.marks.get(row.id, ""), self._view.activities.get(row.id), room)
         return [(text, f"{name}/cursor") for text, name in fit_line(line, width - 1)]
 
     # Keys and mouse
@@ -194,7 +216,7 @@ class AgentGrid(CachedDrawing, can_focus=True):
 
     def on_click(self, event: events.Click) -> None:
         """Select the agent under the pointer. A double click opens it."""
-        lines = self._grid[self._top : self._top + self._visible_lines]
+        lines = [self._grid[index] for index in self._lines_in_view]
         x = (event.x - self._first_cell_column) // self._pitch
         if event.button == 1 and event.y < len(lines) and 0 <= x < len(lines[event.y].rows):
             event.stop()

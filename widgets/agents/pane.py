@@ -107,6 +107,7 @@ class AgentsPane(Pane):
     def _draw_body(self) -> None:
         before = self._body
         self._body = self._grid if self._needs_grid() else self._table
+        self._table.is_zoomed = self.zoomed
         self._body.show(self._view)
         if self._body is not before:
             self._body.select(before.selected_id)

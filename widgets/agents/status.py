@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from engine.base.tone import Health
+from engine.base.viewdata.activities import Activity, Concern
 from engine.base.viewdata.note_glyphs import GLYPHS
 from engine.base.viewdata.panes import AgentRow
 from widgets.kit.glyphs import DIFFERS, HEALTH, HEALTH_TONE
@@ -19,6 +22,7 @@ FAULTS = {
 """The word for each faulty health, the most severe first."""
 MARKS = {GLYPHS["link"][0]: "bad link", GLYPHS["clock"][0]: "skewed"}
 """The word for each glyph in `AgentsView.marks`."""
+ACTIVITY_INKS = {Concern.NONE: "plain", Concern.WAITS: "warn", Concern.DIFFERS: "warn!", Concern.FAULTY: "plain"}
 
 
 def status_forms(row: AgentRow, marks: str = "") -> list[Line]:
@@ -58,3 +62,28 @@ def draw_status(
         if describes_fault and row.health in FAULTS and room > 0:
             return fit_line([(f"{HEALTH[row.health]} {value}", HEALTH_TONE[row.health])], width)
     return fit_line(first_fitting(forms, width, forms[-1]), width)
+
+
+def draw_activity(row: AgentRow, marks: str, activity: Activity | None, width: int) -> Line:
+    """Return the agent's faults and the longest text of its `activity` that fits with them, in `width` cells.
+
+    If both do not fit, an agent that differs from its peers keeps the text, and only the glyph of its fault.
+    """
+    if activity is None:
+        return draw_status(row, marks, "", width, is_value_first=False)
+    ink = ACTIVITY_INKS[activity.concern]
+    if row.health not in FAULTS and not marks:
+        return fit_line([(first_fitting(activity.texts, width, min(activity.texts, key=len)), ink)], width)
+    faults = status_forms(replace(row, state=""), marks)
+    forms = [[*faults[0], (f", {text}", ink)] for text in activity.texts]
+    if activity.concern is Concern.DIFFERS:
+        glyph = HEALTH[row.health] if row.health in FAULTS else marks[0]
+        forms += [[(f"{glyph} ", faults[0][0][1]), (text, ink)] for text in activity.texts]
+    return fit_line(first_fitting([*forms, *faults], width, faults[-1]), width)
+
+
+def with_category(row: AgentRow, activity: Activity | None) -> AgentRow:
+    """Return `row` as a summary or a legend counts it: by the category of its `activity`."""
+    if activity is None:
+        return row
+    return replace(row, state=activity.category, category="", tone="warn" if activity.concern else "plain")

@@ -1,4 +1,4 @@
-"""The table of the Agents pane: one row per agent, with its name, side, state and the scenario's columns."""
+"""The table of the Agents pane: each agent's name, side, state or activity, and the scenario's columns."""
 
 from __future__ import annotations
 
@@ -6,8 +6,10 @@ from collections.abc import Sequence
 from typing import Any, ClassVar
 
 from engine.base.tone import Health
+from engine.base.viewdata.activities import Concern
 from engine.base.viewdata.panes import AgentRow, AgentsView
 from widgets.agents.columns import (
+    ACTIVITY_TITLE,
     LOAD_BAR_WIDTH,
     STATE_TITLE,
     TITLE_GAP,
@@ -16,7 +18,8 @@ from widgets.agents.columns import (
     TableLayout,
     pinned_text,
 )
-from widgets.agents.status import draw_status
+from widgets.agents.folding import choose_lines, concerns_of
+from widgets.agents.status import draw_activity, draw_status, with_category
 from widgets.agents.summary import side_badge, summarize
 from widgets.kit.line_list import LineList
 from widgets.kit.palette import name_ink
@@ -36,7 +39,7 @@ def load_bar(load: float, width: int = LOAD_BAR_WIDTH) -> tuple[str, str]:
 
 
 class AgentsTable(LineList):
-    """A table of agents. If some do not fit, the last line summarizes them and names those that are faulty."""
+    """A table of agents. If some do not fit, it hides the ordinary ones first, and the last line summarizes them."""
 
     CURSOR_ALWAYS_BRIGHT: ClassVar[bool] = True
 
@@ -44,6 +47,9 @@ class AgentsTable(LineList):
         super().__init__(header=1)
         self._view = _EMPTY
         self._shown_rows: Sequence[AgentRow] = ()
+        self._concerns: list[Concern] = []  # of each shown row; empty if none stands out
+        self._lines: tuple[Any, Sequence[int]] = (None, ())  # cache key, and the index of the row on each line
+        self.is_zoomed = False
         self._filter = ""
         self._selected_id: int | None = None
         self._table_layout = TableLayout()
@@ -65,7 +71,7 @@ class AgentsTable(LineList):
         self._update_rows()
 
     def set_filter(self, text: str) -> None:
-        """Show only the agents that have `text` in their name, role, state, health or cells."""
+        """Show only the agents that have `text` in their name, role, state, activity, health or cells."""
         self._filter = text.strip().casefold()
         self._update_rows()
 
@@ -84,6 +90,8 @@ class AgentsTable(LineList):
         rows = self._view.rows
         self._shown_rows = [row for row in rows if self._matches_filter(row)] if self._filter else rows
         self.rows = len(self._shown_rows)
+        concerns = concerns_of(self._view)
+        self._concerns = [concerns.get(row.id, Concern.NONE) for row in self._shown_rows] if concerns else []
         self._update_count += 1
         self._measure()
         if self._selected_id is None and self._shown_rows:
@@ -96,7 +104,11 @@ class AgentsTable(LineList):
         height = self.size.height
         self._peak_rows = max(self._peak_rows, self.rows)
         min_height = _NUMBERS_MIN_HEIGHT if self._widths.needs_header else _HEADER_MIN_HEIGHT
-        header = int(height >= min_height or self._peak_rows < height)
+        if self._view.activities:
+            is_wanted = height >= _NUMBERS_MIN_HEIGHT and bool(self._fit_columns(has_header=True).others)
+        else:
+            is_wanted = height >= min_height
+        header = int(is_wanted or self._peak_rows < height)
         footer = int(self.rows > height - header and height > 1)
         if (header, footer) != (self.header, self.footer):
             self.header = header
@@ -127,8 +139,26 @@ class AgentsTable(LineList):
         self.rows_changed()
 
     def _matches_filter(self, row: AgentRow) -> bool:
-        text = " ".join((row.name, row.role, row.state, row.health.value, *row.cells))
-        return self._filter in text.casefold()
+        activity = self._view.activities.get(row.id)
+        texts = row.name, row.role, row.state, row.health.value, *row.cells, *(activity.texts if activity else ())
+        return self._filter in " ".join(texts).casefold()
+
+    # Folding
+
+    def _indices_in_view(self) -> Sequence[int]:
+        """Return the index of the row on each line."""
+        count = self.visible_rows
+        if not self._concerns or self.rows <= count:
+            return range(self.top, min(self.rows, self.top + count))
+        source = (self._update_count, self.top, count, self.cursor)
+        if source != self._lines[0]:
+            self._lines = source, choose_lines(self._concerns, self.top, count, self.cursor)
+        return self._lines[1]
+
+    def index_at(self, line: int) -> int:
+        """Return the index of the row on `line`. Rows that stand out take the lines of ordinary ones."""
+        indices = self._indices_in_view() if self._concerns else ()
+        return indices[line] if 0 <= line < len(indices) else self.top + line
 
     # Columns
 
@@ -142,14 +172,22 @@ class AgentsTable(LineList):
             self._widths_key = key
             self._widths.measure_names(rows)
         visible = self._shown_rows[self.top : self.top + max(1, self.size.height)]
+        if self._concerns:
+            visible = [*visible, *[self._shown_rows[index] for index in self._indices_in_view()]]
         self._widths.measure(view, visible)
         if self.throttle.allows_change():
             self._widths.find_varying(visible)
         self._fit_header_and_footer()
-        layout = self._widths.fit(self.size.width - 1, has_header=bool(self.header))
+        layout = self._fit_columns(has_header=bool(self.header))
         if layout != self._table_layout:
             self._table_layout = layout
             self.clear_cache()
+
+    def _fit_columns(self, *, has_header: bool) -> TableLayout:
+        width = self.size.width - 1
+        if self._view.activities:
+            return self._widths.fit_with_activities(width, has_header=has_header, is_zoomed=self.is_zoomed)
+        return self._widths.fit(width, has_header=has_header)
 
     def on_resize(self) -> None:
         """Choose the lines and columns that fit."""
@@ -170,15 +208,19 @@ class AgentsTable(LineList):
         return f'No agents match "{self._filter}".' if self._filter else "No agents."
 
     def row_key(self, index: int) -> Any:
-        row = self._shown_rows[index]
-        return row, self._view.sides.get(row.id), self._view.marks.get(row.id), self._view.colours_agents
+        row, view = self._shown_rows[index], self._view
+        return row, view.sides.get(row.id), view.marks.get(row.id), view.activities.get(row.id), view.colours_agents
 
     def draw_footer(self, y: int, width: int) -> Line:
-        """Return the summary of the agents above and below the rows in view."""
-        source = (self._update_count, self.top, self.visible_rows, width)
+        """Return the summary of the agents that are not in view."""
+        source = (self._update_count, self.top, self.visible_rows, self.cursor, width)
         if source != self._summary[0]:
-            rows = self._shown_rows
-            hidden = [*rows[: self.top], *rows[self.top + self.visible_rows :]]
+            in_view, activities = set(self._indices_in_view()), self._view.activities
+            hidden = [
+                with_category(row, activities.get(row.id))
+                for index, row in enumerate(self._shown_rows)
+                if index not in in_view
+            ]
             self._summary = source, summarize(hidden, self._view.sides, width)
         return self._summary[1]
 
@@ -195,7 +237,9 @@ class AgentsTable(LineList):
         state = (
             fit(lead + values, layout.state)
             if layout.is_value_first
-            else _left_and_right(lead + STATE_TITLE, values, layout.state)
+            else _left_and_right(
+                lead + (ACTIVITY_TITLE if layout.has_activities else STATE_TITLE), values, layout.state
+            )
         )
         titles = [" " * field.gap + fit(field.title, field.width, field.align) for field in layout.others]
         return [(f" {names}{state}{''.join(titles)}", "dim")]
@@ -204,18 +248,23 @@ class AgentsTable(LineList):
         """Return an agent's name, side and status, and the other columns that fit."""
         row, layout = self._shown_rows[index], self._table_layout
         ink = name_ink(row.id, is_selected=index == self.cursor, is_key=self._view.colours_agents)
-        line: Line = [(" ", "plain"), (f"{fit(clean(row.name), layout.name)} ", ink)]
+        name = clean(row.name)
+        excess = min(max(0, cells(name) - layout.name), layout.state // 2) if layout.has_activities else 0
+        line: Line = [(" ", "plain"), (f"{fit(name, layout.name + excess)} ", ink)]
         if layout.side:
             line += [side_badge(self._view.sides.get(row.id, ""), layout.side), (" ", "plain")]
         value, marks = pinned_text(row.cells, layout.pinned), self._view.marks.get(row.id, "")
-        line += draw_status(
-            row,
-            marks,
-            value,
-            layout.state,
-            is_value_first=layout.is_value_first,
-            describes_fault=layout.describes_faults,
-        )
+        if layout.has_activities:
+            line += draw_activity(row, marks, self._view.activities.get(row.id), layout.state - excess)
+        else:
+            line += draw_status(
+                row,
+                marks,
+                value,
+                layout.state,
+                is_value_first=layout.is_value_first,
+                describes_fault=layout.describes_faults,
+            )
         for field in layout.others:
             line += [(" " * field.gap, "plain"), *_draw_cell(row, field)]
         return line
@@ -228,8 +277,8 @@ def _left_and_right(left: str, right: str, width: int) -> str:
 
 
 def _draw_cell(row: AgentRow, field: DrawnColumn) -> Line:
-    if field.key == "role":
-        return [(fit(clean(row.role), field.width), "dim")]
+    if field.key in ("role", "state"):
+        return [(fit(clean(row.role if field.key == "role" else row.state), field.width), "dim")]
     if field.key == "load":
         filled, free = ("", " " * field.width) if row.load is None else load_bar(row.load, field.width)
         return [(filled, "dim"), (free, "faint")]

@@ -110,6 +110,10 @@ class LineList(Drawing, can_focus=True):
         """Return the text to show when there are no rows."""
         return ""
 
+    def index_at(self, line: int) -> int:
+        """Return the index of the row on `line`, counted from below the header. It may be beyond the last row."""
+        return self.top + line
+
     # Scrolling
 
     @property
@@ -183,7 +187,7 @@ class LineList(Drawing, can_focus=True):
         keys: list[Any] = [header_key] * min(self.header, height)
         focused = self.has_focus
         for y in range(visible_rows):
-            index = self.top + y
+            index = self.index_at(y)
             is_thumb = thumb is not None and thumb[0] <= y < thumb[1]
             if index < self.rows:
                 is_cursor = self.has_cursor and index == self.cursor
@@ -223,7 +227,7 @@ class LineList(Drawing, can_focus=True):
             return self.strip(self.draw_footer(y - (height - self.footer), width), width)
         inner = max(0, width - 1)
         row = y - self.header
-        index = self.top + row
+        index = self.index_at(row)
         if index < self.rows:
             line = self.draw_row(index, inner)
         elif self.rows == 0 and row == 0:
@@ -313,7 +317,7 @@ class LineList(Drawing, can_focus=True):
 
     def row_at(self, y: int) -> int | None:
         """Return the index of the row on line `y`, or None."""
-        index = self.top + y - self.header
+        index = self.index_at(y - self.header)
         inside = self.header <= y < self.size.height - self.footer
         return index if inside and index < self.rows else None
 

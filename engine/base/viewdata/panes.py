@@ -13,6 +13,7 @@ from msgspec import Struct
 
 from engine.base.duration import seconds
 from engine.base.tone import Health, Tone
+from engine.base.viewdata.activities import Activity
 from engine.base.viewdata.flow import FlowArrow
 from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN, WITHOUT
 from engine.base.viewdata.main_view import StageView
@@ -87,6 +88,7 @@ class AgentsView(Struct, frozen=True):
     marks: Mapping[int, str] = {}  # by agent id: glyphs for degraded links and clock skew
     colours_agents: bool = False  # whether the main view uses the agents' colours
     message_window: int = 0  # the µs that the counts of messages cover; NEVER for the whole run, and 0 without counts
+    activities: Mapping[int, Activity] = {}  # by agent id: the words that replace its state
 
 
 class Item(Struct, frozen=True):

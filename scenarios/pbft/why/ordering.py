@@ -6,7 +6,6 @@ from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration
-from engine.protocols.quorums import Votes
 from engine.protocols.replicated import Request
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.statements import by_rule
@@ -20,7 +19,7 @@ from scenarios.common.quorum_reasons import (
     with_exact_label,
 )
 from scenarios.common.reason_facts import from_disturbed_senders
-from scenarios.pbft import cluster
+from scenarios.pbft import cluster, waiting
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import Client
 from scenarios.pbft.log import Slot
@@ -48,7 +47,7 @@ def status_rule(evidence: RunEvidence) -> str:
 def execution_wait(evidence: RunEvidence, replica: Replica, view: int, request: Request | None) -> Points:
     """Say what keeps `replica` from executing its next sequence number in `view`. It waits for `request`, if given."""
     seq = replica.last_executed + 1
-    slot = _accepted_slot(replica, seq, view)
+    slot = waiting.accepted_slot(replica, seq, view)
     if slot is None:
         yield from _pre_prepare_wait(evidence, replica, view, seq, request)
         return
@@ -59,7 +58,7 @@ def execution_wait(evidence: RunEvidence, replica: Replica, view: int, request: 
     primary = cluster.replicas(evidence.sim)[replica.primary_of(view)]
     if primary.mode in attacks.EQUIVOCATING_MODES:
         yield attacks.describe_mode(evidence, primary)
-    voters = _counted_voters(replica, slot)
+    voters = waiting.counted_voters(replica, slot)
     count = "only its own" if voters == {replica.id} else f"{len(voters)}, from {evidence.names(voters)}"
     yield by_rule(rule, f"{replica.name} {has(evidence)} {count}.")
     yield from _missing_votes(evidence, replica, seq, slot)
@@ -118,23 +117,6 @@ def has_executed(replica: Replica, request: Request) -> bool:
     return replica.bank.last_timestamp(request.client) >= request.timestamp
 
 
-def _accepted_slot(replica: Replica, seq: int, view: int) -> Slot | None:
-    slot = replica.log.get(seq)
-    return slot if slot is not None and slot.view == view else None
-
-
-def _voters(votes: Votes, slot: Slot, replicas: int) -> set[int]:
-    mask = votes.get(slot.vote_key(), 0)
-    return {voter for voter in range(replicas) if mask >> voter & 1}
-
-
-def _counted_voters(replica: Replica, slot: Slot) -> set[int]:
-    """Return the replicas whose votes count in the phase that `slot` is in."""
-    if slot.prepared:
-        return _voters(slot.commits, slot, replica.n)
-    return {replica.primary_of(slot.view), *_voters(slot.prepares, slot, replica.n)}
-
-
 def _step_fates(
     evidence: RunEvidence, kind: type, view: int, seq: int, senders: Collection[int], to: Collection[int]
 ) -> Fates:
@@ -180,7 +162,7 @@ def _pre_prepare_wait(evidence: RunEvidence, replica: Replica, view: int, seq: i
 def _missing_votes(evidence: RunEvidence, replica: Replica, seq: int, slot: Slot) -> Points:
     """Say what became of the votes that `replica` lacks, and why the other replicas have sent none."""
     members, view = cluster.replicas(evidence.sim), slot.view
-    counted = _counted_voters(replica, slot)
+    counted = waiting.counted_voters(replica, slot)
     missing = [one for one in members if one.id not in counted]
     kind = m.Commit if slot.prepared else m.Prepare
     votes = _step_fates(evidence, kind, view, seq, [one.id for one in missing], [replica.id])
@@ -201,7 +183,9 @@ def _unsent_votes(evidence: RunEvidence, quiet: list[Replica], view: int, seq: i
         rule = "A replica votes only in a view that it has entered and not yet left."
         yield by_rule(rule, f"{evidence.names(outside)} {be(evidence, len(outside))} not in view {view}.")
     slots = {
-        one.id: _accepted_slot(one, seq, view) for one in quiet if one.id not in outside and one.last_executed < seq
+        one.id: waiting.accepted_slot(one, seq, view)
+        for one in quiet
+        if one.id not in outside and one.last_executed < seq
     }
     if uninformed := [one for one, slot in slots.items() if slot is None and one != primary]:
         yield _step_fates(evidence, m.PrePrepare, view, seq, [primary], uninformed)

@@ -37,7 +37,6 @@ SILENCE_CAUSES = {
     MessageOutcome.LOST: "its heartbeats were lost",
     MessageOutcome.SLOW: "its heartbeats were delayed",
 }
-NOTABLE_PACE = 1500  # thousandths; a worker whose tasks take longer than this counts as slow
 
 
 def lease_rule(manager: Manager) -> str:

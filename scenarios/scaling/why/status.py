@@ -15,6 +15,7 @@ from scenarios.common.reason_facts import is_disturbed
 from scenarios.common.silence import is_silent
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.records import NOTABLE_PACE
 from scenarios.scaling.why import autoscaler, health, load, tasks
 
 if TYPE_CHECKING:
@@ -123,7 +124,7 @@ def trouble_of(evidence: RunEvidence, manager: Manager, record: WorkerRecord) ->
         return health.silent_worker
     if record.is_behind(sim.now, manager.slack):
         return tasks.overdue_result
-    return health.slow_worker if record.pace >= health.NOTABLE_PACE else None
+    return health.slow_worker if record.pace >= NOTABLE_PACE else None
 
 
 def network_delays(evidence: RunEvidence, start: int, end: int) -> Points:

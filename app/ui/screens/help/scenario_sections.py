@@ -22,12 +22,18 @@ from engine.declarations.misbehaviour import describe_with_role
 from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.framing import Framer
+from scenarios.activities import has_activities
 from scenarios.guides import declared_guide, guide_of, suggested_faults
 from scenarios.presets import DEMO
 from scenarios.registry import REAL_TIME_SCENARIOS
 
 SYMBOL_CELLS = 7
 
+AGENTS_LEGEND = (
+    "Each row says what the agent does or waits for. It names a step of the protocol only if that step is late. An "
+    "agent that is faulty, behind, in an old view or cut off by a partition has a coloured row, and a short pane hides "
+    "the ordinary rows first. Zoom the pane for the numbers, and for the `state` that commands select by."
+)
 METRICS_LEGEND = (
     "Totals cover the whole run, and a wide pane marks them “so far”. Rates, latencies and utilization cover a recent "
     "window of virtual time, which the title bar names: “last 10s”, or “rate 10s” in a narrow pane. "
@@ -60,6 +66,7 @@ def guide_sections(topic: Topic) -> list[HelpSection]:
     return [
         HelpSection("Scenario", kind.title, _paragraphs(guide.summary)),
         HelpSection("Main view", "Reading the main view", list(_main_view_blocks(guide, topic.runs))),
+        HelpSection("Agents", "Reading Agents", _paragraphs(AGENTS_LEGEND) if has_activities(kind) else []),
         HelpSection("Faults", "Faults to try", list(_fault_blocks(topic))),
         HelpSection("Metrics", "Metrics", list(_metric_blocks(topic))),
     ]

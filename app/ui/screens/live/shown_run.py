@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 from pathlib import PurePath
 
+from app.runs.control_run.comparison import ControlFramer
 from app.runs.live.changed_params import ChangedParams, find_changed_params
 from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session
@@ -49,6 +50,12 @@ class ShownRun:
     @property
     def is_side_by_side(self) -> bool:
         return len(self.driver.runs.histories) > 1
+
+    @property
+    def shows_activities(self) -> bool:
+        """Whether Agents may say what the agents do. Tutorials quote the states, and two runs are compared by them."""
+        is_compared = self.is_side_by_side and not isinstance(self.framer, ControlFramer)
+        return not (is_compared or self.frame_inputs.has_tutorial)
 
     @property
     def scenario(self) -> Scenario:

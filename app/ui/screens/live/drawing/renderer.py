@@ -30,10 +30,12 @@ from app.ui.screens.live.shown_run import ShownRun
 from engine.base.duration import NEVER
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import Frame, Headline, MetricView, StatusView
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.views.events import with_older_key_events
 from engine.views.frame_inputs import FrameInputs
 from engine.views.headline import BROKEN, FAILED, STALLED
 from engine.views.messages.counts import with_message_counts
+from scenarios.activities import with_activities
 from widgets.kit.drawing import Drawing
 from widgets.messages.traffic.trails import Pace
 
@@ -219,6 +221,11 @@ class FrameRenderer:
             frame = replace(frame, events=lines)
         if frame.agents is not None and self._layout.is_zoomed and not (run.is_side_by_side or run.has_real_programs):
             frame = replace(frame, agents=with_message_counts(run.sim, frame.agents))
+        if frame.agents is not None and run.shows_activities:
+            try:
+                frame = replace(frame, agents=with_activities(run.sim, frame.agents))
+            except SCENARIO_ERRORS as error:
+                frame, errors = replace(frame, agents=None), {**errors, "agents": error}
         return self._control.add_to(frame), errors
 
     def _show_status(self, status: StatusView, error: BaseException | None) -> None:

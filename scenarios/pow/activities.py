@@ -1,0 +1,71 @@
+"""Says on which branch each miner mines and how far it lags, for the Agents pane.
+
+Every new block leaves most miners behind for a moment, so a row mentions a lag only once the block is late.
+"""
+
+from __future__ import annotations
+
+from engine.base.duration import SECOND
+from engine.base.plural import plural
+from engine.base.viewdata.activities import BEHIND, Activity, cut_off, differs, ordinary, outnumbered
+from engine.simulation import Simulation
+from engine.views.faults import side_labels
+from scenarios.pow import cluster
+from scenarios.pow.forks import fork_height_of, found_at
+from scenarios.pow.miner import Miner
+
+LATE_AFTER_DELAYS = 12  # message delays; a block needs three for each hop
+
+
+def activities(sim: Simulation) -> dict[int, Activity]:
+    """Return the activity of each miner by id. A stopped miner has one only if it lags."""
+    best, sides = cluster.canonical_chain(sim), side_labels(sim)
+    smaller = outnumbered(sides)
+    found = {}
+    for node in cluster.miners(sim):
+        if sim.lifecycle.is_up(node.id):
+            is_apart = sides.get(node.id) != sides.get(best.miner.id) and node.tree.tip.id != best.tip.id
+            activity = _miner(sim, node, best, is_apart=is_apart)
+            if is_apart or node.id in smaller:  # its side shows the partition, so a narrow row keeps the lag
+                activity = cut_off(activity, *(activity.texts if activity.concern else ()))
+            found[node.id] = activity
+        elif lag := cluster.blocks_behind(sim, node):
+            found[node.id] = ordinary(BEHIND, *_lag_texts(lag))
+    return found
+
+
+def _lag_texts(lag: int) -> tuple[str, ...]:
+    return f"{plural(lag, 'block')} behind", f"{lag:,} behind"
+
+
+def _miner(sim: Simulation, node: Miner, best: cluster.CanonicalChain, *, is_apart: bool) -> Activity:
+    """Return the activity of `node`. It `is_apart` if a partition keeps the best tip from it."""
+    tip, lag = node.tree.tip, cluster.blocks_behind(sim, node)
+    if node.eclipsed_by:
+        return differs("eclipsed", *[f"eclipsed, {text}" for text in _lag_texts(lag) if lag])
+    if node.public_tip is not None:
+        hidden = [f"hides {plural(len(node.hidden), 'block')}"] if node.hidden else []
+        return ordinary("private", *hidden, "mines in private")
+    if tip.id == best.tip.id or not (is_apart or _is_late(sim, node, best)):
+        return ordinary("main chain", f"{'mines on' if node.power else 'follows'} the main chain", "on the main chain")
+    if not best.holds(tip.id, tip.height):
+        return _on_fork(lag)
+    if node.downloader.pending_headers:
+        return differs("syncing", *[f"syncing, {text}" for text in _lag_texts(lag)], *_lag_texts(lag))
+    return differs(BEHIND, *_lag_texts(lag))
+
+
+def _on_fork(lag: int) -> Activity:
+    if not lag:
+        return differs("on a fork", "mines on a fork")
+    blocks, brief = _lag_texts(lag)
+    return differs("on a fork", f"on a fork, {blocks}", f"on a fork, {brief}", f"fork, {brief}", f"fork, lags {lag:,}")
+
+
+def _is_late(sim: Simulation, node: Miner, best: cluster.CanonicalChain) -> bool:
+    """Return whether the first canonical block that `node` does not follow has had the time to reach it."""
+    tree = best.miner.tree
+    height = min(fork_height_of([node.tree, tree]) + 1, best.tip.height)
+    if height <= tree.root.height:  # the block is so old that it has been pruned
+        return True
+    return bool(sim.now - found_at(sim, tree.block_at(height)) > LATE_AFTER_DELAYS * sim.params.latency * SECOND)

@@ -1,0 +1,99 @@
+"""Says what each agent of a pool does or waits for, for the Agents pane.
+
+The gaps between tasks are too short to read, so a healthy worker's row gives its utilization instead.
+"""
+
+from __future__ import annotations
+
+from engine.base.plural import plural
+from engine.base.viewdata.activities import CUT_OFF, Activity, cut_off, differs, ordinary, waits
+from engine.base.viewdata.countdown_text import format_remaining
+from engine.base.viewdata.formatting import format_decimal
+from engine.simulation import Simulation
+from scenarios.common.activities import is_separated
+from scenarios.scaling import cluster, waiting
+from scenarios.scaling.client import Client
+from scenarios.scaling.manager import Manager
+from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.records import NOTABLE_PACE, WorkerRecord
+from scenarios.scaling.worker import Worker
+from scenarios.scaling.worker_status import running_status, worker_status
+
+
+def activities(sim: Simulation) -> dict[int, Activity]:
+    """Return the activity of each agent by id. That of a stopped worker is what its manager believes."""
+    found = {}
+    for agent in map(sim.agent, sim.present()):
+        if not sim.lifecycle.is_up(agent.id):
+            if isinstance(agent, Worker):
+                found[agent.id] = differs(worker_status(sim, agent).text)
+        elif isinstance(agent, Worker):
+            activity = _worker(sim, agent)
+            found[agent.id] = cut_off(activity) if is_separated(sim, agent.id, agent.manager) else activity
+        elif isinstance(agent, Manager):
+            activity = _manager(sim, agent)
+            found[agent.id] = cut_off(activity) if is_separated(sim, agent.id, COORDINATOR) else activity
+        elif isinstance(agent, Client):
+            found[agent.id] = _clients(sim, agent)
+    return found
+
+
+def _clients(sim: Simulation, clients: Client) -> Activity:
+    if is_separated(sim, clients.id, COORDINATOR):
+        return differs(CUT_OFF, "cut off from the coordinator")
+    if stranded := cluster.count_stranded(sim):
+        return waits(f"{plural(stranded, 'task')} not accepted yet", f"{stranded:,} not accepted")
+    if cluster.all_arrived(sim):
+        return ordinary("finished", "have submitted all tasks")
+    return ordinary("submitting", "submit tasks")
+
+
+def _manager(sim: Simulation, manager: Manager) -> Activity:
+    late = {one.name: wait for one in manager.records.values() if (wait := waiting.lease_wait(sim, manager, one))}
+    if late:
+        who = next(iter(late)) if len(late) == 1 else plural(len(late), "team" if manager.has_leads else "worker")
+        remaining = format_remaining(max(1, min([wait.timer.remaining for wait in late.values()])))
+        brief = f"awaits {who}" if len(late) == 1 else f"awaits {len(late):,}"
+        return waits(f"waits for {who}, times out in {remaining}", f"waits for {who}", brief)
+    if manager.degraded:
+        return differs("saturated", "saturated, sheds load")
+    if not manager.has_central_queue and not manager.waiting:
+        return ordinary("routing", "routes tasks")
+    queued = f"{cluster.count_waiting(sim) if manager.id == COORDINATOR else manager.waiting:,} queued"
+    return ordinary("assigning", f"assigns tasks, {queued}", f"assigns, {queued}", queued)
+
+
+def _worker(sim: Simulation, worker: Worker) -> Activity:
+    status = running_status(sim, worker).text
+    entry = cluster.find_record(sim, worker.id)
+    if worker.status == "starting":
+        return ordinary("starting", status)
+    if not sim.lifecycle.is_up(worker.manager):
+        return waits(f"waits for {sim.names[worker.manager]}", f"awaits {sim.names[worker.manager]}")
+    if entry is None:
+        return differs("not in the pool", "runs, but is not in the pool", "not in pool")
+    _, record = entry
+    if record.state == "starting":
+        return differs(status, "ready, but not registered") if status == "unregistered" else ordinary("starting")
+    if record.state in ("draining", "leaving"):
+        return ordinary("draining", status)
+    return _trouble(record) or _service(record)
+
+
+def _trouble(record: WorkerRecord) -> Activity | None:
+    if record.state == "suspected":
+        return differs("suspected", "suspected, its heartbeats are missing", "runs, but suspected")
+    if record.stalled:
+        tasks = [f"task {task} is overdue" for task in record.tasks][:1]
+        return differs("overdue", *tasks, "task overdue")
+    if record.pace >= NOTABLE_PACE:
+        factor = f"{format_decimal(record.pace / 1000)}x"
+        return differs("slow", f"its tasks take {factor} as long", f"takes {factor} as long", f"takes {factor}")
+    return None
+
+
+def _service(record: WorkerRecord) -> Activity:
+    if record.busy is None:
+        return ordinary("serving", "serves tasks")
+    busy = f"{record.busy / 10:.0f}% busy"
+    return ordinary("serving", f"serves tasks, {busy}", f"serves, {busy}", busy)

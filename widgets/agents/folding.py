@@ -1,0 +1,39 @@
+"""Chooses the agents that a short pane shows, so that it hides none that stands out while it shows an ordinary one."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from engine.base.tone import Health
+from engine.base.viewdata.activities import Concern, outnumbered
+from engine.base.viewdata.panes import AgentsView
+from widgets.agents.status import FAULTS
+
+
+def concerns_of(view: AgentsView) -> dict[int, Concern]:
+    """Return the concern of each agent that stands out, by id.
+
+    Without activities, the agents on a smaller side of a partition count as cut off.
+    """
+    if view.activities:
+        concerns = {agent: activity.concern for agent, activity in view.activities.items() if activity.concern}
+    else:
+        concerns = dict.fromkeys(outnumbered(view.sides), Concern.DIFFERS)
+    faulty = [row.id for row in view.rows if row.health is not Health.UP and row.health in FAULTS]
+    return concerns | dict.fromkeys([*view.marks, *faulty], Concern.FAULTY)
+
+
+def choose_lines(concerns: Sequence[Concern], top: int, count: int, selected: int | None) -> list[int]:
+    """Return the indices of the `count` lines to show, ascending, given the concern of each line.
+
+    These are the lines from `top` on, but others of more concern replace them. The `selected` line keeps its place,
+    because the fault keys act on it.
+    """
+    in_view = range(top, top + count)
+
+    def priority(index: int) -> tuple[bool, int, int]:
+        distance = index - top if index >= top else count + top - index
+        return not (index == selected and index in in_view), -concerns[index], distance
+
+    candidates = [index for index, concern in enumerate(concerns) if concern or index in in_view]
+    return sorted(sorted(candidates, key=priority)[:count])
