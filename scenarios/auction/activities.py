@@ -6,17 +6,16 @@ A round of bidding passes too quickly to read, so a contractor without a task "b
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.base.viewdata.activities import CUT_OFF, Activity, cut_off, differs, ordinary, outnumbered, waits
+from engine.base.viewdata.activities import CUT_OFF, Activity, cut_off, differs, ordinary, waits
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.simulation import Simulation
-from engine.views.faults import side_labels
 from scenarios.auction import cluster, waiting
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
 from scenarios.auction.participant import Worker
 from scenarios.auction.trader import Trader
 from scenarios.auction.witness import Witness
-from scenarios.common.activities import is_separated
+from scenarios.common.activities import is_separated, outnumbered_agents
 from scenarios.common.silence import can_exchange
 
 
@@ -24,7 +23,7 @@ def activities(sim: Simulation) -> dict[int, Activity]:
     """Return the activity of each agent by id. A stopped agent has one only if the market still depends on it."""
     markets = {managers[0].market: managers for managers in waiting.managers_by_market(sim)}
     leaders = [leader for managers in markets.values() if (leader := waiting.working_leader(sim, managers))]
-    acting, smaller = cluster.acting_managers(sim), outnumbered(side_labels(sim))
+    acting, smaller = cluster.acting_managers(sim), outnumbered_agents(sim)
     late_tasks = {lease.holder: task for leader in leaders for task, lease in waiting.late_leases(sim, leader)}
     found = {}
     for agent in map(sim.agent, sim.present()):

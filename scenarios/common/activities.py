@@ -2,14 +2,40 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
+
 from engine.base.duration import SECOND, brief_duration
 from engine.base.viewdata.activities import Activity, waits
+from engine.runtime.topology.connectivity import Reachability
 from engine.simulation import Simulation
+from engine.views.memoize import memoize
 
 
 def is_separated(sim: Simulation, agent: int, other: int) -> bool:
     """Return whether a partition blocks either direction between two agents."""
     return bool(sim.network.cuts) and (sim.network.blocks(agent, other) or sim.network.blocks(other, agent))
+
+
+@memoize(lambda sim: (sim.restores, sim.fault_log.spans.changes, len(sim.agents), len(sim.lifecycle.left)))
+def _reachability(sim: Simulation) -> Reachability:
+    return sim.reachability()
+
+
+def outnumbered_agents(sim: Simulation) -> set[int]:
+    """Return the agents that a partition confines to a smaller group than another, although messages are relayed."""
+    groups = _reachability(sim).groups if sim.network.cuts else []
+    largest = max(map(len, groups), default=0)
+    return {agent for group in groups if len(group) < largest for agent in group}
+
+
+def unreached_agents(sim: Simulation, sources: Container[int]) -> set[int]:
+    """Return the agents that none of the `sources` can reach during a partition, not even through other agents."""
+    if not sim.network.cuts:
+        return set()
+    reach = _reachability(sim)
+    senders = [group[0] for group in reach.groups if any(agent in sources for agent in group)]
+    unreached = [group for group in reach.groups if not any(reach.reaches(sender, group[0]) for sender in senders)]
+    return {agent for group in unreached for agent in group} if senders else set()
 
 
 def unanswered(waited: int) -> Activity:

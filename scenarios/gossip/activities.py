@@ -9,9 +9,9 @@ from typing import NamedTuple, cast
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.base.viewdata.activities import BEHIND, WAITING, Activity, cut_off, differs, ordinary, outnumbered
+from engine.base.viewdata.activities import BEHIND, WAITING, Activity, cut_off, differs, ordinary
 from engine.simulation import Simulation
-from engine.views.faults import division, side_labels
+from scenarios.common.activities import outnumbered_agents, unreached_agents
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.faults import LIE_SEPARATOR
 from scenarios.gossip.gossiper import Gossiper
@@ -39,7 +39,8 @@ def activities(sim: Simulation) -> dict[int, Activity]:
     if followed is None:
         return dict.fromkeys([agent.id for agent in agents], ordinary("idle", "waits for the first update"))
     key, latest = followed.version.key, tally_of(sim).tracked[-1]
-    isolated, avoidance = _isolated_agents(sim, followed), cluster.avoidance_counts(sim)
+    isolated = outnumbered_agents(sim) | unreached_agents(sim, followed.receipts)
+    avoidance = cluster.avoidance_counts(sim)
     shared: dict[tuple[object, ...], Activity] = {}
     found = {}
     for agent in agents:
@@ -56,14 +57,6 @@ def activities(sim: Simulation) -> dict[int, Activity]:
             shared[identity] = _describe(sim, Situation(held, *facts), followed, latest)
         found[number] = shared[identity]
     return found
-
-
-def _isolated_agents(sim: Simulation, update: Tracked) -> set[int]:
-    """Return the agents on a smaller side of a partition, and those on a side that no holder of `update` reaches."""
-    sides = division(sim).sides
-    informed = [side[0] for side in sides if not update.receipts.keys().isdisjoint(side)]
-    unreached = [side for side in sides if all(sim.network.blocks(holder, side[0]) for holder in informed)]
-    return outnumbered(side_labels(sim)).union(*unreached)
 
 
 def _describe(sim: Simulation, situation: Situation, followed: Tracked, latest: Tracked) -> Activity:

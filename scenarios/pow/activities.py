@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.base.viewdata.activities import BEHIND, Activity, cut_off, differs, ordinary, outnumbered
+from engine.base.viewdata.activities import BEHIND, Activity, cut_off, differs, ordinary
 from engine.simulation import Simulation
-from engine.views.faults import side_labels
+from scenarios.common.activities import outnumbered_agents, unreached_agents
 from scenarios.pow import cluster
+from scenarios.pow.chain import short_id
 from scenarios.pow.forks import fork_height_of, found_at
 from scenarios.pow.miner import Miner
 
@@ -19,12 +20,13 @@ LATE_AFTER_DELAYS = 12  # message delays; a block needs three for each hop
 
 def activities(sim: Simulation) -> dict[int, Activity]:
     """Return the activity of each miner by id. A stopped miner has one only if it lags."""
-    best, sides = cluster.canonical_chain(sim), side_labels(sim)
-    smaller = outnumbered(sides)
+    best = cluster.canonical_chain(sim)
+    holders = {node.id for node in cluster.running_miners(sim) if node.tree.tip.id == best.tip.id}
+    smaller, unreached = outnumbered_agents(sim), unreached_agents(sim, holders)
     found = {}
     for node in cluster.miners(sim):
         if sim.lifecycle.is_up(node.id):
-            is_apart = sides.get(node.id) != sides.get(best.miner.id) and node.tree.tip.id != best.tip.id
+            is_apart = node.id in unreached
             activity = _miner(sim, node, best, is_apart=is_apart)
             if is_apart or node.id in smaller:  # its side shows the partition, so a narrow row keeps the lag
                 activity = cut_off(activity, *(activity.texts if activity.concern else ()))
@@ -47,9 +49,11 @@ def _miner(sim: Simulation, node: Miner, best: cluster.CanonicalChain, *, is_apa
         hidden = [f"hides {plural(len(node.hidden), 'block')}"] if node.hidden else []
         return ordinary("private", *hidden, "mines in private")
     if tip.id == best.tip.id or not (is_apart or _is_late(sim, node, best)):
-        return ordinary("main chain", f"{'mines on' if node.power else 'follows'} the main chain", "on the main chain")
+        verb, category = ("mines on", "mining") if node.power else ("follows", "following")
+        blocks = (f"#{tip.height} {short_id(tip.id)}", f"#{tip.height}") if tip.height else ("genesis",)
+        return ordinary(category, *[f"{verb} {block}" for block in blocks])
     if not best.holds(tip.id, tip.height):
-        return _on_fork(lag)
+        return _on_fork(lag if lag > 1 or is_apart else 0)  # the block that decides a tie is on its way
     if node.downloader.pending_headers:
         return differs("syncing", *[f"syncing, {text}" for text in _lag_texts(lag)], *_lag_texts(lag))
     return differs(BEHIND, *_lag_texts(lag))

@@ -15,6 +15,7 @@ from scenarios.scaling import cluster, waiting
 from scenarios.scaling.client import Client
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.notes import format_tenths
 from scenarios.scaling.records import NOTABLE_PACE, WorkerRecord
 from scenarios.scaling.worker import Worker
 from scenarios.scaling.worker_status import running_status, worker_status
@@ -67,7 +68,9 @@ def _worker(sim: Simulation, worker: Worker) -> Activity:
     status = running_status(sim, worker).text
     entry = cluster.find_record(sim, worker.id)
     if worker.status == "starting":
-        return ordinary("starting", status)
+        remaining = worker.ready_at - sim.now
+        texts = (f"starting, ready in {format_tenths(remaining)}", f"starting, {format_tenths(remaining)}")
+        return ordinary("starting", *(texts if remaining > 0 else ()))
     if not sim.lifecycle.is_up(worker.manager):
         return waits(f"waits for {sim.names[worker.manager]}", f"awaits {sim.names[worker.manager]}")
     if entry is None:

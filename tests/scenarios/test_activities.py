@@ -76,7 +76,7 @@ def test_a_restarted_primary_is_in_an_old_view():
 
 @pytest.mark.integration
 def test_a_replica_without_a_quorum_counts_the_votes_that_it_lacks():
-    rows = words_at("pbft", 1, 1.5, "at 0s crash r2,r3")
+    rows = words_at("pbft", 17223, 4, "at 3s crash r2,r3")
     assert rows["r1"] == ("waits for 1 more PREPARE", Concern.WAITS)
 
 

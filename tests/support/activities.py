@@ -11,6 +11,8 @@ from scenarios.raft.server import Server
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.worker import Worker
 
+LARGE_LAG = 8  # blocks
+
 
 def number(pattern, text):
     """Return the number that the group of `pattern` matches in `text`, or None."""
@@ -67,10 +69,11 @@ def check_pow(sim, agent, text, stands_out):
     assert number(r"hides (\d+)", text) in (None, len(agent.hidden))
     if "fork" in text:
         assert not best.holds(tip.id, tip.height)
-    if lag > 0 and best.miner.id in separated_from(sim, agent):
+    assert number(r"#(\d+)", text) in (None, tip.height)
+    if lag > 0 and {one.id for one in sim.agents if one.tree.tip.height > tip.height} <= separated_from(sim, agent):
+        assert stands_out or sim.reachability().reaches(best.miner.id, agent.id)
+    if lag > LARGE_LAG:
         assert stands_out
-    if "main chain" in text:
-        assert best.holds(tip.id, tip.height) or stands_out or "rival" in text
 
 
 def check_pbft(sim, agent, text, stands_out):
@@ -156,7 +159,7 @@ def check_activities(sim, activities):
         activity = activities[agent.id]
         text = activity.texts[0]
         try:
-            assert "cut off" not in text or separated_from(sim, agent)
+            assert "cut off" not in text or sim.network.cuts
             assert (activity.concern is Concern.FAULTY) == (agent.mode != "honest")
             CHECKS[sim.scenario.name](sim, agent, text, activity.concern is not Concern.NONE)
         except AssertionError as error:

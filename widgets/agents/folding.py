@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Mapping, Sequence
 
 from engine.base.tone import Health
-from engine.base.viewdata.activities import Concern, outnumbered
+from engine.base.viewdata.activities import Concern
 from engine.base.viewdata.panes import AgentsView
 from widgets.agents.status import FAULTS
 
@@ -18,9 +19,16 @@ def concerns_of(view: AgentsView) -> dict[int, Concern]:
     if view.activities:
         concerns = {agent: activity.concern for agent, activity in view.activities.items() if activity.concern}
     else:
-        concerns = dict.fromkeys(outnumbered(view.sides), Concern.DIFFERS)
+        concerns = dict.fromkeys(_outnumbered(view.sides), Concern.DIFFERS)
     faulty = [row.id for row in view.rows if row.health is not Health.UP and row.health in FAULTS]
     return concerns | dict.fromkeys([*view.marks, *faulty], Concern.FAULTY)
+
+
+def _outnumbered(sides: Mapping[int, str]) -> set[int]:
+    """Return the agents whose side of a partition is smaller than another. `sides` has each agent's label."""
+    sizes = Counter(sides.values())
+    largest = max(sizes.values(), default=0)
+    return {agent for agent, side in sides.items() if sizes[side] < largest}
 
 
 def choose_lines(concerns: Sequence[Concern], top: int, count: int, selected: int | None) -> list[int]:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Mapping
 from enum import IntEnum
 
 from msgspec import Struct
@@ -57,10 +55,3 @@ def cut_off(activity: Activity, *brief: str) -> Activity:
     Where both facts do not fit, the row has one of the `brief` texts, or else says only that the agent is cut off.
     """
     return differs(CUT_OFF, *[f"{CUT_OFF}, {text}" for text in activity.texts if text != WAITING], *brief)
-
-
-def outnumbered(sides: Mapping[int, str]) -> set[int]:
-    """Return the agents whose side of a partition is smaller than another. `sides` has each agent's label."""
-    sizes = Counter(sides.values())
-    largest = max(sizes.values(), default=0)
-    return {agent for agent, side in sides.items() if sizes[side] < largest}
