@@ -67,7 +67,7 @@ def _manager(sim: Simulation, manager: Manager, managers: list[Manager]) -> Acti
     elif manager.is_leader:
         activity = differs("no quorum", "leads, but cannot renew its lease", "cannot renew its lease", "lease ending")
     else:
-        activity = differs("lease expired", "its leadership lease has expired", "leader's lease expired")
+        activity = differs("lease expired", "its leadership lease has expired", "lease expired", "old leader")
     others = [voter for voter in manager.voters if voter != manager.id]
     if others and all(is_separated(sim, manager.id, voter) for voter in others):
         return cut_off(activity)
@@ -85,7 +85,9 @@ def _leader(sim: Simulation, leader: Manager) -> Activity:
         return waits(f"leads, waits for {awaited}", f"waits for {awaited}", f"awaits {awaited}", f"waits for {holder}")
     if held := waiting.held_back_tasks(leader):
         holding = f"holds back {plural(len(held), 'task')}"
-        return waits(f"{holding} until the old leases expire", f"leads, {holding}", holding, "holds back tasks")
+        return waits(
+            f"{holding} until the old leases expire", f"leads, {holding}", "leads, holds tasks back", "holds back tasks"
+        )
     workers = cluster.workers(sim) if sim.network.cuts else []
     if workers and all(is_separated(sim, leader.id, worker.id) for worker in workers):
         return differs(

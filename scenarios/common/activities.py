@@ -6,6 +6,7 @@ from collections.abc import Container
 
 from engine.base.duration import SECOND, brief_duration
 from engine.base.viewdata.activities import Activity, waits
+from engine.base.viewdata.countdown_text import format_remaining
 from engine.runtime.topology.connectivity import Reachability
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
@@ -42,3 +43,20 @@ def unanswered(waited: int) -> Activity:
     """Return the activity of a client that has `waited` that many µs for the reply to a late request."""
     duration = brief_duration(waited) if waited < SECOND else f"{waited / SECOND:,.1f}s"
     return waits(f"has waited {duration} for a reply", f"no reply for {duration}", "no reply")
+
+
+def waits_for(name: str, remaining: int, *, role: str) -> Activity:
+    """Return the activity of an agent that waits for the `role` called `name`, and times out in `remaining` µs.
+
+    If `remaining` is 0, no timer runs.
+    """
+    if not remaining:
+        return waits(f"waits for {role} {name}", f"waits for {name}")
+    time = format_remaining(remaining)
+    return waits(
+        f"waits for {role} {name}, times out in {time}",
+        f"waits for {name}, times out in {time}",
+        f"awaits {name}, timeout {time}",
+        f"awaits {name}, {time} left",
+        f"waits for {name}",
+    )

@@ -5,11 +5,13 @@ Agents in the same situation share one activity, so that a thousand of them cost
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import NamedTuple, cast
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.base.viewdata.activities import BEHIND, WAITING, Activity, cut_off, differs, ordinary
+from engine.base.viewdata.activities import BEHIND, WAITING, Activity, cut_off, differs, ordinary, waits
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
 from scenarios.common.activities import outnumbered_agents, unreached_agents
 from scenarios.gossip import cluster, propagation
@@ -29,6 +31,7 @@ class Situation(NamedTuple):
     has_latest: bool
     is_spreading: bool
     is_cut_off: bool
+    is_unreached: bool  # by the agents that have the followed update
     avoided_by: int
 
 
@@ -39,8 +42,9 @@ def activities(sim: Simulation) -> dict[int, Activity]:
     if followed is None:
         return dict.fromkeys([agent.id for agent in agents], ordinary("idle", "waits for the first update"))
     key, latest = followed.version.key, tally_of(sim).tracked[-1]
-    isolated = outnumbered_agents(sim) | unreached_agents(sim, followed.receipts)
-    avoidance = cluster.avoidance_counts(sim)
+    unreached = unreached_agents(sim, followed.receipts)
+    isolated = outnumbered_agents(sim) or unreached
+    avoidance: Mapping[int, int] = cluster.avoidance_counts(sim) if sim.params.trust else {}
     shared: dict[tuple[object, ...], Activity] = {}
     found = {}
     for agent in agents:
@@ -50,6 +54,7 @@ def activities(sim: Simulation) -> dict[int, Activity]:
             number in latest.receipts,
             key in agent.hot,
             number in isolated,
+            number in unreached,
             avoidance.get(number, 0),
         )
         identity = (held and (type(held), held.version, held.text), facts)
@@ -65,7 +70,7 @@ def _describe(sim: Simulation, situation: Situation, followed: Tracked, latest: 
         activity = ordinary("deleted", f"has the death certificate for {held.key}", f"has deleted {held.key}")
     elif held is not None and LIE_SEPARATOR in held.text:
         name = _name(sim, held.key, held.version)
-        activity = differs("misled", f"has a falsified copy of {name}", f"has falsified {name}", f"false {name}")
+        activity = differs("misled", f"holds a falsified copy of {name}", f"holds a false {name}", f"false {name}")
     elif held is None or not situation.has_followed:
         activity = _lack(sim, situation, followed)
     elif not situation.has_latest:
@@ -102,13 +107,20 @@ def _lack(sim: Simulation, situation: Situation, update: Tracked) -> Activity:
     name, held = _name(sim, key, version), situation.held
     has_older = held is not None and held.key == key and held.version < version
     older = f", has v{held.version}" if held and has_older else ""
-    if not (situation.is_cut_off or _is_delayed(sim, update)):
+    if situation.is_unreached and not situation.is_cut_off:  # the agents that have it are the ones that are cut off
+        return waits(f"lacks {name}, which is out of reach", f"lacks {name}{older}", f"lacks {name}")
+    has_missed_one = held is not None and has_older and held.version < version - 1
+    if not (situation.is_cut_off or has_missed_one or _is_delayed(sim, update)):
         return ordinary(WAITING, f"waits for {name}")
     return differs(BEHIND, f"lacks {name}{older}", f"lacks {name}", f"no {name}")
 
 
 def _is_delayed(sim: Simulation, update: Tracked) -> bool:
-    """Return whether `update` has met a fault, or has had more than the usual time to reach all agents."""
+    """Return whether `update` has had the time to reach all agents, or has met losses or a fault that has ended.
+
+    A lasting crash or partition delays only the agents whose rows show it.
+    """
     published = propagation.publication_time(update.receipts)
     usual = LATE_CYCLES_PER_DOUBLING * len(sim.agents).bit_length() * sim.params.interval * SECOND
-    return sim.now - published > usual or bool(sim.fault_log.spans.between(published, sim.now))
+    faults = sim.fault_log.spans.between(published, sim.now)
+    return sim.now - published > usual or any(span.end or span.kind is FaultKind.LOSS for span in faults)

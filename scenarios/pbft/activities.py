@@ -7,9 +7,8 @@ from __future__ import annotations
 
 from engine.base.plural import plural
 from engine.base.viewdata.activities import BEHIND, CUT_OFF, Activity, cut_off, differs, ordinary, waits
-from engine.base.viewdata.countdown_text import format_remaining
 from engine.simulation import Simulation
-from scenarios.common.activities import is_separated, unanswered
+from scenarios.common.activities import is_separated, unanswered, waits_for
 from scenarios.common.silence import can_exchange
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft.client import Client
@@ -116,15 +115,7 @@ def _wait_in_view(sim: Simulation, replica: Replica, late: list[Client]) -> Acti
     if is_separated(sim, replica.id, primary) and not (_is_cut_off(sim, primary) or _is_cut_off(sim, replica.id)):
         return differs(CUT_OFF, f"cut off from primary {name}", f"cut off from {name}")
     timer = waiting.view_change_timer(replica)
-    if timer is None or not timer.remaining:
-        return waits(f"waits for primary {name}", f"waits for {name}")
-    remaining = format_remaining(timer.remaining)
-    return waits(
-        f"waits for primary {name}, times out in {remaining}",
-        f"waits for {name}, times out in {remaining}",
-        f"awaits {name}, timeout {remaining}",
-        f"waits for {name}",
-    )
+    return waits_for(name, timer.remaining if timer else 0, role="primary")
 
 
 def _role(sim: Simulation, replica: Replica) -> Activity:

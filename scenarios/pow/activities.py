@@ -5,9 +5,11 @@ Every new block leaves most miners behind for a moment, so a row mentions a lag 
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.base.viewdata.activities import BEHIND, Activity, cut_off, differs, ordinary
+from engine.base.viewdata.activities import BEHIND, Activity, Concern, cut_off, differs, ordinary
 from engine.simulation import Simulation
 from scenarios.common.activities import outnumbered_agents, unreached_agents
 from scenarios.pow import cluster
@@ -28,8 +30,10 @@ def activities(sim: Simulation) -> dict[int, Activity]:
         if sim.lifecycle.is_up(node.id):
             is_apart = node.id in unreached
             activity = _miner(sim, node, best, is_apart=is_apart)
-            if is_apart or node.id in smaller:  # its side shows the partition, so a narrow row keeps the lag
+            if node.id in (smaller or unreached):  # its side shows the partition, so a narrow row keeps the lag
                 activity = cut_off(activity, *(activity.texts if activity.concern else ()))
+            elif is_apart:  # the miners that have the best tip are the ones that are cut off
+                activity = replace(activity, concern=Concern.WAITS)
             found[node.id] = activity
         elif lag := cluster.blocks_behind(sim, node):
             found[node.id] = ordinary(BEHIND, *_lag_texts(lag))

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from engine.base.plural import plural
 from engine.base.viewdata.activities import BEHIND, CUT_OFF, Activity, cut_off, differs, ordinary, waits
-from engine.base.viewdata.countdown_text import format_remaining
 from engine.simulation import Simulation
-from scenarios.common.activities import is_separated, unanswered
+from scenarios.common.activities import is_separated, unanswered, waits_for
 from scenarios.common.silence import is_silent
 from scenarios.raft import cluster
 from scenarios.raft.server import Server
@@ -121,7 +120,4 @@ def _follower(sim: Simulation, server: Server) -> Activity:
     timer = election_timer(sim, server) if is_late or is_silent(sim, server.leader, server.id) else None
     if timer is None:
         return ordinary("follower", f"follows {name} in term {server.term}", f"follows {name}")
-    remaining = format_remaining(max(1, timer.remaining))
-    return waits(
-        f"waits for {name}, times out in {remaining}", f"awaits {name}, timeout {remaining}", f"waits for {name}"
-    )
+    return waits_for(name, timer.remaining, role="leader")

@@ -5,7 +5,7 @@ The gaps between tasks are too short to read, so a healthy worker's row gives it
 
 from __future__ import annotations
 
-from engine.base.plural import plural
+from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.activities import CUT_OFF, Activity, cut_off, differs, ordinary, waits
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.formatting import format_decimal
@@ -19,6 +19,8 @@ from scenarios.scaling.notes import format_tenths
 from scenarios.scaling.records import NOTABLE_PACE, WorkerRecord
 from scenarios.scaling.worker import Worker
 from scenarios.scaling.worker_status import running_status, worker_status
+
+MAX_NAMED = 2  # workers that a manager waits for
 
 
 def activities(sim: Simulation) -> dict[int, Activity]:
@@ -43,7 +45,11 @@ def _clients(sim: Simulation, clients: Client) -> Activity:
     if is_separated(sim, clients.id, COORDINATOR):
         return differs(CUT_OFF, "cut off from the coordinator")
     if stranded := cluster.count_stranded(sim):
-        return waits(f"{plural(stranded, 'task')} not accepted yet", f"{stranded:,} not accepted")
+        return waits(
+            f"{plural(stranded, 'task')} not accepted yet",
+            f"{plural(stranded, 'task')} unaccepted",
+            f"{stranded:,} not accepted",
+        )
     if cluster.all_arrived(sim):
         return ordinary("finished", "have submitted all tasks")
     return ordinary("submitting", "submit tasks")
@@ -52,10 +58,11 @@ def _clients(sim: Simulation, clients: Client) -> Activity:
 def _manager(sim: Simulation, manager: Manager) -> Activity:
     late = {one.name: wait for one in manager.records.values() if (wait := waiting.lease_wait(sim, manager, one))}
     if late:
-        who = next(iter(late)) if len(late) == 1 else plural(len(late), "team" if manager.has_leads else "worker")
+        count = plural(len(late), "team" if manager.has_leads else "worker")
+        who = join_with_and(list(late)) if len(late) <= MAX_NAMED else count
         remaining = format_remaining(max(1, min([wait.timer.remaining for wait in late.values()])))
-        brief = f"awaits {who}" if len(late) == 1 else f"awaits {len(late):,}"
-        return waits(f"waits for {who}, times out in {remaining}", f"waits for {who}", brief)
+        brief = f"{len(late):,} late"
+        return waits(f"waits for {who}, times out in {remaining}", f"waits for {who}", f"awaits {who}", brief)
     if manager.degraded:
         return differs("saturated", "saturated, sheds load")
     if not manager.has_central_queue and not manager.waiting:
@@ -85,7 +92,7 @@ def _worker(sim: Simulation, worker: Worker) -> Activity:
 
 def _trouble(record: WorkerRecord) -> Activity | None:
     if record.state == "suspected":
-        return differs("suspected", "suspected, its heartbeats are missing", "runs, but suspected")
+        return differs("suspected", "suspected, its heartbeats are missing", "alive but suspected")
     if record.stalled:
         tasks = [f"task {task} is overdue" for task in record.tasks][:1]
         return differs("overdue", *tasks, "task overdue")

@@ -35,12 +35,17 @@ def check_gossip(sim, agent, text, stands_out):
     held = agent.facts.get("f1")
     own = held.version if held else 0
     newest = max([one.facts["f1"].version for one in sim.agents if "f1" in one.facts], default=0)
+    assert sim.params.trust or "avoided" not in text
     assert number(r"has (?:f1 )?v(\d+)", text) in (None, own)
     if wanted := number(r"(?:lacks|waits for) (?:f1 )?v(\d+)", text):
         assert own < wanted <= newest
     if own < newest and len({key for one in sim.agents for key in one.facts}) == 1:
         assert wanted or "falsified" in text
-        assert stands_out or not sim.fault_log.spans.active()
+        holders = {one.id for one in sim.agents if one.facts.get("f1") and one.facts["f1"].version > own}
+        reach = sim.reachability()
+        is_reached = any(reach.reaches(holder, agent.id) for holder in holders)
+        assert stands_out or is_reached or not sim.network.cuts
+        assert stands_out or own == 0 or wanted == own + 1
     assert ("falsified" in text) == bool(held and ", says " in held.text)
 
 
@@ -131,7 +136,7 @@ def check_raft(sim, agent, text, stands_out):
     assert number(r"term (\d+)", text) in (None, agent.term)
     assert ("leads" in text or "leadership" in text) == (agent.raft_state == "leader")
     assert ("old term" in text) == (0 < agent.term < term)
-    if leader := named(sim, r"(?:follows|waits for) (s\d+)", text):
+    if leader := named(sim, r"(?:follows|leader) (s\d+)", text):
         assert leader.id == agent.leader
     if missing := number(r"(\d+) more (?:pre-)?vote", text):
         assert len(agent.votes) + missing == len(servers) // 2 + 1

@@ -8,6 +8,7 @@ from textual.message import Message
 
 from engine.base.duration import NEVER, format_duration
 from engine.base.tone import Health
+from engine.base.viewdata.activities import Concern
 from engine.base.viewdata.panes import AgentsView
 from widgets.agents.grid import AgentGrid
 from widgets.agents.summary import side_legend
@@ -68,6 +69,14 @@ class AgentsPane(Pane):
     def is_showing(self, agent: int) -> bool:
         """Return whether an agent matches the filter."""
         return not self._filter or self._table.is_showing(agent)
+
+    def difference_of(self, agent: int) -> str:
+        """Return how an agent differs from its peers, such as `in an old view`, or "" if its state says all."""
+        activity = self._view.activities.get(agent)
+        if activity is None or activity.concern is not Concern.DIFFERS:
+            return ""
+        is_stated = any(row.id == agent and activity.category in (row.state, *row.cells) for row in self._view.rows)
+        return "" if is_stated else activity.category
 
     def show(self, view: AgentsView) -> None:
         """Draw this view. The selected agent stays selected."""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from engine.base.tone import Health
-from engine.base.viewdata.activities import Activity, Concern
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.activities import CUT_OFF, Activity, Concern
 from engine.base.viewdata.note_glyphs import GLYPHS
 from engine.base.viewdata.panes import AgentRow
 from widgets.kit.glyphs import DIFFERS, HEALTH, HEALTH_TONE
@@ -86,4 +86,5 @@ def with_category(row: AgentRow, activity: Activity | None) -> AgentRow:
     """Return `row` as a summary or a legend counts it: by the category of its `activity`."""
     if activity is None:
         return row
-    return replace(row, state=activity.category, category="", tone="warn" if activity.concern else "plain")
+    tone: Tone = "bad" if activity.category == CUT_OFF else "warn" if activity.concern else "plain"
+    return replace(row, state=activity.category, category="", tone=tone)

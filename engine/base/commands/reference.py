@@ -96,7 +96,7 @@ WHO: tuple[Usage, ...] = (
     Usage("role", "ROLE", "all agents of a role", "crash miner"),
     Usage("title", "TITLE", "the agents that currently have one of the scenario's titles", "crash primary"),
     Usage("role:", "role:ROLE", "all agents of a role, even if an agent has that name", "crash role:miner"),
-    Usage("state:", "state:STATE", "agents in that state, as the Agents pane shows it", "crash state:idle"),
+    Usage("state:", "state:STATE", "agents in that state, as the inspector shows it", "crash state:idle"),
     Usage(
         "health:",
         "health:HEALTH",

@@ -32,7 +32,7 @@ SYMBOL_CELLS = 7
 AGENTS_LEGEND = (
     "Each row says what the agent does or waits for. It names a step of the protocol only if that step is late. An "
     "agent that is faulty, behind, in an old view or cut off by a partition has a coloured row, and a short pane hides "
-    "the ordinary rows first. Zoom the pane for the numbers, and for the `state` that commands select by."
+    "the ordinary rows first. Zoom the pane for the numbers. The inspector has the state that `state:` selects by."
 )
 METRICS_LEGEND = (
     "Totals cover the whole run, and a wide pane marks them “so far”. Rates, latencies and utilization cover a recent "

@@ -161,7 +161,9 @@ class SelectionController:
         if item is None:
             relevant = {"why": is_traced, fault: run.driver.runs.next_branch, "stage": run.is_side_by_side}
             actions = tuple([action_id for action_id, is_relevant in relevant.items() if is_relevant])
-            return SelectionSummary(name, run.framer.summarize_agent(agent), actions, is_traced=is_traced)
+            difference = self._panes.agents.difference_of(agent) if self._panes.is_shown(AGENTS) else ""
+            facts = " · ".join(filter(None, (difference, run.framer.summarize_agent(agent))))
+            return SelectionSummary(name, facts, actions, is_traced=is_traced)
         explain = ("why",) if is_traced else ("why", "inspect")
         actions = (fault, *explain)
         if item.kind == "main view":
