@@ -40,11 +40,14 @@ def has_activities(kind: type[Scenario]) -> bool:
     return _describer_of(kind) is not None
 
 
-@cache
 def _describer_of(kind: type[Scenario]) -> Describer | None:
     """Return the function of a built-in scenario. A subclass inherits none, because it may have changed the rules."""
-    module = f"scenarios.{kind.name}.activities"
-    if kind.name not in SCENARIOS or kind is not find(kind.name) or find_spec(module) is None:
-        return None
-    describe: Describer = import_module(module).activities
+    is_built_in = kind.name in SCENARIOS and kind is find(kind.name)
+    return _load(kind.name) if is_built_in else None
+
+
+@cache
+def _load(name: str) -> Describer | None:
+    module = f"scenarios.{name}.activities"
+    describe: Describer | None = import_module(module).activities if find_spec(module) else None
     return describe

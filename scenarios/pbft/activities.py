@@ -35,7 +35,7 @@ def _client(sim: Simulation, client: Client, *, is_late: bool) -> Activity:
     if is_late:
         activity = unanswered(sim.now - client.sent_at)
     elif client.pending or client.backlog or (client.will_generate_more and sim.params.rate):
-        activity = ordinary("active", "sends requests")
+        activity = ordinary("sending", "sends requests")
     else:
         activity = ordinary("idle", "has no request to send")
     return cut_off(activity) if _count_in_reach(sim, client.id) <= sim.params.f else activity

@@ -45,7 +45,7 @@ def _client(sim: Simulation, client: Client, servers: list[Server]) -> Activity:
     if client.command and (is_unreachable or waited > client.request_timeout):
         activity = unanswered(waited)
     elif client.command or "next" in client.ctx.timers:
-        activity = ordinary("active", "sends requests")
+        activity = ordinary("sending", "sends requests")
     else:
         activity = ordinary("idle", "has no request to send")
     return cut_off(activity) if all(is_separated(sim, client.id, server.id) for server in servers) else activity

@@ -29,7 +29,8 @@ def activities(sim: Simulation) -> dict[int, Activity]:
     for agent in map(sim.agent, sim.present()):
         if not sim.lifecycle.is_up(agent.id):
             if isinstance(agent, Worker):
-                found[agent.id] = differs(worker_status(sim, agent).text)
+                belief = worker_status(sim, agent).text
+                found[agent.id] = ordinary(belief) if belief == "undetected" else differs(belief)
         elif isinstance(agent, Worker):
             activity = _worker(sim, agent)
             found[agent.id] = cut_off(activity) if is_separated(sim, agent.id, agent.manager) else activity
@@ -61,8 +62,7 @@ def _manager(sim: Simulation, manager: Manager) -> Activity:
         count = plural(len(late), "team" if manager.has_leads else "worker")
         who = join_with_and(list(late)) if len(late) <= MAX_NAMED else count
         remaining = format_remaining(max(1, min([wait.timer.remaining for wait in late.values()])))
-        brief = f"{len(late):,} late"
-        return waits(f"waits for {who}, times out in {remaining}", f"waits for {who}", f"awaits {who}", brief)
+        return waits(f"waits for {who}, times out in {remaining}", f"waits for {who}", f"awaits {who}")
     if manager.degraded:
         return differs("saturated", "saturated, sheds load")
     if not manager.has_central_queue and not manager.waiting:

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentRow
 from widgets.agents.status import FAULTS
+from widgets.agents.summary import MAX_NAMED
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE, NODE
 from widgets.kit.text import Line, clean, line_cells
 
@@ -29,11 +30,21 @@ def draw_legend(rows: Sequence[AgentRow], width: int, height: int) -> tuple[list
     entries = list(_entries(rows).items())
     needed = [entry for entry in entries if entry[0] != CRASHED]
     shorter = [[*needed[:count], (OTHER, "other")] for count in reversed(range(len(needed)))]
-    for listed in (entries, needed, *shorter):
+    names = _names_of_faulty(rows)
+    named = [(glyph, meaning + names.get(glyph, "")) for glyph, meaning in entries]
+    for listed in (named, entries, needed, *shorter):
         lines = _wrap(listed, width)
         if len(lines) <= height and all(line_cells(line) <= width for line in lines):
             return lines, {CRASHED, *dict(listed)}
     return [], {CRASHED}
+
+
+def _names_of_faulty(rows: Sequence[AgentRow]) -> dict[tuple[str, str], str]:
+    """Return the end of the legend's entry for each fault that only a few agents have, such as `: a-07`."""
+    names: dict[tuple[str, str], list[str]] = {}
+    for row in [row for row in rows if row.health is not Health.UP and row.health in FAULTS]:
+        names.setdefault(agent_glyph(row), []).append(row.name)
+    return {glyph: f": {clean(', '.join(few))}" for glyph, few in names.items() if len(few) <= MAX_NAMED}
 
 
 def _entries(rows: Sequence[AgentRow]) -> dict[tuple[str, str], str]:

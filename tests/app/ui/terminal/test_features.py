@@ -43,7 +43,7 @@ def test_the_selection_and_marked_text_are_copied(terminal: Open) -> None:
     drag(here, "publishes")
     here.wait_until(lambda: copied(here)[-1] == "publishes", "the marked text in the clipboard")
     here.press("2")
-    here.wait_for("a-05 susc")
+    here.wait_for("a-05 wait")
     drag(here, "a-05")
     here.wait_until(lambda: copied(here)[-1] == "a-05", "the name in the clipboard")
     here.press("p")
@@ -51,7 +51,7 @@ def test_the_selection_and_marked_text_are_copied(terminal: Open) -> None:
     drag(here, "Ticked agents are separated")
     here.wait_until(lambda: copied(here)[-1] == "Ticked agents are separated", "the instruction in the clipboard")
     here.press("\x1b")
-    here.wait_for("a-05 susc", gone="Ticked agents are separated")
+    here.wait_for("a-05 wait", gone="Ticked agents are separated")
     assert "▸a-05" not in here.text  # a drag is not a click
     here.press("q")
     assert here.status() == 0
@@ -62,8 +62,8 @@ def test_a_drag_of_one_cell_counts_as_a_click(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused")
     here.wait_for("PAUSED", "a-05")
     here.press("2")
-    here.wait_for("a-05 susc")
-    drag(here, "a-05 susc", more=-7)
+    here.wait_for("a-05 wait")
+    drag(here, "a-05 wait", more=-7)
     here.wait_for("▸a-05")
     assert not copied(here)
 

@@ -168,7 +168,10 @@ async def test_arrows_choose_the_target_without_any_other_key():
         assert screen.sim.lifecycle.is_down(screen.sim.ids["miner-7"])
         assert "▸miner-7 ✕ crashed" in pane_text(screen, AGENTS)
         await press(pilot, *["up"] * 6)
-        assert pane_lines(screen, AGENTS)[-1] == " +3 more ✕ miner-7"
+        assert [line.rstrip(" ▐") for line in pane_lines(screen, AGENTS)[-2:]] == [
+            " miner-7 ✕ crashed",
+            " +3 more mining",
+        ]
         assert "7/8 up" in pane_lines(screen, AGENTS)[0]
 
 
@@ -191,11 +194,11 @@ async def test_zooming_a_large_group_lists_it_and_keeps_the_target():
         assert screen.sim.names[screen.selection.agent] == "a-05"
 
 
-async def test_a_crash_outside_the_visible_part_of_a_huge_group_is_named():
+async def test_a_crash_at_the_end_of_a_huge_group_is_named():
     async with open_live_screen({"agents": 300}, size=NARROW) as (screen, pilot):
         await write(pilot, ":crash a-290")
         await press(pilot, "enter")
-        assert "✕ a-290" in pane_text(screen, AGENTS)
+        assert "✕ crashed: a-290" in pane_text(screen, AGENTS)
 
 
 @pytest.mark.parametrize("pane", "1345")

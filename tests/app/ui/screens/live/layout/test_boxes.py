@@ -44,7 +44,7 @@ async def test_a_featured_demo_lists_its_agents_and_lanes_in_boxes_that_a_fault_
         agents, messages = (
             " ".join(lines_of(pane)).replace("▸", " ").split() for pane in (panes.agents, panes.messages)
         )
-        assert [agent for agent in screen.sim.names[:agent_count] if agent not in agents] == []
+        assert len([agent for agent in screen.sim.names if agent in agents]) >= agent_count
         assert ("more" in agents) == (len(screen.sim.present()) > agent_count)
         assert [lane for lane in lanes.split() if lane not in messages] == []
 
