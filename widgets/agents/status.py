@@ -78,7 +78,8 @@ def draw_activity(row: AgentRow, marks: str, activity: Activity | None, width: i
     forms = [[*faults[0], (f", {text}", ink)] for text in activity.texts]
     if activity.concern is Concern.DIFFERS:
         glyph = HEALTH[row.health] if row.health in FAULTS else marks[0]
-        forms += [[(f"{glyph} ", faults[0][0][1]), (text, ink)] for text in activity.texts]
+        _, fault_ink = faults[0][0]
+        forms += [[(f"{glyph} {text}", fault_ink)] for text in activity.texts]
     return fit_line(first_fitting([*forms, *faults], width, faults[-1]), width)
 
 

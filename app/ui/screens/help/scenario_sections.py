@@ -63,10 +63,10 @@ class Topic(NamedTuple):
 def guide_sections(topic: Topic) -> list[HelpSection]:
     """Return the sections that precede the keys. Some may be empty."""
     kind, guide = topic.kind, guide_of(topic.kind)
+    agents: list[Block] = [Heading("The Agents pane"), Paragraph(AGENTS_LEGEND)] if has_activities(kind) else []
     return [
         HelpSection("Scenario", kind.title, _paragraphs(guide.summary)),
-        HelpSection("Main view", "Reading the main view", list(_main_view_blocks(guide, topic.runs))),
-        HelpSection("Agents", "Reading Agents", _paragraphs(AGENTS_LEGEND) if has_activities(kind) else []),
+        HelpSection("Main view", "Reading the main view", [*_main_view_blocks(guide, topic.runs), *agents]),
         HelpSection("Faults", "Faults to try", list(_fault_blocks(topic))),
         HelpSection("Metrics", "Metrics", list(_metric_blocks(topic))),
     ]

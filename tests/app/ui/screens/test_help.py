@@ -41,6 +41,7 @@ async def test_the_scenario_is_explained_before_the_keys():
         page = sections(screen.app)
         assert tuple(page) == SECTION_LABELS
         assert "▴ the leader's matchIndex for this server" in page["Main view"]
+        assert "Each row says what the agent does or waits for." in page["Main view"]
         assert "Select the leader and press c. A follower times out," in page["Faults"]
         assert "split votes terms that ended without a leader (so far)" in page["Metrics"]
         assert "requests answered per second (last 0.5s)" in page["Metrics"]
