@@ -57,7 +57,7 @@ def _miner(sim: Simulation, node: Miner, best: cluster.CanonicalChain, *, is_apa
         blocks = (f"#{tip.height} {short_id(tip.id)}", f"#{tip.height}") if tip.height else ("genesis",)
         return ordinary(category, *[f"{verb} {block}" for block in blocks])
     if not best.holds(tip.id, tip.height):
-        return _on_fork(lag if lag > 1 or is_apart else 0)  # the block that decides a tie is on its way
+        return _on_fork(lag if lag > 1 or is_apart else 0)  # the block that decides a tie is in flight
     if node.downloader.pending_headers:
         return differs("syncing", *[f"syncing, {text}" for text in _lag_texts(lag)], *_lag_texts(lag))
     return differs(BEHIND, *_lag_texts(lag))

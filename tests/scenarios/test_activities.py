@@ -1,4 +1,4 @@
-"""What the rows of the Agents pane say that the agents do."""
+"""The activities in the rows of the Agents pane."""
 
 import random
 import re

@@ -1,4 +1,4 @@
-"""What an agent does or waits for, in the words of its row in the Agents pane."""
+"""The activities of agents: the words in which the Agents pane says what each does or waits for."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class Concern(IntEnum):
 
 
 class Activity(Struct, frozen=True):
-    """What an agent does or waits for.
+    """The words for what an agent does or waits for.
 
     Attributes:
         texts: The same fact at several lengths, longest first.
