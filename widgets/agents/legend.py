@@ -31,8 +31,9 @@ def draw_legend(rows: Sequence[AgentRow], width: int, height: int) -> tuple[list
     needed = [entry for entry in entries if entry[0] != CRASHED]
     shorter = [[*needed[:count], (OTHER, "other")] for count in reversed(range(len(needed)))]
     names = _names_of_faulty(rows)
-    named = [(glyph, meaning + names.get(glyph, "")) for glyph, meaning in entries]
-    for listed in (named, entries, needed, *shorter):
+    named = [(glyph, f"{meaning}: {names[glyph]}" if glyph in names else meaning) for glyph, meaning in entries]
+    brief = [(glyph, names.get(glyph, meaning) if glyph == CRASHED else meaning) for glyph, meaning in entries]
+    for listed in (named, brief, entries, needed, *shorter):
         lines = _wrap(listed, width)
         if len(lines) <= height and all(line_cells(line) <= width for line in lines):
             return lines, {CRASHED, *dict(listed)}
@@ -40,11 +41,11 @@ def draw_legend(rows: Sequence[AgentRow], width: int, height: int) -> tuple[list
 
 
 def _names_of_faulty(rows: Sequence[AgentRow]) -> dict[tuple[str, str], str]:
-    """Return the end of the legend's entry for each fault that only a few agents have, such as `: a-07`."""
+    """Return the names of the agents with each fault that only a few have, by its glyph."""
     names: dict[tuple[str, str], list[str]] = {}
     for row in [row for row in rows if row.health is not Health.UP and row.health in FAULTS]:
         names.setdefault(agent_glyph(row), []).append(row.name)
-    return {glyph: f": {clean(', '.join(few))}" for glyph, few in names.items() if len(few) <= MAX_NAMED}
+    return {glyph: clean(", ".join(few)) for glyph, few in names.items() if len(few) <= MAX_NAMED}
 
 
 def _entries(rows: Sequence[AgentRow]) -> dict[tuple[str, str], str]:

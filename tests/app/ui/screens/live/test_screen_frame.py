@@ -198,7 +198,7 @@ async def test_a_crash_at_the_end_of_a_huge_group_is_named():
     async with open_live_screen({"agents": 300}, size=NARROW) as (screen, pilot):
         await write(pilot, ":crash a-290")
         await press(pilot, "enter")
-        assert "✕ crashed: a-290" in pane_text(screen, AGENTS)
+        assert "✕ a-290" in pane_text(screen, AGENTS)
 
 
 @pytest.mark.parametrize("pane", "1345")
