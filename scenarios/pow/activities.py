@@ -18,6 +18,7 @@ from scenarios.pow.forks import fork_height_of, found_at
 from scenarios.pow.miner import Miner
 
 LATE_AFTER_DELAYS = 12  # message delays; a block needs three for each hop
+MAX_USUAL_LAG = 4  # blocks; a miner that lacks more stands out, however new they are
 
 
 def activities(sim: Simulation) -> dict[int, Activity]:
@@ -52,7 +53,7 @@ def _miner(sim: Simulation, node: Miner, best: cluster.CanonicalChain, *, is_apa
     if node.public_tip is not None:
         hidden = [f"hides {plural(len(node.hidden), 'block')}"] if node.hidden else []
         return ordinary("private", *hidden, "mines in private")
-    if tip.id == best.tip.id or not (is_apart or _is_late(sim, node, best)):
+    if tip.id == best.tip.id or not (is_apart or lag > MAX_USUAL_LAG or _is_late(sim, node, best)):
         verb, category = ("mines on", "mining") if node.power else ("follows", "following")
         blocks = (f"#{tip.height} {short_id(tip.id)}", f"#{tip.height}") if tip.height else ("genesis",)
         return ordinary(category, *[f"{verb} {block}" for block in blocks])
