@@ -72,9 +72,14 @@ def _on_fork(lag: int) -> Activity:
 
 
 def _is_late(sim: Simulation, node: Miner, best: cluster.CanonicalChain) -> bool:
-    """Return whether the first canonical block that `node` does not follow has had the time to reach it."""
+    """Return whether the first canonical block that `node` does not follow is overdue, and has met a fault.
+
+    Without a fault, forks are brief and normal, and the tips in the rows show them.
+    """
     tree = best.miner.tree
     height = min(fork_height_of([node.tree, tree]) + 1, best.tip.height)
     if height <= tree.root.height:  # the block is so old that it has been pruned
         return True
-    return bool(sim.now - found_at(sim, tree.block_at(height)) > LATE_AFTER_DELAYS * sim.params.latency * SECOND)
+    found = found_at(sim, tree.block_at(height))
+    is_old = sim.now - found > LATE_AFTER_DELAYS * sim.params.latency * SECOND
+    return bool(is_old and sim.fault_log.spans.between(found, sim.now))
