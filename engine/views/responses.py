@@ -5,6 +5,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.notes import agent_id_fields
 from engine.declarations.stages import Response, Stage
 from engine.runtime.trace.trace import Noted
@@ -83,7 +84,9 @@ class NoteChains:
     def _fields_of(self, note: Noted[Any]) -> SimpleNamespace:
         """Return the fields of `note` and its author `who`, with the names of agents in place of their ids."""
         kind: type = type(note.data)
-        names, agents = self._sim.names, agent_id_fields(kind)
+        display = declared_by(note.data).display
+        shown = [field.source or field.label for field in display.fields if field.format == "agent"] if display else []
+        names, agents = self._sim.names, {*agent_id_fields(kind), *shown}
         fields = {name: names[value] if name in agents else value for name, value in note.data.items()}
         return SimpleNamespace(**fields, who=author_name(self._sim, note))
 

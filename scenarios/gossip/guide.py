@@ -28,8 +28,9 @@ GUIDE = Guide(
         "previous one has reached every agent, the view stays on the previous one and counts the agents that have "
         "that version or a later one. The view also stays on an update that you publish until it stops spreading. "
         "While several updates spread, zoom the view for a matrix that shows which agent has which.\n\n"
-        "In the Agents pane, a `susceptible` agent has not received the update, and an `informed` one has. With "
-        "rumours, an `infective` agent is spreading it, and a `removed` one has it but no longer spreads it."
+        "Agents says which version each agent has. A `susceptible` agent lacks the update, and an `informed` "
+        "one has it. With rumours, an `infective` agent is spreading it, and a `removed` one has it but no longer "
+        "spreads it."
     ),
     symbols={
         "● ○": "an agent has the update, or lacks it",

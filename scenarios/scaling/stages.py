@@ -40,7 +40,7 @@ RECLAIM = Response(
     response=None,
     work=Stage(
         notes.Done,
-        "Another worker redid task {work.task} of {detection.worker}",
+        "{work.worker} redid task {work.task}, which {detection.worker} had lost",
         watch="Whether the pool grows.",
         title="Skip to the retry",
         accepts=_was_reclaimed,

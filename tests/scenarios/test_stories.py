@@ -143,7 +143,9 @@ async def test_the_crash_of_a_worker_is_told_between_two_spikes(start_s):
         load = clients(screen.sim).load
         assert {load.rate(time) for time in range(crash.now - 5 * SECOND, retry.now, SECOND)} == {2.0}
         assert re.match(r"Skipped [\d.]+ s to a steady load\. w-\d+ crashed\.", crash.footer)
-        assert "Another worker redid task" in retry.footer
+        worker, task = re.match(r"✓ (\S+) redid task (\d+),", retry.footer).groups()
+        done = [(note.data.worker, note.data.task) for note in retry.notes if note.kind == "done"]
+        assert (screen.sim.ids[worker], int(task)) in done
 
 
 def footer(screen):

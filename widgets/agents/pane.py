@@ -8,6 +8,7 @@ from textual.message import Message
 
 from engine.base.duration import NEVER, format_duration
 from engine.base.tone import Health
+from engine.base.viewdata.activities import Concern
 from engine.base.viewdata.panes import AgentsView
 from widgets.agents.grid import AgentGrid
 from widgets.agents.summary import side_legend
@@ -69,6 +70,14 @@ class AgentsPane(Pane):
         """Return whether an agent matches the filter."""
         return not self._filter or self._table.is_showing(agent)
 
+    def difference_of(self, agent: int) -> str:
+        """Return how an agent differs from its peers, such as `in an old view`, or "" if its state says all."""
+        activity = self._view.activities.get(agent)
+        if activity is None or activity.concern is not Concern.DIFFERS:
+            return ""
+        is_stated = any(row.id == agent and activity.category in (row.state, *row.cells) for row in self._view.rows)
+        return "" if is_stated else activity.category
+
     def show(self, view: AgentsView) -> None:
         """Draw this view. The selected agent stays selected."""
         self._view = view
@@ -107,6 +116,7 @@ class AgentsPane(Pane):
     def _draw_body(self) -> None:
         before = self._body
         self._body = self._grid if self._needs_grid() else self._table
+        self._table.is_zoomed = self.zoomed
         self._body.show(self._view)
         if self._body is not before:
             self._body.select(before.selected_id)

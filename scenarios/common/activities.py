@@ -1,0 +1,62 @@
+"""Facts and words that the activities of several scenarios share."""
+
+from __future__ import annotations
+
+from collections.abc import Container
+
+from engine.base.duration import SECOND, brief_duration
+from engine.base.viewdata.activities import Activity, waits
+from engine.base.viewdata.countdown_text import format_remaining
+from engine.runtime.topology.connectivity import Reachability
+from engine.simulation import Simulation
+from engine.views.memoize import memoize
+
+
+def is_separated(sim: Simulation, agent: int, other: int) -> bool:
+    """Return whether a partition blocks either direction between two agents."""
+    return bool(sim.network.cuts) and (sim.network.blocks(agent, other) or sim.network.blocks(other, agent))
+
+
+@memoize(lambda sim: (sim.restores, sim.fault_log.spans.changes, len(sim.agents), len(sim.lifecycle.left)))
+def _reachability(sim: Simulation) -> Reachability:
+    return sim.reachability()
+
+
+def outnumbered_agents(sim: Simulation) -> set[int]:
+    """Return the agents that a partition confines to a smaller group than another, although messages are relayed."""
+    groups = _reachability(sim).groups if sim.network.cuts else []
+    largest = max(map(len, groups), default=0)
+    return {agent for group in groups if len(group) < largest for agent in group}
+
+
+def unreached_agents(sim: Simulation, sources: Container[int]) -> set[int]:
+    """Return the agents that none of the `sources` can reach during a partition, not even through other agents."""
+    if not sim.network.cuts:
+        return set()
+    reach = _reachability(sim)
+    senders = [group[0] for group in reach.groups if any(agent in sources for agent in group)]
+    unreached = [group for group in reach.groups if not any(reach.reaches(sender, group[0]) for sender in senders)]
+    return {agent for group in unreached for agent in group} if senders else set()
+
+
+def unanswered(waited: int) -> Activity:
+    """Return the activity of a client that has `waited` that many µs for the reply to a late request."""
+    duration = brief_duration(waited) if waited < SECOND else f"{waited / SECOND:,.1f}s"
+    return waits(f"has waited {duration} for a reply", f"no reply for {duration}", "no reply")
+
+
+def waits_for(name: str, remaining: int, *, role: str) -> Activity:
+    """Return the activity of an agent that waits for the `role` called `name`, and times out in `remaining` µs.
+
+    If `remaining` is 0, no timer runs.
+    """
+    if not remaining:
+        return waits(f"waits for {role} {name}", f"waits for {name}")
+    time = format_remaining(remaining)
+    return waits(
+        f"waits for {role} {name}, times out in {time}",
+        f"waits for {name}, times out in {time}",
+        f"awaits {name}, timeout {time}",
+        f"awaits {name}, {time} left",
+        f"waits for {name}",
+    )
