@@ -56,7 +56,7 @@ def _line_instruction(command: str, kind: type[Scenario]) -> str:
 def _describe_agents(selector: str, kind: type[Scenario]) -> str:
     """Return the agents of `selector` in words, or an empty string if only a typed command can select them."""
     if selector.startswith("state:") and selector[6:].isalpha():
-        return f"each agent that is {selector[6:]}"
+        return f"each agent in the state `{selector[6:]}`"
     names = selector.split(",")
     groups = {role.name for role in declared_by(kind).roles if role.name != role.names}
     if not _NAMES.fullmatch(selector) or not groups.isdisjoint(names):
