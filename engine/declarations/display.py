@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
+from inspect import getattr_static, isroutine
 from operator import attrgetter
 from types import MemberDescriptorType
 from typing import TYPE_CHECKING, Any, Protocol
@@ -107,11 +108,12 @@ def arguments_of(display: object) -> DisplayArguments:
 def _store_arguments(display: object, **arguments: Any) -> None:
     """Store the later `arguments` of `display`. Each also becomes an attribute.
 
-    An empty argument, which is the default, does not replace a subclass's own definition of that name.
+    No argument replaces a subclass's method. An empty one, which is the default, replaces no definition at all.
     """
     vars(display)[_ARGUMENTS] = DisplayArguments(**arguments)
     for name, value in arguments.items():
-        if value or not _defines(display, name):
+        is_method = isroutine(getattr_static(display, name, None))
+        if not is_method and (value or not _defines(display, name)):
             with suppress(AttributeError):  # a read-only property
                 setattr(display, name, value)
 

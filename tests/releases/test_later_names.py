@@ -16,6 +16,7 @@ from msgspec import Struct, defstruct
 
 from app.entry.commandline.check import Subject, check_displays
 from app.entry.commandline.cli import main
+from engine.base.viewdata.headline_text import dated_texts, without_own_time
 from engine.declarations.authoring.members import base_members, original_members
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.display import DisplayArguments, arguments_of
@@ -28,6 +29,7 @@ from engine.views.summaries import Summary
 from swarmscope import (
     Agent,
     AgentDisplay,
+    Headline,
     Message,
     MessageDisplay,
     Misbehaviour,
@@ -45,7 +47,7 @@ from swarmscope import (
     simulate,
 )
 from tests.releases.class_names import names_of, original_names, public_classes
-from tests.support.paths import ROOT
+from tests.support.paths import RELEASES, ROOT
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning", "ignore::UserWarning")
 
@@ -445,6 +447,13 @@ def test_a_passed_argument_replaces_the_default_of_a_subclass_and_fills_its_slot
         assert getattr(own(*label), name) == type(value)()
 
 
+@pytest.mark.parametrize(("base", "name", "value"), PASSED_ARGUMENTS)
+def test_a_passed_argument_does_not_replace_a_method(base, name, value):
+    label = ("Ping",) if base is MessageDisplay else ()
+    display = type("Card", (base,), {name: lambda self: "own"})(*label, **{name: value})
+    assert (getattr(display, name)(), getattr(arguments_of(display), name)) == ("own", value)
+
+
 def test_a_read_only_property_does_not_keep_an_argument_from_swarmscope():
     own = type("Card", (NoteDisplay,), {"history": property(lambda self: ["v1"])})(history="Hit.")
     assert (own.history, arguments_of(own).history) == (["v1"], "Hit.")
@@ -468,7 +477,7 @@ RECOGNIZED_BY_TYPE = {"display", "display_text"}
 
 
 def is_record(kind):
-    """Whether `kind` is data for a view or a declaration. A new field would move the fields of a subclass."""
+    """Whether `kind` is data for a view or a declaration."""
     return issubclass(kind, Struct) and not issubclass(kind, BASES) and kind.__module__.startswith(RECORD_PACKAGES)
 
 
@@ -490,6 +499,35 @@ def test_no_public_class_has_gained_a_name_that_can_break_a_subclass():
     assert {"Agent", "Load", "Model", "NoteDisplay", "Repeated", "Votes", "protocols.Log"} <= found.keys()
     broken = {name: names for name, names in found.items() if names}
     assert broken == {}, "see Compatibility in docs/reference/checklists.md"
+
+
+@pytest.mark.integration
+def test_no_record_has_gained_a_name():
+    """A new field also moves the fields of a subclass. Records gained names up to 1.5.0, so those count as original."""
+    released = json.loads((RELEASES / "d4389ff5-3.11" / "record_names.json").read_text("utf-8"))
+    records = [name for name, kind in PUBLIC_CLASSES.items() if is_record(kind)]
+    assert {"Bars", "Headline", "Work"} <= set(records)
+    gained = {name: names for name in records if (names := gained_names(name) - set(released.get(name, "").split()))}
+    assert gained == {}, "see Compatibility in docs/reference/checklists.md"
+
+
+@pytest.mark.parametrize(
+    "own",
+    [
+        {"fields": [("time", str, "morning")]},
+        {"fields": [("time", float, 0.0)]},
+        {"fields": [], "namespace": {"time": lambda self: "morning"}},
+    ],
+)
+def test_a_headline_can_have_its_own_time(own):
+    dated = defstruct("Dated", bases=(Headline,), frozen=True, **own)
+    kind, _ = build(Scenario, {"headlines": lambda self, sim: [dated(("All is well",), rank=60)]})
+    assert dated_texts(Framer(simulate(kind, events=1)).frame().headline) == ("All is well",)
+
+
+def test_a_subclass_of_headline_keeps_the_inherited_time():
+    loud = defstruct("Loud", [("tone", str, "bad")], bases=(Headline,), frozen=True)
+    assert dated_texts(without_own_time(loud(("Lost",), time=0))) == ("at 0.00s · Lost",)
 
 
 @pytest.mark.integration

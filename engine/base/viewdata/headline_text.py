@@ -2,10 +2,23 @@
 
 from __future__ import annotations
 
+from inspect import get_annotations
+
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline
 
 TENTHS_FROM = 10 * SECOND  # an earlier time has hundredths, because slow demos stay there for minutes
+
+
+def without_own_time(headline: Headline) -> Headline:
+    """Return a scenario's `headline`, without its time if a subclass defines `time` itself.
+
+    Such a subclass may be older than the field, and mean something else by that name.
+    """
+    subclasses = [kind for kind in type(headline).__mro__ if kind not in Headline.__mro__]
+    if not any("time" in vars(kind) or "time" in get_annotations(kind) for kind in subclasses):
+        return headline
+    return Headline(**{name: getattr(headline, name) for name in Headline.__struct_fields__ if name != "time"})
 
 
 def time_prefix(headline: Headline) -> str:
