@@ -385,7 +385,7 @@ class Reorg(CountedNote):
     joined: str
     depth: int
     height: int
-    has_more_work: bool = False  # False if an attacker turned honest, and gave up a private branch with equal work
+    has_more_work: bool = False
     key_event = "↶ reorg of {many} at {height}"
 
     display = NoteDisplay(

@@ -192,8 +192,12 @@ class Server(Agent):
         """
         if request.transfer and transfer.may_override_lease(self, request.transfer_deadline):
             return False
+        return self.may_disregard(candidate, request) and self.has_active_leader
+
+    def may_disregard(self, candidate: int, request: RequestVote) -> bool:
+        """Return whether an active leader is a reason to disregard `request`."""
         applies = self.params.check_quorum or self.params.reads == "lease" or candidate not in self.members.servers
-        return (applies or request.tentative) and self.has_active_leader
+        return applies or request.tentative
 
     def ignores_term_of(self, sender: int, message: Any) -> bool:
         """Return whether a higher term in `message` comes from a pre-vote or a disruptive candidate."""

@@ -16,7 +16,8 @@ from engine.views.parts.countdowns import status_texts, timer_countdown
 from scenarios.common.silence import describe_isolation
 from scenarios.scaling import cluster, waiting
 from scenarios.scaling.messages import COORDINATOR
-from scenarios.scaling.why import attacks, autoscaler, load, obstacles, status
+from scenarios.scaling.params import UTILIZATION_POLICIES
+from scenarios.scaling.why import attacks, load, obstacles, status
 
 BACKLOG_RANK = 45
 BACKLOG_PER_WORKER = 3  # a longer queue gets the status line
@@ -58,7 +59,7 @@ def _attack_headlines(sim: Simulation) -> Iterator[ExplainedHeadline]:
             brief = f"{agent.name} reports 100% utilization"
             pool = f"the pool has {plural(cluster.pool_size(sim), 'worker')}"
             texts = (f"{brief}, and is believed: {pool}", f"{brief}; {pool}", brief)
-            if cluster.managers(sim)[0].sizer.policy not in autoscaler.UTILIZATION_POLICIES:
+            if cluster.managers(sim)[0].sizer.policy not in UTILIZATION_POLICIES:
                 texts = (f"{brief}, which the policy ignores", brief)
         elif agent.mode == "duplicator":
             duplicates = plural(count_during_attack(sim, agent, "duplicate-result"), "duplicate")

@@ -14,6 +14,7 @@ from scenarios.scaling.messages import TASK_NAME
 # Reasons for a retry.
 WORKER_SILENT = "its worker is silent"
 WORKER_EJECTED = "its worker was ejected"
+TASK_OVERDUE = "it is overdue"
 
 NOTABLE_GAIN_US = SECOND  # the Events pane omits a prediction that saves less
 

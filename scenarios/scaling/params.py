@@ -18,6 +18,7 @@ from scenarios.common.traces import read_trace
 MAX_HORIZON_S = 1e7
 
 Policy = Literal["fixed", "target-utilisation", "queue-length", "predictive", "budget"]
+UTILIZATION_POLICIES = ("target-utilisation", "budget")  # those that use the workers' reports
 POLICIES: tuple[Policy, ...] = get_args(Policy)
 Routing = Literal[
     "central", "random", "round-robin", "least-loaded", "two-choices", "weighted", "adaptive", "predictive"

@@ -256,9 +256,11 @@ def step_down(evidence: RunEvidence, note: Noted[notes.SteppedDown]) -> Points:
             f"The lease of {manager.name} expired at {clock_moment(evidence, manager, manager.lease_expiry)}, and it "
             f"read the vote request at {time}.",
         )
-    else:
+    elif event is not None and getattr(event[MESSAGE], "term", None) == term:
         rule = "A leader steps down when it learns of a higher term."
         yield by_rule(rule, f"{manager.name} heard of term {term} at {time}.")
+    else:
+        yield f"{manager.name} stepped down at {time}."
     if won := latest_note(evidence, notes.TookOver, lambda one: (one.agent, one.data.term) == (manager.partner, term)):
         yield won
     else:

@@ -236,8 +236,10 @@ def returned_task(evidence: RunEvidence, note: Noted[notes.GivenBack]) -> Points
             f"A winner returns an award if it already runs as many tasks as its capacity of {manager.params.capacity}.",
             f"{winner.name} was full when it got {award.task}, which was awarded at {format_moment(awarded)}.",
         )
-    else:
+    elif not winner.profile.can_do(record.task):
         yield _missing_skill(winner.name, award.task)
+    else:
+        yield f"{winner.name} returned {award.task} at {format_moment(note.time)}."
     if any(span.value == "overbidder" for span in faults_of(evidence, winner.id, awarded, FaultKind.BYZANTINE)):
         yield f"As an overbidder, {winner.name} underbid for every task, even without a free slot or the skill."
 
@@ -309,7 +311,12 @@ def abandoned_task(evidence: RunEvidence, note: Noted[notes.GaveUp]) -> Points:
         rule = "A contractor runs a task only under its latest award."
         yield by_rule(rule, f"{worker} won {name} again while it still ran it.")
     elif why not in (contractor.CANCEL_REASON, contractor.EXPIRED_LEASE_REASON):
-        yield _missing_skill(worker, name)
+        profile = one_of(Contractor, evidence.sim, note.agent).profile
+        tasks = [manager.tasks[name].task for manager in cluster.managers(evidence.sim) if name in manager.tasks]
+        if tasks and not profile.can_do(tasks[0]):
+            yield _missing_skill(worker, name)
+        else:
+            yield f"{worker} stopped working on {name} at {format_moment(note.time)}."
     elif began is None:
         yield by_rule(WORK_RULE)
     elif why == contractor.CANCEL_REASON:

@@ -86,6 +86,8 @@ def _price(manager: Manager, record: TaskRecord, reasons: RoundReasons) -> State
         return by_rule(rule, f"For {record.task.id}, that took {plural(record.step, 'step')}.")
     if record.rule == "first-price":
         return by_rule(f"The {best} bid wins, and sets the price.")
+    if record.rule != "second-price":
+        return Statement(f"The price of {record.task.id} was {record.price:.2f}.")
     if manager.mode == "shill":
         return fake_bid(manager, is_past=True)
     if record.price == manager.price_at_step(record.task, 0):
@@ -172,6 +174,12 @@ def open_round(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> P
         yield from _missing_in_latest_round(evidence, manager, record)
 
 
+def _is_beyond_limit(manager: Manager, record: TaskRecord, amount: float) -> bool:
+    """Return whether `amount` is worse than the worst price that `manager` accepts for the task of `record`."""
+    limit = manager.price_at_step(record.task, 0)
+    return amount < limit if manager.params.is_sale else amount > limit
+
+
 def round_without_award(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:
     """Yield why the latest round of `record`, which has closed, had no winner."""
     round = f"the round for {record.task.id} at {clock_moment(evidence, manager, record.announced_at)}"
@@ -180,13 +188,13 @@ def round_without_award(evidence: RunEvidence, manager: Manager, record: TaskRec
         return
     if barred := record.bids.keys() & manager.barred.keys():
         rule = f"A manager ignores the bids of barred contractors, here {evidence.names(barred)}."
-    elif record.bids:
+    elif any(_is_beyond_limit(manager, record, bid.amount) for bid in record.bids.values()):
         rule = f"A manager ignores bids {'below its reserve' if manager.params.is_sale else 'above its highest'} price."
     elif any(refusal.busy for refusal in record.refusals.values()):
         slots = "only slot" if manager.params.capacity == 1 else f"{manager.params.capacity} slots"
         rule = f"A contractor refuses while its tasks and open bids fill its {slots}."
     else:
-        rule = window_rule(_latest_window(evidence, manager, record))
+        rule = "" if record.bids else window_rule(_latest_window(evidence, manager, record))
     replies = _describe_replies(evidence, record)
     yield by_rule(rule, replies and f"In {round}, {replies}.")
     yield from _missing_in_latest_round(evidence, manager, record)

@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import format_moment
 from engine.base.plural import plural
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import running
-from scenarios.common.reason_facts import describe_spans, is_disturbed, latest_note
+from scenarios.common.reason_facts import describe_spans, faults_of, is_disturbed, latest_note
 from scenarios.gossip import cluster, notes, propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import DeathCertificate
@@ -126,8 +126,10 @@ def _describe_interest(evidence: RunEvidence, agent: Gossiper, key: str) -> Stat
         return by_rule(rule)
     if isinstance(last.data, notes.LostInterest):
         return by_rule(rule, f"{agent.name} stopped spreading {key} at {format_moment(last.time)}.")
-    rule = "A crash makes an agent forget which rumours are hot."
-    return by_rule(rule, f"{agent.name} crashed while it spread {key}.")
+    if faults_of(evidence, agent.id, last.time, *DOWN_KINDS):
+        rule = "A crash makes an agent forget which rumours are hot."
+        return by_rule(rule, f"{agent.name} crashed while it spread {key}.")
+    return Statement(f"{agent.name} does not spread {key}.")
 
 
 def explain_stopped_gossiper(evidence: RunEvidence, agent: Gossiper) -> Points:

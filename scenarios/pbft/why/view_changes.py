@@ -44,6 +44,8 @@ def departure(evidence: RunEvidence, note: Noted[notes.WantsView]) -> Points:
         yield attacks.describe_mode(evidence, replica)
     elif replica.ctx.is_timer_fired:
         yield f"The command fire made the timer of {replica.name} expire at {now}."
+    elif event[MESSAGE] not in ("progress", "new view"):
+        yield f"{replica.name} left view {before} at {now}."
     else:
         start, (client, _) = event[SENT], replica.timed_request
         is_request = event[MESSAGE] == "progress"

@@ -6,9 +6,11 @@ from collections.abc import Sequence
 from itertools import combinations
 from typing import TYPE_CHECKING
 
-from engine.base.duration import brief_duration, format_moment
+from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.plural import plural
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.statements import Statement, by_rule
+from scenarios.common.reason_facts import faults_of
 from scenarios.pow.chain import BlockRecord, short_id
 from scenarios.pow.cluster import miner, running_miners
 from scenarios.pow.forks import fork_height_of, found_at
@@ -54,16 +56,19 @@ def describe_lag(node: Miner, tree: BlockTree, tip: BlockRecord) -> Statement:
     """Compare the branch of `node` with that of `tip` in `tree`, which has at least as much work."""
     own, other = node.tree.tip, short_id(tip.id)
     if own.work == tip.work:
+        had_own_first = node.arrivals.get(own.id, 0) <= node.arrivals.get(tip.id, NEVER)
         return by_rule(
-            "In a tie, a node keeps the branch that it had first.",
+            "In a tie, a node keeps the branch that it had first." if had_own_first else "",
             f"{node.name} stays on {short_id(own.id)}, which has as much work as {other}.",
         )
     first = first_missing_block(node, tree, tip)
-    lack = f"{node.name} is at height {own.height:,}{'' if tree.is_active(own) else ' on another branch'}, and lacks"
-    if first is None or first.id == tip.id:
-        return by_rule(WORK_RULE, f"{lack} {other} (height {tip.height:,}).")
+    position = f"{node.name} is at height {own.height:,}{'' if tree.is_active(own) else ' on another branch'}"
+    if first is None:
+        return Statement(f"{position}, although it has {other} (height {tip.height:,}).")
+    if first.id == tip.id:
+        return by_rule(WORK_RULE, f"{position}, and lacks {other} (height {tip.height:,}).")
     blocks = f"{short_id(first.id)} (height {first.height:,}), which leads to {other} (height {tip.height:,})"
-    return by_rule(WORK_RULE, f"{lack} {blocks}.")
+    return by_rule(WORK_RULE, f"{position}, and lacks {blocks}.")
 
 
 def first_missing_block(node: Miner, tree: BlockTree, tip: BlockRecord) -> BlockRecord | None:
@@ -111,7 +116,7 @@ def explain_reorg(evidence: RunEvidence, node: Miner, reorg: PastReorg) -> Point
     left, joined = tree.records[reorg.left], tree.records[reorg.joined]
     height = left.height - reorg.depth
     if joined.work <= left.work:
-        yield _describe_switch_in_tie(evidence, node, joined, reorg.time)
+        yield _describe_switch_without_gain(evidence, node, left, joined, reorg.time)
         return
     easier = "" if joined.height > left.height else " with less work"
     yield by_rule(
@@ -129,12 +134,27 @@ def explain_reorg(evidence: RunEvidence, node: Miner, reorg: PastReorg) -> Point
         yield from _explain_split(evidence, first_reverted, branch[-1])
 
 
-def _describe_switch_in_tie(evidence: RunEvidence, node: Miner, joined: BlockRecord, time: int) -> Statement:
+def _describe_switch_without_gain(
+    evidence: RunEvidence, node: Miner, left: BlockRecord, joined: BlockRecord, time: int
+) -> Statement:
+    """Say why `node` has switched at `time` (µs) from `left` to `joined`, which has no more work."""
+    if has_ended_attack(evidence, node.id, time):
+        rule = "An attacker that turns honest keeps its branch only if it has more work."
+        return by_rule(rule, f"The branch of {node.name} had no more work than the public one.")
     finder, gamma = evidence.sim.agents[joined.body.miner], evidence.sim.params.gamma
-    if gamma and node.arrivals.get(joined.id) == time:  # a former attacker switches to a block that it already had
+    attacks = faults_of(evidence, finder.id, time, FaultKind.BYZANTINE)
+    was_selfish = any(span.value == "selfish" and span.start.time <= time for span in attacks)
+    if gamma and was_selfish and joined.work == left.work and node.arrivals.get(joined.id) == time:
         return by_rule(
             f"In a tie, a node switches to a selfish miner's block with the probability gamma={gamma:g}.",
             f"{node.name} switched to {short_id(joined.id)} of {finder.name}.",
         )
-    rule = "An attacker that turns honest keeps its branch only if it has more work."
-    return by_rule(rule, f"The branch of {node.name} had no more work than the public one.")
+    return Statement(
+        f"At {format_moment(time)}, {node.name} switched from {short_id(left.id)} to {short_id(joined.id)}, which had "
+        f"{'as much' if joined.work == left.work else 'less'} work."
+    )
+
+
+def has_ended_attack(evidence: RunEvidence, agent: int, time: int) -> bool:
+    """Return whether a Byzantine mode of `agent` has ended at exactly `time` (µs)."""
+    return any(span.end and span.end_time == time for span in faults_of(evidence, agent, time - 1, FaultKind.BYZANTINE))

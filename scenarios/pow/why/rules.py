@@ -66,7 +66,11 @@ def _fork(evidence: RunEvidence, noted: Noted[notes.Fork]) -> Points:
 def _describe_private_block(node: Miner, noted: Noted[Any]) -> Statement:
     if isinstance(node.strategy, faults.Withholder):
         return by_rule(attacks.WITHHOLDER_RULE, f"{node.name} then had {plural(len(node.hidden), 'withheld block')}.")
-    return by_rule(attacks.SELFISH_RULE if isinstance(node.strategy, faults.Selfish) else attacks.PRIVATE_BRANCH_RULE)
+    if isinstance(node.strategy, faults.Selfish):
+        return by_rule(attacks.SELFISH_RULE)
+    if isinstance(node.strategy, faults.DoubleSpender):
+        return by_rule(attacks.PRIVATE_BRANCH_RULE)
+    return Statement(f"{node.name} then had {plural(len(node.hidden), 'private block')}.")
 
 
 def _reorg(evidence: RunEvidence, noted: Noted[notes.Reorg]) -> Points:
@@ -103,10 +107,13 @@ def _latest_block(node: Miner) -> BlockRecord:
 def _revealed(evidence: RunEvidence, noted: Noted[notes.Revealed]) -> Points:
     node = miner(evidence.sim, noted.agent)
     wins = [one for one in evidence.notes(notes.DoubleSpendWins, noted.time) if one.index == noted.index]
+    progress = f"{node.name} had reached height {noted.data.height:,} at {format_moment(noted.time)}."
     if wins:
         yield wins[-1]
-    elif not isinstance(node.strategy, faults.Selfish) or not node.strategy.reveals:
+    elif branches.has_ended_attack(evidence, node.id, noted.time):
         yield by_rule("When an attack ends, its miner publishes a private branch that has more work.")
+    elif not isinstance(node.strategy, faults.Selfish):
+        yield progress
     elif node.hidden:
         yield by_rule(
             "While a selfish miner is well ahead, it answers each public block with a rival, and keeps its lead.",
@@ -117,11 +124,16 @@ def _revealed(evidence: RunEvidence, noted: Noted[notes.Revealed]) -> Points:
             "When the others catch up with a selfish miner, it publishes its branch and starts a race.",
             f"They reached height {noted.data.height:,}, and {node.name} learned of it at {format_moment(noted.time)}.",
         )
+    elif _has_stale_block(node, noted.data.height - 1):
+        rule = "A selfish miner publishes its whole branch when that leads a rival by one block, and so wins."
+        yield by_rule(rule, progress)
     else:
-        yield by_rule(
-            "A selfish miner publishes its whole branch when that leads a rival by one block, and so wins.",
-            f"{node.name} had reached height {noted.data.height:,} at {format_moment(noted.time)}.",
-        )
+        yield progress
+
+
+def _has_stale_block(node: Miner, height: int) -> bool:
+    """Return whether `node` has stored a block at `height` that is not on its own branch."""
+    return any(block.height == height and not node.tree.is_active(block) for block in node.tree.records.values())
 
 
 def _has_rival(node: Miner, height: int) -> bool:

@@ -20,7 +20,7 @@ from scenarios.common.quorum_reasons import (
 )
 from scenarios.raft import cluster
 from scenarios.raft.server import Server
-from scenarios.raft.stores import Answer, Ask, Client, Redirect
+from scenarios.raft.stores import NOBODY, Answer, Ask, Client, Redirect
 from scenarios.raft.why import replication
 
 if TYPE_CHECKING:
@@ -86,8 +86,10 @@ def pending_request(evidence: RunEvidence, client: Client) -> Points:
         yield from _held_request(evidence, client, one_of(Server, sim, last.receiver))
     elif not delivered(redirects):
         yield redirects._replace(about="for the last attempt")
-    else:
+    elif delivered(redirects)[-1].message.leader == NOBODY:
         yield by_rule("Only a leader serves requests.", f"{sim.names[last.receiver]} had no leader to name.")
+    else:
+        yield f"{sim.names[last.receiver]} named {sim.name_of(delivered(redirects)[-1].message.leader)} as the leader."
 
 
 def _held_request(evidence: RunEvidence, client: Client, server: Server) -> Points:

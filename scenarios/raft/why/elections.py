@@ -156,6 +156,8 @@ def election_start(evidence: RunEvidence, note: Noted[notes.Stands]) -> Points:
         rule = f"With PreVote, a server raises its term only if {quorum} would vote for it."
         yield by_rule(rule, f"{server.name} had those at {now}.")
         yield from earlier
+    elif event[KIND] != Kind.TIMER:
+        yield f"{server.name} started its campaign at {now}."
     elif server.ctx.is_timer_fired:
         yield f"The command fire made the election timer of {server.name} expire at {now}."
     else:
@@ -276,6 +278,8 @@ def _refusals(evidence: RunEvidence, requests: dict[int, MessageFate], answers: 
         if (vote is None and server.mode != HONEST) or (vote is not None and vote.granted):
             continue
         if vote is None:
+            if not server.may_disregard(delivery.sender, request):
+                continue
             timeout = brief_duration(server.min_election_timeout)
             rule = f"A server may ignore a candidate for {timeout} after it hears from a leader."
         elif vote.term > request.term or (request.tentative and vote.term == request.term):

@@ -118,8 +118,10 @@ def _configuration_changed(evidence: RunEvidence, note: Noted[notes.Changes]) ->
         yield by_rule(replication.LEARNER_RULE, f"That applied to {evidence.names(learners)} at {now}.")
     if leader.params.membership == "joint":
         rule = "A leader changes the voters through a joint configuration, which needs the old and the new majority."
-    else:
+    elif leader.params.membership == "single":
         rule = "A leader adds or removes one voter at a time, so that the old and the new majorities overlap."
+    else:
+        rule = ""
     yield by_rule(rule, f"From {now} on, a quorum needed {replication.describe_quorum(leader.members)}.")
 
 

@@ -46,7 +46,7 @@ def stopped_agent(evidence: RunEvidence, agent: Agent) -> Points:
         yield from status.stopped_manager(evidence, agent)
     elif isinstance(agent, Worker):
         yield from _stopped_worker(evidence, agent)
-    else:
+    elif isinstance(agent, Client):
         yield by_rule(RESUME_RULE)
 
 

@@ -8,6 +8,7 @@ from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.scaling.faults import RESULT_COPIES
 from scenarios.scaling.manager import Manager
+from scenarios.scaling.params import UTILIZATION_POLICIES
 from scenarios.scaling.sizing import mean_utilization, utilization_reports
 from scenarios.scaling.why import autoscaler, health, tasks
 from scenarios.scaling.worker import Worker
@@ -36,7 +37,7 @@ def attack(evidence: RunEvidence, agent: Agent) -> Points:
 
 def _liar(evidence: RunEvidence, manager: Manager, liar: Worker) -> Points:
     policy, lie = manager.sizer.policy, f"{liar.name} always reports 100%."
-    if policy not in autoscaler.UTILIZATION_POLICIES:
+    if policy not in UTILIZATION_POLICIES:
         yield by_rule(f"The {policy} policy does not use the reported utilization.", lie)
         return
     pool = manager.active_workers()

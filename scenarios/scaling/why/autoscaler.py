@@ -14,6 +14,7 @@ from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import clock_moment, faults_of, latest_note
 from scenarios.scaling import notes, waiting
 from scenarios.scaling.manager import Manager
+from scenarios.scaling.params import UTILIZATION_POLICIES
 from scenarios.scaling.policies import TOLERANCE
 from scenarios.scaling.why import load, obstacles
 from scenarios.scaling.why.names import manager_name
@@ -25,7 +26,6 @@ if TYPE_CHECKING:
     from scenarios.scaling.records import WorkerRecord
 
 
-UTILIZATION_POLICIES = ("target-utilisation", "budget")
 REPORT_RULE = "The autoscaler cannot check the utilization that a heartbeat reports."
 
 
@@ -38,6 +38,8 @@ def policy_rule(manager: Manager) -> str:
         return f"{every} sizes the pool for {target:g} open tasks per worker."
     if manager.sizer.policy == "predictive":
         return f"{every} sizes the pool for the forecast arrivals at {target:.0%} utilization, plus the backlog."
+    if manager.sizer.policy not in UTILIZATION_POLICIES:
+        return ""
     low, high = target * (1 - TOLERANCE), target * (1 + TOLERANCE)
     return f"{every} sizes the pool for {target:.0%} utilization. It tolerates {low:.0%} to {high:.0%}."
 

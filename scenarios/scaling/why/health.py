@@ -51,7 +51,9 @@ def suspicion_rule(manager: Manager) -> str:
     suspects = f"{manager_name(manager, starts_sentence=True)} suspects a worker"
     if manager.detector == "timeout":
         return f"{suspects} after {manager.params.timeout:g}s without a heartbeat."
-    return f"{suspects} once its heartbeat is far later than usual (φ ≥ {manager.params.phi:g})."
+    if manager.detector == "phi":
+        return f"{suspects} once its heartbeat is far later than usual (φ ≥ {manager.params.phi:g})."
+    return ""
 
 
 def start_up(evidence: RunEvidence, worker: int, end: str = "") -> Points:
@@ -137,6 +139,8 @@ def ejection_rule(manager: Manager, why: str) -> str:
         )
     if why == "flaps":
         return f"A worker may not register again after {MAX_DEATH_STREAK} leases in a row have expired unrenewed."
+    if why != "slow":
+        return ""
     if not eject:
         return "With eject=0, a worker stays however slow its tasks are."
     return f"A worker is ejected when a result brings its average to {eject:g}× the expected time."
@@ -201,11 +205,13 @@ def ejection(evidence: RunEvidence, note: Noted[notes.Ejected]) -> Points:
         times = " and ".join([format_moment(one.time) for one in deaths])
         yield by_rule(rule, times and f"{name} was declared dead at {times}.")
         yield from deaths[-1:]
-    else:
+    elif why == "slow":
         yield by_rule(rule, f"{name} reached {format_decimal(note.data.pace / 1000)}× at {format_moment(note.time)}.")
         event = evidence.event(note.index)
         worked = event[MESSAGE].worked if event and isinstance(event[MESSAGE], messages.Result) else 0
         yield tasks.delayed_work(evidence, worker, note.time - worked)
+    else:
+        yield by_rule(rule, f"{name} was ejected at {format_moment(note.time)}.")
 
 
 def registration(evidence: RunEvidence, note: Noted[notes.Ready]) -> Points:

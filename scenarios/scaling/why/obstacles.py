@@ -11,6 +11,7 @@ from engine.base.plural import abbreviate_list, plural
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.scaling import cluster
 from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.params import UTILIZATION_POLICIES
 from scenarios.scaling.policies import TOLERANCE
 from scenarios.scaling.sizing import mean_utilization, utilization_reports
 
@@ -71,7 +72,7 @@ def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
             (f"{tasks} need only {needed}", f"{needed} recommended"),
             lambda: by_rule(f"The autoscaler allows {params.target:g} open tasks per worker."),
         )
-    return _utilization_obstacle(manager)
+    return _utilization_obstacle(manager) if sizer.policy in UTILIZATION_POLICIES else None
 
 
 def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:

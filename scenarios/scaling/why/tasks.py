@@ -151,7 +151,9 @@ def _failed_attempt(evidence: RunEvidence, note: Noted[notes.Retry | notes.DeadL
         first = [one.sent for one in assignments if one.message.turn]  # a resend has no turn
         start = f"sent to {name} at {format_moment(first[-1])}, and " if first else ""
         rule = f"A task is reclaimed once its result is {brief_duration(overdue_limit(manager))} overdue."
-        yield by_rule(rule, f"Task {task} was {start}reclaimed at {time}.")
+        yield by_rule(
+            rule if note.data.why == notes.TASK_OVERDUE else "", f"Task {task} was {start}reclaimed at {time}."
+        )
         yield from missing_result(evidence, manager, worker, task)
 
 

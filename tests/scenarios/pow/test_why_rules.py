@@ -5,7 +5,7 @@ import pytest
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.pow import notes
 from scenarios.pow.why.agents import explain_stopped_miner
-from scenarios.pow.why.branches import describe_lag
+from scenarios.pow.why.branches import describe_lag, explain_reorg
 from tests.scenarios.pow.support import branch_on, mine_blocks, quiet_run, receive_blocks
 from tests.support.guilty_faults import history_of
 from tests.support.handlers import timer_delay
@@ -52,6 +52,21 @@ def test_the_block_rate_after_a_crash_and_a_slowdown():
     sim.apply("slow miner-1 2x")
     rate, *_ = explain_stopped_miner(RunEvidence(sim), sim.agents[1])
     assert_states(rate.text, "{} of the initial total", block_rate(sim.agents[0]) / initial, within=0.03)
+
+
+@pytest.mark.parametrize("gamma", [0, 0.5])
+def test_a_switch_in_a_tie_by_an_unknown_rule_gets_only_the_facts(gamma):
+    sim = quiet_run(gamma=gamma)
+    node, peer = sim.agents[1:3]
+    [first], [second] = branch_on(node, node.tree.tip, 1), branch_on(node, node.tree.tip, 1, miner=peer.id)
+    receive_blocks(node, first)
+    receive_blocks(peer, first)
+    sim.run(until=sim.seconds + 0.01)
+    receive_blocks(node, second)
+    node.switch_to_tip(node.tree.records[second.id], peer.id)
+    [switch] = explain_reorg(RunEvidence(sim), node, node.reorgs[-1])
+    assert (switch.rule, switch.facts.endswith("which had as much work.")) == ("", True)
+    assert describe_lag(node, peer.tree, peer.tree.tip).rule == ""
 
 
 def test_a_node_keeps_its_branch_in_a_tie_and_switches_to_more_work():
