@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 
 from engine.base.plural import plural
@@ -45,7 +46,7 @@ class RoundReasons:
         """Return whether the manager has excluded the bid of `bidder`."""
         return self._record.valid_bids is not None and bidder not in self._valid_bids
 
-    def adjustment(self, bidder: int) -> str:
+    def adjustment(self, bidder: int, places: int = 2) -> str:
         """Return the text that follows a bid which was ignored or weighted by trust, and otherwise ""."""
         if self.is_ignored(bidder):
             if not self._is_better(self._limit, self.amount(bidder)):
@@ -53,7 +54,7 @@ class RoundReasons:
             return f"{'<' if self._is_sale else '>'} {self._limit_name} {self._limit:.2f}"
         if bidder not in self._record.trust:
             return ""
-        return f"{'×' if self._is_sale else '÷'} {self._trust_text(bidder)} = {self._weighted(bidder):.2f}"
+        return f"{'×' if self._is_sale else '÷'} {self._trust_text(bidder)} = {self._weighted(bidder):.{places}f}"
 
     def passed_over(self) -> list[int]:
         """Return the bidders that would have come first or second, had their bids counted in full."""
@@ -108,14 +109,14 @@ class RoundReasons:
             only = "only bid" if len(record.bids) == 1 else "only valid bid"
             return f"the {only} was {self.amount(winner):.2f}; price = {self.price_source()}"
         rival = self.ranking[1]
-        rival_bid = f"{self._name_of(rival)}'s {self._bid_text(rival)}"
+        places = _places_that_differ(self._weighted(winner), self._weighted(rival))
+        own_bid, rival_bid = self._bid_text(winner, places), f"{self._name_of(rival)}'s {self._bid_text(rival, places)}"
         if self._weighted(winner) == self._weighted(rival):
-            win = f"its bid {self._bid_text(winner)} tied with {rival_bid}, and the lower id wins"
+            win = f"its bid {own_bid} tied with {rival_bid}, and the lower id wins"
         elif record.rule == "english":
             win = "last remaining bidder"
         else:
-            looks_equal = round(self._weighted(winner), 2) == round(self._weighted(rival), 2)
-            win = f"its bid {self._bid_text(winner)} {'narrowly beat' if looks_equal else 'beat'} {rival_bid}"
+            win = f"its bid {own_bid} beat {rival_bid}"
             if record.rule == "second-price" and record.price == self._weighted(rival):
                 return f"{win}, which sets the price"
         return f"{win}; price = {self.price_source()}"
@@ -136,8 +137,8 @@ class RoundReasons:
         if len(bidders) > MAX_PASSED_OVER:
             yield f"{plural(len(bidders) - MAX_PASSED_OVER, 'more bid')} ignored or weighted"
 
-    def _bid_text(self, bidder: int) -> str:
-        return f"{self.amount(bidder):.2f} {self.adjustment(bidder)}".rstrip()
+    def _bid_text(self, bidder: int, places: int = 2) -> str:
+        return f"{self.amount(bidder):.{places}f} {self.adjustment(bidder, places)}".rstrip()
 
     def _trust_text(self, bidder: int) -> str:
         return f"trust {round(100 * self._record.trust[bidder], 1):g}%"
@@ -155,3 +156,8 @@ class RoundReasons:
     @property
     def _limit_name(self) -> str:
         return "reserve" if self._is_sale else "ceiling"
+
+
+def _places_that_differ(one: float, other: float) -> int:
+    """Return the fewest decimal places, at least two, that tell two amounts apart. Equal amounts get two."""
+    return next((places for places in range(2, sys.float_info.dig) if round(one, places) != round(other, places)), 2)

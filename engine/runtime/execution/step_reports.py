@@ -23,7 +23,7 @@ def describe_effect(command: c.Command) -> str:
     """Describe a step, a change of holds or a waiting crash, for the Events pane. Return "" for other commands."""
     match command:
         case c.CrashAt(who, point):
-            return f"{who} will crash at the point “{point}”" if point else f"No crash of {who} waits any longer"
+            return f"{who} will crash at the point “{point}”" if point else f"Cancelled any pending crash of {who}"
         case c.Hold(target):
             return f"Holding {_describe_target(target)}"
         case c.Unhold(target):

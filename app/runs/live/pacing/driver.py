@@ -1,8 +1,8 @@
 """Advances a run in short slices between frames, at the speed that the user has chosen.
 
 The driver runs in the asyncio event loop. A slice takes a few milliseconds, and ends early when the loop has other
-work. The driver then sleeps until that work is done, because a key passes through many callbacks: a slice between each
-two of them tripled key latency. A separate thread was no better.
+work. The driver then sleeps until that work is done, because a key passes through many callbacks, and a slice between
+each two of them would delay it. A separate thread would delay it too, because it competes for the interpreter lock.
 """
 
 from __future__ import annotations
