@@ -68,11 +68,5 @@ report() {
   [ ! -s "$scratch/failed" ]
 }
 
-# Prints the runs that must have the same digest everywhere: a scenario and its options, from each scenario's case.py.
-digest_runs() {
-  "$root/.venv/bin/python" -c '
-from tests.support.cases import cases
-for name, case in cases().items():
-    for options in case.digest_runs:
-        print(name, options)'
-}
+# Prints the runs that must have the same digest and metrics everywhere, in the format that digests.py reads.
+digest_runs() { "$root/.venv/bin/python" -m tests.support.digest_runs; }

@@ -1,17 +1,22 @@
-"""Print the digest of each run on standard input. A line holds the arguments of `swarmscope run`."""
+"""Print the digest and the metrics of each run on standard input.
+
+A line holds the arguments of `swarmscope run`, and then each command of its script after a tab.
+"""
 
 import json
 import sys
 from contextlib import redirect_stdout
-from io import StringIO
+from io import BytesIO, StringIO, TextIOWrapper
 
 from app.entry.commandline.cli import main
 
-for arguments in sys.stdin.read().splitlines():
+for line in sys.stdin.read().splitlines():
+    arguments, *script = line.split("\t")
+    sys.stdin = TextIOWrapper(BytesIO("\n".join(script).encode()), encoding="utf-8")
     with redirect_stdout(StringIO()) as output:
-        status = main(["run", *arguments.split(), "--seed", "7", "--json"])
-    if status:
-        sys.exit(f"swarmscope run {arguments} exited with status {status}")
+        status = main(["run", *arguments.split(), *(["--script", "-"] if script else []), "--json"])
+    if status not in (0, 1):  # random parameters and faults may violate an invariant
+        sys.exit(f"swarmscope run {line} exited with status {status}")
     result = json.loads(output.getvalue())
     sides = [result] if "digest" in result else result.values()
-    print(arguments, *[side["digest"] for side in sides])
+    print(line, status, json.dumps([(side["digest"], side["metrics"]) for side in sides]))

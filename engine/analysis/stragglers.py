@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter, defaultdict, deque
 from collections.abc import Iterator
 from functools import partial
@@ -130,7 +131,9 @@ class Stragglers(TraceDetector):
         if tail is None or agent in window.slow_agents:
             return
         surprises = [tail.surprise(task.duration) - EXTRA_TASK_PENALTY for task in tasks]
-        surprise, first = max([(sum(surprises[first:]) + EXTRA_TASK_PENALTY, first) for first in range(len(tasks))])
+        surprise, first = max(
+            [(math.fsum(surprises[first:]) + EXTRA_TASK_PENALTY, first) for first in range(len(tasks))]
+        )
         if surprise < min_surprise(window, agent):
             return
         duration = max([task.duration for task in tasks[first:]])

@@ -15,6 +15,7 @@ from msgspec import Struct
 
 from engine.analysis.window import LOST, TIMER, TracePoint, Window, timer_kind
 from engine.analysis.work import Activity
+from engine.base.portable_math import power
 from engine.declarations.describe import kind_of
 from engine.runtime.events import CAUSE, KIND, MESSAGE, TARGET, TIME, Event
 
@@ -112,7 +113,7 @@ class UnfinishedRequests:
             share = (min(finished, asked) + 1) / (asked + 2)
             if finished > MAX_TASKS_PER_REQUEST * asked or share < MIN_FINISHED_SHARE:
                 continue
-            unlikely = [one for one in backlogs if (1 - share) ** one.requests <= MAX_UNFINISHED_CHANCE]
+            unlikely = [one for one in backlogs if power(1 - share, one.requests) <= MAX_UNFINISHED_CHANCE]
             yield from filter(self._is_not_due_to_network, unlikely)
 
     def _is_not_due_to_network(self, backlog: Backlog) -> bool:

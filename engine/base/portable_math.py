@@ -1,13 +1,16 @@
-"""Logarithm, exponential and normal quantile from basic arithmetic, so that they round the same on every machine.
+"""Logarithm, exponential, power and normal quantile that round the same on every machine.
 
-The C library's log and exp may differ in the last bit from one platform to the next, and one microsecond of
+The C library's log, exp and pow may differ in the last bit from one platform to the next, and one microsecond of
 difference would make two runs with the same seed diverge.
 """
 
 from __future__ import annotations
 
 import math
+from decimal import ROUND_HALF_EVEN, Context, Decimal
+from functools import lru_cache
 
+_DECIMALS = Context(prec=50, rounding=ROUND_HALF_EVEN)
 _SQRT_HALF = 0.7071067811865476
 _LN2_HIGH = 0.6931471803691238  # 33 significant bits: exact when multiplied by an exponent
 _LN2_LOW = 1.9082149292705877e-10
@@ -63,6 +66,15 @@ def exp(x: float) -> float:
     for k in range(18, 0, -1):
         total = 1.0 + total * r / k
     return math.ldexp(total, n)
+
+
+@lru_cache(maxsize=256)  # a backoff asks for the same few powers for every message
+def power(base: float, exponent: float) -> float:
+    """Return `base` ≥ 0 to the power of `exponent`. The operator `**` calls the C library for floats.
+
+    It rounds only once, from 50 decimal digits, so it nearly always equals the result of a good C library.
+    """
+    return float(_DECIMALS.power(Decimal(base), Decimal(exponent))) if exponent else 1.0
 
 
 def normal_quantile(p: float) -> float:

@@ -11,6 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from engine.base.portable_math import power
+
 MARGINS = (0.0, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6)  # the margins from which adaptive bidders learn the best
 
 
@@ -29,7 +31,7 @@ def equilibrium_bid(
     if rule != "first-price" or (rising and worth <= reserve):
         return worth
     if rising:
-        return worth * (bidders - 1) / bidders + reserve * (reserve / worth) ** (bidders - 1) / bidders
+        return worth * (bidders - 1) / bidders + reserve * power(reserve / worth, bidders - 1) / bidders
     return worth + (highest - worth) / bidders
 
 

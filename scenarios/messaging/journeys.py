@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import math
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
+from engine.base.portable_math import power
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Journeys, Share, Stay, Words
 from engine.base.viewdata.passages import DROPPED
@@ -155,7 +157,9 @@ def _display_window(params: MessagingParams) -> int:
     elif params.delivery == "at-most-once":
         timeouts = 1
     else:
-        timeouts = 1.1 * sum([params.backoff**attempt for attempt in range(min(ATTEMPTS_SHOWN, params.retries + 1))])
+        timeouts = 1.1 * math.fsum(
+            [power(params.backoff, attempt) for attempt in range(min(ATTEMPTS_SHOWN, params.retries + 1))]
+        )
     return round(timeouts * params.timeout * SECOND)
 
 

@@ -6,6 +6,7 @@ from math import fsum
 from typing import Annotated, Literal
 
 from engine.base.duration import SECOND
+from engine.base.portable_math import power
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import NetworkParams, param
 
@@ -88,4 +89,4 @@ class MessagingParams(NetworkParams, frozen=True, kw_only=True):
     def retry_period_us(self) -> int:
         """The time from a message's first attempt on one hop until it becomes a dead letter."""
         attempts = min(MAX_SUMMED_ATTEMPTS, self.retries + 1)
-        return round(fsum([self.backoff**attempt for attempt in range(attempts)]) * self.timeout * SECOND)
+        return round(fsum([power(self.backoff, attempt) for attempt in range(attempts)]) * self.timeout * SECOND)

@@ -7,6 +7,7 @@ from math import fsum
 
 from engine.base.duration import seconds
 from engine.base.plural import abbreviate_list
+from engine.base.portable_math import power
 from engine.declarations.decorators import counter, hears, metric, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
@@ -30,7 +31,7 @@ OPEN, REJECTED, ACCEPTED = range(3)  # the outcomes of an offer
 def jain_index(values: Sequence[float]) -> float | None:
     """Return Jain's fairness index: 1 if all `values` are equal, 1/n if only one is above 0, and None if none is."""
     squares = fsum([value * value for value in values])
-    return fsum(values) ** 2 / (len(values) * squares) if squares else None
+    return power(fsum(values), 2) / (len(values) * squares) if squares else None
 
 
 def current_deadlocks(sim: Simulation) -> list[list[int]]:

@@ -12,6 +12,7 @@ A double-spender gives up when its chance of success falls below one in a millio
 
 from __future__ import annotations
 
+import math
 from typing import TYPE_CHECKING, cast
 
 from msgspec.structs import replace
@@ -296,7 +297,7 @@ class DoubleSpender(PrivateMining):
 
 def hash_power_share(miner: Miner) -> float:
     """Return the miner's share of the hash power. A real miner can estimate the total from the block rate."""
-    total = sum(other.power for other in cast("list[Miner]", world_of(miner).alive()))
+    total = math.fsum(other.power for other in cast("list[Miner]", world_of(miner).alive()))
     return miner.power / total if total else 0.0
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 from itertools import takewhile
 from typing import Any, ClassVar
@@ -229,7 +230,7 @@ class PowMetrics(Scenario):
     @metric(unit="hashes", cumulative=True)
     def hashes(self, sim: Simulation) -> int:
         """hashes computed by all miners; the expected number if mining is sampled"""
-        return round(sum(node.hashes_done() for node in miners(sim)))
+        return round(math.fsum(node.hashes_done() for node in miners(sim)))
 
     @metric(is_share=True, cumulative=True)
     def revenue_share(self, sim: Simulation) -> dict[str, float]:

@@ -6,6 +6,8 @@ curve. Payments do not affect how blocks are found, propagated or chosen.
 
 from __future__ import annotations
 
+import math
+
 from engine.base.viewdata.formatting import format_decimal, format_metric
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from engine.simulation import Simulation
@@ -119,7 +121,7 @@ def _fork_theories(sim: Simulation) -> list[Theory]:
         minus_one = params.retarget_intervals == "minus-one"
         _, find_interval = formulas.retargeted_intervals(shares, find_interval, delay, params.retarget, minus_one)
     elif changed:
-        find_interval /= sum([node.power for node in cluster.miners(sim) if sim.lifecycle.is_alive(node.id)])
+        find_interval /= math.fsum([node.power for node in cluster.miners(sim) if sim.lifecycle.is_alive(node.id)])
     stale = formulas.stale_rate(shares, delay / find_interval)
     forked = formulas.forked_heights(shares, delay / find_interval)
     values = stale, forked, formulas.block_interval(shares, find_interval, delay)

@@ -125,6 +125,55 @@ def test_simulation_code_uses_no_clock_or_io() -> None:
     assert calls == set()
 
 
+EXACT_MATH = {
+    *("ceil", "comb", "floor", "gcd", "isqrt", "lcm", "perm", "trunc"),
+    *("frexp", "fsum", "ldexp", "prod", "sqrt"),
+    *("inf", "isclose", "isfinite", "isinf", "isnan", "nan", "pi"),
+}
+"""The names in `math` that give the same bits on every platform."""
+
+ONLY_DISPLAYED = re.compile(r"(theory|views)\.py$|^engine/views/|^scenarios/pow/formulas.py|/sweep/statistics.py")
+"""The modules whose numbers decide nothing in a run."""
+
+EXACT_POWERS = {
+    "engine/analysis/outliers.py": {"self.median"},
+    "engine/protocols/detectors.py": {"expected - quarter", "expected + quarter"},
+    "scenarios/blackboard/identification.py": {"likelihood_ratio"},
+    "scenarios/common/jury.py": {"right", "1 - right"},
+    "scenarios/delegation/scenario.py": {"params.span", "self.span"},
+    "scenarios/generals/params.py": {"self.generals"},
+    "scenarios/gossip/membership.py": {"PROBABILITY_ONE", "PROBABILITY_ONE - reply_rate"},
+    "scenarios/hierarchy/delegator.py": {"self.params.span"},
+    "scenarios/hierarchy/jobs.py": {"params.span"},
+    "scenarios/hierarchy/layout.py": {"self.span"},
+}
+"""The bases of `**` that are integers or fractions, apart from literals."""
+
+
+def platform_dependent_math(tree: ast.Module) -> Iterator[str]:
+    """Yield each function of the C library that a module uses, and the base of each power that may call it."""
+    for node in ast.walk(tree):
+        match node:
+            case ast.BinOp(ast.Constant(int()), ast.Pow()):
+                pass
+            case ast.BinOp(base, ast.Pow()) | ast.AugAssign(base, ast.Pow()) | ast.Call(ast.Name("pow"), [base, _]):
+                yield ast.unparse(base)
+            case ast.Attribute(ast.Name("math"), name) if name not in EXACT_MATH:
+                yield f"math.{name}"
+            case ast.ImportFrom("math", names):
+                yield from [f"math.{alias.name}" for alias in names if alias.name not in EXACT_MATH]
+
+
+def test_no_run_depends_on_the_rounding_of_the_c_library() -> None:
+    found = {
+        path.as_posix(): uses
+        for path, tree in modules("engine", "scenarios")
+        if not ONLY_DISPLAYED.search(path.as_posix())
+        and (uses := set(platform_dependent_math(tree)) - EXACT_POWERS.get(path.as_posix(), set()))
+    }
+    assert found == {}, "use engine/base/portable_math.py for floats"
+
+
 def test_no_pattern_repeats_a_group_possessively() -> None:
     """Python before 3.11.5 matches these wrongly. Use `possessive` of engine/base/patterns.py."""
     possessive_group = re.compile(r"(?<!\\)\)(?:[*+?]|\{[\d,]+\})\+")

@@ -1,10 +1,20 @@
 """Fixtures for the tests of the scenarios."""
 
+from collections.abc import Iterator
+
 import pytest
 
 from engine.runtime.observers import meters
 from engine.runtime.observers.meters import SERIES_POINTS
+from tests.support.float_sums import forbid_float_sums
 from tests.support.samples import FEW_SAMPLES
+
+
+@pytest.fixture(autouse=True)
+def _no_float_sums() -> Iterator[None]:
+    """Fail a test in which the engine or a scenario adds floats with `sum()`."""
+    with forbid_float_sums():
+        yield
 
 
 @pytest.fixture

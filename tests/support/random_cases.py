@@ -79,9 +79,10 @@ def draw_value(spec: ParamSpec, limits: tuple[float, float] | None, random: Rand
     """Draw a choice, or a number on a logarithmic scale from the declared range within `limits`."""
     if spec.choices or spec.type == "yes/no":
         return random.choice(spec.choices or (False, True))
+    lowest, highest = spec.low or 0, math.inf if spec.high is None else spec.high
     if limits is None:
-        limits = (0, 1) if spec.high <= 1 else (spec.default / SPREAD, spec.default * SPREAD)
-    low, high = max(spec.low, limits[0]), min(spec.high, limits[1])
+        limits = (0, 1) if highest <= 1 else (spec.default / SPREAD, spec.default * SPREAD)
+    low, high = max(lowest, limits[0]), min(highest, limits[1])
     if random.random() < END_SHARE or low == high:
         value = random.choice((low, high))
     elif spec.type == "integer" and high <= 20:

@@ -16,6 +16,7 @@ from typing import Any, Literal
 from msgspec import Struct
 
 from engine.base.errors import ParameterError
+from engine.base.portable_math import power
 from engine.base.streams import Stream
 from engine.declarations.params import ParamSpec, read_value
 
@@ -43,7 +44,7 @@ class Range(Struct, frozen=True):
         """Return the value at `fraction` (0 to 1) of the range, rounded to `digits` digits to keep commands short."""
         exact = self.low + (self.high - self.low) * fraction
         if self.scale == "log":
-            exact = self.low * (self.high / self.low) ** fraction
+            exact = self.low * power(self.high / self.low, fraction)
         value = min(max(float(f"{exact:.{digits}g}"), min(self.low, self.high)), max(self.low, self.high))
         return round(value) if self.is_integer else value
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import accumulate, pairwise
-from math import atan2, cos, pi, sin, sqrt
+from math import atan2, cos, fsum, pi, sin, sqrt
 
 from msgspec.structs import replace
 
@@ -27,9 +27,9 @@ def partitioned_layout(
     A ring is opened; other shapes are narrowed.
     """
     positions = layout.positions
-    order = sorted(groups, key=lambda group: (sum(positions[agent][0] for agent in group) / len(group), min(group)))
+    order = sorted(groups, key=lambda group: (fsum(positions[agent][0] for agent in group) / len(group), min(group)))
     weights = [max(_MIN_WEIGHT, len(group) / len(positions)) for group in order]
-    room = (FAR - NEAR - _GAP * (len(order) - 1)) / sum(weights)
+    room = (FAR - NEAR - _GAP * (len(order) - 1)) / fsum(weights)
     ends = list(accumulate(weight * room + _GAP for weight in weights))
     places: dict[int, Point] = {}
     sides = []

@@ -15,6 +15,7 @@ from scenarios.workflow.asl.values import PLACEHOLDER, from_text, is_number, is_
 
 MAX_RANGE_ITEMS = 1_000
 HASH_ALGORITHMS = ("MD5", "SHA-1", "SHA-256", "SHA-384", "SHA-512")
+_BASE64 = re.compile(r"[A-Za-z0-9+/]*={0,2}")
 
 TYPE_TESTS: dict[str, Callable[[Any], bool]] = {
     "a string": lambda value: isinstance(value, str),
@@ -105,7 +106,10 @@ def unique(items: list[Any]) -> list[Any]:
 
 
 def _base64_decode(text: str) -> str:
-    return base64.b64decode(text + "=" * (-len(text) % 4), validate=True).decode(errors="replace")
+    padded = text + "=" * (-len(text) % 4)
+    if not _BASE64.fullmatch(padded):  # the library's own checks and messages differ between Python versions
+        raise ValueError("the text is not valid Base64")
+    return base64.b64decode(padded).decode(errors="replace")
 
 
 def hash_of(data: Any, algorithm: str) -> str:

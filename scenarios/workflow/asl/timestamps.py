@@ -10,7 +10,8 @@ EPOCH = "2025-01-01T00:00:00Z"
 _START = datetime.fromisoformat(EPOCH)
 _MICROSECOND = timedelta(microseconds=1)
 _UNIX_OFFSET = (_START - datetime(1970, 1, 1, tzinfo=UTC)) // _MICROSECOND
-_TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)", re.ASCII)
+# The pattern excludes the hour 24, which `fromisoformat` accepts only from Python 3.14 on.
+_TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\dT([01]\d|2[0-3]):\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)", re.ASCII)
 
 
 def parse_timestamp(value: object) -> int | None:
@@ -18,15 +19,9 @@ def parse_timestamp(value: object) -> int | None:
     if not (isinstance(value, str) and _TIMESTAMP.fullmatch(value)):
         return None
     try:
-        return parse_iso(value)
+        return (datetime.fromisoformat(value) - _START) // _MICROSECOND
     except ValueError:
         return None
-
-
-def parse_iso(text: str) -> int:
-    """Return the virtual time of any ISO 8601 date or time in µs. The default zone is UTC. Raises ValueError."""
-    moment = datetime.fromisoformat(f"{text}-01-01" if len(text) == len("2025") else text)
-    return (moment.replace(tzinfo=moment.tzinfo or UTC) - _START) // _MICROSECOND
 
 
 def format_timestamp(time: int) -> str:

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from decimal import Decimal, localcontext
-from math import ulp
+from fractions import Fraction
+from math import sqrt, ulp
 from statistics import NormalDist
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.base.portable_math import exp, ln, normal_quantile
+from engine.base.portable_math import exp, ln, normal_quantile, power
 
 BITS = {
     ln: {
@@ -64,6 +65,16 @@ def test_exp_is_within_two_units_in_the_last_place(x: float) -> None:
     with localcontext() as context:
         context.prec = 50
         assert error_in_ulps(exp(x), Decimal(x).exp()) <= 2.0
+
+
+@pytest.mark.parametrize("base", [0.0, 0.1, 0.7, 1.05, 2.0, 9.9])
+def test_a_whole_power_is_rounded_correctly(base: float) -> None:
+    exponents = range(60)
+    assert [power(base, exponent) for exponent in exponents] == [float(Fraction(base) ** one) for one in exponents]
+
+
+def test_a_fractional_power_is_a_root() -> None:
+    assert (power(100, 0.5), power(2.0, 0.5)) == (10.0, sqrt(2.0))
 
 
 def test_one_and_zero_are_exact() -> None:

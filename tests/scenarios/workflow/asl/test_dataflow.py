@@ -79,6 +79,7 @@ def evaluate(expression):
         ("States.ArrayUnique(States.Array(1, true, 1, 2))", [1, True, 2]),
         ("States.Base64Encode('Data to encode')", "RGF0YSB0byBlbmNvZGU="),
         ("States.Base64Decode('RGF0YQ')", "Data"),
+        ("States.Base64Decode('YWJj=')", "States.IntrinsicFailure"),
         ("States.Hash('abc', 'SHA-1')", "a9993e364706816aba3e25717850c26c9cd0d89d"),
         ("States.JsonMerge($.rows[1], $.rows[0], false)", {"id": 1, "tag": "x", "extra": True}),
         ("States.MathAdd(States.MathRandom(4, 5), -1)", 3),
