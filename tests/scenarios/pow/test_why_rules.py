@@ -69,10 +69,12 @@ def test_a_switch_in_a_tie_by_an_unknown_rule_gets_only_the_facts(gamma):
     assert describe_lag(node, peer.tree, peer.tree.tip).rule == ""
 
 
-def test_a_node_keeps_its_branch_in_a_tie_and_switches_to_more_work():
+@pytest.mark.parametrize("has_lower_id", [False, True])
+def test_a_node_keeps_its_branch_in_a_tie_and_switches_to_more_work(has_lower_id):
     sim = quiet_run()
     node, peer = sim.agents[1:3]
-    own, rival = branch_on(node, node.tree.tip, 2), branch_on(node, node.tree.tip, 3, miner=peer.id)
+    branches = [branch_on(node, node.tree.tip, 3), branch_on(node, node.tree.tip, 3, miner=peer.id)]
+    (*own, _), rival = sorted(branches, key=lambda branch: branch[1].id, reverse=not has_lower_id)
     receive_blocks(node, *own)
     receive_blocks(peer, *rival[:2])
     rule = describe_lag(node, peer.tree, peer.tree.tip).text
