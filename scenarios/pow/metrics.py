@@ -11,8 +11,9 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND, seconds
 from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
 from engine.declarations.recent import Ratio
+from engine.declarations.sampled_metrics import Unsampled, measure_sampled
 from engine.declarations.scenario import Scenario
 from engine.protocols.ledger import Transfer
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
@@ -30,23 +31,6 @@ WINDOW_BLOCKS = 20  # the recent window, in block intervals
 BLOCK_INTERVAL = "block interval"  # a distribution, with a value for each block that extends the longest public chain
 REVERTED_BLOCKS = "reverted blocks"  # a counter, and a table of the latest ones with the start of their forks
 REMEMBERED_REVERTED_BLOCKS = 256
-SAMPLED_METRICS = (
-    "blocks_mined",
-    "height",
-    "stale_rate",
-    "heights_forked",
-    "reorgs",
-    "mean_block_interval",
-    "difficulty",
-    "tx_confirmed",
-    "attacker_revenue",
-    "propagation_p50",
-    "propagation_p90",
-    "double_spends_tried",
-    "double_spends_won",
-    "tx_pending",
-    "max_reorg_depth",
-)
 
 
 class PowMetrics(Scenario):
@@ -68,12 +52,12 @@ class PowMetrics(Scenario):
         "max_reorg_depth": "deepest reorg",
         "propagation_p90": "propagation p90",
         "heights_forked": "forked",
-        "revenue_share": "of main chain",
+        "revenue_share": Unsampled("of main chain"),
         "double_spends_tried": "double spends",
-        "rival_share": "rival blocks",
-        "hashes": "hashes",
-        "refused_blocks": "bad blocks",
-        "refused_transfers": "bad tx",
+        "rival_share": Unsampled("rival blocks"),
+        "hashes": Unsampled("hashes"),
+        "refused_blocks": Unsampled("bad blocks"),
+        "refused_transfers": Unsampled("bad tx"),
     }
 
     def __init__(self, params: Any = None) -> None:
@@ -192,7 +176,7 @@ class PowMetrics(Scenario):
         theory="about T·(1 + x(1 − Σ s²)), T = mean time between mined blocks, x = mean delay / T, "
         "s = a miner's share of the hash power; with retargeting every N blocks, "
         "N/(N−1) times the target, or N/(N−2) with retarget_intervals=minus-one",
-        recent=Ratio(lambda sim: (sim.seconds, cluster.canonical_chain(sim).tip.height)),
+        recent=Ratio(cluster.tip_time_and_height),
     )
     def mean_block_interval(self, sim: Simulation) -> float | None:
         """mean time between blocks of the canonical chain"""
@@ -215,7 +199,7 @@ class PowMetrics(Scenario):
 
     @metric(unit="tx")
     def tx_pending(self, sim: Simulation) -> int:
-        """transactions sent but not yet confirmed"""
+        """unconfirmed transactions in the live nodes' mempools and wallets, or on the canonical chain"""
         chain = cluster.canonical_chain(sim)
         ledger = chain.miner.tree.ledger
         known: dict[str, Transfer] = {}  # by id; most nodes have the same ones
@@ -224,6 +208,14 @@ class PowMetrics(Scenario):
             if node.wallet.outbox:
                 known |= {transfer.id: transfer for transfer in node.wallet.outbox.values()}
         waiting = sum([transfer.nonce >= ledger.nonce(transfer.sender) for transfer in known.values()])
+        return waiting + chain.tip.transfers - self.tx_confirmed(sim)
+
+    @live_metric(unit="tx", replaces="tx_pending")
+    def tx_unconfirmed(self, sim: Simulation) -> int:
+        """transactions sent but not yet confirmed, including those in the blocks of other branches"""
+        chain = cluster.canonical_chain(sim)
+        included = chain.miner.tree.ledger.nonce
+        waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in miners(sim)])
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
 
     @metric(unit="hashes", cumulative=True)
@@ -265,9 +257,8 @@ class PowMetrics(Scenario):
     refused_transfers = counter(notes.RefusedTransfer, "rejections of transactions, summed over nodes", unit="times")
 
     def sample(self, sim: Simulation) -> Mapping[str, float]:
-        """Return the metrics that are cheap enough to record as time series."""
-        names = (*self.foremost, *SAMPLED_METRICS)
-        return {name: value for name in names if (value := getattr(self, name)(sim)) is not None}
+        """Return the sampled metrics. Counts stay integers, which the default would convert."""
+        return {name: value for name, value in measure_sampled(self, sim).items() if isinstance(value, (int, float))}
 
     def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
         """Return the rows. Those of an attack are secondary without one, and so is a constant difficulty."""
