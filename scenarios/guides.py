@@ -1,7 +1,8 @@
 """Finds the guide to a scenario, and the faults that it suggests for a run.
 
 A built-in scenario's `guide.py` is imported on first use. It has the texts in `GUIDE`, and a function `faults`, which
-takes the agents and values from the run. Its `stages.py`, if it has one, declares `STAGES`.
+takes the agents and values from the run. Its `stages.py`, if it has one, declares `STAGES`, and its
+`scoreboard.py` declares `SCOREBOARD`.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from msgspec.structs import replace
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.scenario import Scenario
+from engine.declarations.scoreboard import Scoreboard
 from engine.declarations.stages import Stages
 from engine.simulation import Simulation
 from scenarios.launch import launch_sides
@@ -62,6 +64,14 @@ def stages_of(kind: type[Scenario]) -> Stages:
         import_module(f"{package}.stages").STAGES if package and find_spec(f"{package}.stages") else Stages()
     )
     return stages
+
+
+def scoreboard_of(kind: type[Scenario]) -> Scoreboard:
+    """Return what Metrics shows of `kind`, beyond its work. Only built-in scenarios declare anything."""
+    package = _built_in_package(kind)
+    is_declared = package and find_spec(f"{package}.scoreboard")
+    scoreboard: Scoreboard = import_module(f"{package}.scoreboard").SCOREBOARD if is_declared else Scoreboard()
+    return scoreboard
 
 
 def _guide_module(kind: type[Scenario]) -> ModuleType | None:

@@ -76,8 +76,8 @@ async def record() -> GifAnimation:
         await recorder.press("c", 6)  # the primary is selected; the backups time out and change the view
         await recorder.press("r", 4)
         recorder.hold(3)
-        chart = recorder.screen.control.recovery
-        assert chart is not None and "caught up" in chart.sentences[0], "choose a seed that recovers in time"
+        verdict = recorder.screen.control.recovery
+        assert verdict is not None and "caught up" in verdict.sentences[0], "choose a seed that recovers in time"
     return recorder.gif
 
 

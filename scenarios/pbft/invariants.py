@@ -18,6 +18,7 @@ from engine.declarations.work import Work
 from engine.protocols.ledger import account_of
 from engine.protocols.replicated import short_digest
 from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.observers.work_trail import RequestedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.pbft import cluster, notes
@@ -40,8 +41,9 @@ class FirstCommit(Struct, frozen=True):
 def measure_work(sim: Simulation) -> Work:
     """Count the requests that clients have a result for, and those that running correct clients wait for."""
     misbehaved = sim.lifecycle.misbehaved
-    waiting = sum([client.pending is not None and client.id not in misbehaved for client in sim.alive(Client)])
-    return Work("request", "answered", sim.meters.value("answered"), waiting, delay="latency")
+    sent = [one.sent_at for one in sim.alive(Client) if one.pending is not None and one.id not in misbehaved]
+    done, oldest = sim.meters.value("answered"), min(sent, default=0)
+    return RequestedWork("request", "answered", done, len(sent), delay="latency", oldest_arrival=oldest)
 
 
 class PbftInvariants(Scenario):

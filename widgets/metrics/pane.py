@@ -1,4 +1,4 @@
-"""The Metrics pane: a table with one row per metric, charts, or after a fault the chart of its effect."""
+"""The Metrics pane: a summary of the run, a table with one row per metric, or charts."""
 
 from __future__ import annotations
 
@@ -10,22 +10,23 @@ from textual.message import Message
 from textual.reactive import reactive
 
 from engine.base.viewdata.panes import FigureView, MetricView
-from engine.base.viewdata.recovery import RecoveryView
+from engine.base.viewdata.scoreboard import ScoreboardView
 from widgets.kit.clickable import escape
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
 from widgets.metrics.charts import MIN_CHART_WIDTH, MIN_PANE_HEIGHT, MetricCharts, all_charts_fit
 from widgets.metrics.detail import MetricDetail
 from widgets.metrics.notes import window_titles
-from widgets.metrics.recovery import MIN_RECOVERY_HEIGHT, MIN_RECOVERY_WIDTH, RecoveryChart
+from widgets.metrics.scoreboard import MIN_SCOREBOARD_HEIGHT, MIN_SCOREBOARD_WIDTH, Scoreboard
 from widgets.metrics.table import MetricTable
 
 TABLE, CHARTS = VIEWS = ("table", "charts")
-FAULT = "fault"  # a third view, while there is a recovery to show; the run's state replaces its name
+SUMMARY = "summary"  # a third view, of a run that measures its work
+FAULT = "fault"  # replaces that name after a fault, unless the run's state does
 MAX_MAIN_METRICS = 6
 ROOMY_WIDTH, ROOMY_HEIGHT = 60, 12  # from this size on, charts are the default if the main metrics all fit
 
-_Body = MetricCharts | MetricTable | MetricDetail | RecoveryChart
+_Body = MetricCharts | MetricTable | MetricDetail | Scoreboard
 
 
 def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> tuple[MetricView, ...]:
@@ -42,10 +43,10 @@ DETAIL_HINT = "{closeup.up}{closeup.down} Metric · {closeup.left}{closeup.right
 class MetricsPane(Pane):
     """The metrics of a run. Arrows select one, and v or a click on a view's name switches the view.
 
-    Until the user picks a view, the pane shows the table, and charts when it is large, zoomed or `prefers_charts`.
+    The pane opens on the summary, and returns to it at each fault, unless it `prefers_charts` or has a filter.
+    Without a summary, it shows the table, and charts when it is large, zoomed or `prefers_charts`.
     Zoomed charts show the selected metric alone. A pane too small for charts always shows the table.
     Unless it is zoomed or `prefers_charts` is set, the pane shows only the main metrics (see `main_metrics`).
-    Each fault opens the chart of its effect, unless the pane `prefers_charts` or has a filter.
     """
 
     PANE_TITLE: ClassVar[str] = "Metrics"
@@ -58,7 +59,7 @@ class MetricsPane(Pane):
         """The user selected another metric."""
 
     view_name: reactive[str] = reactive(VIEWS[0], repaint=False, init=False)
-    """The view of the metrics: table or charts. The chart of a fault covers it."""
+    """The view of the metrics: table or charts. The summary covers it."""
 
     def __init__(
         self, *, number: int | None = 4, name: str | None = None, id: str | None = None, classes: str | None = None
@@ -66,17 +67,17 @@ class MetricsPane(Pane):
         self.charts = MetricCharts()
         self.table = MetricTable()
         self.detail = MetricDetail()
-        self.recovery = RecoveryChart()
-        self.charts.display = self.detail.display = self.recovery.display = False
+        self.scoreboard = Scoreboard()
+        self.charts.display = self.detail.display = self.scoreboard.display = False
         self.prefers_charts = False
         self._metrics: tuple[MetricView, ...] = ()
         self._selected_name = ""  # empty until the user selects a metric, although a cursor is always drawn
         self._user_chose_view = False
-        self._recovery_view: RecoveryView | None = None
-        self.wants_fault_chart: bool | None = None
-        """Whether the user has chosen or left the chart of the latest fault. The next fault resets it to None."""
-        self._fault_time: int | None = None  # of the latest chart, in µs
-        bodies = self.charts, self.table, self.detail, self.recovery
+        self._summary: ScoreboardView | None = None
+        self.wants_summary: bool | None = None
+        """Whether the user has chosen or left the summary. The next fault resets it to None."""
+        self._fault_time: int | None = None  # of the latest verdict, in µs
+        bodies = self.charts, self.table, self.detail, self.scoreboard
         super().__init__(*bodies, number=number, views=VIEWS, name=name, id=id, classes=classes)
 
     @property
@@ -91,14 +92,20 @@ class MetricsPane(Pane):
         """Select the metric with this name without posting a message."""
         self.charts.selected_metric = self._selected_name = name
 
-    def show(self, metrics: tuple[MetricView, ...], recovery: RecoveryView | None = None) -> None:
-        """Draw `metrics`, or the `recovery` from the latest fault."""
-        self._metrics, self._recovery_view = metrics, recovery
-        if recovery is not None:
-            if self._fault_time not in (None, recovery.start):
-                self.wants_fault_chart = None
+    def show(self, metrics: tuple[MetricView, ...], summary: ScoreboardView | None = None) -> None:
+        """Draw `metrics`, or the run's `summary`."""
+        self._metrics, self._summary = metrics, summary
+        if summary is not None and (recovery := summary.recovery) is not None:
+            if self._fault_time != recovery.start:
+                self.wants_summary = None
             self._fault_time = recovery.start
         self._redraw()
+
+    def enlarge_selected(self) -> None:
+        """Switch to the charts, with the metric under the cursor selected, unless the pane shows the summary."""
+        if not isinstance(body := self._visible_body, Scoreboard):
+            self.select(body.selected_metric)
+            self.shown_view = CHARTS
 
     def _redraw(self) -> None:
         self._update_visible_body()
@@ -107,34 +114,34 @@ class MetricsPane(Pane):
 
     def _draw_body(self) -> None:
         body = self._visible_body
-        if isinstance(body, RecoveryChart):
-            body.show(self._recovery_view)
+        if isinstance(body, Scoreboard):
+            body.show(self._summary)
         else:
             body.show(self._listed)
 
     @property
     def shown_view(self) -> str:
         """The name of the view on the screen. Setting it counts as the user's choice."""
-        return FAULT if self._shows_recovery else self.view_name
+        return SUMMARY if self._shows_summary else self.view_name
 
     @shown_view.setter
     def shown_view(self, name: str) -> None:
-        if self._recovery_view is not None:
-            self.wants_fault_chart = name == FAULT
-        if name != FAULT:
+        if self._summary is not None:
+            self.wants_summary = name == SUMMARY
+        if name != SUMMARY:
             self._user_chose_view = True
             self.view_name = name
         self._redraw()
 
     @property
-    def _has_recovery(self) -> bool:
-        fits = self.size.width >= MIN_RECOVERY_WIDTH and self.size.height >= MIN_RECOVERY_HEIGHT
-        return fits and self._recovery_view is not None
+    def _has_summary(self) -> bool:
+        fits = self.size.width >= MIN_SCOREBOARD_WIDTH and self.size.height >= MIN_SCOREBOARD_HEIGHT
+        return fits and self._summary is not None
 
     @property
-    def _shows_recovery(self) -> bool:
+    def _shows_summary(self) -> bool:
         is_default = not (self.prefers_charts or self.filter_summary)
-        return self._has_recovery and (is_default if self.wants_fault_chart is None else self.wants_fault_chart)
+        return self._has_summary and (is_default if self.wants_summary is None else self.wants_summary)
 
     def pin(self, names: tuple[str, ...]) -> None:
         """Show these metrics first from the next frame on, because a tutorial refers to them."""
@@ -158,7 +165,7 @@ class MetricsPane(Pane):
 
     @property
     def _visible_body(self) -> _Body:
-        return next(body for body in (self.recovery, self.detail, self.table, self.charts) if body.display)
+        return next(body for body in (self.scoreboard, self.detail, self.table, self.charts) if body.display)
 
     def on_resize(self) -> None:
         """Switch to a view that fits."""
@@ -186,19 +193,20 @@ class MetricsPane(Pane):
         is_table = self.view_name == TABLE or self.size.width < MIN_CHART_WIDTH or self.size.height < MIN_PANE_HEIGHT
         before = self._visible_body
         wanted: _Body = self.table
-        if self._shows_recovery:
-            wanted = self.recovery
+        if self._shows_summary:
+            wanted = self.scoreboard
         elif not is_table:
             wanted = self.detail if self.zoomed else self.charts
-        state = self._recovery_view.state if self._recovery_view else None
-        self.set_views((*VIEWS, FAULT) if self._has_recovery else VIEWS, self.shown_view, {FAULT: state or FAULT})
+        recovery = self._summary and self._summary.recovery
+        labels = {SUMMARY: recovery.state or FAULT} if recovery else {}
+        self.set_views((*VIEWS, SUMMARY) if self._has_summary else VIEWS, self.shown_view, labels)
         if wanted is before:
             return
         focused = self.has_focus_within
         before.display = False
         wanted.display = True
         self._draw_body()
-        if not isinstance(wanted, RecoveryChart):
+        if not isinstance(wanted, Scoreboard):
             wanted.selected_metric = self._selected_name
         if focused:
             self.focus()
@@ -244,7 +252,7 @@ class MetricsPane(Pane):
         self._update_corner()
 
     def _update_corner(self) -> None:
-        if self.recovery.display:
+        if self.scoreboard.display:
             self.set_hint(self._compare_hint, "")
             return
         if self.detail.display:

@@ -69,13 +69,17 @@ def with_spans(groups: Sequence[Sequence[FaultPeriod]], spans: Sequence[FaultSpa
     members: list[list[FaultSpan]] = [[] for _ in groups]
     for span in spans:
         index = bisect_left(groups, span.start.event, key=lambda periods: periods[0].events) - 1
-        is_at_crash_point = span.kind is FaultKind.CRASH and span.value
-        if index >= 0 and (span.start.command is not None or is_at_crash_point):
+        if index >= 0 and is_injected(span):
             members[index].append(span)
     return [
         ComparedFaults(tuple(periods), tuple(members[index]), is_first=index == 0)
         for index, periods in enumerate(groups)
     ]
+
+
+def is_injected(span: FaultSpan) -> bool:
+    """Return whether the user has started the fault, with a command or with a crash point."""
+    return span.start.command is not None or bool(span.kind is FaultKind.CRASH and span.value)
 
 
 def count_faults(spans: Sequence[FaultSpan]) -> int:

@@ -204,4 +204,4 @@ def view_with(focus: str | None, agent: str | None, metric: str | None) -> Scree
         return None
     number = PANES.index(focus) + 1 if focus else 0
     place = (number, number, False) if number else None
-    return ScreenView(place, wants_fault_chart=False if metric else None, agent=agent or "", metric=metric or "")
+    return ScreenView(place, wants_summary=False if metric else None, agent=agent or "", metric=metric or "")

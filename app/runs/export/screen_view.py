@@ -61,7 +61,7 @@ class ScreenView(Struct, frozen=True):
     """The focused pane, the pane that stands in for a hidden one, and the zoom."""
     filters: Mapping[int, str] = {}
     metrics_view: str = ""
-    wants_fault_chart: bool | None = None
+    wants_summary: bool | None = None
     events_view: str = ""
     side: int = 0
     agent: str = ""

@@ -12,7 +12,7 @@ from engine.base.errors import abbreviate_detail
 from engine.declarations.work import Work, declares_work, work_of
 from engine.runtime.liveness.follow_up import LONG_WATCH_EVENTS, Conclusion, UnmetInvariant, has_own_end, is_watched
 from engine.runtime.liveness.outlook import can_look_ahead, look_ahead
-from engine.runtime.observers.work_trail import WorkTrail, completion_time, point_of
+from engine.runtime.observers.work_trail import WorkTrail, pause_start, point_of
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -54,11 +54,15 @@ class WorkReading(NamedTuple):
     unmet_since: int = NEVER
     """Every reading since this time has found a pending liveness invariant. NEVER if the scenario declares its work."""
     completed_at: int = 0
-    """The `completion_time`. The screen counts from it, and verdicts from `done_at`."""
+    """The `completion_time`. Verdicts count from `done_at`."""
+    paused_since: int = 0
+    """The `pause_start`, from which the screen counts."""
+    waiting: int = 0
+    """The units that wait."""
 
 
 class Stall(NamedTuple):
-    """The `work` of a stalled run, and the time (µs) since it last completed any."""
+    """The `work` of a stalled run, and the length (µs) of its outage so far."""
 
     work: Work
     duration: int
@@ -90,9 +94,10 @@ def take_reading(sim: Simulation, trail: WorkTrail | None = None) -> WorkReading
     work = work_of(sim)
     if work is None:
         return last._replace(time=now, events=sim.events, unmet_since=unmet_since)
-    if trail is not None and now <= trail.end:
-        trail.add(now, point_of(sim, work))
-    _, _, done, done_at, waiting_since, longest_wait, stalls, _, _ = last
+    point = point_of(sim, work)
+    if trail is not None:
+        trail.add(now, point)
+    _, _, done, done_at, waiting_since, longest_wait, stalls, *_ = last
     has_completed, has_work = work.done > done, _has_work(sim, work)
     if (has_completed or not has_work or sim.holds.held) and now - waiting_since > max(
         _normal_wait(sim), work.longest_gap * SECOND
@@ -112,7 +117,9 @@ def take_reading(sim: Simulation, trail: WorkTrail | None = None) -> WorkReading
         longest_wait,
         stalls,
         unmet_since,
-        completion_time(sim, work),
+        point.completed_at,
+        point.paused_since,
+        work.waiting or 0,
     )
 
 
@@ -130,7 +137,7 @@ def stall_of(sim: Simulation) -> Stall | None:
     work = work_of(sim)
     if work is None or work.done > reading.done or not _has_work(sim, work) or waited <= work.longest_gap * SECOND:
         return None
-    return Stall(work, sim.now - reading.completed_at)
+    return Stall(work, sim.now - pause_start(sim, work))
 
 
 def unmet_invariants(sim: Simulation) -> dict[str, str]:

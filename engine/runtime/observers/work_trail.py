@@ -1,4 +1,4 @@
-"""The readings of a run's work since a fault, which the application compares with those of the control run."""
+"""The readings of a run's work, which the application charts, and compares with those of the control run."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 MAX_STEPS = 4_000  # of the recent window
+RECENT_READINGS = 40  # that are kept at any time, also from before a fault
 NO_QUEUE = -1
 
 HarmKind = tuple[str, str]
@@ -29,6 +30,12 @@ class TimedWork(Work, frozen=True):
     interval: str = ""
 
 
+class RequestedWork(Work, frozen=True):
+    """The work of a built-in scenario that knows the time (µs) at which its oldest waiting unit arrived."""
+
+    oldest_arrival: int = 0
+
+
 class WorkPoint(NamedTuple):
     """The event count and the `Work` of a run at one reading."""
 
@@ -42,6 +49,8 @@ class WorkPoint(NamedTuple):
     """The time (µs) of the latest completion."""
     first_completed_at: int
     """The time (µs) of the first completion in the step of the latest one; 0 if it is unknown."""
+    paused_since: int
+    """The `pause_start`."""
     fork: int
     """The length of the current fork. It is 1 if the scenario does not measure it, and 0 if there is no fork."""
     delay_total: int
@@ -57,21 +66,21 @@ _NUMBERS = len(WorkPoint._fields) - 1
 
 
 class WorkTrail:
-    """The readings for `MAX_STEPS` after the start of each fault period.
+    """The recent readings, and those from shortly before each fault period until `MAX_STEPS` after its start.
 
     They are kept in arrays, which a checkpoint stores quickly.
     """
 
     def __init__(self) -> None:
-        self.end = -1
-        """The time (µs) up to which readings are wanted."""
+        self._end = -1  # the time (µs) up to which readings are kept for good
+        self._kept = 0  # the number of those readings
         self._times = array("q")
         self._numbers = array("q")
         self._harms: dict[HarmKind, array[int]] = {}
 
     def start(self, time: int, step: int, point: WorkPoint | None) -> None:
         """Append the `point` just before a fault at `time`, and keep the readings at the next steps (both in µs)."""
-        self.end = time + MAX_STEPS * step
+        self._end = time + MAX_STEPS * step
         if point is not None:
             self.add(time, point)
 
@@ -84,6 +93,21 @@ class WorkTrail:
             counts.append(point.harms.get(kind, 0))
         self._times.append(time)
         self._numbers.extend(point[1:])
+        if time <= self._end:
+            self._kept = len(self._times)
+        elif len(self._times) >= self._kept + 2 * RECENT_READINGS:
+            self._drop(self._kept, self._kept + RECENT_READINGS)
+
+    def _drop(self, first: int, stop: int) -> None:
+        for column in (self._times, *self._harms.values()):
+            del column[first:stop]
+        del self._numbers[_NUMBERS * first : _NUMBERS * stop]
+
+    def column(self, field: str, start: int) -> list[tuple[int, int]]:
+        """Return the time (µs) and a `field` of `WorkPoint` for each reading, from the latest one up to `start` on."""
+        first = max(0, bisect_right(self._times, start) - 1)
+        values = self._numbers[_NUMBERS * first + WorkPoint._fields.index(field) - 1 :: _NUMBERS]
+        return list(zip(self._times[first:], values, strict=True))
 
     def at(self, time: int) -> WorkPoint | None:
         """Return the latest reading up to `time` (µs), or None if there is none."""
@@ -105,6 +129,7 @@ def point_of(sim: Simulation, work: Work) -> WorkPoint:
         waiting=NO_QUEUE if work.waiting is None else work.waiting,
         completed_at=completion_time(sim, work),
         first_completed_at=sim.meters.first_observed_at.get(_completions_of(work), 0),
+        paused_since=pause_start(sim, work),
         fork=int(is_forked) if work.fork_length is None else work.fork_length,
         delay_total=round(min(delays.total * SECOND, NEVER)) if delays else 0,
         delay_count=delays.count if delays else 0,
@@ -129,3 +154,33 @@ def completion_time(sim: Simulation, work: Work) -> int:
         return last.completed_at
     observed = sim.meters.observed_at.get(_completions_of(work), -1)
     return observed if observed > last.time else sim.now
+
+
+def pause_start(sim: Simulation, work: Work) -> int:
+    """Return the time (µs) from which an outage of `sim` counts, if it completes none of its `work` from now on.
+
+    That is the latest of three times: the last completion, the arrival of the oldest waiting unit, and the fault that
+    follows them. An arrival that the scenario does not record counts from the first reading that found the unit.
+    """
+    last = sim.series.work
+    start = max(completion_time(sim, work), last.paused_since)
+    completed = max(0, work.done - last.done)
+    is_same_pause = not completed and last.waiting_since != NEVER
+    if work.waiting and not is_same_pause:
+        if isinstance(work, RequestedWork):
+            start = max(start, work.oldest_arrival)
+        elif last.waiting <= completed:  # all the waiting units may be new
+            start = sim.now
+    return _not_before_fault(sim, work, start)
+
+
+def _not_before_fault(sim: Simulation, work: Work, start: int) -> int:
+    """Return the time (µs) of the next fault if the pause from `start` was still normal then, and otherwise `start`."""
+    if not sim.fault_log.periods:
+        return start
+    period = sim.fault_log.periods[-1]
+    if start < period.start.time:
+        is_normal = period.start.time - start <= max(sim.meters.window, work.longest_gap * SECOND)
+        return period.start.time if is_normal else start
+    is_at_fault = start in period.fault_times
+    return next((time for time in period.fault_times if 0 < time - start <= sim.meters.step and not is_at_fault), start)

@@ -681,7 +681,12 @@ class LiveScreen(SizedScreen):
         self.causes.explain_status_line(self.renderer.headline)
 
     def action_inspect(self) -> None:
-        """Open the selected call, or explain any other selection."""
+        """Enlarge the selected metric, open the selected call, or explain any other selection."""
+        if self.panes.metrics.has_focus_within and self.selection.traced is None:
+            self.panes.metrics.enlarge_selected()
+            if not self.pane_layout.is_zoomed:
+                self.pane_layout.toggle_zoom()
+            return
         call = self.selection.open_call()
         if call is None or self.selection.traced is not None:
             self.causes.inspect_selection()

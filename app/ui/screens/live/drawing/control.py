@@ -1,4 +1,4 @@
-"""Shows the control run on the live screen: its chart and values in Metrics, and the cost of a fault in words."""
+"""Shows the control run on the live screen: the summary and the values in Metrics, and the cost of a fault in words."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
-from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.faults import ComparedFaults
 from app.runs.control_run.frames import (
@@ -20,6 +19,7 @@ from app.runs.control_run.frames import (
 )
 from app.runs.control_run.lines import cost_lines, with_costs
 from app.runs.control_run.recovery import HarmSign
+from app.runs.control_run.scoreboard import recovery_view, scoreboard_view
 from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.control_run.wording import list_faults
 from app.runs.live.pacing.driver import SLICE
@@ -29,10 +29,12 @@ from engine.base.commands.in_words import selectors_in_words
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Frame
 from engine.base.viewdata.recovery import RecoveryView
+from engine.base.viewdata.scoreboard import ScoreboardView
+from scenarios.guides import scoreboard_of
 
 FINISH_SLICE_S = 0.1
-CHART_DISPLAY_TIME_S = 30.0  # real seconds at the default speed for which the chart outlasts the recovery
-MAX_STALE_STEPS = 2  # by which the chart of a playing run may be behind, so that a late control does not hide it
+SUMMARY_DISPLAY_TIME_S = 30.0  # real seconds at the default speed for which the verdict outlasts the recovery
+MAX_STALE_STEPS = 2  # by which the verdict of a playing run may be behind, so that a late control does not hide it
 
 
 class ControlRunController:
@@ -47,8 +49,29 @@ class ControlRunController:
         """Whether the driver calls `work`, or is about to. Waking it again would only draw another frame."""
         self._snapshot: RecoverySnapshot | None = None
         self._snapshot_time = 0  # the virtual time (µs) at which it was taken
-        self.recovery: RecoveryView | None = None
-        """The chart of the latest fault, as of the latest frame that had the metrics."""
+        self._declared = scoreboard_of(type(run.sim.scenario))
+
+    @property
+    def recovery(self) -> RecoveryView | None:
+        """The verdict on the latest fault as of the latest frame; None unless it is recent."""
+        snapshot = self._recent_snapshot
+        return recovery_view(snapshot) if snapshot else None
+
+    @property
+    def _recent_snapshot(self) -> RecoverySnapshot | None:
+        sim, snapshot = self._run.sim, self._snapshot
+        display_time = SUMMARY_DISPLAY_TIME_S * sim.declared.default_speed * SECOND
+        return None if snapshot is None or sim.now - snapshot.time > display_time or snapshot.is_outdated else snapshot
+
+    def scoreboard(self, metrics: Rows) -> ScoreboardView | None:
+        """Return the summary of the run with its `metrics`. Side-by-side runs and tutorials keep the table."""
+        if self._run.is_side_by_side or self._host.tutorial is not None:  # a tutorial's steps quote the table
+            return None
+        snapshot, control = self._recent_snapshot, None
+        if self.controls is not None and snapshot is not None and snapshot.is_present and self._declared.gauges:
+            current = self.controls.current
+            control = current.history.sim if current and self.controls.has_caught_up and not current.problem else None
+        return scoreboard_view(self._run.sim, self._declared, metrics, snapshot, control)
 
     @property
     def fault(self) -> str:
@@ -61,14 +84,14 @@ class ControlRunController:
         """Return `frame` with what is known about the controls, and request idle time for the rest."""
         controls, driver = self.controls, self._run.driver
         if controls is None or not self._run.sim.fault_log.periods:
-            self._snapshot = self.recovery = None
+            self._snapshot = None
             return frame
         controls.joins_periods = self._host.tutorial is None  # a tutorial's steps quote the table
         has_time = driver.paused or driver.speed is not None  # at max speed, the run gets all of it
         if frame.metrics is not None or frame.headline is not None:
             if has_time:
                 controls.follow(SLICE)  # the run has advanced since the last idle time
-            self._update_snapshot(controls, with_chart=frame.metrics is not None)
+            self._update_snapshot(controls)
         if frame.metrics is not None and has_time:
             frame = replace(frame, metrics=self._with_control(frame.metrics, controls))
         if frame.network is not None and self._snapshot and self._snapshot.is_steady:
@@ -85,7 +108,7 @@ class ControlRunController:
         return frame
 
     def _with_control(self, rows: Rows, controls: ControlRuns) -> Rows:
-        """Return `rows` with the control's values. After the chart has stopped, they only offer to open the control."""
+        """Return `rows` with the control's values. After the comparison has ended, they only offer to open the control."""
         faults, recovery = controls.compared[-1], self._snapshot and self._snapshot.recovery
         if recovery and recovery.is_final:
             is_active = controls.current is not None and not faults.are_repaired_at(self._run.sim.now)
@@ -94,7 +117,7 @@ class ControlRunController:
         rows = with_current_control(rows, controls, heading, self._run.frame_inputs.quoted_metrics)
         return without_compared_delays(rows) if recovery and recovery.sign is HarmSign.STOPPED else rows
 
-    def _update_snapshot(self, controls: ControlRuns, *, with_chart: bool) -> None:
+    def _update_snapshot(self, controls: ControlRuns) -> None:
         """Follow the recovery from the latest fault. A tutorial has none, because its steps quote the table."""
         sim, faults = self._run.sim, controls.compared[-1]
         snapshot = None if self._host.tutorial else controls.snapshot(faults)
@@ -103,11 +126,6 @@ class ControlRunController:
         else:
             self._snapshot_time = sim.now
         self._snapshot = snapshot
-        display_time = CHART_DISPLAY_TIME_S * sim.declared.default_speed * SECOND
-        if snapshot is None or sim.now - snapshot.time > display_time or snapshot.is_outdated:
-            self.recovery = None
-        elif with_chart:
-            self.recovery = recovery_view(snapshot)
 
     def _late_snapshot(self, faults: ComparedFaults) -> RecoverySnapshot | None:
         """Return the previous snapshot of `faults`, marked as late, if it is recent and the run is playing."""
@@ -116,7 +134,7 @@ class ControlRunController:
             return None
         if not 0 <= sim.now - self._snapshot_time <= MAX_STALE_STEPS * sim.meters.step:
             return None
-        return last._replace(is_late=not last.recovery.is_final)  # a chart that has stopped already has its time
+        return last._replace(is_late=not last.recovery.is_final)  # a comparison that has ended already has its time
 
     def work(self, seconds: float) -> bool:
         """Continue the control runs for about `seconds`. Return True if work remains."""

@@ -246,7 +246,7 @@ class FrameRenderer:
         return tuple(dict.fromkeys(failure.agent or "the scenario" for failure in failures))
 
     def _show_metrics(self, metrics: tuple[MetricView, ...]) -> None:
-        self._panes.metrics.show(metrics, self._control.recovery)
+        self._panes.metrics.show(metrics, self._control.scoreboard(metrics))
         self._metric_detail.refresh()
 
     def _show_status_line(self, headline: Headline) -> None:

@@ -1,0 +1,281 @@
+"""Builds the summary in Metrics: the verdict on a fault, the rows of the run and its control, and the chart."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from app.runs.control_run.chart import level_chart
+from app.runs.control_run.faults import name_faults
+from app.runs.control_run.frames import DELAY_UNITS
+from app.runs.control_run.recovery import MIN_OUTAGE_STEPS, NOTICEABLE, HarmSign
+from app.runs.control_run.sentences import describe_recovery
+from app.runs.control_run.snapshot import MIN_TOLD_DELAY_RATIO, RecoverySnapshot
+from engine.base.duration import NEVER, SECOND, format_moment
+from engine.base.plural import plural_noun
+from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, NOT_READY, WHOLE_RUN, WITHOUT, format_metric
+from engine.base.viewdata.panes import MetricView
+from engine.base.viewdata.recovery import RecoveryView
+from engine.base.viewdata.scoreboard import ScoreboardView, ScoreRow
+from engine.declarations.scoreboard import Margin, Scoreboard
+from engine.declarations.work import Work, work_of
+from engine.runtime.liveness.stalls import stall_of
+from engine.runtime.observers.work_trail import HarmKind, RequestedWork, WorkPoint, point_of
+from engine.simulation import Simulation
+from engine.views.headline import end_reason, format_stall_duration
+
+MIN_STEPS_AFTER_RECOVERY = 3  # before the rows leave out the time of the harm
+MAX_METRICS = 6
+BY_LUCK = "varies"
+
+_BEFORE_RUN = WorkPoint({}, *[0] * (len(WorkPoint._fields) - 1))
+
+
+class _Tally(NamedTuple):
+    """The readings of one run at the start and at the end of a period."""
+
+    first: WorkPoint
+    last: WorkPoint
+
+    @property
+    def done(self) -> int:
+        return max(0, self.last.done - self.first.done)  # a reorg can shorten a chain
+
+    @property
+    def mean_delay(self) -> float | None:
+        """The mean delay in seconds; None if none was measured."""
+        count = self.last.delay_count - self.first.delay_count
+        return (self.last.delay_total - self.first.delay_total) / count / SECOND if count > 0 else None
+
+    def harms(self, kind: HarmKind) -> int:
+        return self.last.harms.get(kind, 0) - self.first.harms.get(kind, 0)
+
+
+class _Period(NamedTuple):
+    """The time that the rows cover, from `start` to `end` (µs), and what the runs did in it."""
+
+    labels: tuple[str, ...]
+    start: int
+    end: int
+    own: _Tally
+    normal: _Tally | None = None
+    has_past_harm: bool = False
+    """Whether it includes a harm from which the run has recovered."""
+
+
+def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
+    """Return the verdict of `snapshot`."""
+    return RecoveryView(snapshot.recovery.base.time, describe_recovery(snapshot), snapshot.tone, snapshot.state)
+
+
+def scoreboard_view(
+    sim: Simulation,
+    declared: Scoreboard,
+    metrics: Sequence[MetricView],
+    snapshot: RecoverySnapshot | None = None,
+    control: Simulation | None = None,
+) -> ScoreboardView | None:
+    """Return the summary of `sim`, or None if its scenario measures no work.
+
+    `snapshot` is that of a recent fault, and `control` its control run, if that stands at the same moment.
+    """
+    work = work_of(sim)
+    if work is None:
+        return None
+    recovery = recovery_view(snapshot) if snapshot else None
+    period = _period(sim, work, snapshot, has_recovered=recovery is not None and recovery.state == "recovered")
+    compared = snapshot if period.normal else None
+    rows = [_work_row(work, declared, period, compared), *_latency_rows(sim, work, declared, period, compared)]
+    if declared.margin:
+        rows.append(_margin_row(declared.margin(sim)))
+    gauges = list(_gauge_rows(sim, declared, compared, control))
+    harms = list(_harm_rows(work, declared, period, compared))
+    rows += [*harms, *gauges] if any(row.is_worse for row in harms) else [*gauges, *harms]
+    rows += _metric_rows(metrics, declared, compared)
+    return ScoreboardView(
+        period.labels,
+        tuple(rows),
+        normal_label="" if compared is None else NO_FAULT if compared.faults.is_first else f"{WITHOUT} it",
+        chart=level_chart(sim, work, declared.level, snapshot),
+        recovery=recovery,
+        problem=metrics[0].control_heading.problem if metrics and not snapshot else (),
+    )
+
+
+# The period
+
+
+def _period(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None, *, has_recovered: bool) -> _Period:
+    """Return the time since the fault while the runs are compared, and otherwise the recent window.
+
+    Soon after a recovery, the period starts there, so that no row shows the harm as if it lasted.
+    """
+    recent = sim.meters.window_start(sim.now)
+    if snapshot is None:
+        return _recent_period(sim, work, recent)
+    recovery = snapshot.recovery
+    if has_recovered:
+        end = min(recovery.ended, snapshot.time if recovery.is_final else NEVER)
+        start = (end // snapshot.step + 1) * snapshot.step  # that of the next step
+        if start < recent:
+            return _recent_period(sim, work, recent)
+        if sim.now - start >= MIN_STEPS_AFTER_RECOVERY * snapshot.step:
+            period = _recent_period(sim, work, start)
+            if period.own.done:
+                return period._replace(labels=("since the recovery", *period.labels))
+        return _compared_period(snapshot)._replace(has_past_harm=True)
+    return _recent_period(sim, work, recent) if recovery.is_final else _compared_period(snapshot)
+
+
+def _recent_period(sim: Simulation, work: Work, start: int) -> _Period:
+    """Return the period of the run alone from `start` (µs), at which a step starts."""
+    first = (sim.fault_log.trail.at(start - 1) if start else None) or _BEFORE_RUN
+    label = f"since {format_moment(start) if start else 'the start'}"
+    return _Period((label,), start, sim.now, _Tally(first, point_of(sim, work)))
+
+
+def _compared_period(snapshot: RecoverySnapshot) -> _Period:
+    recovery = snapshot.recovery
+    base, reading = recovery.base, recovery.reading
+    start, end = format_moment(base.time), format_moment(reading.time)
+    labels: tuple[str, ...] = (f"since {start}", f"since {start.removeprefix('t=')}")
+    if not snapshot.is_present:
+        labels = f"from {start} to {end}", f"{start} to {end}", f"until {end}"
+    elif not recovery.base_index and len(snapshot.faults.commands) == 1:
+        fault, bare = name_faults(snapshot.spans), name_faults(snapshot.spans, article="")
+        labels = f"since {fault} at {start}", f"since {bare} at {start}", f"since {fault}", *labels
+    return _Period(labels, base.time, reading.time, _Tally(base.own, reading.own), _Tally(base.normal, reading.normal))
+
+
+# The rows. `compared` is None unless the period has the control's values.
+
+
+def _work_row(work: Work, declared: Scoreboard, period: _Period, compared: RecoverySnapshot | None) -> ScoreRow:
+    nouns = plural_noun(work.noun)
+    labels = declared.work or (f"{nouns} {work.verb}", work.verb, "done")
+    own = (f"{period.own.done:,}",)
+    if compared is None or period.normal is None:
+        return ScoreRow(labels, own)
+    if compared.luck and not compared.has_explained_gap:
+        return ScoreRow(labels, own, BY_LUCK)
+    is_worse = compared.is_harmed and period.normal.done - period.own.done >= NOTICEABLE
+    return ScoreRow(labels, own, f"{period.normal.done:,}", is_worse)
+
+
+def _latency_rows(
+    sim: Simulation, work: Work, declared: Scoreboard, period: _Period, compared: RecoverySnapshot | None
+) -> Iterator[ScoreRow]:
+    """Yield the mean delay if it is measured. While work is stuck, yield its wait instead, which the mean omits."""
+    labels = declared.latency or (("mean time to spread", "spread") if work.spread_time else ("mean delay", "delay"))
+    normal = "" if period.normal is None else _format_delay(period.normal)
+    outage = _outage(sim, compared)
+    if outage is not None and not (isinstance(work, RequestedWork) and work.waiting):
+        yield ScoreRow(("outage",), (format_stall_duration(outage),), _control_outage(sim, period), is_worse=True)
+    elif (wait := outage or _unusual_wait(sim, work, period)) is not None:
+        yield ScoreRow(labels[1:] or labels, (f">{format_stall_duration(wait)}",), normal, bool(outage or compared))
+    elif period.has_past_harm and (work.spread_time or work.delay):
+        yield ScoreRow((*[f"{label} was" for label in labels], labels[-1]), (_format_delay(period.own),), normal)
+    elif work.spread_time or work.delay:
+        is_worse = compared is not None and compared.longer_delays is not None
+        yield ScoreRow(labels, (_format_delay(period.own),), normal, is_worse)
+
+
+def _outage(sim: Simulation, compared: RecoverySnapshot | None) -> int | None:
+    """Return the length (µs) of the present outage, as the verdict or the status line gives it; None without one."""
+    if compared is not None and compared.recovery.sign is HarmSign.STOPPED:
+        return compared.pause
+    stall = stall_of(sim)
+    return stall.duration if stall and not end_reason(sim) else None
+
+
+def _control_outage(sim: Simulation, period: _Period) -> str:
+    """Return the length of the control's outage, or `none`. It is empty without a comparison."""
+    if period.normal is None:
+        return ""
+    pause = period.end - period.normal.last.paused_since
+    has_outage = period.normal.last.waiting and not period.normal.done and pause > sim.meters.window
+    return format_stall_duration(pause) if has_outage else "none"
+
+
+def _unusual_wait(sim: Simulation, work: Work, period: _Period) -> int | None:
+    """Return a lower bound (µs) on the delay of the work in progress, if the mean would hide it, and otherwise None."""
+    if period.has_past_harm or not (work.spread_time or work.delay):
+        return None
+    if sim.network.cuts and (starts := [fork.start for fork in work.forks if fork.end is None]):
+        wait = sim.now - min(starts)  # a block has yet to cross the partition
+    elif isinstance(work, RequestedWork) and work.waiting:
+        wait = period.end - period.own.last.paused_since
+    elif work.spread_time and work.waiting and period.own.mean_delay is None:
+        wait = period.end - _waiting_since(sim, period)
+    else:
+        return None
+    usual = (period.normal or period.own).mean_delay or 0
+    is_unusual = wait > max(MIN_TOLD_DELAY_RATIO * usual * SECOND, MIN_OUTAGE_STEPS * sim.meters.step)
+    return wait if is_unusual and wait > (period.own.mean_delay or 0) * SECOND else None
+
+
+def _waiting_since(sim: Simulation, period: _Period) -> int:
+    """Return the time (µs) in `period` since which every reading has found waiting work."""
+    since = period.end
+    for time, waiting in reversed(sim.fault_log.trail.column("waiting", period.start)):
+        if waiting <= 0:
+            break
+        since = min(since, max(time, period.start))
+    return since
+
+
+def _format_delay(tally: _Tally) -> str:
+    if tally.mean_delay is None:
+        return "pending" if tally.last.waiting > 0 else "no data"
+    return f"{format_metric(tally.mean_delay)}s"
+
+
+def _margin_row(margin: Margin) -> ScoreRow:
+    labels, count, total, needed = margin
+    share = f"{count:,} of {total:,}"
+    if not needed:
+        return ScoreRow(labels, (f"{share} now", share, f"{count:,}/{total:,}"), normal=None)
+    texts = f"{share}; needs {needed:,}", f"{count:,}/{total:,}; needs {needed:,}", f"{count:,}; needs {needed:,}"
+    return ScoreRow(labels, texts, normal=None, is_worse=count < needed)
+
+
+def _gauge_rows(
+    sim: Simulation, declared: Scoreboard, compared: RecoverySnapshot | None, control: Simulation | None
+) -> Iterator[ScoreRow]:
+    for labels, read in declared.gauges:
+        normal = "" if compared is None or compared.recovery.is_final else NOT_READY
+        if compared is not None and normal and control is not None:
+            normal = f"{read(control):,}"
+        yield ScoreRow(labels, (f"{read(sim):,}",), normal)
+
+
+def _harm_rows(
+    work: Work, declared: Scoreboard, period: _Period, compared: RecoverySnapshot | None
+) -> Iterator[ScoreRow]:
+    """Yield the declared harms, and those that a run has had in the period. Those in the verdict come first."""
+    told = [(harm.noun, harm.verb) for harm in compared.harms] if compared else []
+    kinds = [(harm.noun, harm.verb) for harm in work.harms if harm.origins is None]
+    for kind in sorted(kinds, key=lambda kind: kind not in told):
+        own, normal = period.own.harms(kind), period.normal.harms(kind) if period.normal else None
+        if own or normal or kind in declared.harms:
+            noun, verb = kind
+            labels = f"{plural_noun(noun)} {verb}", verb
+            is_worse = kind in told and not period.has_past_harm
+            yield ScoreRow(labels, (f"{own:,}",), "" if normal is None else f"{normal:,}", is_worse)
+
+
+def _metric_rows(
+    metrics: Sequence[MetricView], declared: Scoreboard, compared: RecoverySnapshot | None
+) -> Iterator[ScoreRow]:
+    """Yield the declared or else the first metrics, with their own periods. A time would omit work that is stuck."""
+    for metric in (
+        [one for one in metrics if one.name in declared.metrics] if declared.metrics else metrics[:MAX_METRICS]
+    ):
+        if metric.secondary or metric.unit in DELAY_UNITS or metric.value == NO_VALUE:
+            continue
+        period = f", {metric.window_name}" if metric.window else f" {WHOLE_RUN}" if metric.cumulative else " now"
+        unit = metric.unit if metric.unit.startswith("/") else ""
+        normal = ""
+        if compared is not None and not compared.recovery.is_final and metric.control:
+            normal = BY_LUCK if metric.luck else metric.control + (unit if metric.control[-1].isdigit() else "")
+        yield ScoreRow((metric.label + period,), (metric.value + unit,), normal)

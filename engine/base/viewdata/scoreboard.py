@@ -1,0 +1,71 @@
+"""The view data of the summary in Metrics: a scoreboard over one chart.
+
+Each tuple of strings has one text at several lengths, the longest first. Times are in µs.
+"""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from engine.base.viewdata.recovery import RecoveryView
+
+Samples = tuple[tuple[int, int], ...]
+"""Times and values, oldest first. Each value lasts until the next one."""
+
+
+class ScoreRow(Struct, frozen=True):
+    """A formatted value of the run, and that of the control run.
+
+    Attributes:
+        labels: What the row counts.
+        own: The run's value.
+        normal: The control run's value; empty without a comparison. None if `own` may take both columns.
+        is_worse: Whether the run's value shows harm that lasts.
+    """
+
+    labels: tuple[str, ...]
+    own: tuple[str, ...]
+    normal: str | None = ""
+    is_worse: bool = False
+
+
+class LevelChart(Struct, frozen=True):
+    """A level that rises when a run goes badly, from `start` to the present at `end`.
+
+    Attributes:
+        name: What the level counts.
+        own: The run's samples. The last one is the present value.
+        normal: The control run's samples while the runs were compared, if the faults have had an effect.
+        faults: The start and the end of each fault. The end of an active one is `NEVER`.
+        fault_name: The name of those faults.
+        outage: The start, the end and the label of an outage that has ended.
+    """
+
+    name: str
+    start: int
+    end: int
+    own: Samples
+    normal: Samples = ()
+    faults: tuple[tuple[int, int], ...] = ()
+    fault_name: str = ""
+    outage: tuple[int, int, str] | None = None
+
+
+class ScoreboardView(Struct, frozen=True):
+    """The rows of a run's summary, with the verdict on a recent fault above them, and a chart below.
+
+    Attributes:
+        periods: The time that the rows cover.
+        rows: The rows, the most important first. A low pane shows only the first.
+        normal_label: The heading of the control run's column; empty without a comparison.
+        chart: None if the work has neither a queue nor forks.
+        recovery: None without a recent fault.
+        problem: Why a recent fault has no verdict.
+    """
+
+    periods: tuple[str, ...]
+    rows: tuple[ScoreRow, ...]
+    normal_label: str = ""
+    chart: LevelChart | None = None
+    recovery: RecoveryView | None = None
+    problem: tuple[str, ...] = ()

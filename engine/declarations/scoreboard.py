@@ -1,0 +1,51 @@
+"""The rows and the level that a built-in scenario chooses for the summary in Metrics.
+
+These declarations are private. A scenario's package has them in `scoreboard.py`. A tuple of labels has one text at
+several lengths, the longest first.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+
+class Margin(NamedTuple):
+    """The `count` of the `total` agents that can take part now, and the number that the protocol needs, if any."""
+
+    labels: tuple[str, ...]
+    count: int
+    total: int
+    needed: int = 0
+
+
+class Gauge(NamedTuple):
+    """A count that `read` takes from the present state of a run."""
+
+    labels: tuple[str, ...]
+    read: Callable[[Simulation], int]
+
+
+class Scoreboard(NamedTuple):
+    """What a scenario adds to its `Work`. Each default comes from that work.
+
+    Attributes:
+        work: The labels of the completed work.
+        latency: The labels of its mean delay.
+        level: The name of the waiting work, or of the fork's length.
+        margin: Returns the row that follows the latency.
+        gauges: The next rows.
+        harms: The nouns and verbs of the harms that have a row even while their count is zero.
+        metrics: The names of the metrics that follow in a large pane. By default, they are the first ones.
+    """
+
+    work: tuple[str, ...] = ()
+    latency: tuple[str, ...] = ()
+    level: str = ""
+    margin: Callable[[Simulation], Margin] | None = None
+    gauges: tuple[Gauge, ...] = ()
+    harms: tuple[tuple[str, str], ...] = ()
+    metrics: tuple[str, ...] = ()

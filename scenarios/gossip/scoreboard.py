@@ -1,0 +1,20 @@
+"""The summary of gossip in Metrics."""
+
+from __future__ import annotations
+
+from engine.declarations.scoreboard import Margin, Scoreboard
+from engine.simulation import Simulation
+from scenarios.gossip import cluster, propagation
+
+
+def _margin(sim: Simulation) -> Margin:
+    labels = ("have the latest update", "have latest update", "up to date")
+    return Margin(labels, propagation.count_current(sim), cluster.live_count(sim))
+
+
+SCOREBOARD = Scoreboard(
+    latency=("mean time to spread", "time to spread", "spread"),
+    level="agents out of date",
+    margin=_margin,
+    metrics=("redundant_share", "messages_per_agent"),
+)

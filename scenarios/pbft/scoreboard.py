@@ -1,0 +1,19 @@
+"""The summary of PBFT in Metrics."""
+
+from __future__ import annotations
+
+from engine.declarations.scoreboard import Margin, Scoreboard
+from engine.simulation import Simulation
+from scenarios.common.quorum_margin import quorum_margin
+
+
+def _margin(sim: Simulation) -> Margin:
+    return quorum_margin(sim, "replicas", range(sim.params.replicas), sim.params.quorum)
+
+
+SCOREBOARD = Scoreboard(
+    latency=("mean latency", "latency"),
+    level="requests waiting",
+    margin=_margin,
+    metrics=("view_changes", "rejected_messages", "resent_messages"),
+)

@@ -1,0 +1,28 @@
+"""The summary of proof of work in Metrics."""
+
+from __future__ import annotations
+
+from engine.declarations.scoreboard import Gauge, Margin, Scoreboard
+from engine.simulation import Simulation
+from scenarios.pow import cluster
+
+
+def _margin(sim: Simulation) -> Margin:
+    """Count the running miners whose tip is on the canonical chain. A new block may still be on its way to them."""
+    chain = cluster.canonical_chain(sim)
+    count = sum([chain.holds(node.tree.tip.id, node.tree.tip.height) for node in cluster.running_miners(sim)])
+    return Margin(("miners on the best chain", "on best chain", "best chain"), count, len(cluster.miners(sim)))
+
+
+def _count_unconfirmed(sim: Simulation) -> int:
+    count: int = sim.scenario.tx_unconfirmed(sim)
+    return count
+
+
+SCOREBOARD = Scoreboard(
+    work=("blocks added to the chain", "blocks added", "blocks"),
+    latency=("mean propagation time", "propagation time", "propagation", "spread"),
+    margin=_margin,
+    gauges=(Gauge(("unconfirmed tx now", "unconfirmed tx", "unconfirmed"), _count_unconfirmed),),
+    metrics=("tx_confirmed", "stale_rate", "reorgs"),
+)
