@@ -70,8 +70,8 @@ class Work(Struct, frozen=True):
             @liveness(work=measure_work)
             def requests_commit(self, sim): ...
 
-    `noun` and `verb` name the work in a stall ("no request committed for 24 s"). After a fault, Metrics compares the
-    work with that of the run without the fault ("11 requests behind").
+    `noun` and `verb` name the work in a stall ("no request committed for 24 s"). Metrics counts the completed work and
+    charts the waiting work. After a fault, it compares both with the run without the fault ("11 requests behind").
 
     Without such a function, the work is the operations that clients record with `ctx.invoked`. If there are none, it is
     the metrics with `counts_operations=True`, and work waits while a liveness invariant is pending.
@@ -91,12 +91,12 @@ class Work(Struct, frozen=True):
         forks: The latest forks, as `ChainFork`, if the work is the blocks of a chain.
         why_missed: The reason, as a clause, why work that a fault has prevented is not done later.
         fork_length: The blocks of the longest branch since the last common one, or 0 without a fork. If it is given,
-            Metrics charts it after a fault that explains a fork.
+            Metrics charts it in place of `waiting`.
         is_broadcast: Whether the work is the delivery of each update to every agent. If so, `waiting` must count
             only the updates that running agents have not received. An update that only a crashed agent has missed
             does not count as a delay.
         spread_time: For a broadcast, the name of the distribution in `sim.meters` that has the seconds that each update
-            took to reach every agent. If it is given, the chart of a fault compares it in place of `delay`.
+            took to reach every agent. If it is given, Metrics shows its mean in place of `delay`.
         waiting_label: The words after the noun that describe the waiting units, as in "18 tasks not returned".
         hash_power: The total hash power of the running miners, as a multiple of the initial total. It affects the
             sentence about a fault only if a `MetricView` of the scenario has `luck`. Metrics then names its change, and

@@ -16,4 +16,9 @@ def _margin(sim: Simulation) -> Margin:
     return quorum_margin(sim, "servers", voters, majority(len(voters)))
 
 
-SCOREBOARD = Scoreboard(latency=("mean latency", "latency"), level="requests waiting", margin=_margin)
+SCOREBOARD = Scoreboard(
+    latency=("mean latency", "latency"),
+    level="requests waiting",
+    margin=_margin,
+    metrics=("elections", "leader_changes"),
+)

@@ -16,4 +16,5 @@ SCOREBOARD = Scoreboard(
     latency=("mean latency", "latency"),
     gauges=(Gauge(("workers ready now", "workers now", "workers"), _count_ready),),
     harms=(SHED_TASKS,),
+    metrics=("retried", "load", "cost"),
 )

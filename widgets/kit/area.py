@@ -68,11 +68,6 @@ class Area:
                 cells[y][x], inks[y][x] = glyph, ink
             self._crests[x] = y
 
-    def hatch(self, glyph: str) -> None:
-        """Draw the full cells so far as `glyph`. It shows only without colour, and tells them from a later fill."""
-        for row in self.sheet.cells:
-            row[self.left :] = [glyph if cell == EIGHTHS[8] else cell for cell in row[self.left :]]
-
     def shade_tolerance(self, values: Sequence[float], share: float = 1.0) -> None:
         """Lighten the background within `THEORY_TOLERANCE` of the predicted `values`."""
         for x, value in self._columns(values, share):

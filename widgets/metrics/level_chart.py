@@ -17,7 +17,7 @@ MIN_WIDTH_WITH_SIDE_LABELS = 32
 SIDE_WIDTH = 10  # of the name and the present value, where they stand beside the plot
 MIN_HEIGHT_WITH_TITLE = 6  # a lower chart has its name at the side, if it is wide enough
 MIN_WIDTH_WITH_CONTROL = 64  # for the control's present value in the title, beside the legend
-MIN_SCALE = 4  # so that a single unit does not fill the chart
+MIN_SCALE = 3  # so that a single unit does not fill the chart
 SCALE_STEPS = (10, 15, 20, 30, 40, 60, 80)  # times a power of ten
 MIN_EIGHTHS = 2  # of a value above zero, which is drawn as one eighth
 LEVEL_INK, EXCESS_INK, ZERO_INK = "accent~40", "warn~10", "faint"
@@ -48,7 +48,7 @@ def column_levels(samples: Samples, start: int, end: int, columns: int) -> list[
 def scale_of(peak: int) -> int:
     """Return the round number at the top of a chart whose highest value is `peak`."""
     if peak < SCALE_STEPS[0]:
-        return max(MIN_SCALE, peak + peak % 2)
+        return MIN_SCALE if peak <= MIN_SCALE else peak + peak % 2
     power = 10 ** (len(str(peak)) - 2)
     return next((step * power for step in SCALE_STEPS if step * power >= peak), 100 * power)
 
@@ -159,7 +159,7 @@ def _draw_axis(sheet: Sheet, chart: LevelChart, left: int, columns: int) -> None
         sheet.put(0, y, start, "dim")
     if not bars or bars[-1][1] <= columns - len(NOW) - 1 or bars[-1][0] < columns - len(NOW) - 2:
         high = columns - len(NOW) - 1
-        sheet.put(left + high, y, f" {NOW}", "dim")
+        sheet.put(left + high, y, f" {NOW}", "plain" if bars and bars[-1][1] > high else "dim")
     if bars:
         is_over = all(end <= chart.end for _, end in chart.faults)
         x, label = _place_fault_name(clean(chart.fault_name), bars, low, high, is_over=is_over)
@@ -167,7 +167,7 @@ def _draw_axis(sheet: Sheet, chart: LevelChart, left: int, columns: int) -> None
 
 
 def _fault_bars(chart: LevelChart, columns: int) -> list[tuple[int, int]]:
-    """Return the first column and the one after the last of each bar, from left to right. Bars that touch are joined."""
+    """Return the start and the stop column of each bar, from left to right. Bars that touch are joined."""
     bars: list[tuple[int, int]] = []
     for start, end in sorted(chart.faults):
         first, stop = _column_at(chart, start, columns), _column_at(chart, end, columns) + 1
@@ -188,11 +188,12 @@ def _place_fault_name(
     first, stop = max(low, bars[-1][0]), min(high, bars[-1][1])
     before = max([low, *[end for _, end in bars[:-1]]])
     for text in dict.fromkeys((name, name.rpartition(" ")[2], "fault")):
-        if cells(text) < stop - first:
-            label = f" {text} " if cells(text) + 4 <= stop - first else text
-            return (first + stop - cells(label) + 1) // 2, label
+        if cells(text) + 4 <= stop - first:
+            return (first + stop - cells(text) - 1) // 2, f" {text} "
         if cells(text) + 1 <= first - before:
             return first - cells(text) - 1, f"{text} "
+        if cells(text) < stop - first:
+            return (first + stop - cells(text)) // 2, text
         if is_over and cells(label := f" {text} ended ") < high - stop:
             return stop, label
     return 0, ""

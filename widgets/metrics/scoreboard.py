@@ -15,6 +15,7 @@ from widgets.metrics.level_chart import draw_level_chart, min_chart_height
 
 MIN_SCOREBOARD_WIDTH, MIN_SCOREBOARD_HEIGHT = 20, 4
 MAIN_ROWS = 3  # the work, the latency and the margin, for which a low pane drops the chart
+CLIPPED_ROWS = 2  # a later row is left out if no label fits, since a cut label may lose its period
 GOOD_CHART_HEIGHT = 4  # three rows and the axis, before the verdict gets a second line
 ROOMY_CHART_HEIGHT = 6  # before further rows follow
 MAX_VERDICT_HEIGHT = 2
@@ -98,11 +99,11 @@ def _draw_heading(view: ScoreboardView, width: int, *, is_low: bool = False) -> 
 
 
 def _draw_rows(view: ScoreboardView, width: int) -> list[Line]:
-    """Return the rows that fit. The label of a main row is clipped if necessary."""
+    """Return the rows that fit. The labels of the first ones are clipped if necessary."""
     lines = []
     for index, row in enumerate(view.rows):
         line = _draw_row(row, view, width)
-        if not line and index < MAIN_ROWS:
+        if not line and index < CLIPPED_ROWS:
             clipped = [clip(clean(row.labels[-1]), room) for room in range(width, 0, -1)]
             line = _draw_row(replace(row, labels=tuple(clipped)), view, width)
         if line:

@@ -22,7 +22,7 @@ from engine.declarations.work import Work, work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.work_trail import HarmKind, RequestedWork, WorkPoint, point_of
 from engine.simulation import Simulation
-from engine.views.headline import end_reason, format_stall_duration
+from engine.views.headline import end_reason, format_pause, format_stall_duration
 
 MIN_STEPS_AFTER_RECOVERY = 3  # before the rows leave out the time of the harm
 MAX_METRICS = 6
@@ -91,7 +91,7 @@ def scoreboard_view(
     gauges = list(_gauge_rows(sim, declared, compared, control))
     harms = list(_harm_rows(work, declared, period, compared))
     rows += [*harms, *gauges] if any(row.is_worse for row in harms) else [*gauges, *harms]
-    rows += _metric_rows(metrics, declared, compared)
+    rows += _metric_rows(metrics[_repeats_work(metrics, work) :], declared, compared)
     return ScoreboardView(
         period.labels,
         tuple(rows),
@@ -170,7 +170,7 @@ def _latency_rows(
     normal = "" if period.normal is None else _format_delay(period.normal)
     outage = _outage(sim, compared)
     if outage is not None and not (isinstance(work, RequestedWork) and work.waiting):
-        yield ScoreRow(("outage",), (format_stall_duration(outage),), _control_outage(sim, period), is_worse=True)
+        yield ScoreRow(("outage",), (format_pause(work, outage),), _control_outage(sim, period), is_worse=True)
     elif (wait := outage or _unusual_wait(sim, work, period)) is not None:
         yield ScoreRow(labels[1:] or labels, (f">{format_stall_duration(wait)}",), normal, bool(outage or compared))
     elif period.has_past_harm and (work.spread_time or work.delay):
@@ -264,13 +264,17 @@ def _harm_rows(
             yield ScoreRow(labels, (f"{own:,}",), "" if normal is None else f"{normal:,}", is_worse)
 
 
+def _repeats_work(metrics: Sequence[MetricView], work: Work) -> bool:
+    """Return whether the first of the `metrics` counts the completed work."""
+    return bool(metrics) and not metrics[0].window and metrics[0].value == f"{work.done:,}"
+
+
 def _metric_rows(
     metrics: Sequence[MetricView], declared: Scoreboard, compared: RecoverySnapshot | None
 ) -> Iterator[ScoreRow]:
     """Yield the declared or else the first metrics, with their own periods. A time would omit work that is stuck."""
-    for metric in (
-        [one for one in metrics if one.name in declared.metrics] if declared.metrics else metrics[:MAX_METRICS]
-    ):
+    chosen = [metric for metric in metrics if metric.name in declared.metrics]
+    for metric in chosen if declared.metrics else metrics[:MAX_METRICS]:
         if metric.secondary or metric.unit in DELAY_UNITS or metric.value == NO_VALUE:
             continue
         period = f", {metric.window_name}" if metric.window else f" {WHOLE_RUN}" if metric.cumulative else " now"

@@ -14,6 +14,7 @@ from tests.support.app import open_live_screen, screen_text, settle, within
 async def test_spare_rows_plot_a_recent_delay_and_repeat_no_value(name, plotted):
     async with open_live_screen(find(name).presets["demo"], scenario=name, seed=5) as (screen, pilot):
         screen.driver.history.advance(20 * SECOND, NEVER)
+        screen.panes.metrics.shown_view = "table"
         screen.draw(everything=True)
         await settle(pilot)
         lines = within(screen.panes.metrics, screen_text(pilot.app).splitlines())

@@ -28,17 +28,22 @@ from scenarios.registry import REAL_TIME_SCENARIOS
 
 SYMBOL_CELLS = 7
 
+SUMMARY_LEGEND = (
+    "Metrics opens on a summary. Its heading names the time that the rows cover. A latency with “>” is that of work "
+    "that still waits. The chart shows the waiting work or the fork, and a bar on its axis marks each fault. "
+    "In the pane, {face} switches to the table of the metrics above, and then to their charts."
+)
 METRICS_LEGEND = (
-    "Totals cover the whole run, and a wide pane marks them “so far”. Rates, latencies and utilization cover a recent "
-    "window of virtual time, which the title bar names: “last 10s”, or “rate 10s” in a narrow pane. "
+    "In the table, totals cover the whole run, and a wide pane marks them “so far”. Rates, latencies and utilization "
+    "cover a recent window of virtual time, which the title bar names: “last 10s”, or “rate 10s” in a narrow pane. "
     "The small chart beside a value shows its latest samples, on a scale that starts at zero."
 )
 CONTROL_LEGEND = (
     "After a fault, “no fault” is the control run: the same run without the fault. After a second fault, “without” "
-    "is the run that omits only that one. A chart counts the work of both runs from the fault on, fills the gap "
-    "between them, and ends when the run has recovered. The table has a column for the control run, in which … means "
+    "is the run that omits only that one. The summary compares the two until the run has recovered, and its chart "
+    "marks the excess over the control run. The table has a column for the control run too, in which … means "
     "that it is catching up. {compare} opens it side by side. "
-    "The control is one run, not an average, so a difference can be luck, above all in mining."
+    "The control is one run, not an average, so a difference can be luck. For mined blocks, its column says “varies”."
 )
 MESSAGE_NAMES = "These types of message have another name in the log, and in commands such as `drop` and `hold`:"
 
@@ -164,6 +169,8 @@ def _metric_blocks(topic: Topic) -> Iterator[Block]:
             yield Heading(label)
         if rows:
             yield Definitions(rows)
+    if len(topic.runs) == 1:
+        yield Paragraph(SUMMARY_LEGEND, is_remark=True)
     if topic.runs:
         yield Paragraph(METRICS_LEGEND, is_remark=True)
     if len(topic.runs) == 1 and not declared_by(topic.kind).external_commands:

@@ -1,4 +1,4 @@
-"""The chart and its sentence under random sequences of faults, compared with two plain runs."""
+"""The summary in Metrics and its sentence under random sequences of faults, compared with two plain runs."""
 
 import re
 from itertools import pairwise
@@ -6,8 +6,8 @@ from random import Random
 
 import pytest
 
-from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.scoreboard import recovery_view
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import plural, plural_noun
@@ -19,9 +19,10 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.fault_answers import Demo
 from tests.support.fault_sequences import DEMOS, Step, fault_sequence, play_sequence
+from tests.support.scoreboard import summary_of
 from tests.support.traffic import texts
 from widgets.main_view.kinds.chain.forks import find_fork
-from widgets.metrics.recovery import draw_recovery
+from widgets.metrics.scoreboard import draw_scoreboard
 
 SIDE_BY_SIDE = ("delegation", "finality")
 ALL_DEMOS = [item.name for item in CATALOG if item.name not in SIDE_BY_SIDE]
@@ -48,16 +49,11 @@ def plain_works(name, seed, steps, times):
 
 
 def check_counts(snapshot, own, normal):
-    """Compare the chart and the sentence with the works of the two plain runs, by time."""
+    """Compare the sentence with the works of the two plain runs, by time."""
     view, end = recovery_view(snapshot), snapshot.time
     own_done, normal_done = (works[end].done - works[view.start].done for works in (own, normal))
-    if view.titles[-1].startswith("fork length"):
-        ends = own[end].fork_length, normal[end].fork_length
-    else:
-        ends = (own[end].waiting or 0, normal[end].waiting or 0) if view.is_backlog else (own_done, normal_done)
-    assert (view.own[-1], *view.normal[-1:]) == ends[: 1 + bool(view.normal)]
     for text in view.sentences:
-        for count in re.findall(r"(?:^|; |now )([\d,]+) (?:\w+ )?(?:behind|fewer)", text):
+        for count in re.findall(r"(?:^|; |now |[Ww]as )([\d,]+) (?:\w+ )?(?:behind|fewer)", text):
             assert count == f"{normal_done - own_done:,}", text
         assert own_done > normal_done or not re.search("[Nn]o fewer", text)
         assert own_done == normal_done or not re.search("[Nn]o (gap|difference)", text)
@@ -68,7 +64,7 @@ def check_counts(snapshot, own, normal):
                 assert f"{plural(harm.count - before.count, harm.noun)} {harm.verb}" in text
 
 
-def check_nouns(snapshot):
+def check_nouns(snapshot, summary):
     """Check that each count has its noun in every form of the sentence, and that every size draws a whole form."""
     view, work = recovery_view(snapshot), snapshot.work
     nouns = [work.noun, *[harm.noun for harm in work.harms], "s", "agent", "invariant"]
@@ -77,7 +73,7 @@ def check_nouns(snapshot):
         for count in re.finditer(r"(?<!instead of )(?<!and )(?<!\S)[\d,]+(?![\w.,%])", text):
             assert re.match(rf" (new |fewer |more )?({any_noun})\b", text[count.end() :]), text
     for size in CHART_SIZES:
-        drawn = "".join(texts(draw_recovery(view, *size))).replace(" ", "")
+        drawn = "".join(texts(draw_scoreboard(summary, *size))).replace(" ", "")
         assert any(drawn.startswith(text.replace(" ", "")) for text in view.sentences), (size, drawn)
 
 
@@ -99,6 +95,7 @@ def check_late_warning(snapshot):
 
 def play(name, seed, steps=None):
     demo, random, seen = Demo(name, seed), Random(f"{name} {seed}"), {}
+    summaries = {}
     is_random, steps = steps is None, steps or fault_sequence(demo.sim, random)
     # The control run would get a loss below that of the parameters too.
     usual_loss = f"loss {demo.sim.params.loss:.0%}"
@@ -106,6 +103,7 @@ def play(name, seed, steps=None):
     for _ in play_sequence(demo, steps, random):
         if snapshot := demo.snapshot():
             seen[demo.sim.now] = snapshot
+            summaries[demo.sim.now] = summary_of(demo.sim, snapshot, demo.controls)
         if name == "pow":
             check_tree(demo)
     if is_random and not demo.snapshot().luck:  # a window of mining is too long
@@ -114,14 +112,14 @@ def play(name, seed, steps=None):
 
     times = {time for snapshot in seen.values() for time in (snapshot.recovery.base.time, snapshot.time)}
     own, normal = plain_works(name, seed, steps, times), {}
-    for snapshot in seen.values():
+    for time, snapshot in seen.items():
         start = snapshot.faults.first.start.time
         if start not in normal:
             normal[start] = plain_works(
                 name, seed, [one for one in steps if round(one.seconds * SECOND) < start], times
             )
         check_counts(snapshot, own, normal[start])
-        check_nouns(snapshot)
+        check_nouns(snapshot, summaries[time])
 
     time, snapshot = random.choice(list(seen.items()))
     demo.go_to(time / SECOND)
@@ -170,4 +168,5 @@ def test_an_outage_of_a_chain_is_the_time_for_which_it_did_not_grow(seed, comman
     start, end = max(pairwise(grown_at.values()), key=lambda times: times[1] - times[0])
     demo.go_to(seconds)
     outages = demo.snapshot().recovery.outages
-    assert (outages.count, outages.longest) == (1, end - start)
+    fault = demo.snapshot().recovery.base.time
+    assert (outages.count, outages.longest) == (1, end - max(start, fault))

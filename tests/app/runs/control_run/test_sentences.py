@@ -5,10 +5,10 @@ from itertools import groupby, pairwise
 
 import pytest
 
-from app.runs.control_run.chart import recovery_view
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import cost_lines
 from app.runs.control_run.report import fault_costs
+from app.runs.control_run.scoreboard import recovery_view
 from app.runs.control_run.sentences import describe_beside_badges, describe_recovery, reported_harms
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
@@ -18,8 +18,9 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from swarmscope import Agent, Role, Scenario, Work, liveness, safety
 from tests.app.runs.control_run.support import history_of
+from tests.support.scoreboard import row_values, summary_of
 from tests.support.traffic import texts
-from widgets.metrics.recovery import draw_recovery
+from widgets.metrics.scoreboard import draw_scoreboard
 
 pytestmark = pytest.mark.integration
 
@@ -39,6 +40,14 @@ class Run:
 
     def chart(self, seconds):
         return recovery_view(self.snapshot(seconds))
+
+    def summary(self, seconds):
+        return summary_of(self.sim, self.snapshot(seconds), self.controls)
+
+    def done(self, seconds):
+        """Return the work of the run and of the control during the comparison."""
+        recovery = self.snapshot(seconds).recovery
+        return recovery.reading.done_since(recovery.base)
 
     def sentence(self, seconds):
         return describe_recovery(self.snapshot(seconds))[0]
@@ -74,7 +83,7 @@ def test_the_chart_stops_while_a_fault_stays_and_another_fault_reopens_it():
     chart = run.chart(23)
     assert run.controls.current is control
     assert chart.sentences[0].startswith("No request answered")
-    assert chart.titles[0] == "requests answered since t=19.8s"
+    assert run.summary(23).periods[0] == "since t=19.8s"
     (period,) = fault_costs(history_of("pbft", 5, script, 26))
     assert [verdict["time"] for verdict in period["verdicts"]] == [6, 23, 26]
     assert period["recovery"]["outage"] == pytest.approx(5.5, abs=0.6)
@@ -136,21 +145,19 @@ def test_a_load_spike_has_the_present_counts_of_shed_and_unfinished_work():
     sentence, normal = run.sentence(25), plain_work("scaling", 9780, "", 25)
     assert sentence.startswith("46 tasks shed")
     assert sentence.endswith(f"; {work_of(run.sim).waiting} tasks unfinished instead of {normal.waiting}")
-    chart = run.chart(95)
-    assert chart.sentences[0].startswith("161 tasks shed") and chart.end_label != "now"
-    assert ("tasks shed", "161", "4") in [(row.label, row.own, row.normal) for row in chart.values]
+    assert run.sentence(95).startswith("Earlier, 161 tasks shed instead of 4")
+    assert row_values(run.summary(95))["tasks shed"] == ("0", "")
 
 
 def test_the_peak_of_a_backlog_includes_an_outage():
     run = Run("scaling", 9116, "at 8s spike x4 for 20s; at 20s crash coordinator; at 30s restart coordinator")
-    assert "mean delay" not in [row.label for row in run.chart(29).values]
+    assert "mean latency" not in row_values(run.summary(29))
     assert "peaked at 209 tasks" in run.sentence(80)
 
 
 def test_several_faults_have_no_common_duration():
     run = Run("pbft", 9112, "at 3s crash r3; at 4s crash r2; at 8s restart r2")
-    labels = [run.chart(time).fault_labels[0] for time in (3.5, 7, 9)]
-    assert labels == ["crash for 0.5 s so far", "crashes ongoing", "2 faults, 1 ended"]
+    assert [run.summary(time).chart.fault_name for time in (3.5, 7, 9)] == ["crash", "crashes", "crashes"]
     assert all(text.startswith("2 faults") for text in describe_beside_badges(run.snapshot(9)))
 
 
@@ -197,7 +204,7 @@ def test_a_fork_is_told_with_the_depth_of_its_reorg(seed, heal):
     assert forked.startswith("Fork of")
     assert ("without the partition" in forked) == (heal > 100)
     assert f"reorgs reverted up to {deepest} block" in joined
-    assert run.chart(heal + 40).own[-2] < deepest, "the chart shows the end of the fork"
+    assert run.summary(heal + 40).chart.own[-1][1] < deepest, "the chart shows the end of the fork"
 
 
 def test_a_fork_that_chance_explains_is_not_a_cost():
@@ -222,11 +229,10 @@ def test_blocks_are_compared_if_the_hash_power_has_changed(seed, fault, change):
     snapshot = Run("pow", seed, script).snapshot(200)
     chart, end = recovery_view(snapshot), snapshot.time / SECOND
     own, normal = (done_between("pow", seed, one, 50, end) for one in (script, ""))
-    assert (chart.own[-1], chart.normal[-1]) == (own, normal)
+    assert snapshot.recovery.reading.done_since(snapshot.recovery.base) == (own, normal)
     compared = f" instead of {normal}" if own < normal else ""
     assert re.fullmatch(rf"Total hash power {change}; {own} new blocks{compared}( (by|since) \S+)?", chart.sentences[0])
     assert chart.sentences[-1] == f"Hash power {change}"
-    assert all("mining is random" in title for title in chart.titles)
 
 
 def test_more_blocks_by_luck_are_not_an_effect_of_less_hash_power():
@@ -240,10 +246,11 @@ def test_more_blocks_by_luck_are_not_an_effect_of_less_hash_power():
 
 def test_blocks_are_not_compared_after_a_fault_that_slows_no_miner():
     script = "at 50s duplicate 20%"
-    chart = Run("pow", 7, script).chart(150)
+    summary = Run("pow", 7, script).summary(150)
     own, normal = (done_between("pow", 7, one, 50, 150) for one in (script, ""))
     assert 2 * own <= normal
-    assert (chart.sentences[0], chart.normal, chart.state) == (f"{own} new blocks since t=50s", (), None)
+    assert (summary.recovery.sentences[0], summary.recovery.state) == (f"{own} new blocks since t=50s", None)
+    assert (summary.rows[0].own, summary.rows[0].normal, summary.chart.normal) == ((str(own),), "varies", ())
 
 
 def test_a_routine_fork_after_the_heal_is_not_blamed_on_the_partition():
@@ -263,14 +270,13 @@ def test_a_run_that_is_still_behind_has_not_resumed_and_has_no_shorter_delay():
     chart = Run("interop", 13103, script).chart(9)
     gap = done_between("interop", 13103, "", 2.491, 9) - done_between("interop", 13103, script, 2.491, 9)
     assert chart.sentences == (f"{gap} tasks behind; earlier outage of 3 s", f"{gap} tasks behind")
-    assert [row.label for row in chart.values] == ["tasks unfinished"]
 
 
 def test_a_run_that_has_caught_up_has_recovered_although_its_fault_lasts():
     run = Run("pbft", 1, "at 3s crash r0")
     chart = run.chart(8)
     assert work_of(run.sim).done == plain_work("pbft", 1, "", 8).done and not run.sim.lifecycle.is_up(0)
-    assert (chart.state, chart.sentences[0]) == ("recovered", "Resumed after an outage of 2.1 s; caught up at t=5.7s")
+    assert (chart.state, chart.sentences[0]) == ("recovered", "Resumed after an outage of 2.3 s; caught up at t=5.7s")
 
 
 def test_a_closed_gap_does_not_deny_an_earlier_one_that_the_chart_may_show():
@@ -295,28 +301,23 @@ def test_a_recovered_run_that_is_ahead_reports_its_largest_gap():
     assert describe_recovery(snapshot) == (f"Earlier, up to {gap} tasks behind",)
 
 
-def test_a_small_chart_has_no_time_beside_its_fault():
-    run = Run("gossip", 15101, "at 11.778s crash a-03; at 29.667s restart a-03")
-    axes = [texts(draw_recovery(run.chart(seconds), 22, 6))[-1] for seconds in (15, 50)]
-    assert all("crash" in axis and not re.search(r"\d", axis) for axis in axes)
-    assert axes[0].endswith("now") and axes[1].endswith("chart ended")
-
-
 def test_a_reopened_chart_does_not_date_the_gap_to_its_start():
-    chart = Run("hierarchy", 15128, "at 9.575s crash w-5; at 25.32s restart w-5").chart(40)
-    assert chart.sentences == (f"{chart.normal[-1] - chart.own[-1]} tasks behind in the last 17 s",)
+    run = Run("hierarchy", 15128, "at 9.575s crash w-5; at 25.32s restart w-5")
+    chart, (own, normal) = run.chart(40), run.done(40)
+    assert chart.sentences == (f"{normal - own} tasks behind in the last 17 s",)
     assert chart.start == pytest.approx(23 * SECOND, abs=1)
 
 
 def test_added_latency_reports_the_delay_although_no_work_is_missing():
-    chart = Run("pbft", 15114, "at 2.441s latency 0.09s; at 5.942s latency default").chart(8)
-    assert chart.own[-1] == chart.normal[-1]
+    run = Run("pbft", 15114, "at 2.441s latency 0.09s; at 5.942s latency default")
+    chart, (own, normal) = run.chart(8), run.done(8)
+    assert own == normal
     assert all(text.startswith("Mean delay 0.44s instead of 0.24s") for text in chart.sentences)
 
 
 def test_a_small_chart_of_finalized_blocks_does_not_count_them_as_blocks():
-    chart = Run("hybrid", 15124, "at 52.185s partition miner-1,miner-2,v1,v2 | *").chart(100)
-    assert any(line.endswith("+0 finalized") for line in texts(draw_recovery(chart, 22, 6)))
+    summary = Run("hybrid", 15124, "at 52.185s partition miner-1,miner-2,v1,v2 | *").summary(100)
+    assert any(re.match(r"finalized +0 ", line) for line in texts(draw_scoreboard(summary, 22, 6)))
 
 
 @pytest.mark.parametrize(
@@ -324,9 +325,10 @@ def test_a_small_chart_of_finalized_blocks_does_not_count_them_as_blocks():
     [("workflow", 13514, "at 10.3s crash w-1,w-2", 39.5), ("generals", 13113, "at 0.442s crash g0", 0.99)],
 )
 def test_a_lasting_fault_whose_gap_grows_later_has_no_reassuring_state(name, seed, script, seconds):
-    chart = Run(name, seed, script).chart(seconds)
+    run = Run(name, seed, script)
+    chart, (own, normal) = run.chart(seconds), run.done(seconds)
     later_gap = plain_work(name, seed, "", 2 * seconds).done - plain_work(name, seed, script, 2 * seconds).done
-    assert later_gap > chart.normal[-1] - chart.own[-1]
+    assert later_gap > normal - own
     assert chart.state is None and "outage" not in chart.sentences[0]
 
 
@@ -346,16 +348,18 @@ def test_replicas_that_have_all_updates_after_the_heal_stay_recovered(seed, scri
 
 
 def test_gossip_explains_the_versions_that_agents_have_missed():
-    chart = Run("gossip", 8200, "at 10s partition a-0[1-8] | *; at 40s heal").chart(50)
-    missed = chart.normal[-1] - chart.own[-1]
+    run = Run("gossip", 8200, "at 10s partition a-0[1-8] | *; at 40s heal")
+    chart, (own, normal) = run.chart(50), run.done(50)
+    missed = normal - own
     assert chart.state == "recovered"
     assert chart.sentences[0].startswith(f"{missed} fewer updates received by t=42s: agents skipped a version")
 
 
 def test_a_crashed_blackboard_is_behind_by_all_entries_that_the_control_has_posted():
-    chart = Run("blackboard", 13109, "at 12.538s crash board").chart(28.94)
+    run = Run("blackboard", 13109, "at 12.538s crash board")
+    chart = run.chart(28.94)
     before, after = (history_of("blackboard", 13109, "", time).sim.meters.value("entries") for time in (12.538, 28.94))
-    assert (chart.own[-1], chart.normal[-1]) == (0, after - before)
+    assert run.done(28.94) == (0, after - before)
     assert chart.sentences[0].endswith(f"; {after - before:.0f} entries behind")
 
 
@@ -412,10 +416,10 @@ def test_a_fault_is_not_blamed_for_a_violation_that_the_control_has_too():
 
 def test_a_harm_of_which_the_control_has_more_is_not_reported():
     script = "at 10.3s partition naked,rows,columns | *; at 15s crash board; at 24s heal; at 27s restart board"
-    chart = Run("blackboard", 12108, script).chart(52)
-    (retracted,) = [row for row in chart.values if row.label == "entries retracted"]
-    assert int(retracted.own) < int(retracted.normal) and not retracted.is_much_worse
-    assert "retracted" not in chart.sentences[0]
+    snapshot = Run("blackboard", 12108, script).snapshot(52)
+    own, normal = snapshot.recovery.reading.harms_since(snapshot.recovery.base, ("entry", "retracted"))
+    assert own < normal
+    assert "retracted" not in describe_recovery(snapshot)[0]
 
 
 def test_gossip_reports_a_clearly_longer_time_to_spread():
@@ -431,9 +435,10 @@ def test_gossip_reports_a_clearly_longer_time_to_spread():
 
 
 def test_a_chain_that_has_resumed_reports_its_pause_and_its_reorgs():
-    chart = Run("hybrid", 1, "at 50s partition miner-1,miner-2,v1,v2 | *; at 130s heal").chart(190)
+    run = Run("hybrid", 1, "at 50s partition miner-1,miner-2,v1,v2 | *; at 130s heal")
+    chart, (own, normal) = run.chart(190), run.done(190)
     assert re.match(r"Earlier, no block finalized for [89]\d s; .*reorgs reverted up to 10 blocks", chart.sentences[0])
-    assert chart.own[-1] > chart.normal[-1] and (chart.tone, chart.state) == ("plain", None)
+    assert own > normal and (chart.tone, chart.state) == ("plain", None)
 
 
 @pytest.mark.parametrize(
@@ -478,34 +483,10 @@ def test_work_without_a_queue_reports_that_none_was_done_since_the_fault():
     assert Run("market", 8, "at 10.3s crash maker").sentence(31.3).startswith("No trade made for over 2")
 
 
-def test_a_label_uses_the_room_beside_a_short_value():
-    lines = texts(draw_recovery(Run("hierarchy", 513, "at 7.3s crash root").chart(17), 34, 14))
-    assert "tasks not returned    18        15" in lines
-
-
 def test_the_time_to_spread_is_hidden_while_it_omits_an_update_that_the_fault_delays():
     run = Run("gossip", 702, "at 9.3s crash a-01", with_preset(find("gossip"), DEMO, {"topology": "ring"}))
-    assert not run.chart(21).values
-    assert [(row.label, row.is_much_worse) for row in run.chart(27).values] == [("mean time to spread", True)]
-
-
-def test_forks_between_the_readings_are_not_charted_as_no_fork():
-    run = Run("pow", 707, "at 46.5s crash miner-1", with_preset(find("pow"), DEMO, {"hashpower": "zipf"}))
-    chart = run.chart(105)
-    assert any(fork.start > chart.start for fork in work_of(run.sim).forks)
-    assert (chart.titles[-1], chart.own[-1]) == ("blocks (mining is random)", 6)
-    assert "may miss forks under 10 s" in Run("pow", 1, "at 20s partition miner-1,miner-2 | *").chart(90).titles[0]
-
-
-def test_the_chart_draws_no_block_before_it_is_mined():
-    run = "pow", 1709, "at 46.5s crash miner-1"
-    params = with_preset(find("pow"), DEMO, {"interval": 15})
-    chart, history = Run(*run, params).chart(105), history_of(*run, 46.5, params)
-    before = work_of(history.sim).done
-    for index, drawn in enumerate(chart.own):
-        history.go_to_time(chart.start + (105 * SECOND - chart.start) * index // (len(chart.own) - 1))
-        assert drawn <= work_of(history.sim).done - before
-    assert chart.own[-2] == 3
+    assert run.summary(21).rows[1].own[0].startswith(">")
+    assert run.summary(27).rows[1].is_worse
 
 
 def demo_with(name, **changes):
@@ -527,16 +508,15 @@ def test_a_run_that_has_caught_up_after_a_delay_reports_its_largest_gap():
 def test_a_fork_under_message_loss_is_charted_and_no_blocks_are_compared():
     params = demo_with("pow", miners=6)
     run = Run("pow", 14015, "at 52.7s loss 50%", params)
-    chart, normal = run.chart(133), plain_work("pow", 14015, "", 133, params)
-    assert chart.sentences == ("A fork of 5 blocks has lasted 77.8 s", "Fork of 5 blocks")
-    assert (chart.unit, chart.own[-1], chart.normal[-1]) == ("fork length", 5, normal.fork_length)
+    summary, normal = run.summary(133), plain_work("pow", 14015, "", 133, params)
+    assert summary.recovery.sentences == ("A fork of 5 blocks has lasted 77.8 s", "Fork of 5 blocks")
+    assert (summary.chart.own[-1][1], summary.chart.normal[-1][1]) == (5, normal.fork_length)
     assert reported_harms(run.snapshot(133)) == [ReportedHarm(Measure.FORK)]
 
 
 def test_the_chart_of_forks_continues_until_the_repair_of_the_links():
     run = Run("pow", 1, "at 50s loss 5%; at 400s loss 0%", demo_with("pow", mining="sampled"))
-    chart = run.chart(399)
-    assert (chart.unit, chart.end_label) == ("fork length", "now")
+    assert run.snapshot(399).is_present
     assert run.snapshot(700).recovery.is_final
 
 

@@ -108,7 +108,7 @@ class ControlRunController:
         return frame
 
     def _with_control(self, rows: Rows, controls: ControlRuns) -> Rows:
-        """Return `rows` with the control's values. After the comparison has ended, they only offer to open the control."""
+        """Return `rows` with the control's values. After the comparison, they only offer to open the control."""
         faults, recovery = controls.compared[-1], self._snapshot and self._snapshot.recovery
         if recovery and recovery.is_final:
             is_active = controls.current is not None and not faults.are_repaired_at(self._run.sim.now)
