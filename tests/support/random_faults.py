@@ -15,7 +15,7 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.app import open_live_screen, screen_text, settle, within
 from tests.support.demos import partition_command
-from widgets.metrics.pane import FAULT
+from widgets.metrics.pane import SUMMARY
 
 STOPS = 5
 _SPARKLINE = r"[ ▁-▆▐│┃]*$"
@@ -70,13 +70,13 @@ class Drawn(NamedTuple):
 
 
 async def read(screen, pilot, *, with_chart=False):
-    """Draw a frame and return its cells. Metrics leaves the chart of a fault, unless it is read `with_chart`."""
+    """Draw a frame and return its cells. Metrics leaves the summary, unless it is read `with_chart`."""
     screen.control.finish()
     pane = screen.panes.metrics
     views = {pane.shown_view}
     screen.draw(everything=True)
     views.add(pane.shown_view)
-    if not with_chart and pane.shown_view == FAULT:
+    if not with_chart and pane.shown_view == SUMMARY:
         pane.shown_view = pane.view_name
     await settle(pilot, 4 if len(views | {pane.shown_view}) > 1 else 1)  # another view needs a new layout
     lines = [line.ljust(screen.size.width) for line in screen_text(pilot.app).split("\n")]

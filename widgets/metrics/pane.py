@@ -37,6 +37,7 @@ def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> 
     return tuple([row for row in rows if row.name in names])
 
 
+MORE_HINT = "{zoom} Show more"
 DETAIL_HINT = "{closeup.up}{closeup.down} Metric · {closeup.left}{closeup.right} Time"
 
 
@@ -253,7 +254,8 @@ class MetricsPane(Pane):
 
     def _update_corner(self) -> None:
         if self.scoreboard.display:
-            self.set_hint(self._compare_hint, "")
+            more = MORE_HINT if self.has_focus_within and not self.zoomed else ""
+            self.set_hint(self._compare_hint or more, "")
             return
         if self.detail.display:
             number, total = self.detail.selected_number_and_total
@@ -264,7 +266,7 @@ class MetricsPane(Pane):
         windows = window_titles(self._listed) if self.charts.display else self.table.window_titles
         window = escape(windows[0])
         has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
-        more = "{zoom} Show more" if has_more else ""
+        more = MORE_HINT if has_more else ""
         variants = [
             *[(escape(note), count, window, self._compare_hint) for note in self._control_notes()],
             *[(count, window, key) for key in (self._compare_hint, more) if key],

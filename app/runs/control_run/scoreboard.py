@@ -205,7 +205,7 @@ def _unusual_wait(sim: Simulation, work: Work, period: _Period) -> int | None:
         wait = sim.now - min(starts)  # a block has yet to cross the partition
     elif isinstance(work, RequestedWork) and work.waiting:
         wait = period.end - period.own.last.paused_since
-    elif work.spread_time and work.waiting and period.own.mean_delay is None:
+    elif work.spread_time and work.waiting:
         wait = period.end - _waiting_since(sim, period)
     else:
         return None
@@ -215,12 +215,13 @@ def _unusual_wait(sim: Simulation, work: Work, period: _Period) -> int | None:
 
 
 def _waiting_since(sim: Simulation, period: _Period) -> int:
-    """Return the time (µs) in `period` since which every reading has found waiting work."""
-    since = period.end
-    for time, waiting in reversed(sim.fault_log.trail.column("waiting", period.start)):
-        if waiting <= 0:
+    """Return the time (µs) in `period` since which every reading has found waiting work, and no new delay."""
+    trail, since = sim.fault_log.trail, period.end
+    readings = zip(trail.column("waiting", period.start), trail.column("delay_count", period.start), strict=True)
+    for (time, waiting), (_, count) in reversed([reading for reading in readings if reading[0][0] <= period.end]):
+        if waiting <= 0 or count != period.own.last.delay_count:
             break
-        since = min(since, max(time, period.start))
+        since = max(time, period.start)
     return since
 
 

@@ -176,11 +176,9 @@ def pause_start(sim: Simulation, work: Work) -> int:
 
 def _not_before_fault(sim: Simulation, work: Work, start: int) -> int:
     """Return the time (µs) of the next fault if the pause from `start` was still normal then, and otherwise `start`."""
-    if not sim.fault_log.periods:
+    periods = sim.fault_log.periods[-2:]
+    if not periods or start in periods[-1].fault_times:
         return start
-    period = sim.fault_log.periods[-1]
-    if start < period.start.time:
-        is_normal = period.start.time - start <= max(sim.meters.window, work.longest_gap * SECOND)
-        return period.start.time if is_normal else start
-    is_at_fault = start in period.fault_times
-    return next((time for time in period.fault_times if 0 < time - start <= sim.meters.step and not is_at_fault), start)
+    has_earlier_fault = any(period.start.time <= start < period.repaired for period in periods)
+    normal = sim.meters.step if has_earlier_fault else max(sim.meters.window, work.longest_gap * SECOND)
+    return next((time for time in periods[-1].fault_times if 0 < time - start <= normal), start)

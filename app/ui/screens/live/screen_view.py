@@ -37,7 +37,7 @@ def describe_screen(screen: LiveScreen, *, with_moment: bool, with_copy: bool) -
         focus=screen.pane_layout.pane_focus,
         filters=dict(screen.filters.texts),
         metrics_view=panes.metrics.view_name,
-        wants_summary=panes.metrics.wants_fault_chart,
+        wants_summary=panes.metrics.wants_summary,
         events_view=panes.events.view_name,
         side=screen.run.sims.index(screen.sim),
         agent=screen.selection.agent_name,

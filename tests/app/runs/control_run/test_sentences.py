@@ -61,18 +61,21 @@ def done_between(name, seed, script, start, end):
     return plain_work(name, seed, script, end).done - plain_work(name, seed, script, start).done
 
 
-def test_a_pause_counts_from_the_last_answer_as_the_stall_does():
+def test_a_pause_counts_from_the_oldest_request_as_the_stall_does():
     run = Run("pbft", 1, "at 2s loss 33% r1 - *; at 6s crash r0")
     sentence = run.sentence(11)
-    answered = max(note.time for note in run.sim.trace.notes if note.kind == "answered")
-    pause = f"o request answered for {(run.sim.now - answered) // 100_000 / 10} s"
+    asked = min(run.sim.agents[run.sim.ids[name]].sent_at for name in ("c-1", "c-2"))
+    assert asked > max(note.time for note in run.sim.trace.notes if note.kind == "answered")
+    pause = f"o request answered for {(run.sim.now - asked) // 100_000 / 10} s"
     assert pause in sentence
     assert pause in Framer(run.sim).headline().texts[0]
 
 
-@pytest.mark.parametrize("seed", [9110, 9721, 9726])
-def test_an_outage_is_the_time_for_which_requests_wait(seed):
-    assert Run("pbft", seed, "at 3s crash r0").sentence(10).startswith("Resumed after an outage of 2.4 s; caught up")
+@pytest.mark.parametrize(("seed", "span"), [(9110, 2.4), (9721, 2.3), (9726, 2.3)])
+def test_an_outage_is_the_time_for_which_requests_wait(seed, span):
+    assert (
+        Run("pbft", seed, "at 3s crash r0").sentence(10).startswith(f"Resumed after an outage of {span} s; caught up")
+    )
 
 
 def test_the_chart_stops_while_a_fault_stays_and_another_fault_reopens_it():
@@ -124,7 +127,7 @@ def test_a_fault_after_the_recovery_is_not_blamed_for_the_earlier_outage():
     run = Run("pbft", 9726, "at 3s crash r0; at 7s duplicate 1%")
     assert "caught up" in run.sentence(6.9)
     assert "outage" not in run.sentence(7.1) + run.sentence(8)
-    assert "outage of 2.4 s" in cost_lines(run.controls)[0].text
+    assert "outage of 2.3 s" in cost_lines(run.controls)[0].text
 
 
 def test_a_client_that_is_down_leaves_only_the_gap():
@@ -187,7 +190,7 @@ def test_the_last_word_on_each_fault_stays_in_events():
     assert "caught up at" in second
     assert run.controls.current is None
     recovery = fault_costs(run.history)[0]["recovery"]
-    assert (recovery["outage"], recovery["behind"]) == (2.3257, 0)
+    assert (recovery["outage"], recovery["behind"]) == (2.293, 0)
     assert recovery["caught_up_after"] == pytest.approx(4.5, abs=0.3)
 
 
@@ -483,9 +486,9 @@ def test_work_without_a_queue_reports_that_none_was_done_since_the_fault():
     assert Run("market", 8, "at 10.3s crash maker").sentence(31.3).startswith("No trade made for over 2")
 
 
-def test_the_time_to_spread_is_hidden_while_it_omits_an_update_that_the_fault_delays():
+def test_the_time_to_spread_is_marked_once_a_delayed_update_has_reached_all():
     run = Run("gossip", 702, "at 9.3s crash a-01", with_preset(find("gossip"), DEMO, {"topology": "ring"}))
-    assert run.summary(21).rows[1].own[0].startswith(">")
+    assert not run.summary(21).rows[1].is_worse
     assert run.summary(27).rows[1].is_worse
 
 

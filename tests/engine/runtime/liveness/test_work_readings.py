@@ -45,11 +45,11 @@ def test_an_empty_queue_never_stalls_but_work_without_a_queue_does(read, waiting
     assert (stall_of(sim) is not None) == is_stalled
 
 
-def test_a_stall_is_measured_from_the_last_completion(read):
+def test_a_stall_is_measured_from_the_first_waiting_work(read):
     sim = puppet_run()
     for second, waiting in ((2, 0), (5, 1), (20, 1)):
         read(sim, second, 1, waiting)
-    assert stall_of(sim).duration == 18 * SECOND
+    assert stall_of(sim).duration == 15 * SECOND
 
 
 @pytest.mark.parametrize(("done", "waiting", "has_resumed"), [(2, 1, True), (1, 0, False)])

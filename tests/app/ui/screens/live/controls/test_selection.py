@@ -27,7 +27,7 @@ async def test_one_item_is_selected_at_a_time() -> None:
         await press(pilot, "5", "up")
         assert not screen.panes.main_view.selected
         assert "event " in selection_line(screen.app)
-        await press(pilot, "4", "down")
+        await press(pilot, "4", "v", "down")
         assert not screen.panes.events.selected_event
         metric = screen.panes.metrics.selected_metric
         assert metric is not None and metric.label in selection_line(screen.app)

@@ -127,27 +127,27 @@ async def test_the_table_compares_no_delay_while_work_has_stopped():
         assert re.findall(r"[\d.]+s\b", next(line for line in lines if "latency p95" in line)) == ["2.31s"]
 
 
-def chart_ends(frame):
-    """Return the labelled ends of the chart of a fault, by label."""
-    return {label: int(value) for value, label in re.findall(r"(\d+) (this run|no fault)", "\n".join(frame.metrics))}
+def answered(frame):
+    """Return the requests that the summary gives for this run and for the control, or () if it compares none."""
+    found = re.search(r"answered +(\d+) +(\d+)", "\n".join(frame.metrics))
+    return tuple(map(int, found.groups())) if found and "this run" in "".join(frame.metrics) else ()
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE, (200, 55)])
-async def test_the_chart_and_the_status_line_give_the_gap_between_the_two_runs(size):
+async def test_the_summary_and_the_status_line_give_the_gap_between_the_two_runs(size):
     outage = "at 2s crash r1,r2\nat 6s restart *"
     async with demo_screen("pbft", 1, size, script=script(outage)) as (screen, pilot):
         for seconds in (4, 7.5, 4):
             frame = await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
             own, normal = (committed(seconds, commands) - committed(2) for commands in (outage, ""))
-            assert chart_ends(frame) == {"this run": own, "no fault": normal}
-            assert "▒" in "".join(frame.metrics)
+            assert re.search(rf"answered +{own} +{normal}\b", "\n".join(frame.metrics))
+            assert "▒" in "".join(frame.metrics) or size == NARROW
             status, metrics = frame.status_line[0], re.sub(r"[│\s]+", " ", " ".join(frame.metrics))
             gap = f" {plural(normal - own, 'request')} behind"
             worst = "No request answered for 2.0 s" if seconds == 4 else gap
-            assert worst in metrics and (gap in metrics or size == NARROW)
+            assert worst in metrics and (gap in metrics or size != (200, 55))
             assert worst in status or (size == NARROW and seconds == 4)  # the countdown takes its room
             assert ("stalled" if seconds == 4 else "degraded") in frame.metrics[0]
-            assert ("Table: 4 v" if size == NARROW else "Press 4, then v, for the table") in metrics
 
 
 async def test_messages_has_no_mark_once_the_run_has_recovered_from_a_fault_that_stays():
@@ -158,39 +158,49 @@ async def test_messages_has_no_mark_once_the_run_has_recovered_from_a_fault_that
             assert ("none from r0" in screen_text(pilot.app)) == (state == "degraded")
 
 
-async def test_the_chart_stays_with_the_focus_and_v_reaches_the_other_views():
+async def test_the_summary_stays_with_the_focus_and_v_reaches_the_other_views():
     async with demo_screen("pbft", 1, WIDE, script=script(OUTAGE)) as (screen, pilot):
         await rewind(screen, pilot, 4 * SECOND, with_chart=True)
         seen = []
         for key in ("4", "v", "v", "v"):
             await press(pilot, key)
             frame = await read(screen, pilot, with_chart=True)
-            seen.append(
-                (screen.panes.metrics.shown_view, bool(chart_ends(frame)), screen.panes.metrics.has_focus_within)
-            )
-        assert seen == [("fault", True, True), ("table", False, True), ("charts", False, True), ("fault", True, True)]
+            seen.append((screen.panes.metrics.shown_view, bool(answered(frame)), screen.panes.metrics.has_focus_within))
+        assert seen == [
+            ("summary", True, True),
+            ("table", False, True),
+            ("charts", False, True),
+            ("summary", True, True),
+        ]
 
 
-async def test_the_chart_outlasts_the_recovery_and_returns_on_a_rewind():
+async def test_the_verdict_outlasts_the_recovery_and_returns_on_a_rewind():
     async with demo_screen("pbft", 1, WIDE, script=script("at 2s crash r0\nat 6s restart r0")) as (screen, pilot):
-        for seconds, has_chart in ((1, False), (10, True), (40, False), (10, True)):
+        for seconds, has_verdict in ((1, False), (10, True), (40, False), (10, True)):
             frame = await rewind(screen, pilot, seconds * SECOND, with_chart=True)
-            ends = chart_ends(frame)
-            assert bool(ends) == has_chart
-            assert not has_chart or (ends["this run"] >= ends["no fault"] and "caught up" in "".join(frame.metrics))
+            assert ("caught up" in "".join(frame.metrics)) == has_verdict
+            assert "replicas up" in "".join(frame.metrics) and "0┤" in "".join(frame.metrics)
             assert seconds != 10 or " the crash: resumed" in screen_text(pilot.app)
 
 
-async def test_a_zoomed_chart_lists_the_harms_the_waiting_work_and_the_delay():
+async def test_a_zoomed_summary_lists_the_harms_the_waiting_work_and_the_delay():
     async with demo_screen("auction", 1, WIDE, script=script("at 5s loss 50%")) as (screen, pilot):
         await rewind(screen, pilot, 30 * SECOND, with_chart=True)
         await press(pilot, "4", "z")
         text = screen_text(pilot.app)
         own, normal = work_of(screen.sim), work_of(screen.control.controls.current.history.sim)
-        assert re.search(r"in this chart +this run +no fault", text)
-        assert re.search(rf"tasks unfinished +{own.waiting} +{normal.waiting} ", text)
+        assert re.search(r"at t=5s +this run +no fault", text)
+        assert re.search(f"tasks unfinished: {own.waiting} now, {normal.waiting} without the fault", text)
         assert re.search(r"leases lost +\d+ +\d+", text)
-        assert "mean delay" in text
+        assert "mean wait to start" in text
+
+
+async def test_enter_enlarges_the_chart_of_a_metric():
+    async with demo_screen("pbft", 1, WIDE) as (screen, pilot):
+        screen.metric_detail._other_runs = None
+        await rewind(screen, pilot, 3 * SECOND, with_chart=True)
+        await press(pilot, "4", "v", "down", "enter")
+        assert pilot.app.screen is screen and screen.panes.metrics.detail_metric == "view_changes"
 
 
 async def test_events_gives_the_recovery_from_a_period_that_max_speed_has_skipped():
@@ -372,6 +382,7 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
         forward(screen, 100)
         frame = await read(screen, pilot)
         costs, chart = cost_lines(screen.control.controls), screen.control.recovery
+        work = screen.control.scoreboard(()).rows[0]
         screen.lifecycle.recording.open_recorder(file).finish()
         link = write_link("https://example.org/", "pbft", screen.session.params, screen.driver.runs)
     assert {row.control for row in frame.rows.values()} - {"same", "", "…"}
@@ -388,4 +399,4 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
         path = tmp_path / f"run.{form}"
         await asyncio.to_thread(main, ["export", file, "--to", form, "--size", "120x40", *options])
         text = re.sub(r"<[^>]*>|\\u001b\[[\d;]*\w|&#160;|\s", "", path.read_text())
-        assert f"{chart.own[-1]}thisrun" in text and f"{chart.normal[-1]}{chart.normal_label.split()[0]}" in text
+        assert f"answered{work.own[0]}{work.normal}" in text

@@ -20,33 +20,29 @@ def stop_control(screen, monkeypatch):
     monkeypatch.setattr(screen.control.controls, "work", lambda seconds: False)
 
 
-def texts_of(chart):
-    return [*chart.sentences, *chart.titles, *chart.fault_labels, chart.end_label, chart.undated_end_label]
-
-
 @pytest.mark.parametrize(
     ("name", "seed", "fault", "seconds"),
     [("pow", 110898, "at 0.312s partition miner-[1-4] | *", 0.4), ("pbft", 1, "at 1s crash r3", 1.5)],
 )
-async def test_a_late_chart_names_its_moment(name, seed, fault, seconds, monkeypatch):
+async def test_a_late_summary_names_its_moment(name, seed, fault, seconds, monkeypatch):
     async with demo_screen(name, seed, WIDE, script=tuple(parse_script(fault, {}))) as (screen, pilot):
         play_until(screen, round(seconds * SECOND))
         await read(screen, pilot, with_chart=True)
-        current, moment = screen.control.recovery, format_moment(screen.sim.now)
-        assert current.end_label == "now"
+        current, moment = screen.control.scoreboard(()), format_moment(screen.sim.now)
+        assert current.periods[0].startswith("since")
 
         with monkeypatch.context() as patch:
             stop_control(screen, patch)
             play_until(screen, screen.sim.now + screen.sim.meters.step)
             patch.setattr(screen.driver, "paused", False)
             screen.draw(everything=True)
-            late = screen.control.recovery
-        assert not [text for text in texts_of(late) if PRESENT.search(text)]
-        assert all(text.endswith(f"(as of {moment})") for text in late.sentences)
-        assert (late.end_label, late.own) == (moment, current.own)
+            late = screen.control.scoreboard(())
+        assert not [text for text in (*late.recovery.sentences, *late.periods) if PRESENT.search(text)]
+        assert all(text.endswith(f"(as of {moment})") for text in late.recovery.sentences)
+        assert late.periods[0].endswith(moment) and late.rows[0] == current.rows[0]
 
         await read(screen, pilot, with_chart=True)
-        assert screen.control.recovery.end_label == "now"
+        assert screen.control.scoreboard(()).periods[0].startswith("since")
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE])

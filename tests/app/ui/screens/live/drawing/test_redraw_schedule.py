@@ -25,6 +25,7 @@ async def test_all_panes_agree_on_the_coverage_in_every_frame(agents):
     first_frame = 15 if agents < MANY_AGENTS else 45
     async with open_live_screen({"agents": agents}) as (screen, pilot):
         panes = screen.panes
+        panes.metrics.shown_view = "table"
         for number in range(first_frame, first_frame + 30):
             await play_to(screen, pilot, number / 30, everything=not counts)
             lines = screen_text(screen.app).splitlines()

@@ -220,6 +220,7 @@ async def test_every_layout_of_every_scenario_is_drawn_without_overlap(scenario:
 
 async def test_the_table_gets_the_focus_when_a_resize_replaces_the_charts() -> None:
     async with open_live_screen({}, size=(120, 40)) as (screen, pilot):
+        screen.panes.metrics.wants_summary = False
         await resize(pilot, 80, 24)
         await press(pilot, "4")
         assert screen.focused is screen.query_one("MetricTable")
