@@ -30,7 +30,7 @@ class Gauge(NamedTuple):
 
 
 class Scoreboard(NamedTuple):
-    """What a scenario adds to its `Work`. Each default comes from that work.
+    """The rows and names that a scenario adds to its `Work`. Each default comes from that work.
 
     Attributes:
         work: The labels of the completed work.

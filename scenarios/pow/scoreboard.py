@@ -8,7 +8,7 @@ from scenarios.pow import cluster
 
 
 def _margin(sim: Simulation) -> Margin:
-    """Count the running miners whose tip is on the canonical chain. A new block may still be on its way to them."""
+    """Count the running miners whose tip is on the canonical chain. They may lack its newest blocks."""
     chain = cluster.canonical_chain(sim)
     count = sum([chain.holds(node.tree.tip.id, node.tree.tip.height) for node in cluster.running_miners(sim)])
     return Margin(("miners on the best chain", "on best chain", "best chain"), count, len(cluster.miners(sim)))

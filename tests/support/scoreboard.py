@@ -1,4 +1,4 @@
-"""Builds the summary of Metrics without a screen."""
+"""Builds the view data of the summary in Metrics."""
 
 from app.runs.control_run.scoreboard import scoreboard_view
 from scenarios.guides import scoreboard_of

@@ -49,7 +49,7 @@ def scale_of(peak: int) -> int:
     """Return the round number at the top of a chart whose highest value is `peak`."""
     if peak < SCALE_STEPS[0]:
         return MIN_SCALE if peak <= MIN_SCALE else peak + peak % 2
-    power = 10 ** (len(str(peak)) - 2)
+    power: int = 10 ** (len(str(peak)) - 2)
     return next((step * power for step in SCALE_STEPS if step * power >= peak), 100 * power)
 
 

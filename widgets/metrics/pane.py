@@ -77,7 +77,7 @@ class MetricsPane(Pane):
         self._summary: ScoreboardView | None = None
         self.wants_summary: bool | None = None
         """Whether the user has chosen or left the summary. The next fault resets it to None."""
-        self._fault_time: int | None = None  # of the latest verdict, in µs
+        self._fault_time: int | None = -1  # of the latest verdict, in µs; None if the next one is not news
         bodies = self.charts, self.table, self.detail, self.scoreboard
         super().__init__(*bodies, number=number, views=VIEWS, name=name, id=id, classes=classes)
 
@@ -97,9 +97,14 @@ class MetricsPane(Pane):
         """Draw `metrics`, or the run's `summary`."""
         self._metrics, self._summary = metrics, summary
         if summary is not None and (recovery := summary.recovery) is not None:
-            if self._fault_time != recovery.start:
+            if self._fault_time not in (None, recovery.start):
                 self.wants_summary = None
             self._fault_time = recovery.start
+        self._redraw()
+
+    def restore_choice(self, wants_summary: bool | None) -> None:
+        """Take `wants_summary` from another screen. It also holds for a fault whose verdict is yet to be drawn."""
+        self.wants_summary, self._fault_time = wants_summary, None
         self._redraw()
 
     def enlarge_selected(self) -> None:

@@ -157,7 +157,7 @@ class HeadlessScreen:
         await self.wait_for_layout()
         if (pane != "metrics" or metrics.zoomed) and view.metrics_view not in ("", metrics.view_name):
             metrics.shown_view = view.metrics_view
-        metrics.wants_summary = view.wants_summary
+        metrics.restore_choice(view.wants_summary)
 
     async def show_only(self, number: int) -> None:
         """Fill the screen below the status line with the pane `number`, and remove all key hints."""
