@@ -38,6 +38,7 @@ def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> 
 
 
 MORE_HINT = "{zoom} Show more"
+TABLE_HINT = "{metrics} {face} Table"
 DETAIL_HINT = "{closeup.up}{closeup.down} Metric · {closeup.left}{closeup.right} Time"
 
 
@@ -259,8 +260,8 @@ class MetricsPane(Pane):
 
     def _update_corner(self) -> None:
         if self.scoreboard.display:
-            more = MORE_HINT if self.has_focus_within and not self.zoomed else ""
-            self.set_hint(self._compare_hint or more, "")
+            hint = "" if self.zoomed else MORE_HINT if self.has_focus_within else TABLE_HINT
+            self.set_hint(self._compare_hint or hint, "")
             return
         if self.detail.display:
             number, total = self.detail.selected_number_and_total

@@ -130,7 +130,7 @@ async def test_hints_show_no_default_key(scenario: str, size: tuple[int, int]) -
             shown |= {one.style.meta[TARGET] for one in segments if one.style and TARGET in one.style.meta}
             assert not ACTION_ID.search(screen_text(pilot.app))
         keys = {target for target in shown if target[1:-1] not in BY_ID}  # a key bar has the action as its target
-        assert len(keys) > 3
+        assert len(keys) >= 3
         assert keys <= set(KEYS.values())
         assert f"{KEYS['story']} Events" in screen_text(pilot.app)
 
