@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.scenario import Scenario
-from engine.declarations.scoreboard import Scoreboard
+from engine.declarations.scoreboard import ScoreboardSpec
 from engine.declarations.stages import Stages
 from engine.simulation import Simulation
 from scenarios.launch import launch_sides
@@ -66,11 +66,11 @@ def stages_of(kind: type[Scenario]) -> Stages:
     return stages
 
 
-def scoreboard_of(kind: type[Scenario]) -> Scoreboard:
+def scoreboard_of(kind: type[Scenario]) -> ScoreboardSpec:
     """Return what Metrics shows of `kind`, beyond its work. Only built-in scenarios declare anything."""
     package = _built_in_package(kind)
     is_declared = package and find_spec(f"{package}.scoreboard")
-    scoreboard: Scoreboard = import_module(f"{package}.scoreboard").SCOREBOARD if is_declared else Scoreboard()
+    scoreboard: ScoreboardSpec = import_module(f"{package}.scoreboard").SCOREBOARD if is_declared else ScoreboardSpec()
     return scoreboard
 
 

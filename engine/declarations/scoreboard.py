@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 
-class Margin(NamedTuple):
+class AgentMargin(NamedTuple):
     """The `count` of the `total` agents that can take part now, and the number that the protocol needs, if any."""
 
     labels: tuple[str, ...]
@@ -22,14 +22,14 @@ class Margin(NamedTuple):
     needed: int = 0
 
 
-class Gauge(NamedTuple):
+class PresentCount(NamedTuple):
     """A count that `read` takes from the present state of a run."""
 
     labels: tuple[str, ...]
     read: Callable[[Simulation], int]
 
 
-class Scoreboard(NamedTuple):
+class ScoreboardSpec(NamedTuple):
     """The rows and names that a scenario adds to its `Work`. Each default comes from that work.
 
     Attributes:
@@ -45,7 +45,7 @@ class Scoreboard(NamedTuple):
     work: tuple[str, ...] = ()
     latency: tuple[str, ...] = ()
     level: str = ""
-    margin: Callable[[Simulation], Margin] | None = None
-    gauges: tuple[Gauge, ...] = ()
+    margin: Callable[[Simulation], AgentMargin] | None = None
+    gauges: tuple[PresentCount, ...] = ()
     harms: tuple[tuple[str, str], ...] = ()
     metrics: tuple[str, ...] = ()

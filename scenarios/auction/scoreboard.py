@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from engine.declarations.scoreboard import Scoreboard
+from engine.declarations.scoreboard import ScoreboardSpec
 from scenarios.auction.invariants import LOST_LEASES
 
-SCOREBOARD = Scoreboard(
+SCOREBOARD = ScoreboardSpec(
     work=("tasks completed", "tasks done", "done"),
     latency=("mean wait to start", "mean wait", "wait"),
     harms=(LOST_LEASES,),

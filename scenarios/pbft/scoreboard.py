@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from engine.declarations.scoreboard import Margin, Scoreboard
+from engine.declarations.scoreboard import AgentMargin, ScoreboardSpec
 from engine.simulation import Simulation
 from scenarios.common.quorum_margin import quorum_margin
 
 
-def _margin(sim: Simulation) -> Margin:
+def _margin(sim: Simulation) -> AgentMargin:
     return quorum_margin(sim, "replicas", range(sim.params.replicas), sim.params.quorum)
 
 
-SCOREBOARD = Scoreboard(
+SCOREBOARD = ScoreboardSpec(
     latency=("mean latency", "latency"),
     level="requests waiting",
     margin=_margin,

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from engine.declarations.scoreboard import Gauge, Margin, Scoreboard
+from engine.declarations.scoreboard import AgentMargin, PresentCount, ScoreboardSpec
 from engine.simulation import Simulation
 from scenarios.pow import cluster
 
 
-def _margin(sim: Simulation) -> Margin:
+def _margin(sim: Simulation) -> AgentMargin:
     """Count the running miners whose tip is on the canonical chain. They may lack its newest blocks."""
     chain = cluster.canonical_chain(sim)
     count = sum([chain.holds(node.tree.tip.id, node.tree.tip.height) for node in cluster.running_miners(sim)])
-    return Margin(("miners on the best chain", "on best chain", "best chain"), count, len(cluster.miners(sim)))
+    return AgentMargin(("miners on the best chain", "on best chain", "best chain"), count, len(cluster.miners(sim)))
 
 
 def _count_unconfirmed(sim: Simulation) -> int:
@@ -19,10 +19,10 @@ def _count_unconfirmed(sim: Simulation) -> int:
     return count
 
 
-SCOREBOARD = Scoreboard(
+SCOREBOARD = ScoreboardSpec(
     work=("blocks added to the chain", "blocks added", "blocks"),
     latency=("mean propagation time", "propagation time", "propagation", "spread"),
     margin=_margin,
-    gauges=(Gauge(("unconfirmed tx now", "unconfirmed tx", "unconfirmed"), _count_unconfirmed),),
+    gauges=(PresentCount(("unconfirmed tx now", "unconfirmed tx", "unconfirmed"), _count_unconfirmed),),
     metrics=("tx_confirmed", "stale_rate", "reorgs"),
 )

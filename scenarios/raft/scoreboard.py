@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from engine.declarations.scoreboard import Margin, Scoreboard
+from engine.declarations.scoreboard import AgentMargin, ScoreboardSpec
 from engine.simulation import Simulation
 from scenarios.common.quorum_margin import quorum_margin
 from scenarios.raft import cluster
 from scenarios.raft.membership import majority
 
 
-def _margin(sim: Simulation) -> Margin:
+def _margin(sim: Simulation) -> AgentMargin:
     """Count the voters of the leader's configuration, or else of the most up-to-date server's."""
     server = cluster.current_leader(sim) or max(cluster.servers_ever(sim), key=cluster.last_entry)
     voters = server.members.voters
     return quorum_margin(sim, "servers", voters, majority(len(voters)))
 
 
-SCOREBOARD = Scoreboard(
+SCOREBOARD = ScoreboardSpec(
     latency=("mean latency", "latency"),
     level="requests waiting",
     margin=_margin,

@@ -17,7 +17,7 @@ from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, NOT_READY, WHOLE
 from engine.base.viewdata.panes import MetricView
 from engine.base.viewdata.recovery import RecoveryView
 from engine.base.viewdata.scoreboard import ScoreboardView, ScoreRow
-from engine.declarations.scoreboard import Margin, Scoreboard
+from engine.declarations.scoreboard import AgentMargin, ScoreboardSpec
 from engine.declarations.work import Work, work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.work_trail import HarmKind, RequestedWork, WorkPoint, point_of
@@ -70,7 +70,7 @@ def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
 
 def scoreboard_view(
     sim: Simulation,
-    declared: Scoreboard,
+    declared: ScoreboardSpec,
     metrics: Sequence[MetricView],
     snapshot: RecoverySnapshot | None = None,
     control: Simulation | None = None,
@@ -150,7 +150,7 @@ def _compared_period(snapshot: RecoverySnapshot) -> _Period:
 # The rows. `compared` is None unless the period has the control's values.
 
 
-def _work_row(work: Work, declared: Scoreboard, period: _Period, compared: RecoverySnapshot | None) -> ScoreRow:
+def _work_row(work: Work, declared: ScoreboardSpec, period: _Period, compared: RecoverySnapshot | None) -> ScoreRow:
     nouns = plural_noun(work.noun)
     labels = declared.work or (f"{nouns} {work.verb}", work.verb, "done")
     own = (f"{period.own.done:,}",)
@@ -163,7 +163,7 @@ def _work_row(work: Work, declared: Scoreboard, period: _Period, compared: Recov
 
 
 def _latency_rows(
-    sim: Simulation, work: Work, declared: Scoreboard, period: _Period, compared: RecoverySnapshot | None
+    sim: Simulation, work: Work, declared: ScoreboardSpec, period: _Period, compared: RecoverySnapshot | None
 ) -> Iterator[ScoreRow]:
     """Yield the mean delay if it is measured. While work is stuck, yield its wait instead, which the mean omits."""
     labels = declared.latency or (("mean time to spread", "spread") if work.spread_time else ("mean delay", "delay"))
@@ -231,7 +231,7 @@ def _format_delay(tally: _Tally) -> str:
     return f"{format_metric(tally.mean_delay)}s"
 
 
-def _margin_row(margin: Margin) -> ScoreRow:
+def _margin_row(margin: AgentMargin) -> ScoreRow:
     labels, count, total, needed = margin
     share = f"{count:,} of {total:,}"
     if not needed:
@@ -241,7 +241,7 @@ def _margin_row(margin: Margin) -> ScoreRow:
 
 
 def _gauge_rows(
-    sim: Simulation, declared: Scoreboard, compared: RecoverySnapshot | None, control: Simulation | None
+    sim: Simulation, declared: ScoreboardSpec, compared: RecoverySnapshot | None, control: Simulation | None
 ) -> Iterator[ScoreRow]:
     for labels, read in declared.gauges:
         normal = "" if compared is None or compared.recovery.is_final else NOT_READY
@@ -251,7 +251,7 @@ def _gauge_rows(
 
 
 def _harm_rows(
-    work: Work, declared: Scoreboard, period: _Period, compared: RecoverySnapshot | None
+    work: Work, declared: ScoreboardSpec, period: _Period, compared: RecoverySnapshot | None
 ) -> Iterator[ScoreRow]:
     """Yield the declared harms, and those that a run has had in the period. Those in the verdict come first."""
     told = [(harm.noun, harm.verb) for harm in compared.harms] if compared else []
@@ -271,7 +271,7 @@ def _repeats_work(metrics: Sequence[MetricView], work: Work) -> bool:
 
 
 def _metric_rows(
-    metrics: Sequence[MetricView], declared: Scoreboard, compared: RecoverySnapshot | None
+    metrics: Sequence[MetricView], declared: ScoreboardSpec, compared: RecoverySnapshot | None
 ) -> Iterator[ScoreRow]:
     """Yield the declared or else the first metrics, with their own periods. A time would omit work that is stuck."""
     chosen = [metric for metric in metrics if metric.name in declared.metrics]
