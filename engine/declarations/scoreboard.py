@@ -14,10 +14,10 @@ if TYPE_CHECKING:
 
 
 class AgentMargin(NamedTuple):
-    """The `count` of the `total` agents that can take part now, and the number that the protocol needs, if any."""
+    """The `usable` agents of the `total`, which can take part now, and the number that the protocol needs, if any."""
 
     labels: tuple[str, ...]
-    count: int
+    usable: int
     total: int
     needed: int = 0
 

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from typing import cast
+
 from engine.declarations.scoreboard import AgentMargin, PresentCount, ScoreboardSpec
 from engine.simulation import Simulation
 from scenarios.pow import cluster
+from scenarios.pow.metrics import PowMetrics
 
 
 def _margin(sim: Simulation) -> AgentMargin:
@@ -15,7 +18,7 @@ def _margin(sim: Simulation) -> AgentMargin:
 
 
 def _count_unconfirmed(sim: Simulation) -> int:
-    count: int = sim.scenario.tx_unconfirmed(sim)
+    count: int = cast("PowMetrics", sim.scenario).tx_unconfirmed(sim)
     return count
 
 
