@@ -196,7 +196,7 @@ def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks():
     assert demo.status() == f"miner-1 is eclipsed, and {behind} blocks behind the chain"
     demo.give("release miner-1")
     demo.play(3.5)
-    assert demo.status().startswith(f"{behind} blocks missed by an eclipsed node")
+    assert demo.status().startswith(f"Earlier, {behind} blocks missed by an eclipsed node")
 
 
 @pytest.mark.integration(everywhere=True)
