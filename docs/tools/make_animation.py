@@ -1,4 +1,4 @@
-"""Record the README's animation by pressing keys in the application: a crash, its chart and the recovery."""
+"""Record the README's animation by pressing keys in the application: the story of a crash, up to the recovery."""
 
 from __future__ import annotations
 
@@ -73,11 +73,14 @@ async def record() -> GifAnimation:
         await recorder.play(9)
         await recorder.capture(1.5)
         await pilot.press("plus")
-        await recorder.press("c", 6)  # the primary is selected; the backups time out and change the view
-        await recorder.press("r", 4)
-        recorder.hold(3)
-        verdict = recorder.screen.control.recovery
-        assert verdict is not None and "caught up" in verdict.sentences[0], "choose a seed that recovers in time"
+        walkthrough = recorder.screen.suggestions.walkthrough
+        for offer in ("Restart r0", "Partition the replicas"):  # after the first answer, and after the recovery
+            await recorder.press("N", 1)
+            while walkthrough.offer != offer:
+                await recorder.capture(1 / FPS)
+            recorder.hold(2)
+        chart = recorder.screen.control.recovery
+        assert chart is not None and "caught up" in chart.sentences[0], "choose a seed that catches up"
     return recorder.gif
 
 

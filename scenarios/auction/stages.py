@@ -62,11 +62,11 @@ FAILOVER = Response(
     ),
     response=Stage(notes.Awarded, accepts=_is_by_new_manager),
     work=Stage(
-        notes.Paid,
-        "{work.who} got its first result, {work.task} from {work.to}",
+        notes.Delivered,
+        "{work.who} completed {work.task}, which {detection.who} had awarded",
         watch="The backlog in Metrics.",
         title="Skip to the first result",
-        accepts=_is_by_new_manager,
+        accepts=_is_same_task,
     ),
     is_due=_was_manager,
 )

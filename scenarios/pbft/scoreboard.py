@@ -12,7 +12,7 @@ def _margin(sim: Simulation) -> AgentMargin:
 
 
 SCOREBOARD = ScoreboardSpec(
-    latency=("mean latency", "latency"),
+    latency=("mean latency", "latency", "delay"),
     level="requests waiting",
     margin=_margin,
     metrics=("view_changes", "rejected_messages", "resent_messages"),

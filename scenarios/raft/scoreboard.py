@@ -17,7 +17,7 @@ def _margin(sim: Simulation) -> AgentMargin:
 
 
 SCOREBOARD = ScoreboardSpec(
-    latency=("mean latency", "latency"),
+    latency=("mean latency", "latency", "delay"),
     level="requests waiting",
     margin=_margin,
     metrics=("elections", "leader_changes"),

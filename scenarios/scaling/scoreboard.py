@@ -13,7 +13,7 @@ def _count_ready(sim: Simulation) -> int:
 
 
 SCOREBOARD = ScoreboardSpec(
-    latency=("mean latency", "latency"),
+    latency=("mean latency", "latency", "delay"),
     gauges=(PresentCount(("workers ready now", "workers now", "workers"), _count_ready),),
     harms=(SHED_TASKS,),
     metrics=("retried", "load", "cost"),

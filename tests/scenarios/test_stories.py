@@ -37,7 +37,7 @@ SELF_HEALING = {
 }
 RESPONSES = {"new-view", "elected", "lease-lost", "took-over", "dead", "worker-dead", "worker-slow", "member-lost"}
 RESPONSES |= {"worker-lost", "evicted", "fenced"}
-WORK = {"answered", "delivered", "paid", "done", "completed", "returned", "task-completed", "committed"}
+WORK = {"answered", "delivered", "done", "completed", "returned", "task-completed", "committed"}
 
 
 def check_story(name, story):
@@ -54,6 +54,7 @@ def check_story(name, story):
     if first.offer in SELF_HEALING.get(name, ()):
         before_repair = itertools.takewhile(lambda stop: stop.kind != "repair" and stop.offer != "Heal", story)
         kinds = [note.kind for stop in before_repair for note in stop.notes]
+        assert not any(stop.state == "stalled" for stop in story if stop.kind == "repair"), story
         assert WORK & set(itertools.dropwhile(lambda kind: kind not in RESPONSES, kinds)), story
     if name in DETAILED:
         assert all("Watch:" in stop.footer and "…" not in stop.footer for stop in story[:-1]), story
@@ -94,6 +95,11 @@ async def test_the_new_primary_answers_before_the_old_one_restarts():
     assert [stop.state for stop in story] == [None, "stalled", "degraded", "degraded", "recovered"]
     assert story[1].done < story[2].done
     assert story[-1].footer.startswith("✓ Recovered: all 4 replicas are in view 1. The cost was ")
+
+
+async def test_a_run_that_is_still_catching_up_has_not_recovered():
+    [story] = await stories("pbft", 77, limit=1)  # its clients hold their backlog for a while
+    assert "caught up at" in story[-1].status
 
 
 async def test_the_task_of_a_crashed_contractor_goes_to_another():
