@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import lru_cache
 from itertools import pairwise
 from math import isfinite, nan
@@ -24,7 +25,11 @@ def thin(values: tuple[float, ...], count: int) -> tuple[float, ...]:
 
 def never_falls(values: tuple[float, ...]) -> bool:
     """Return whether all values are finite, and none is lower than the one before."""
-    return isfinite(sum(values)) and sorted(values) == list(values)
+    return _are_finite(values) and sorted(values) == list(values)
+
+
+def _are_finite(values: Iterable[float]) -> bool:
+    return all(map(isfinite, values))
 
 
 @lru_cache(maxsize=256)  # most frames draw the same series as the frame before
@@ -32,8 +37,8 @@ def _extremes(values: tuple[float, ...], count: int) -> tuple[float, ...]:
     step, rest = divmod(len(values), count)
     ends = [-(-len(values) * index // count) for index in range(count + 1)] if rest else range(0, len(values) + 1, step)
     intervals = [sorted(values[start:end]) for start, end in pairwise(ends)]
-    if not isfinite(sum(values)):
-        intervals = [one if isfinite(sum(one)) else sorted(filter(isfinite, one)) or [nan] for one in intervals]
+    if not _are_finite(values):
+        intervals = [one if _are_finite(one) else sorted(filter(isfinite, one)) or [nan] for one in intervals]
     lows = [*[interval[0] for interval in intervals], nan]  # a comparison with NaN is false
     highs = [*[interval[-1] for interval in intervals], nan]
     thinned = highs[:-1]
