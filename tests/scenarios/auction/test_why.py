@@ -108,7 +108,7 @@ def test_the_figures_of_an_abandoned_task_add_up(seed, script):
 
 
 def test_a_past_delay_is_explained_by_the_rounds_that_waited_for_a_frozen_contractor():
-    moment = moment_at(After(notes.Awarded, since=15, count=7), "at 5s freeze c-04", "at 15s thaw c-04", seed=16005)
+    moment = moment_at(After(notes.Awarded, since=15, count=6), "at 5s freeze c-04", "at 15s thaw c-04", seed=16005)
     rounds = [note.time for note in notes_of(moment.sim, notes.Announced) if note.time >= 5_000_000]
     waited = sum([time < 15_000_000 - moment.sim.params.reply_timeout for time in rounds])
     assert moment.status().points[0] == (

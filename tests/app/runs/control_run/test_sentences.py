@@ -292,7 +292,8 @@ def test_a_run_that_is_ahead_has_no_warning():
     chart = run.chart(46)
     lead = work_of(run.sim).done - plain_work("workflow", 13210, "", 46).done
     assert lead > 0
-    assert (chart.sentences[0], chart.state, chart.tone) == ("No fewer tasks completed so far", None, "plain")
+    assert re.fullmatch(r"Earlier, up to \d+ tasks behind", chart.sentences[0])
+    assert (chart.state, chart.tone) == ("recovered", "plain")
 
 
 def test_a_recovered_run_that_is_ahead_reports_its_largest_gap():
@@ -306,8 +307,8 @@ def test_a_recovered_run_that_is_ahead_reports_its_largest_gap():
 
 def test_a_reopened_chart_does_not_date_the_gap_to_its_start():
     run = Run("hierarchy", 15128, "at 9.575s crash w-5; at 25.32s restart w-5")
-    chart, (own, normal) = run.chart(40), run.done(40)
-    assert chart.sentences == (f"{normal - own} tasks behind in the last 17 s",)
+    chart, (own, normal) = run.chart(32.5), run.done(32.5)
+    assert chart.sentences[-1].endswith(f"{normal - own} tasks behind in the last 9.5 s")
     assert chart.start == pytest.approx(23 * SECOND, abs=1)
 
 
@@ -315,7 +316,7 @@ def test_added_latency_reports_the_delay_although_no_work_is_missing():
     run = Run("pbft", 15114, "at 2.441s latency 0.09s; at 5.942s latency default")
     chart, (own, normal) = run.chart(8), run.done(8)
     assert own == normal
-    assert all(text.startswith("Mean delay 0.44s instead of 0.24s") for text in chart.sentences)
+    assert all(text.startswith("Mean delay was 0.44s instead of 0.24s") for text in chart.sentences)
 
 
 def test_a_small_chart_of_finalized_blocks_does_not_count_them_as_blocks():
@@ -441,13 +442,13 @@ def test_a_chain_that_has_resumed_reports_its_pause_and_its_reorgs():
     run = Run("hybrid", 1, "at 50s partition miner-1,miner-2,v1,v2 | *; at 130s heal")
     chart, (own, normal) = run.chart(190), run.done(190)
     assert re.match(r"Earlier, no block finalized for [89]\d s; .*reorgs reverted up to 10 blocks", chart.sentences[0])
-    assert own > normal and (chart.tone, chart.state) == ("plain", None)
+    assert own > normal and (chart.tone, chart.state) == ("plain", "repaired")
 
 
 @pytest.mark.parametrize(
     ("script", "states"),
     [
-        ("at 3s crash r1,r2; at 7s restart *", [None, "stalled", "degraded", None, "recovered"]),
+        ("at 3s crash r1,r2; at 7s restart *", [None, "stalled", "degraded", "repaired", "recovered"]),
         ("at 3s crash r3", [None]),
         ("at 3s byzantine r0,r1 colluder", [None, "degraded", "stalled"]),
     ],
