@@ -145,6 +145,8 @@ def _stand_ins(candidates: _Candidates, last_stage: int) -> list[int]:
     lines, having = candidates.lines, candidates.having
     latest_fault = having("fault", "ended")[0]
     summary = [one for one in candidates.notable if lines[one].is_summary and one > latest_fault]
+    if last_stage > candidates.changes[0] > latest_fault and stage_of(lines[last_stage]) == "work":
+        return summary[:1]  # the stages have told what followed the repair
     related = [one for one in candidates.notable if is_related(lines[one]) and one > last_stage]
     detection = [] if last_stage else having("detection")
     return [*summary[:1], *detection, *candidates.current(having("recovery")), *related[:1]]

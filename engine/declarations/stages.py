@@ -44,12 +44,15 @@ class Response(NamedTuple):
         work: The first work after the response.
         is_due: Returns whether the protocol has yet to respond in this way to the crash or freeze of an agent, given
             its id. Without it, `N` waits for the response only after a suggested fault.
+        recovery: The first sign after the last repair that the agents have caught up. Only Events shows it, and its
+            placeholders name it `detection`.
     """
 
     detection: Stage
     response: Stage | None
     work: Stage
     is_due: Callable[[Simulation, int], bool] | None = None
+    recovery: Stage | None = None
 
     @property
     def stages(self) -> dict[str, Stage]:

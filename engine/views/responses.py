@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.notes import agent_id_fields
 from engine.declarations.stages import Response, Stage
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.trace.trace import Noted
 from engine.views.key_events import author_name
 
@@ -18,6 +19,12 @@ MAX_CHAINS = 64  # a fault may be detected many times, such as once for each tas
 
 _Chain = tuple[Noted[Any], ...]
 """A note for each of the first stages."""
+
+
+def stopped_agents(sim: Simulation, time: int) -> set[int | None]:
+    """Return the agents that were down or frozen at `time` (µs)."""
+    spans = sim.fault_log.spans.between(time, time, FaultKind.CRASH, FaultKind.FAILURE, FaultKind.FREEZE)
+    return {span.agent for span in spans}
 
 
 class ReachedStage(NamedTuple):
@@ -84,7 +91,7 @@ class NoteChains:
     def _fields_of(self, note: Noted[Any]) -> SimpleNamespace:
         """Return the fields of `note` and its author `who`, with the names of agents in place of their ids."""
         kind: type = type(note.data)
-        display = declared_by(note.data).display
+        display = getattr(declared_by(note.data), "display", None)
         shown = [field.source or field.label for field in display.fields if field.format == "agent"] if display else []
         names, agents = self._sim.names, {*agent_id_fields(kind), *shown}
         fields = {name: names[value] if name in agents else value for name, value in note.data.items()}

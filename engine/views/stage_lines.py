@@ -40,7 +40,10 @@ class StageLines:
     def __init__(self, sim: Simulation, responses: Sequence[Response]) -> None:
         self._sim = sim
         self._responses = responses
-        self.note_classes = frozenset([stage.note for response in responses for stage in response.stages.values()])
+        recoveries = dict.fromkeys([response.recovery for response in responses if response.recovery])
+        self._recoveries = [Response(stage, None, stage) for stage in recoveries]
+        stages = [stage for response in (*responses, *self._recoveries) for stage in response.stages.values()]
+        self.note_classes = frozenset([stage.note for stage in stages])
         """The classes of the notes that can show a stage."""
         self._period = 0  # the number of periods that began before the latest note
         self._rounds: list[_Round] = []
@@ -59,6 +62,8 @@ class StageLines:
         if end is None or note.time <= end.time:  # a later detection has another cause
             detected = [one for one in self._responses if type(note.data) is one.detection.note]
             uses += sum([self._add_detection(response, note) for response in detected])
+        if self._recoveries and not self._sim.fault_log.spans.between(note.time, note.time):
+            uses += sum([self._add_recovery(recovery, note) for recovery in self._recoveries])
         if uses:
             self._lines = None
         return uses > 0
@@ -78,7 +83,7 @@ class StageLines:
 
     def _add_detection(self, response: Response, note: Noted) -> bool:
         """Add `note` to the round in progress, or start another round. Return whether it is a detection."""
-        fault = max([event for event, _, _ in fault_index(self._sim).starts if event <= note.index], default=0)
+        fault = self._fault_before(note)
         earlier = [one for one in self._rounds if one.response is response and one.fault == fault]
         if earlier and not earlier[-1].chains.is_closed:
             return earlier[-1].chains.start(note)
@@ -89,6 +94,19 @@ class StageLines:
             self._rounds.remove(outdated)
         self._rounds = [*self._rounds, _Round(response, fault, chains)][-MAX_ROUNDS:]
         return True
+
+    def _add_recovery(self, recovery: Response, note: Noted) -> bool:
+        """Add a round of one stage if `note` is the first to show `recovery`. Return whether it is."""
+        fault, chains = self._fault_before(note), NoteChains(self._sim, recovery)
+        if any(one.response is recovery and one.fault == fault for one in self._rounds) or not chains.start(note):
+            return False
+        chains.close()
+        self._rounds.insert(0, _Round(recovery, fault, chains))  # a response's line for the same note replaces it
+        return True
+
+    def _fault_before(self, note: Noted) -> int:
+        """Return the event of the latest fault up to `note`."""
+        return max([event for event, _, _ in fault_index(self._sim).starts if event <= note.index], default=0)
 
     def _told_rounds(self) -> Iterator[_Round]:
         """Yield the rounds that start with the first, the latest and the latest completed detection of each kind.

@@ -254,7 +254,9 @@ class Story:
         if not (self._has_stages and self._sim.fault_log.periods):
             return lines
         stages = dict(self._stages.by_serial())
-        related = {step.line.index for step in self._steps.values() if step.topic.names_faulty_agent}
+        naming = [step for step in self._steps.values() if step.topic.names_faulty_agent]
+        related = {step.line.index for step in naming}
+        usual = {step.line.note for step in naming if self._is_usual_work(step.topic)}
         marked = list(lines)
         for position, line in enumerate(lines):
             if line.role in CHANGE_ROLES:
@@ -262,6 +264,8 @@ class Story:
                 marked[position] = replace(as_story_line(line), stage="change")
             elif line.note in stages:
                 marked[position] = replace(stages.pop(line.note), role=line.role, text=line.text)
+            elif line.note in usual and line.role in ("recovery", "notable"):
+                marked[position] = replace(line, role="notable")
             elif line.role and line.index in related:
                 marked[position] = replace(as_story_line(line), is_related=True)
         for stage in stages.values():
@@ -270,6 +274,10 @@ class Story:
                 position -= 1
             marked.insert(position, stage)
         return tuple(marked)
+
+    def _is_usual_work(self, topic: _Topic) -> bool:
+        """Return whether `topic` is no warning, and is routine in lines that name no faulty agent."""
+        return topic.tone not in _ALARMING_TONES and self._is_routine(topic._replace(names_faulty_agent=False))
 
     def _with_role(self, key: Hashable, line: NarrationLine, role: StoryRole) -> NarrationLine:
         """Return `line` with its `role`, and with the sentences of its group."""

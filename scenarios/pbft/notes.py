@@ -273,7 +273,7 @@ class ViewChange(Note):
 
     def get_event_text(self) -> str:
         if self.why:
-            return "{who} {why}: view change to view {view} (primary {primary})."
+            return "{who} {why} and requests a view change to view {view} (primary {primary})."
         return "{primary} has the view-changes of {count} replicas for view {view}: a quorum for the new-view."
 
     def get_key_event(self) -> str:

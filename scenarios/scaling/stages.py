@@ -17,6 +17,11 @@ def _had_tasks(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any], ...
     return bool(note.data.reclaimed) and names_faulty_agent("worker")(sim, note, earlier)
 
 
+def _replaces_faulty_worker(sim: Simulation, note: Noted[Any], earlier: tuple[Noted[Any], ...]) -> bool:
+    faulty = {span.agent for span in sim.fault_log.spans.between(note.time, note.time)}
+    return note.data.workers < note.data.desired and any(sim.ids[name] in faulty for name in note.data.lost)
+
+
 def _has_tasks(sim: Simulation, agent: int) -> bool:
     found = cluster.find_record(sim, agent)
     return found is not None and bool(found[1].tasks)
@@ -64,4 +69,12 @@ EJECTION = Response(
     ),
 )
 
-STAGES = Stages((RECLAIM, EJECTION))
+REPLACEMENT = Response(
+    detection=Stage(
+        notes.Reconciled, "The autoscaler refills the pool to {detection.desired}", accepts=_replaces_faulty_worker
+    ),
+    response=None,
+    work=Stage(notes.Ready, "{work.worker} joined the pool"),
+)
+
+STAGES = Stages((RECLAIM, EJECTION, REPLACEMENT))

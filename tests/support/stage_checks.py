@@ -12,9 +12,9 @@ _KINDS = {
         "response": {"awarded", "took-over"},
         "work": {"delivered", "awarded", "paid"},
     },
-    "scaling": {"response": {"dead", "ejected"}, "work": {"done"}},
-    "pow": {"detection": {"fork"}, "response": {"reorg"}, "work": {"found"}},
-    "gossip": {"response": {"rumour"}, "work": {"agreed", "all-have-version", "cold"}},
+    "scaling": {"response": {"dead", "ejected", "reconciled"}, "work": {"done", "ready"}},
+    "pow": {"detection": {"fork"}, "response": {"reorg"}, "work": {"adopted"}},
+    "gossip": {"response": {"rumour"}, "work": {"agreed", "all-have-version", "cold", "heard"}},
 }
 STAGED_DEMOS = tuple(_KINDS)
 
@@ -62,6 +62,10 @@ def _check_against_earlier(sim, note, told, notes):
     def is_first_after(other):
         return note is next(one for one in notes if one.kind == note.kind and one.serial > other.serial)
 
+    def is_first_after_repair():
+        repaired = max([span.end_time for span in sim.fault_log.spans.between(0, note.time)])
+        return note is next(one for one in notes if one.kind == note.kind and one.time >= repaired)
+
     match note.kind:
         case "answered":
             assert any(map(is_first_after, earlier("new-view", "elected")))
@@ -73,7 +77,11 @@ def _check_against_earlier(sim, note, told, notes):
             assert note.data.task in reclaimed or any(map(is_first_after, earlier("ejected")))
         case "reorg":
             assert any(note.data.height - note.data.depth <= other.data.height for other in earlier("fork"))
-        case "found":
-            assert earlier("reorg") and not note.data.hidden
-        case "agreed" | "all-have-version" | "cold":
+        case "adopted":
+            assert earlier("reorg")
+        case "ready":
+            assert earlier("reconciled")
+        case "agreed" if not sim.fault_log.spans.between(note.time, note.time):
+            assert note.data.version in [other.data.version for other in earlier("rumour")] or is_first_after_repair()
+        case "agreed" | "all-have-version" | "cold" | "heard":
             assert note.data.version in [other.data.version for other in earlier("rumour")]

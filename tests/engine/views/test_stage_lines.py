@@ -90,6 +90,55 @@ def test_the_reorg_of_a_partition_is_the_one_that_reverts_its_fork():
     assert "depth 6" in next(line.text for line in lines if stage_of(line) == "response")
 
 
+def told(name, seed, script, seconds, rows=3):
+    """Return the brief sentences that `rows` keep, by their time in seconds."""
+    lines = lines_at(framer_of(name, script, seed), seconds)
+    return {round(line.time / SECOND, 3): brief_text(line) for line in kept(lines, rows)}
+
+
+@pytest.mark.integration
+def test_the_story_of_a_partition_goes_from_the_fork_between_its_sides_to_one_chain():
+    story = told("pow", 5574, "at 20s partition miner-[1-3] | *\nat 80s heal", 100)
+    assert story[34.902] == "Two blocks compete at height 4."
+    assert story[87.319] == "A reorg of depth 3 reverted the losing branch."
+    assert story[max(story)].startswith("All running miners follow one chain again") and max(story) > 89.177
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("start", [0, 30])
+def test_the_convergence_after_a_restart_is_a_stage(start):
+    script = f"at {start + 9}s crash a-03,a-07,a-11\nat {start + 15}s restart *"
+    story = told("gossip", 7216, script, start + 23.9, rows=5)
+    assert story[max(story)].startswith("All live agents converged on f1") and max(story) > start + 15
+    assert len(story) == 5
+
+
+@pytest.mark.integration
+def test_a_stage_says_that_an_update_has_reached_one_side_of_a_partition():
+    lines = lines_at(framer_of("gossip", "at 10s partition a-0[1-5] | *", 3968), 16)
+    assert lines[-1].text == "Update f1 v3 reached all of a-12's side of the partition."
+    sim = framer_of("gossip", "at 10s partition a-0[1-5] | *", 3968).sim
+    sim.run(until=lines[-1].time / SECOND)
+    assert [agent.facts["f1"].version for agent in sim.agents] == [2] * 5 + [3] * 11
+
+
+@pytest.mark.integration
+def test_a_view_change_without_a_quorum_is_only_requested():
+    assert "requests a view change" in told("pbft", 7703, "at 2s partition r0,r1 | *", 7)[2.95]
+
+
+@pytest.mark.integration
+def test_three_rows_keep_the_replacement_of_a_worker():
+    story = told("scaling", 8342, "at 34s crash 1 of state:busy", 44)
+    assert list(story) == [34, 39.5, 40, 43.034, 43.636]
+
+
+@pytest.mark.integration
+def test_a_routine_line_that_names_a_faulty_agent_takes_no_row_from_the_stages():
+    story = told("auction", 4831, "at 8s crash 1 of state:working\nat 14s restart *", 18)
+    assert list(story) == [8, 10.352, 14, 16.9]
+
+
 def test_a_scenario_without_responses_has_no_stages():
     lines = lines_at(framer_of("membership", "at 0.1s crash m5"), 0.2)
     assert "fault" in [line.role for line in lines]

@@ -462,7 +462,7 @@ def test_events_describe_a_primary_crash(crashed_primary: Simulation) -> None:
     for words in (
         "Seq 1 executed by a quorum: transfer ",
         "resends it to all replicas",
-        "timed out waiting for r0: view change to view 1 (primary r1)",
+        "timed out waiting for r0 and requests a view change to view 1 (primary r1)",
         "r1 has the view-changes of 3 replicas for view 1",
         "View 1 started with primary r1",
         "completed after",
