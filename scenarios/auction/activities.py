@@ -1,6 +1,6 @@
 """Says what each agent of a market does or waits for, for the Agents pane.
 
-A round of bidding passes too quickly to read, so a contractor without a task "bids for tasks" between rounds too.
+A round of bidding passes too quickly to read, so a row does not say whether a contractor bids.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ def activities(sim: Simulation) -> dict[int, Activity]:
             activity = _work(agent) or ordinary("trading", "trades with its neighbours", "trades tasks")
             found[agent.id] = cut_off(activity) if agent.id in smaller else activity
         elif isinstance(agent, Witness):
-            activity = ordinary("witness", "witness, votes for a leader", "votes for a leader")
+            activity = ordinary("witness", "witness, votes only in a failover", "failover witness")
             found[agent.id] = _with_reach(sim, agent.id, activity, leaders)
     return found
 
@@ -141,9 +141,9 @@ def _bidder(sim: Simulation, contractor: Contractor, acting: list[Manager], lead
         return waits("waits for a leader", "no leader")
     if not any(can_exchange(sim, contractor.id, leader.id) for leader in leaders):
         return waits("waits for tasks")
-    bids = "bids for items" if sim.params.is_sale else "bids for tasks"
+    category, text = ("bidder", "is a bidder") if sim.params.is_sale else ("no task", "has no task")
     trust = min([cluster.next_trust(manager, contractor.id) for manager in acting], default=1.0)
     if trust < 1 and cluster.weights_bids(sim):
         share = f"trust {round(100 * trust, 1):g}%"
-        return ordinary("bidding", f"{bids}, {share}", f"bids, {share}", bids)
-    return ordinary("bidding", bids)
+        return ordinary(category, f"{text}, {share}", f"{category}, {share}", text)
+    return ordinary(category, text)

@@ -67,8 +67,8 @@ def _miner(sim: Simulation, node: Miner, best: cluster.CanonicalChain, *, is_apa
 def _on_fork(lag: int) -> Activity:
     if not lag:
         return differs("on a fork", "mines on a fork")
-    blocks, brief = _lag_texts(lag)
-    return differs("on a fork", f"on a fork, {blocks}", f"on a fork, {brief}", f"fork, {brief}", f"fork, lags {lag:,}")
+    blocks, _ = _lag_texts(lag)
+    return differs("on a fork", f"on a fork, {blocks}", f"fork, {blocks}", blocks)
 
 
 def _is_late(sim: Simulation, node: Miner, best: cluster.CanonicalChain) -> bool:

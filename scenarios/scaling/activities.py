@@ -1,6 +1,6 @@
 """Says what each agent of a pool does or waits for, for the Agents pane.
 
-The gaps between tasks are too short to read, so a healthy worker's row gives its utilization instead.
+The gaps between tasks are too short to read, so a healthy worker's row says only that it serves tasks.
 """
 
 from __future__ import annotations
@@ -67,8 +67,9 @@ def _manager(sim: Simulation, manager: Manager) -> Activity:
         return differs("saturated", "saturated, sheds load")
     if not manager.has_central_queue and not manager.waiting:
         return ordinary("routing", "routes tasks")
-    queued = f"{cluster.count_waiting(sim) if manager.id == COORDINATOR else manager.waiting:,} queued"
-    return ordinary("assigning", f"assigns tasks, {queued}", f"assigns, {queued}", queued)
+    queued = cluster.count_waiting(sim) if manager.id == COORDINATOR else manager.waiting
+    texts = f"assigns tasks, {queued:,} queued", f"{plural(queued, 'task')} queued", f"{queued:,} queued"
+    return ordinary("assigning", *texts)
 
 
 def _worker(sim: Simulation, worker: Worker) -> Activity:
@@ -87,7 +88,7 @@ def _worker(sim: Simulation, worker: Worker) -> Activity:
         return differs(status, "ready, but not registered") if status == "unregistered" else ordinary("starting")
     if record.state in ("draining", "leaving"):
         return ordinary("draining", status)
-    return _trouble(record) or _service(record)
+    return _trouble(record) or ordinary("serving", "serves tasks")
 
 
 def _trouble(record: WorkerRecord) -> Activity | None:
@@ -100,10 +101,3 @@ def _trouble(record: WorkerRecord) -> Activity | None:
         factor = f"{format_decimal(record.pace / 1000)}x"
         return differs("slow", f"its tasks take {factor} as long", f"takes {factor} as long", f"takes {factor}")
     return None
-
-
-def _service(record: WorkerRecord) -> Activity:
-    if record.busy is None:
-        return ordinary("serving", "serves tasks")
-    busy = f"{record.busy / 10:.0f}% busy"
-    return ordinary("serving", f"serves tasks, {busy}", f"serves, {busy}", busy)

@@ -93,6 +93,34 @@ def test_a_manager_waits_for_the_task_of_a_crashed_contractor():
     assert rows["c-05"][0] == "holds the lease on t-06"
 
 
+@pytest.mark.integration
+def test_a_worker_has_no_past_utilization():
+    rows = words_at("scaling", 8342, 44, "at 34s crash 1 of state:busy")
+    assert rows["w-2"][0] == rows["w-8"][0] == "serves tasks"
+
+
+@pytest.mark.integration
+def test_a_calm_market_claims_no_vote_and_no_bid():
+    rows = words_at("auction", 4831, 0.5, "")
+    assert rows["w-1"][0] == "witness, votes only in a failover"
+    assert "has no task" in [text for text, _ in rows.values()]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "seed", "seconds", "script", "agent", "unit"),
+    [
+        ("pbft", 17223, 9.05, "at 3s crash r0\nat 9s restart r0", "r0", "requests"),
+        ("pow", 5574, 79, "at 20s partition miner-[1-3] | *", "miner-1", "blocks"),
+    ],
+)
+def test_a_lag_on_a_fork_or_in_an_old_view_has_its_unit(name, seed, seconds, script, agent, unit):
+    (sim,) = recorded_demo(name, seed, script)
+    sim.run(until=seconds)
+    lags = [text for text in activities_of(sim)[sim.ids[agent]].texts if re.search(r"behind|lags", text)]
+    assert lags and all(f"{unit} behind" in text for text in lags)
+
+
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("name", CHECKS)
 def test_rows_agree_with_the_agents_along_the_suggested_faults(name, seed):

@@ -62,7 +62,7 @@ def check_auction(sim, agent, text, stands_out):
     elif isinstance(agent, Contractor):
         assert set(re.findall(r"works on (t-\d+)", text)) <= agent.jobs.keys()
         assert set(re.findall(r"payment for (t-\d+)", text)) <= agent.unpaid.keys()
-        assert not (agent.jobs and "bids for" in text)
+        assert not (agent.jobs and "no task" in text)
         if {one.id for one in sim.agents if isinstance(one, Auctioneer)} <= separated_from(sim, agent):
             assert stands_out
 
