@@ -81,7 +81,14 @@ def _in_old_view(replica: Replica, lag: int) -> Activity:
     if not lag:
         return differs("in an old view", f"still in {view}", view, "old view")
     requests = f"{plural(lag, 'request')} behind"
-    return differs("in an old view", f"in {view}, {requests}", f"old view, {requests}", requests, view, "old view")
+    return differs(
+        "in an old view",
+        f"in {view}, {requests}",
+        f"old view, {requests}",
+        f"old view, {lag:,} behind",
+        view,
+        "old view",
+    )
 
 
 def _changing_view(sim: Simulation, replica: Replica, lag: int) -> Activity:

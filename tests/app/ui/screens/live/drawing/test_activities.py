@@ -26,7 +26,7 @@ async def screen_at(name, seed, seconds, script, size):
 async def test_a_replica_in_an_old_view_does_not_look_like_the_primary(size):
     rows, text = await screen_at("pbft", 17223, 9.05, "at 3s crash r0\nat 9s restart r0", size)
     assert [row for row in rows if "primary" in row] == ["r1  primary of view 1"]
-    assert rows[1] == "r0  15 requests behind"
+    assert rows[1] == ("r0  old view, 15 behind" if size == (120, 40) else "r0  old view 0")
     assert "in an old view" in text  # beside the timeline
 
 
