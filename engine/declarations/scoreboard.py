@@ -35,6 +35,7 @@ class ScoreboardSpec(NamedTuple):
     Attributes:
         work: The labels of the completed work.
         latency: The labels of its mean delay.
+        longest_wait: Returns the time (µs) for which the oldest unit has waited that the mean does not yet include.
         level: The name of the waiting work, or of the fork's length.
         margin: Returns the row that follows the latency.
         gauges: The next rows.
@@ -44,6 +45,7 @@ class ScoreboardSpec(NamedTuple):
 
     work: tuple[str, ...] = ()
     latency: tuple[str, ...] = ()
+    longest_wait: Callable[[Simulation], int] | None = None
     level: str = ""
     margin: Callable[[Simulation], AgentMargin] | None = None
     gauges: tuple[PresentCount, ...] = ()

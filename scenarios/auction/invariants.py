@@ -12,6 +12,7 @@ from engine.declarations.decorators import durability, liveness, one_of, safety
 from engine.declarations.scenario import Scenario
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.observers.work_trail import StartedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.auction import cluster, notes, task_stream
@@ -44,7 +45,8 @@ def measure_work(sim: Simulation) -> Work:
         Harm(*REFUSED_TASKS, count("tasks_refused")),
         Harm(*LOST_LEASES, count("lease-lost")),
     )
-    return Work("task", "completed", count("tasks_done"), waiting, harms=harms, delay="wait")
+    done = count("tasks_done")
+    return StartedWork("task", "completed", done, waiting, harms=harms, delay="wait", wait="wait at start")
 
 
 class AuctionInvariants(Scenario):

@@ -79,6 +79,7 @@ class AuctionObservers(Scenario):
     def record_wait_at_start(self, sim: Simulation, noted: Noted[notes.Began]) -> None:
         """Record how long a task has waited. Unlike `record_wait_time`, this does not wait until it is completed."""
         if task := cluster.running_task(sim, noted.agent, noted.data.task):
+            sim.meters.count(f"began {task.id}")
             sim.meters.observe("wait at start", seconds(max(0, noted.time - task.released)))
 
     @hears(notes.Delivered)

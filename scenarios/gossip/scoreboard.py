@@ -5,6 +5,7 @@ from __future__ import annotations
 from engine.declarations.scoreboard import AgentMargin, ScoreboardSpec
 from engine.simulation import Simulation
 from scenarios.gossip import cluster, propagation
+from scenarios.gossip.tally import tally_of
 
 
 def _margin(sim: Simulation) -> AgentMargin:
@@ -12,8 +13,15 @@ def _margin(sim: Simulation) -> AgentMargin:
     return AgentMargin(labels, propagation.count_current(sim), cluster.live_count(sim))
 
 
+def _longest_wait(sim: Simulation) -> int:
+    """Return the age (µs) of the latest update, unless it has reached all agents."""
+    spreading = [update for update in tally_of(sim).tracked[-1:] if update.receipts and not update.has_reached_all]
+    return sim.now - propagation.publication_time(spreading[0].receipts) if spreading else 0
+
+
 SCOREBOARD = ScoreboardSpec(
-    latency=("mean time to spread", "time to spread", "spread"),
+    latency=("mean time to spread", "mean spread time", "mean spread", "spread"),
+    longest_wait=_longest_wait,
     level="agents out of date",
     margin=_margin,
     metrics=("redundant_share", "messages_per_agent"),

@@ -24,7 +24,7 @@ def _count_unconfirmed(sim: Simulation) -> int:
 
 SCOREBOARD = ScoreboardSpec(
     work=("blocks added to the chain", "blocks added", "blocks"),
-    latency=("mean propagation time", "propagation time", "propagation", "spread"),
+    latency=("mean propagation time", "mean propagation", "mean spread", "spread"),
     margin=_margin,
     gauges=(PresentCount(("unconfirmed tx now", "unconfirmed tx", "unconfirmed"), _count_unconfirmed),),
     metrics=("tx_confirmed", "stale_rate", "reorgs"),

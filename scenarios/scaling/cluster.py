@@ -106,6 +106,11 @@ def count_queued(sim: Simulation) -> int:
     return queued
 
 
+def oldest_arrival(sim: Simulation) -> int:
+    """Return when the oldest task that has never been assigned arrived (µs), or the present time."""
+    return min([task.since for task in coordinator(sim).open.values() if not task.attempts], default=sim.now)
+
+
 def count_unaccepted(sim: Simulation) -> int:
     """Return the number of due tasks that have not reached the coordinator."""
     accepted = coordinator(sim).accepted

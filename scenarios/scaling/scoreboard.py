@@ -12,8 +12,13 @@ def _count_ready(sim: Simulation) -> int:
     return len(cluster.ready_workers(sim))
 
 
+def _longest_wait(sim: Simulation) -> int:
+    return sim.now - cluster.oldest_arrival(sim)
+
+
 SCOREBOARD = ScoreboardSpec(
     latency=("mean latency", "latency", "delay"),
+    longest_wait=_longest_wait,
     gauges=(PresentCount(("workers ready now", "workers now", "workers"), _count_ready),),
     harms=(SHED_TASKS,),
     metrics=("retried", "load", "cost"),

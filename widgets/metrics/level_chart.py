@@ -14,12 +14,13 @@ from widgets.kit.text import Line, cells, clean, clip, first_fitting, wrap
 
 MIN_PLOT_HEIGHT = 2
 MIN_WIDTH_WITH_SIDE_LABELS = 32
-SIDE_WIDTH = 10  # of the name and the present value, where they stand beside the plot
+SIDE_WIDTH = 12  # of the name, the present value and the legend, where they stand beside the plot
 MIN_HEIGHT_WITH_TITLE = 6  # a lower chart has its name at the side, if it is wide enough
 MIN_WIDTH_WITH_CONTROL = 64  # for the control's present value in the title, beside the legend
 MIN_SCALE = 3  # so that a single unit does not fill the chart
 SCALE_STEPS = (10, 15, 20, 30, 40, 60, 80)  # times a power of ten
 MIN_EIGHTHS = 2  # of a value above zero, which is drawn as one eighth
+DIP_DIVISOR = 6  # a dip in the excess is filled if it is shorter than this part of the plot
 LEVEL_INK, EXCESS_INK, ZERO_INK = "accent~40", "warn~10", "faint"
 EXCESS_GLYPH = "▒"  # it shows only without colour, because its background has the same ink
 FAULT_GLYPH, FAULT_INK = "━", "bad/bad~66"
@@ -68,10 +69,9 @@ def draw_level_chart(chart: LevelChart, width: int, height: int) -> list[Line]:
     for y in range(rows):
         label = scale if y == 0 else "0" if y == rows - 1 else ""
         sheet.put(0, top + y, f"{label}{'┤' if label else '│'}".rjust(left), "dim")
-    for x, (value, usual) in enumerate(zip(own, normal, strict=True), left):
+    for x, (value, excess) in enumerate(zip(own, _excesses(own, normal), strict=True), left):
         if value is not None:
-            usual = value if usual is None else min(value, usual)
-            for y, (glyph, ink) in enumerate(_column(value, usual, high, rows)):
+            for y, (glyph, ink) in enumerate(_column(value, max(0, value - excess), high, rows)):
                 sheet.overwrite(x, top + rows - 1 - y, glyph, ink)
                 has_excess = has_excess or ink.startswith(EXCESS_INK)
     _label_outage(sheet, chart, top, left, columns)
@@ -81,6 +81,13 @@ def draw_level_chart(chart: LevelChart, width: int, height: int) -> list[Line]:
     else:
         _draw_side_labels(sheet, chart, has_excess=has_excess)
     return sheet.lines()
+
+
+def _excesses(own: Sequence[int | None], normal: Sequence[int | None]) -> list[int]:
+    """Return by how much each column exceeds the control. A short dip is filled, or a steady harm would flicker."""
+    exact = [0 if usual is None else max(0, (value or 0) - usual) for value, usual in zip(own, normal, strict=True)]
+    reach = max(1, len(exact) // DIP_DIVISOR)
+    return [min(max(exact[max(0, x - reach) : x + 1]), max(exact[x : x + reach + 1])) for x in range(len(exact))]
 
 
 @lru_cache(maxsize=1_024)
@@ -114,7 +121,8 @@ def _draw_title(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:
         titles.insert(0, f"{titles[0]}, {chart.normal[-1][1]:,} without the fault")
     title = first_fitting(titles, sheet.width, shortest)
     sheet.put_text(0, 0, title)
-    text = first_fitting(["more than without the fault", "excess"], sheet.width - cells(title) - 4, "")
+    legends = ["more than without the fault", f"> {chart.normal_name}"]
+    text = first_fitting(legends, sheet.width - cells(title) - 4, "")
     if has_excess and text:
         sheet.put_line(sheet.width - cells(text) - 2, 0, _legend(text))
 
@@ -126,7 +134,7 @@ def _draw_side_labels(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> N
     for y, text in enumerate([*name, present][: sheet.height]):
         sheet.put_text(x, y, text)
     if has_excess and len(name) < last:
-        sheet.put_line(x, last, _legend("excess"))
+        sheet.put_line(x, last, _legend(f"> {chart.normal_name}"))
 
 
 def _column_at(chart: LevelChart, time: int, columns: int) -> int:
@@ -157,8 +165,10 @@ def _draw_axis(sheet: Sheet, chart: LevelChart, left: int, columns: int) -> None
     if not bars or left + bars[0][1] > len(start):
         low = max(0, len(start) - left)
         sheet.put(0, y, start, "dim")
-    if not bars or bars[-1][1] <= columns - len(NOW) - 1 or bars[-1][0] < columns - len(NOW) - 2:
-        high = columns - len(NOW) - 1
+    before_now = columns - len(NOW) - 1
+    shortest_name = clean(chart.fault_name).rpartition(" ")[2]
+    if not bars or bars[-1][1] <= before_now or bars[-1][0] + cells(shortest_name) + 1 < before_now:
+        high = before_now
         sheet.put(left + high, y, f" {NOW}", "plain" if bars and bars[-1][1] > high else "dim")
     if bars:
         is_over = all(end <= chart.end for _, end in chart.faults)
@@ -183,17 +193,18 @@ def _place_fault_name(
 ) -> tuple[int, str]:
     """Return the column and the text of the last bar's label, which stays within the columns from `low` to `high`.
 
-    It is inside the bar, or else before it. After the bar, it would seem to name the present, so it says `ended`.
+    It is inside the bar, or else after it with `ended`, so that it does not seem to name the present. Before the bar,
+    it suggests an earlier start, so that is the last choice.
     """
     first, stop = max(low, bars[-1][0]), min(high, bars[-1][1])
     before = max([low, *[end for _, end in bars[:-1]]])
-    for text in dict.fromkeys((name, name.rpartition(" ")[2], "fault")):
+    names = dict.fromkeys((name, name.rpartition(" ")[2], "fault"))
+    for text in names:
         if cells(text) + 4 <= stop - first:
             return (first + stop - cells(text) - 1) // 2, f" {text} "
-        if cells(text) + 1 <= first - before:
-            return first - cells(text) - 1, f"{text} "
         if cells(text) < stop - first:
-            return (first + stop - cells(text)) // 2, text
+            return (first + stop - cells(text) + 1) // 2, text
         if is_over and cells(label := f" {text} ended ") < high - stop:
             return stop, label
-    return 0, ""
+    text = first_fitting(names, first - before - 1, "")
+    return (first - cells(text) - 1, f"{text} ") if text else (0, "")

@@ -38,7 +38,7 @@ def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> 
 
 
 MORE_HINT = "{zoom} Show more"
-TABLE_HINT = "{metrics} {face} Table"
+TABLE_HINT = "{metrics} then {face} Show table"
 DETAIL_HINT = "{closeup.up}{closeup.down} Metric · {closeup.left}{closeup.right} Time"
 
 

@@ -63,9 +63,20 @@ def draw_scoreboard(view: ScoreboardView, width: int, height: int) -> list[Line]
         heading = _draw_heading(view, table_width, is_low=True)
     room = height - len(verdict) - len(heading)
     if view.chart is None or room - min(MAIN_ROWS, len(rows)) < min_chart_height(width):
-        return [*verdict, *heading, *rows][:height]
+        return [*verdict, *heading, *_draw_rows(_with_level_row(view), table_width)][:height]
     rows = rows[: MAIN_ROWS + max(0, room - MAIN_ROWS - ROOMY_CHART_HEIGHT + 1) // 2]
     return [*verdict, *heading, *rows, *draw_level_chart(view.chart, width, room - len(rows))]
+
+
+def _with_level_row(view: ScoreboardView) -> ScoreboardView:
+    """Return `view` with its level after the main rows. If the level shows harm, it precedes a row that shows none."""
+    if view.level is None:
+        return view
+    rows, place = list(view.rows), min(MAIN_ROWS, len(view.rows))
+    if view.level.is_worse and place == MAIN_ROWS and rows[place - 1].normal and not rows[place - 1].is_worse:
+        place -= 1
+    rows.insert(place, view.level)
+    return replace(view, rows=tuple(rows))
 
 
 def _draw_verdict(view: ScoreboardView, width: int, height: int) -> list[Line]:
@@ -112,15 +123,19 @@ def _draw_rows(view: ScoreboardView, width: int) -> list[Line]:
 
 
 def _draw_row(row: ScoreRow, view: ScoreboardView, width: int) -> Line:
-    """Return the row with its longest label that fits, or an empty line if there is none."""
-    normal = ""
-    if row.normal is not None and view.normal_label:
-        normal = f" {clean(row.normal)}".rjust(_normal_width(view, width))
-    for label in map(clean, row.labels):
-        room = width - cells(label) - cells(normal)
-        if own := first_fitting(map(clean, row.own), room - 1, ""):
-            gap = " " * (room - cells(own))
-            return [(label + gap, "plain"), (own, "warn!" if row.is_worse else "plain!"), (normal, "plain")]
+    """Return the row with its longest value that fits, and then its longest label, or else an empty line.
+
+    A value that is never compared, and is too long for the run's column, directly follows its label.
+    """
+    normal = f" {clean(row.normal or '')}".rjust(_normal_width(view, width)) if view.normal_label else ""
+    ink = "warn!" if row.is_worse else "plain!"
+    labels = list(map(clean, row.labels))
+    for own in map(clean, row.own):
+        room = width - cells(own) - cells(normal)
+        if label := first_fitting(labels, room - 1, ""):
+            return [(label + " " * (room - cells(label)), "plain"), (own, ink), (normal, "plain")]
+        if row.normal is None and (label := first_fitting(labels, width - cells(own) - 1, "")):
+            return [(f"{label} ", "plain"), (own, ink)]
     return []
 
 

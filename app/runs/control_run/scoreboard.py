@@ -8,25 +8,29 @@ from typing import NamedTuple
 from app.runs.control_run.chart import level_chart
 from app.runs.control_run.faults import name_faults
 from app.runs.control_run.frames import DELAY_UNITS
+from app.runs.control_run.harm import MIN_BACKLOG
 from app.runs.control_run.recovery import MIN_OUTAGE_STEPS, NOTICEABLE, HarmSign
-from app.runs.control_run.sentences import describe_recovery
+from app.runs.control_run.sentences import describe_recovery, format_span, reported_harms
 from app.runs.control_run.snapshot import MIN_TOLD_DELAY_RATIO, RecoverySnapshot
 from engine.base.duration import NEVER, SECOND, format_moment
 from engine.base.plural import plural_noun
 from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, NOT_READY, WHOLE_RUN, WITHOUT, format_metric
 from engine.base.viewdata.panes import MetricView
 from engine.base.viewdata.recovery import RecoveryView
-from engine.base.viewdata.scoreboard import ScoreboardView, ScoreRow
+from engine.base.viewdata.scoreboard import LevelChart, ScoreboardView, ScoreRow
 from engine.declarations.scoreboard import AgentMargin, ScoreboardSpec
 from engine.declarations.work import Work, work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.work_trail import HarmKind, RequestedWork, WorkPoint, point_of
 from engine.simulation import Simulation
+from engine.tools.explanation.reasons.harms import Measure
 from engine.views.headline import end_reason, format_pause, format_stall_duration
 
 MIN_STEPS_AFTER_RECOVERY = 3  # before the rows leave out the time of the harm
 MAX_METRICS = 6
-BY_LUCK = "varies"
+BY_LUCK = "by luck"
+MINUTE = 60 * SECOND
+MIN_SHOWN_WAIT = SECOND // 10  # a shorter one would be rounded to zero
 
 _BEFORE_RUN = WorkPoint({}, *[0] * (len(WorkPoint._fields) - 1))
 
@@ -44,8 +48,8 @@ class _Tally(NamedTuple):
     @property
     def mean_delay(self) -> float | None:
         """The mean delay in seconds; None if none was measured."""
-        count = self.last.delay_count - self.first.delay_count
-        return (self.last.delay_total - self.first.delay_total) / count / SECOND if count > 0 else None
+        count = self.last.wait_count - self.first.wait_count
+        return (self.last.wait_total - self.first.wait_total) / count / SECOND if count > 0 else None
 
     def harms(self, kind: HarmKind) -> int:
         return self.last.harms.get(kind, 0) - self.first.harms.get(kind, 0)
@@ -85,20 +89,23 @@ def scoreboard_view(
     recovery = recovery_view(snapshot) if snapshot else None
     period = _period(sim, work, snapshot, has_recovered=recovery is not None and recovery.state == "recovered")
     compared = snapshot if period.normal else None
-    rows = [_work_row(work, declared, period, compared), *_latency_rows(sim, work, declared, period, compared)]
+    rows = [_work_row(sim, work, declared, period, compared)]
+    rows += _latency_rows(sim, work, declared, period, compared, control)
     if declared.margin:
         rows.append(_margin_row(declared.margin(sim)))
     gauges = list(_gauge_rows(sim, declared, compared, control))
     harms = list(_harm_rows(work, declared, period, compared))
     rows += [*harms, *gauges] if any(row.is_worse for row in harms) else [*gauges, *harms]
     rows += _metric_rows(metrics[_repeats_work(metrics, work) :], declared, compared)
+    chart = level_chart(sim, work, declared.level, snapshot)
     return ScoreboardView(
         period.labels,
         tuple(rows),
         normal_label="" if compared is None else NO_FAULT if compared.faults.is_first else f"{WITHOUT} it",
-        chart=level_chart(sim, work, declared.level, snapshot),
+        chart=chart,
         recovery=recovery,
         problem=metrics[0].control_heading.problem if metrics and not snapshot else (),
+        level=_level_row(chart, work, period, compared) if chart else None,
     )
 
 
@@ -122,7 +129,7 @@ def _period(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None, *, h
         if sim.now - start >= MIN_STEPS_AFTER_RECOVERY * snapshot.step:
             period = _recent_period(sim, work, start)
             if period.own.done:
-                return period._replace(labels=("since the recovery", *period.labels))
+                return period
         return _compared_period(snapshot)._replace(has_past_harm=True)
     return _recent_period(sim, work, recent) if recovery.is_final else _compared_period(snapshot)
 
@@ -130,7 +137,7 @@ def _period(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None, *, h
 def _recent_period(sim: Simulation, work: Work, start: int) -> _Period:
     """Return the period of the run alone from `start` (µs), at which a step starts."""
     first = (sim.fault_log.trail.at(start - 1) if start else None) or _BEFORE_RUN
-    label = f"since {format_moment(start) if start else 'the start'}"
+    label = f"last {format_span(sim.now - start)}" if start else "since the start"
     return _Period((label,), start, sim.now, _Tally(first, point_of(sim, work)))
 
 
@@ -150,34 +157,51 @@ def _compared_period(snapshot: RecoverySnapshot) -> _Period:
 # The rows. `compared` is None unless the period has the control's values.
 
 
-def _work_row(work: Work, declared: ScoreboardSpec, period: _Period, compared: RecoverySnapshot | None) -> ScoreRow:
+def _work_row(
+    sim: Simulation, work: Work, declared: ScoreboardSpec, period: _Period, compared: RecoverySnapshot | None
+) -> ScoreRow:
     nouns = plural_noun(work.noun)
     labels = declared.work or (f"{nouns} {work.verb}", work.verb, "done")
     own = (f"{period.own.done:,}",)
     if compared is None or period.normal is None:
-        return ScoreRow(labels, own)
+        rate = [f"{own[0]} ({_format_rate(sim, period)})"] if period.own.done and period.end > period.start else []
+        return ScoreRow(labels, (*rate, *own))
     if compared.luck and not compared.has_explained_gap:
         return ScoreRow(labels, own, BY_LUCK)
     is_worse = compared.is_harmed and period.normal.done - period.own.done >= NOTICEABLE
     return ScoreRow(labels, own, f"{period.normal.done:,}", is_worse)
 
 
+def _format_rate(sim: Simulation, period: _Period) -> str:
+    unit, length = ("min", MINUTE) if sim.meters.window >= MINUTE else ("s", SECOND)
+    rate = period.own.done * length / (period.end - period.start)
+    return f"{rate:,.{0 if rate >= 10 else 1 if rate >= 1 else 2}f}/{unit}"
+
+
 def _latency_rows(
-    sim: Simulation, work: Work, declared: ScoreboardSpec, period: _Period, compared: RecoverySnapshot | None
+    sim: Simulation,
+    work: Work,
+    declared: ScoreboardSpec,
+    period: _Period,
+    compared: RecoverySnapshot | None,
+    control: Simulation | None,
 ) -> Iterator[ScoreRow]:
     """Yield the mean delay if it is measured. While work is stuck, yield its wait instead, which the mean omits."""
     labels = declared.latency or (("mean time to spread", "spread") if work.spread_time else ("mean delay", "delay"))
-    normal = "" if period.normal is None else _format_delay(period.normal)
+    wait_labels = tuple([label.removeprefix("mean ") for label in labels])
+    own, normal = _format_delays(period, compared)
     outage = _outage(sim, compared)
     if outage is not None and not (isinstance(work, RequestedWork) and work.waiting):
         yield ScoreRow(("outage",), (format_pause(work, outage),), _control_outage(sim, period), is_worse=True)
-    elif (wait := outage or _unusual_wait(sim, work, period)) is not None:
-        yield ScoreRow(labels[1:] or labels, (f">{format_stall_duration(wait)}",), normal, bool(outage or compared))
+    elif (wait := outage or _unusual_wait(sim, work, declared, period)) is not None:
+        usual = _control_wait(control, declared, period)
+        is_longer = wait > max(MIN_TOLD_DELAY_RATIO * usual, _shortest_unusual_wait(sim))
+        is_worse = bool(outage) or (compared is not None and is_longer)
+        yield ScoreRow(wait_labels, (_format_wait(wait),), _format_wait(usual) if usual else normal, is_worse)
     elif period.has_past_harm and (work.spread_time or work.delay):
-        yield ScoreRow((*[f"{label} was" for label in labels], labels[-1]), (_format_delay(period.own),), normal)
+        yield ScoreRow((*[f"{label} was" for label in labels], labels[-1]), (own,), normal)
     elif work.spread_time or work.delay:
-        is_worse = compared is not None and compared.longer_delays is not None
-        yield ScoreRow(labels, (_format_delay(period.own),), normal, is_worse)
+        yield ScoreRow(labels, (own,), normal, is_worse=compared is not None and compared.longer_delays is not None)
 
 
 def _outage(sim: Simulation, compared: RecoverySnapshot | None) -> int | None:
@@ -197,21 +221,40 @@ def _control_outage(sim: Simulation, period: _Period) -> str:
     return format_stall_duration(pause) if has_outage else "none"
 
 
-def _unusual_wait(sim: Simulation, work: Work, period: _Period) -> int | None:
+def _unusual_wait(sim: Simulation, work: Work, declared: ScoreboardSpec, period: _Period) -> int | None:
     """Return a lower bound (µs) on the delay of the work in progress, if the mean would hide it, and otherwise None."""
     if period.has_past_harm or not (work.spread_time or work.delay):
         return None
+    wait = 0
     if sim.network.cuts and (starts := [fork.start for fork in work.forks if fork.end is None]):
         wait = sim.now - min(starts)  # a block has yet to cross the partition
     elif isinstance(work, RequestedWork) and work.waiting:
         wait = period.end - period.own.last.paused_since
     elif work.spread_time and work.waiting:
         wait = period.end - _waiting_since(sim, period)
-    else:
-        return None
-    usual = (period.normal or period.own).mean_delay or 0
-    is_unusual = wait > max(MIN_TOLD_DELAY_RATIO * usual * SECOND, MIN_OUTAGE_STEPS * sim.meters.step)
-    return wait if is_unusual and wait > (period.own.mean_delay or 0) * SECOND else None
+    if declared.longest_wait and work.waiting != 0 and period.end == sim.now:
+        wait = max(wait, declared.longest_wait(sim))
+    return wait if _replaces_mean(sim, wait, period.own, period.normal or period.own) else None
+
+
+def _control_wait(control: Simulation | None, declared: ScoreboardSpec, period: _Period) -> int:
+    """Return the longest wait (µs) in the `control`, if its mean would hide it, and otherwise 0."""
+    if control is None or period.normal is None or declared.longest_wait is None or not period.normal.last.waiting:
+        return 0
+    wait = declared.longest_wait(control)
+    return wait if _replaces_mean(control, wait, period.normal, period.normal) else 0
+
+
+def _replaces_mean(sim: Simulation, wait: int, own: _Tally, normal: _Tally) -> bool:
+    """Return whether a `wait` (µs) is far longer than the `normal` mean and exceeds the `own`, or there is no mean."""
+    if own.mean_delay is None:
+        return wait >= MIN_SHOWN_WAIT
+    usual = MIN_TOLD_DELAY_RATIO * (normal.mean_delay or 0)
+    return wait > max(usual * SECOND, own.mean_delay * SECOND, _shortest_unusual_wait(sim))
+
+
+def _shortest_unusual_wait(sim: Simulation) -> int:
+    return MIN_OUTAGE_STEPS * sim.meters.step
 
 
 def _waiting_since(sim: Simulation, period: _Period) -> int:
@@ -223,6 +266,18 @@ def _waiting_since(sim: Simulation, period: _Period) -> int:
             break
         since = max(time, period.start)
     return since
+
+
+def _format_wait(wait: int) -> str:
+    return f">{format_stall_duration(wait)}"
+
+
+def _format_delays(period: _Period, compared: RecoverySnapshot | None) -> tuple[str, str]:
+    """Return the mean delays of the run and the control. If the verdict quotes them, they are those of the verdict."""
+    delays = compared.longer_delays if compared else None
+    if compared and delays and any(harm.measure is Measure.DELAY for harm in reported_harms(compared)):
+        return f"{format_metric(delays[0])}s", f"{format_metric(delays[1])}s"
+    return _format_delay(period.own), "" if period.normal is None else _format_delay(period.normal)
 
 
 def _format_delay(tally: _Tally) -> str:
@@ -238,6 +293,16 @@ def _margin_row(margin: AgentMargin) -> ScoreRow:
         return ScoreRow(labels, (f"{share} now", share, f"{count:,}/{total:,}"), normal=None)
     texts = f"{share}; needs {needed:,}", f"{count:,}/{total:,}; needs {needed:,}", f"{count:,}; needs {needed:,}"
     return ScoreRow(labels, texts, normal=None, is_worse=count < needed)
+
+
+def _level_row(chart: LevelChart, work: Work, period: _Period, compared: RecoverySnapshot | None) -> ScoreRow:
+    """Return the present value of the `chart`. The short labels omit the noun."""
+    short, own = chart.name.partition(" ")[2] or chart.name, chart.own[-1][1]
+    labels = f"{chart.name} now", f"{short} now", short
+    if compared is None or period.normal is None or not compared.is_present:
+        return ScoreRow(labels, (f"{own:,}",))
+    normal = max(0, period.normal.last.waiting if work.fork_length is None else period.normal.last.fork)
+    return ScoreRow(labels, (f"{own:,}",), f"{normal:,}", is_worse=compared.is_harmed and own - normal >= MIN_BACKLOG)
 
 
 def _gauge_rows(
@@ -283,4 +348,7 @@ def _metric_rows(
         normal = ""
         if compared is not None and not compared.recovery.is_final and metric.control:
             normal = BY_LUCK if metric.luck else metric.control + (unit if metric.control[-1].isdigit() else "")
-        yield ScoreRow((metric.label + period,), (metric.value + unit,), normal)
+        labels = [metric.label + period, metric.label.replace("messages", "msgs") + period]
+        if metric.cumulative and not metric.window:
+            labels.insert(0, f"{metric.label}, whole run")
+        yield ScoreRow(tuple(dict.fromkeys(labels)), (metric.value + unit,), normal)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from engine.base.viewdata.formatting import NO_FAULT
 from engine.base.viewdata.recovery import RecoveryView
 
 Samples = tuple[tuple[int, int], ...]
@@ -19,7 +20,7 @@ class ScoreRow(Struct, frozen=True):
     Attributes:
         labels: What the row counts.
         own: The run's value.
-        normal: The control run's value; empty without a comparison. None if `own` may take both columns.
+        normal: The control run's value; empty without a comparison. None if the row is never compared.
         is_worse: Whether the run's value shows harm that lasts.
     """
 
@@ -36,6 +37,7 @@ class LevelChart(Struct, frozen=True):
         name: What the level counts.
         own: The run's samples. The last one is the present value.
         normal: The control run's samples while the runs were compared, if the faults have had an effect.
+        normal_name: The short name of the control run.
         faults: The start and the end of each fault. The end of an active one is `NEVER`.
         fault_name: The name of those faults.
         outage: The start, the end and the label of an outage that has ended.
@@ -46,6 +48,7 @@ class LevelChart(Struct, frozen=True):
     end: int
     own: Samples
     normal: Samples = ()
+    normal_name: str = NO_FAULT
     faults: tuple[tuple[int, int], ...] = ()
     fault_name: str = ""
     outage: tuple[int, int, str] | None = None
@@ -61,6 +64,7 @@ class ScoreboardView(Struct, frozen=True):
         chart: None if the work has neither a queue nor forks.
         recovery: None without a recent fault.
         problem: Why a recent fault has no verdict.
+        level: The chart's present value, for a pane that has no room for the chart.
     """
 
     periods: tuple[str, ...]
@@ -69,3 +73,4 @@ class ScoreboardView(Struct, frozen=True):
     chart: LevelChart | None = None
     recovery: RecoveryView | None = None
     problem: tuple[str, ...] = ()
+    level: ScoreRow | None = None

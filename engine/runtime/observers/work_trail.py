@@ -36,6 +36,15 @@ class RequestedWork(Work, frozen=True):
     oldest_arrival: int = 0
 
 
+class StartedWork(Work, frozen=True):
+    """The work of a built-in scenario whose `delay` is the wait for a start, but is observed only at the completion.
+
+    `wait` names the distribution in `sim.meters` that gets the same seconds at the start.
+    """
+
+    wait: str = ""
+
+
 class WorkPoint(NamedTuple):
     """The event count and the `Work` of a run at one reading."""
 
@@ -56,6 +65,9 @@ class WorkPoint(NamedTuple):
     delay_total: int
     """The sum of the distribution `Work.spread_time` or `Work.delay`, in µs."""
     delay_count: int
+    wait_total: int
+    """The sum of the distribution `StartedWork.wait`, in µs. For other work, it equals `delay_total`."""
+    wait_count: int
     hash_power: int
     """`Work.hash_power` in millionths; 0 if the scenario has none."""
     yet_to_act: int
@@ -121,6 +133,7 @@ class WorkTrail:
 def point_of(sim: Simulation, work: Work) -> WorkPoint:
     """Return `work`, which is that of `sim` now, in the form of a trail."""
     delays = sim.meters.distributions.get(work.spread_time or work.delay)
+    waits = sim.meters.distributions.get(work.wait) if isinstance(work, StartedWork) else delays
     is_forked = any(fork.end is None for fork in work.forks)
     return WorkPoint(
         harms={(harm.noun, harm.verb): harm.count for harm in work.harms if harm.count and harm.origins is None},
@@ -133,6 +146,8 @@ def point_of(sim: Simulation, work: Work) -> WorkPoint:
         fork=int(is_forked) if work.fork_length is None else work.fork_length,
         delay_total=round(min(delays.total * SECOND, NEVER)) if delays else 0,
         delay_count=delays.count if delays else 0,
+        wait_total=round(min(waits.total * SECOND, NEVER)) if waits else 0,
+        wait_count=waits.count if waits else 0,
         hash_power=round(min((work.hash_power or 0) * 1_000_000, NEVER)),
         yet_to_act=len(sim.lifecycle.yet_to_act - sim.lifecycle.left),
     )

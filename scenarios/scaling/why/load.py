@@ -50,7 +50,7 @@ def count_flow(evidence: RunEvidence, start: int, end: int) -> str:
 
 def describe_spike(evidence: RunEvidence) -> str:
     """Say that the load is a spike, or was one when the oldest waiting task arrived. Otherwise return ""."""
-    sim, oldest = evidence.sim, _oldest_arrival(evidence.sim)
+    sim, oldest = evidence.sim, cluster.oldest_arrival(evidence.sim)
     if factor := spike_factor(sim, sim.now):
         spikes = [
             note.data.factor / 1000 for note in evidence.notes(notes.Spike) if sim.now < note.time + note.data.length
@@ -62,16 +62,11 @@ def describe_spike(evidence: RunEvidence) -> str:
     return ""
 
 
-def _oldest_arrival(sim: Simulation) -> int:
-    """Return when the oldest task that has never been assigned arrived (µs), or the present time."""
-    return min([task.since for task in cluster.coordinator(sim).open.values() if not task.attempts], default=sim.now)
-
-
 def recent_flow(evidence: RunEvidence) -> str:
     """Name a load spike, and count the arrivals and completions since a task last found a free worker."""
     sim, slack = evidence.sim, cluster.coordinator(evidence.sim).slack
     start = max([note.data.since for note in evidence.notes(notes.Done) if note.data.wait <= slack], default=0)
-    start = min(start, _oldest_arrival(sim))
+    start = min(start, cluster.oldest_arrival(sim))
     counts = count_flow(evidence, start - start % (SECOND // 10), sim.now)
     return " ".join(filter(None, (_share_of_load(evidence), describe_spike(evidence), counts)))
 

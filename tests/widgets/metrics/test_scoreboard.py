@@ -30,7 +30,7 @@ STALLED = ScoreboardView(
     (
         ScoreRow(("requests answered", "answered"), ("2",), "6"),
         ScoreRow(("latency",), (">1.4 s",), "0.24s", is_worse=True),
-        ScoreRow(("replicas up",), ("3 of 4; needs 3", "3; needs 3"), None),
+        ScoreRow(("replicas up", "up"), ("3 of 4; needs 3", "3; needs 3"), None),
         ScoreRow(("view changes",), ("1",), "0"),
     ),
     "no fault",
@@ -63,7 +63,7 @@ def test_a_small_pane_drops_the_chart_first():
         "since 3s run no fault",
         "answered 2 6",
         "latency >1.4 s 0.24s",
-        "replicas up 3; needs 3",
+        "up 3 of 4; needs 3",
     ]
 
 
@@ -106,3 +106,19 @@ def test_the_scale_is_a_round_number_with_a_floor():
 def test_the_name_of_a_repaired_fault_does_not_label_the_healthy_time(start, end, axis):
     chart = replace(CHART, faults=((round(start * SECOND), round(end * SECOND)),), fault_name="message loss")
     assert texts(draw_level_chart(chart, 31, 5))[-1] == axis
+
+
+def test_the_name_of_an_active_fault_takes_the_place_of_now_to_stay_in_its_bar():
+    chart = replace(CHART, faults=((round(3.6 * SECOND), NEVER),))
+    assert texts(draw_level_chart(chart, 31, 5))[-1].endswith("──━━crash━")
+
+
+def test_the_margin_stays_out_of_the_column_of_the_control():
+    heading, *_, margin = texts(draw_scoreboard(STALLED, 39, 9))[1:5]
+    assert len(margin.rstrip()) == heading.index("this run") + len("this run")
+
+
+def test_a_short_peak_of_the_control_does_not_interrupt_the_marks_of_a_steady_stall():
+    chart = replace(CHART, end=20 * SECOND, own=samples(*[3] * 21), normal=samples(*[0, 0, 0, 3] * 5, 0))
+    *plot, axis = texts(draw_level_chart(chart, 39, 4))
+    assert "█" not in "".join(plot) and axis.endswith("▒ > no fault")

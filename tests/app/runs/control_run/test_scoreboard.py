@@ -23,7 +23,9 @@ from scenarios.registry import find
 from tests.app.runs.control_run.support import history_of
 from tests.support.fault_sequences import DEMOS
 from tests.support.scoreboard import row_values, summary_of
+from tests.support.traffic import texts
 from widgets.metrics.level_chart import column_levels
+from widgets.metrics.scoreboard import draw_scoreboard
 
 ALL_DEMOS = [item.name for item in CATALOG if item.name not in ("delegation", "finality")]
 KINDS = ("crash", "partition", "loss", "latency")
@@ -54,7 +56,8 @@ class PlainRun:
                 sim.apply(command)
                 continue
             self.works[time] = work = work_of(sim)
-            delays = sim.meters.distributions.get(work.spread_time or work.delay) if work else None
+            meter = "wait at start" if name == "auction" else work and (work.spread_time or work.delay)
+            delays = sim.meters.distributions.get(meter)
             self.delays[time] = (delays.total, delays.count) if delays else (0, 0)
             self.gauges[time] = {labels[0]: f"{read(sim):,}" for labels, read in declared.gauges}
             self.up[time] = sum(map(sim.lifecycle.is_up, range(len(sim.agents))))
@@ -98,8 +101,8 @@ def limits_of(summary, snapshot, now, step):
         named = [float(text.replace(",", "")) for text in re.findall(r"t=([\d.,]+)s", summary.periods[0])]
         assert named == pytest.approx([start / SECOND, end / SECOND][: 1 + (end != now or len(named) > 1)], abs=0.006)
         return start, end
-    named = re.search(r"t=([\d.,]+)s", summary.periods[-1])
-    return (round(float(named[1].replace(",", "")) * SECOND / step) * step if named else 0) - 1, now
+    named = re.fullmatch(r"last ([\d.,]+) s", summary.periods[-1])
+    return (round((now - float(named[1].replace(",", "")) * SECOND) / step) * step if named else 0) - 1, now
 
 
 def check_rows(summary, runs, start, end, now):
@@ -107,12 +110,15 @@ def check_rows(summary, runs, start, end, now):
     rows = row_values(summary)
     for column, run in enumerate(runs if summary.normal_label else runs[:1]):
         done, harms = run.counts(start, end)
-        assert next(iter(rows.values()))[column] in (done, "varies")
+        assert (summary.rows[0].own[-1], summary.rows[0].normal)[column] in (done, "by luck")
         gauges = run.gauges[now] if end == now or not column else {}
         for label, value in {**harms, **gauges}.items():
             assert label not in rows or rows[label][column] == value, label
         work, shown, mean = run.works[end], list(rows.values())[1:2], run.mean_delay(start, end)
         if (work.delay or work.spread_time) and "outage" not in rows and not shown[0][column].startswith(">"):
+            if summary.recovery and re.search(r"[Mm]ean delay", summary.recovery.sentences[0]) and summary.normal_label:
+                assert shown[0][column] in summary.recovery.sentences[0]
+                continue
             near = [f"{format_metric(mean + error)}s" for error in (-1e-6, 1e-6)] if mean else ["0.00s"]
             assert shown[0][column] in (("pending", "no data") if mean is None else near)
 
@@ -211,7 +217,7 @@ def test_a_stalled_auction_shows_its_outage_in_place_of_a_healthy_wait():
 @pytest.mark.integration
 def test_after_the_recovery_no_row_includes_the_outage_and_the_chart_goes_on():
     summary, snapshot = summarize(history_of("pbft", 17223, "at 3s crash r0", 0), 9)
-    assert (summary.recovery.state, summary.periods[0]) == ("recovered", "since the recovery")
+    assert (summary.recovery.state, summary.periods[0]) == ("recovered", "last 2.4 s")
     assert float(summary.rows[1].own[0].removesuffix("s")) < 0.4 and not any(row.is_worse for row in summary.rows)
     assert summary.chart.normal[-1][0] <= snapshot.recovery.ended < summary.chart.end == 9 * SECOND
 
@@ -234,3 +240,35 @@ def test_the_margin_counts_only_members_that_can_form_a_quorum(name, script, lab
 def test_a_run_without_faults_keeps_only_its_recent_readings():
     sim = history_of("raft", 1, "", 10).sim
     assert RECENT_READINGS <= len(sim.fault_log.trail.column("done", 0)) < 2 * RECENT_READINGS
+
+
+def drawn(name, seed, script, seconds, size):
+    """Return the lines of the summary at `seconds`, with single spaces."""
+    summary, _ = summarize(history_of(name, seed, script, 0), seconds)
+    return "\n".join([" ".join(line.split()) for line in texts(draw_scoreboard(summary, *size))])
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "seconds", "size", "expected"),
+    [
+        ("auction", 8354, "at 7s crash leader", 10.5, (39, 9), r"wait to start >[23]\.\d s 0\.1\ds"),
+        ("auction", 8354, "at 7s crash leader", 16, (39, 9), r"mean wait to start [1-3]\.\d\ds 0\.1\ds"),
+        ("scaling", 3571, "at 33s crash 2 of worker", 42, (22, 6), r"latency >\d\.\d s 2\.15s\nunfinished 18 \d"),
+        ("pbft", 6633, "at 3s crash primary", 10, (22, 6), r"last 1\.\d+ s\n.*\n.*\nup 3 of 4; needs 3"),
+        ("auction", 2093, "at 6s crash c-02,c-05; at 12s restart *", 26, (62, 16), "re-awarded, whole run 2"),
+        (
+            "gossip",
+            4417,
+            "",
+            15,
+            (22, 6),
+            r"last 9 s\nreceived 29 \(3\.2/s\)\nmean spread time 3\.03s(?s:.*)msgs/agent",
+        ),
+        ("gossip", 4417, "at 4s partition a-0[1-8] | *", 8, (39, 9), r"time to spread >(\d\.\d) s >\1 s"),
+        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70, (62, 16), r"at most \d without the (?s:.*) 8 by luck"),
+    ],
+    ids=["stuck", "started", "queued", "recovered", "whole run", "healthy", "spreading", "luck"],
+)
+def test_the_rows_give_each_wait_and_name_their_period(name, seed, script, seconds, size, expected):
+    assert re.search(expected, drawn(name, seed, script, seconds, size))
