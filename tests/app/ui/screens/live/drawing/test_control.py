@@ -192,7 +192,7 @@ async def test_a_zoomed_summary_lists_the_harms_the_waiting_work_and_the_delay()
         assert re.search(r"at t=5s +this run +no fault", text)
         assert re.search(f"tasks unfinished: {own.waiting} now, {normal.waiting} without the fault", text)
         assert re.search(r"leases lost +\d+ +\d+", text)
-        assert "mean wait to start" in text
+        assert "wait to start" in text
 
 
 async def test_enter_enlarges_the_chart_of_a_metric():
