@@ -38,7 +38,7 @@ def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> 
 
 
 MORE_HINT = "{zoom} Show more"
-TABLE_HINT = "{metrics} then {face} Show table"
+TABLE_HINTS = ("{metrics} then {face} Show table", "{metrics} then {face} Table", "{metrics} More")
 DETAIL_HINT = "{closeup.up}{closeup.down} Metric · {closeup.left}{closeup.right} Time"
 
 
@@ -260,8 +260,8 @@ class MetricsPane(Pane):
 
     def _update_corner(self) -> None:
         if self.scoreboard.display:
-            hint = "" if self.zoomed else MORE_HINT if self.has_focus_within else TABLE_HINT
-            self.set_hint(self._compare_hint or hint, "")
+            hints = () if self.zoomed else (MORE_HINT,) if self.has_focus_within else TABLE_HINTS
+            self.set_hint(*([self._compare_hint] if self._compare_hint else hints), "")
             return
         if self.detail.display:
             number, total = self.detail.selected_number_and_total
