@@ -97,7 +97,7 @@ def test_a_run_is_ranked_among_the_other_seeds() -> None:
 async def test_a_zoomed_metric_shows_the_other_seeds() -> None:
     async with open_live_screen(SMALL) as (screen, pilot):
         screen.driver.go_to_time(3 * SECOND)
-        await press(pilot, "4", "z")
+        await press(pilot, "4", "v", "enter")
         await settle(pilot)
         screen.metric_detail.finish_other_seed_runs()
         await settle(pilot)

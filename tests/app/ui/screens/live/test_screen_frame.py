@@ -221,8 +221,8 @@ async def test_restarting_a_running_agent_says_why_not():
 
 FAULTS = [
     ("c", "✕ r0 crashed", "r0  ✕ crashed", "r"),
-    ("p1\r", "PARTITIONED 3|3", "r3  B", "h"),
-    ("p2o\r", "PARTITIONED 1>5 one-way", "r0  A", "h"),
+    ("p1\r", "PARTITIONED 3|1 replicas", "r3  B", "h"),
+    ("p2o\r", "PARTITIONED 1>3 replicas one-way", "r0  A", "h"),
     ("b\r", "☠ r0 Byzantine", "r0  ☠ Byzantine", ":byzantine r0 honest\r"),
     ("l200ms\r", "≈ latency 200ms", "", ":latency default\r"),
     (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1  ≈ bad link", ":loss 0%\r"),
