@@ -23,7 +23,7 @@ from scenarios.registry import find
 FILE = Path(__file__).parents[1] / "pictures" / "recovery.gif"
 SIZE = (120, 40)
 FPS = 10  # a message's trail lasts about five frames
-SEED = 5
+SEED = 1
 
 
 class ScreenRecorder:

@@ -23,6 +23,7 @@ MIN_EIGHTHS = 2  # of a value above zero, which is drawn as one eighth
 DIP_DIVISOR = 6  # a dip in the excess is filled if it is shorter than this part of the plot
 LEVEL_INK, EXCESS_INK, ZERO_INK = "accent~40", "warn~10", "faint"
 EXCESS_GLYPH = "▒"  # it shows only without colour, because its background has the same ink
+SHORT_LEGEND = "extra"
 FAULT_GLYPH, FAULT_INK = "━", "bad/bad~66"
 NOW = "now"
 
@@ -121,7 +122,7 @@ def _draw_title(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:
         titles.insert(0, f"{titles[0]}, {chart.normal[-1][1]:,} without the fault")
     title = first_fitting(titles, sheet.width, shortest)
     sheet.put_text(0, 0, title)
-    legends = ["more than without the fault", f"> {chart.normal_name}"]
+    legends = ["more than without the fault", SHORT_LEGEND]
     text = first_fitting(legends, sheet.width - cells(title) - 4, "")
     if has_excess and text:
         sheet.put_line(sheet.width - cells(text) - 2, 0, _legend(text))
@@ -134,7 +135,7 @@ def _draw_side_labels(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> N
     for y, text in enumerate([*name, present][: sheet.height]):
         sheet.put_text(x, y, text)
     if has_excess and len(name) < last:
-        sheet.put_line(x, last, _legend(f"> {chart.normal_name}"))
+        sheet.put_line(x, last, _legend(SHORT_LEGEND))
 
 
 def _column_at(chart: LevelChart, time: int, columns: int) -> int:

@@ -28,7 +28,7 @@ from engine.views.headline import end_reason, format_pause, format_stall_duratio
 
 MIN_STEPS_AFTER_RECOVERY = 3  # before the rows leave out the time of the harm
 MAX_METRICS = 6
-BY_LUCK = "by luck"
+BY_LUCK = "varies"  # in place of a count that luck decides
 MINUTE = 60 * SECOND
 MIN_SHOWN_WAIT = SECOND // 10  # a shorter one would be rounded to zero
 

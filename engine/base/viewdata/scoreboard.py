@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from engine.base.viewdata.formatting import NO_FAULT
 from engine.base.viewdata.recovery import RecoveryView
 
 Samples = tuple[tuple[int, int], ...]
@@ -37,7 +36,6 @@ class LevelChart(Struct, frozen=True):
         name: What the level counts.
         own: The run's samples. The last one is the present value.
         normal: The control run's samples while the runs were compared, if the faults have had an effect.
-        normal_name: The short name of the control run.
         faults: The start and the end of each fault. The end of an active one is `NEVER`.
         fault_name: The name of those faults.
         outage: The start, the end and the label of an outage that has ended.
@@ -48,7 +46,6 @@ class LevelChart(Struct, frozen=True):
     end: int
     own: Samples
     normal: Samples = ()
-    normal_name: str = NO_FAULT
     faults: tuple[tuple[int, int], ...] = ()
     fault_name: str = ""
     outage: tuple[int, int, str] | None = None

@@ -49,7 +49,7 @@ CONTROL_LEGEND = (
     "is the run that omits only that one. The summary compares the two until the run has recovered, and its chart "
     "marks the excess over the control run. The table has a column for the control run too, in which … means "
     "that it is catching up. {compare} opens it side by side. "
-    "The control is one run, not an average, so a difference can be luck. For mined blocks, its column says “by luck”."
+    "The control is one run, not an average, so a difference can be luck. For mined blocks, its column says “varies”."
 )
 EVENTS_LEGEND = (
     "After a fault, Events keeps its story in view: the fault, its detection, the protocol's response, the first work "

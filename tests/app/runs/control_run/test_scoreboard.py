@@ -110,7 +110,7 @@ def check_rows(summary, runs, start, end, now):
     rows = row_values(summary)
     for column, run in enumerate(runs if summary.normal_label else runs[:1]):
         done, harms = run.counts(start, end)
-        assert (summary.rows[0].own[-1], summary.rows[0].normal)[column] in (done, "by luck")
+        assert (summary.rows[0].own[-1], summary.rows[0].normal)[column] in (done, "varies")
         gauges = run.gauges[now] if end == now or not column else {}
         for label, value in {**harms, **gauges}.items():
             assert label not in rows or rows[label][column] == value, label
@@ -266,7 +266,7 @@ def drawn(name, seed, script, seconds, size):
             r"last 9 s\nreceived 29 \(3\.2/s\)\nmean spread time 3\.03s(?s:.*)msgs/agent",
         ),
         ("gossip", 4417, "at 4s partition a-0[1-8] | *", 8, (39, 9), r"time to spread >(\d\.\d) s >\1 s"),
-        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70, (62, 16), r"at most \d without the (?s:.*) 8 by luck"),
+        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70, (62, 16), r"at most \d without the (?s:.*) 8 +varies"),
     ],
     ids=["stuck", "started", "queued", "recovered", "whole run", "healthy", "spreading", "luck"],
 )

@@ -253,7 +253,7 @@ def test_blocks_are_not_compared_after_a_fault_that_slows_no_miner():
     own, normal = (done_between("pow", 7, one, 50, 150) for one in (script, ""))
     assert 2 * own <= normal
     assert (summary.recovery.sentences[0], summary.recovery.state) == (f"{own} new blocks since t=50s", None)
-    assert (summary.rows[0].own, summary.rows[0].normal, summary.chart.normal) == ((str(own),), "by luck", ())
+    assert (summary.rows[0].own, summary.rows[0].normal, summary.chart.normal) == ((str(own),), "varies", ())
 
 
 def test_a_routine_fork_after_the_heal_is_not_blamed_on_the_partition():
