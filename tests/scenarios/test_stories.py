@@ -99,7 +99,7 @@ async def test_the_new_primary_answers_before_the_old_one_restarts():
 
 async def test_a_run_that_is_still_catching_up_has_not_recovered():
     [story] = await stories("pbft", 77, limit=1)  # its clients hold their backlog for a while
-    assert "caught up at" in story[-1].status
+    assert re.search("caught up at|was 1 request behind", story[-1].status)  # one request may be in progress
 
 
 async def test_the_task_of_a_crashed_contractor_goes_to_another():
@@ -298,6 +298,15 @@ async def test_the_legend_of_a_focused_timeline_does_not_hide_the_sentence():
         assert footer(screen).startswith("r0 crashed.")
         await press(pilot, "N")
         assert footer(screen).startswith("✓ r1 started view 1")
+
+
+async def test_a_second_fault_is_repaired_without_a_wait_for_a_response_that_cannot_come():
+    async with open_demo("pbft", 551087, WIDE) as (screen, pilot):
+        await press(pilot, "N")
+        screen.driver.apply(*read_script("crash r1", find("pbft")))
+        assert screen.suggestions.walkthrough.offer == "Restart 2 agents"
+        await press(pilot, "N")
+        assert footer(screen).startswith("r0 and r1 restarted. Watch: Metrics shows whether the run recovers.")
 
 
 async def test_a_breakpoint_is_reported_in_the_footer_and_covers_no_pane():

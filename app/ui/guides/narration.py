@@ -113,7 +113,8 @@ class CaptionWriter:
         return Caption(YES, "good!", (f"{told[-1].sentence}.",), _latest_watch(response))
 
     def _repair(self) -> Caption:
-        step = self._walkthrough.repaired_step
+        turn = self._walkthrough.turn
+        step = turn.repaired_step if turn else None
         watch = step.watch_repair if isinstance(step, StoryStep) else ""
         return self._report((watch,) if watch else WATCH_RECOVERY)
 

@@ -57,6 +57,7 @@ class StoryTurn(NamedTuple):
     is_repair: bool = False
     target: str = ""  # the name of the agent that was chosen, if the command left the choice open
     reports: tuple[str, ...] = ()  # what it did, at several lengths
+    repaired_step: FaultToTry | None = None  # if it is a repair, and the user has given no command since that step
 
 
 class Walkthrough:
@@ -108,14 +109,6 @@ class Walkthrough:
     def is_followed(self) -> bool:
         """Whether `advance` was called since the user's latest command."""
         return self.turn is not None or (bool(self._skipped_at) and self._inputs() in self._skipped_at)
-
-    @property
-    def repaired_step(self) -> FaultToTry | None:
-        """The step that the latest turn has repaired, if it is a repair that directly follows one."""
-        turn = self.turn
-        if turn is None or not turn.is_repair:
-            return None
-        return next((one.step for one in reversed(self._past_turns()) if one.inputs != turn.inputs), None)
 
     @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:
@@ -191,11 +184,16 @@ class Walkthrough:
         return any(span.start.time >= turn.now or span.end is not None for span in spans)
 
     def _response_to_step(self) -> AwaitedResponse | None:
-        """Return the response to the latest step, unless its fault has ended without one, or the user ended it."""
+        """Return the response to the latest step, unless its fault has ended without one, or the user ended it.
+
+        A further fault can make the response impossible, so the story then continues with the repair.
+        """
         past = self._past_turns()
         if not past or not isinstance(step := past[-1].step, StoryStep) or not step.responses:
             return None
         turn, spans = past[-1], [span for sim in self._sims for span in sim.fault_log.spans.active()]
+        if self.turn is None and _has_later_fault(self._sims, turn):
+            return None
         key = self._driver.history.branch.number, turn.events
         if key not in self._responses:
             limit = turn.now + 2 * max(self._timeout, round(step.timeout * SECOND))  # once for the effect
@@ -273,11 +271,12 @@ class Walkthrough:
                 self._skipped_at.append(self._inputs())
             self._driver.skip_ahead(skip[1])
         elif isinstance(action := self._next_action(), Repair):
-            before = self._events()
+            before, step = self._events(), self.turn.step if self.turn else None
             try:
                 self._apply("\n".join(action.commands))
             finally:
-                self._record("", is_repair=True, reports=_as_sentences(report_changes(self._sims, before)))
+                reports = _as_sentences(report_changes(self._sims, before))
+                self._record("", is_repair=True, reports=reports, repaired_step=step)
         elif action is not None:
             self._take_skips(self._run_step(action, selected), resume)
 
@@ -381,11 +380,23 @@ class Walkthrough:
         is_repair: bool = False,
         target: str = "",
         reports: tuple[str, ...] = (),
+        repaired_step: FaultToTry | None = None,
     ) -> None:
         now = self._driver.sim.now
         self._turns.append(
-            StoryTurn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, reports)
+            StoryTurn(
+                self._inputs(), self._events(), now, started, step, trial, is_repair, target, reports, repaired_step
+            )
         )
+
+
+def _has_later_fault(sims: Sequence[Simulation], turn: StoryTurn) -> bool:
+    """Return whether a fault that a command has started after `turn` is active."""
+    return any(
+        span.start.event > event and span.start.command is not None
+        for sim, event in zip(sims, turn.events, strict=True)
+        for span in sim.fault_log.spans.active()
+    )
 
 
 def _as_sentences(report: str, skips: Sequence[str] = ()) -> tuple[str, ...]:

@@ -36,7 +36,7 @@ async def test_one_key_or_dialog_is_one_action():
 @pytest.mark.parametrize(
     ("faults", "keys", "title"),
     [
-        ([], ["N"], "Crash busy contractors"),
+        ([], ["N"], "Crash a busy contractor"),
         ([], ["u"], "Manual mode"),
         ([], ["u", "u"], "End manual mode"),
         (["loss 5%", "latency 1s"], ["h"], "Heal"),
