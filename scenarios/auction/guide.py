@@ -96,7 +96,7 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
         causes=causes,
         timeout=timeout,
         responses=(stages.NEW_AWARD,),
-        watch_effect=f"The manager auctions their {goods} again.",
+        watch_effect="The new auctions.",
     )
 
 

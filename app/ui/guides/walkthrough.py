@@ -30,6 +30,7 @@ from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
 from engine.declarations.stages import StoryStep
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.simulation import Simulation
 from scenarios.guides import stages_of, suggested_faults
 from scenarios.launch import read_script
 from scenarios.registry import REAL_TIME_SCENARIOS
