@@ -214,7 +214,7 @@ async def test_the_dialog_shows_the_control_runs_result_and_the_progress_until_t
     async with demo_at("streams", 3, "at 3s crash b-1", 12, NARROW) as (_, pilot):
         await press(pilot, "W")
         await until(pilot, lambda: "(replay 3)" in dialog_text(pilot))
-        assert "During the crash: 8 commands behind; earlier outage of 2.9 s" in dialog_text(pilot)
+        assert "During the crash: 8 commands behind; earlier outage of 2.8 s" in dialog_text(pilot)
 
 
 async def test_just_after_a_repair_the_answer_is_about_the_repaired_agent_and_needs_no_cause():

@@ -219,7 +219,7 @@ async def test_key_inspect() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 10)
         await press(pilot, "2", "down")
-        for pane in "12345":
+        for pane in "1235":  # in Metrics, enter enlarges the view
             await press(pilot, pane, "enter")
             assert isinstance(screen.app.screen, InspectScreen), pane
             assert screen.app.screen.query_one(Inspector).agent == 1
