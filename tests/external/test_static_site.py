@@ -48,7 +48,7 @@ def test_a_visitor_partitions_a_run_and_shares_it_as_a_link(window, site, tmp_pa
     tab.press("p", until="Partition the network")
     tab.press("Enter", until=r"PARTITIONED 4\|4")
     tab.press("Space", until="PAUSED")
-    tab.wait_for(r"partition for [\d.]+ s so far")  # the chart needs the control run
+    tab.wait_for(r"since the partition.* this run +no fault")  # the summary needs the control run
     link = tab.copy_link()
     moment = re.search(r"time [\d.]+s", tab.text)[0]
     assert link.startswith(f"{site}#pow/1/")
