@@ -40,10 +40,12 @@ RESPONSES |= {"worker-lost", "evicted", "fenced"}
 WORK = {"answered", "delivered", "done", "completed", "returned", "task-completed", "committed"}
 
 
-def check_story(name, story):
+def check_story(name, story, *, follows_damage=False):
+    """Check one story. If it `follows_damage` that `N` has reported, the earlier fault may still be active."""
     first, last = story[0], story[-1]
-    assert not ADDED_WORK.search(first.status), story
-    assert not [stop for stop in story if "Not seen" in stop.footer or "faults together" in stop.status], story
+    assert not ADDED_WORK.search(first.status) or first.offer == "Overload the workers", story  # its fault is work
+    assert not [stop for stop in story if "Not seen" in stop.footer], story
+    assert follows_damage or not [stop for stop in story if "faults together" in stop.status], story
     assert last.kind == "skip" and last.now > story[-2].now, story
     if last.footer.startswith("✓"):
         assert not last.is_stalled and last.state in (None, "recovered", "repaired"), story
@@ -79,8 +81,10 @@ async def test_the_first_story_of_any_other_demo_is_whole(name):
     ("name", "seed"), [(name, seed) for name in names() for seed in range(20, 25 if name in DETAILED else 22)]
 )
 async def test_each_story_is_whole_with_other_seeds_and_starts(name, seed):
+    follows_damage = False
     for story in await stories(name, seed, start_s=(10, 1, 4.3, 27, 61)[seed % 5]):
-        check_story(name, story)
+        check_story(name, story, follows_damage=follows_damage)
+        follows_damage = story[-1].footer.startswith("✗")
 
 
 async def test_the_new_primary_answers_before_the_old_one_restarts():

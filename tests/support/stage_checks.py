@@ -69,7 +69,9 @@ def _check_against_earlier(sim, note, told, notes):
     match note.kind:
         case "answered":
             assert any(map(is_first_after, earlier("new-view", "elected")))
-        case "awarded" | "delivered" | "paid":
+        case "delivered":
+            assert note.data.task in [other.data.task for other in earlier("awarded")]
+        case "awarded" | "paid":
             lost = [other.data.task for other in earlier("lease-lost")]
             assert note.data.task in lost or note.agent in [other.agent for other in earlier("took-over")]
         case "done":

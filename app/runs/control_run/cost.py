@@ -67,7 +67,8 @@ def _costs(snapshot: RecoverySnapshot) -> Iterator[Texts]:
     if delays:
         own, normal = map(format_metric, delays)
         brief = f"a {'spread time' if work.spread_time else 'mean delay'} of {format_span(round(delays[0] * SECOND))}"
-        yield f"a {snapshot.delay_name} of {own}s instead of {normal}s", brief
+        shortest = "a slower spread" if work.spread_time else "a longer delay"
+        yield f"a {snapshot.delay_name} of {own}s instead of {normal}s", brief, shortest
 
 
 def _lag(snapshot: RecoverySnapshot) -> Texts:

@@ -266,7 +266,7 @@ def drawn(name, seed, script, seconds, size):
             r"last 9 s\nreceived 29 \(3\.2/s\)\nmean spread time 3\.03s(?s:.*)msgs/agent",
         ),
         ("gossip", 4417, "at 4s partition a-0[1-8] | *", 8, (39, 9), r"time to spread >(\d\.\d) s >\1 s"),
-        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70, (62, 16), r"at most \d without the (?s:.*) 8 +varies"),
+        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70, (62, 16), r"at most \d blocks? without(?s:.*) 8 +varies"),
     ],
     ids=["stuck", "started", "queued", "recovered", "whole run", "healthy", "spreading", "luck"],
 )
