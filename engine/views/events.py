@@ -145,7 +145,10 @@ def scenario_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | N
         return None
     if not isinstance(result, (str, NarrationLine)):
         raise TypeError(f"it returned {result!r}, which is neither a string nor a NarrationLine")
-    return NarrationLine(event.time, result) if isinstance(result, str) else result
+    if isinstance(result, str):
+        return NarrationLine(event.time, result)
+    # A subclass may have further fields, or mean something else by `note`, which the engine sets later.
+    return NarrationLine(result.time, result.text, result.tone, result.index, result.is_summary, result.role)
 
 
 def event_error_line(event: TraceEvent, error: BaseException) -> NarrationLine:

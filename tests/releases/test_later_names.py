@@ -47,7 +47,9 @@ from swarmscope import (
     simulate,
 )
 from tests.releases.class_names import names_of, original_names, public_classes
+from tests.support.app import forward, open_live_screen, press, screen_text, settle
 from tests.support.paths import RELEASES, ROOT
+from tests.support.why_dialogs import answer
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning", "ignore::UserWarning")
 
@@ -528,6 +530,48 @@ def test_a_headline_can_have_its_own_time(own):
 def test_a_subclass_of_headline_keeps_the_inherited_time():
     loud = defstruct("Loud", [("tone", str, "bad")], bases=(Headline,), frozen=True)
     assert dated_texts(without_own_time(loud(("Lost",), time=0))) == ("at 0.00s · Lost",)
+
+
+NARRATED = """
+from swarmscope import Agent, NarrationLine, Role, Scenario
+
+class Aside(NarrationLine, frozen=True):
+    {member}
+
+class Peer(Agent):
+    def on_start(self):
+        self.ctx.set_timer("ring", 400_000)
+
+    def on_timer(self, key):
+        self.ctx.note("rang")
+        self.ctx.note("late")
+
+class Peers(Scenario):
+    "Peers wait."
+
+    name, title = "peers", "Peers"
+    roles = (Role("p{{}}", Peer, 3),)
+
+    def narrate(self, sim, event):
+        return Aside(event.time, f"{{event.agent}} reports: {{event.kind}}.", "warn")
+"""
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    "member", ['note: str = "aside"', "note: float = 2.5", 'def note(self): return "aside"', 'colour: str = "red"']
+)
+async def test_a_narration_line_can_have_its_own_note_and_other_fields(member, write):
+    path = write("peers.py", NARRATED.format(member=member))
+    async with open_live_screen(scenario=str(path)) as (screen, pilot):
+        await press(pilot, "c")
+        sim = forward(screen, 10)
+        await settle(pilot)
+        text = screen_text(pilot.app)
+        assert "p1 reports: crash" in text and "cannot be shown" not in text
+        assert screen.run.framer.event_lines()[-1].note == sim.trace.notes[-1].serial
+        await press(pilot, "5", "w")
+        assert "reports: late" in await answer(pilot)
 
 
 @pytest.mark.integration
