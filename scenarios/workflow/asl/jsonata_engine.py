@@ -10,6 +10,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 from engine.base.install import missing_package
+from engine.base.portable_math import power
 from engine.base.streams import Stream
 from scenarios.workflow.asl import functions
 from scenarios.workflow.asl.errors import ExpressionError
@@ -78,6 +79,7 @@ class Program:
         self._function_names = [name for name in _FUNCTION_NAMES if f"${name}" in self._expression.source]
         self.reads: Mapping[str, Any] = self._expression.reads()["bindings"]
         self.variables = self.reads.keys() - self._function_names
+        self._expression.register_function("power", _power, "<n-n:n>")
 
     def evaluate(self, variables: Mapping[str, Any], environment: Environment | None) -> Any:
         """Return the value of the expression, or MISSING if it is undefined. Raises JsonataError.
@@ -96,6 +98,7 @@ class Program:
                 None,
                 {**supplied, **variables},
                 now=unix_millis(environment.now if environment else 0),
+                seed=0,  # for `text ~> $eval`, which can reach the library's own random functions
                 max_steps=MAX_STEPS,
                 max_depth=MAX_DEPTH,
                 max_array_length=MAX_ARRAY_ITEMS,
@@ -136,7 +139,7 @@ def _regex_program(pattern: re.Pattern[str]) -> Program:
     return Program(f"$contains($text, /^(?:{source})$/{'i' if pattern.flags & re.IGNORECASE else ''})")
 
 
-# The functions that AWS adds, and those that must not use the library's random numbers
+# The functions that AWS adds, and those that must not use the library's random numbers or the C library
 
 
 def _whole(name: str, value: Any) -> int:
@@ -165,6 +168,20 @@ def _parse(text: Any) -> Any:
     if not isinstance(text, str):
         raise ValueError("$parse needs a string")
     return from_text(text)
+
+
+@lru_cache(maxsize=1)
+def _library_power() -> jlens.Expression:
+    import jlens
+
+    return jlens.Expression("$power(base, exponent)")
+
+
+def _power(base: Any = None, exponent: Any = None) -> Any:
+    """Return a portable power. The library checks the arguments and gives the sign."""
+    arguments = {name: value for name, value in (("base", base), ("exponent", exponent)) if value is not None}
+    result = _library_power().evaluate(arguments)
+    return result and power(abs(base), exponent) * (1 if result > 0 else -1)
 
 
 def _random(environment: Environment) -> Callable[..., Any]:

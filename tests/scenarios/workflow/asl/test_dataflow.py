@@ -2,6 +2,7 @@
 
 import json
 import re
+from fractions import Fraction
 
 import pytest
 
@@ -162,6 +163,7 @@ def test_a_choice_without_a_match_fails(input, error):
         ("$parse('{\"a\": null}')", {"a": None}),
         ("$random(3) = $random(3) and $length($uuid()) = 36", True),
         ("${Count} + 1", 2),
+        ("[$power($states.input.missing, 2), $states.input.list.$power(2), $power(6.25, 0.5)]", [1, 4, 9, 2.5]),
         ("$map([null, 1], function($v) {$v})", [None, 1]),
         ("[$type($states.input.none), $exists($states.input.none), $count([$states.input.none])]", ["null", True, 1]),
         ("[$parse('null'), $parse($states.input.missing), $parse('false')]", [None, False]),
@@ -185,6 +187,34 @@ def test_a_choice_without_a_match_fails(input, error):
 def test_jsonata(expression, expected):
     execution = execute(machine({"QueryLanguage": "JSONata"}, A=state("Pass", Output=f"{{% {expression} %}}")))
     assert (execution.error or execution.output) == expected
+
+
+def output_of(expression):
+    return execute(machine({"QueryLanguage": "JSONata"}, A=state("Pass", Output=f"{{% {expression} %}}")))
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("call", ["$power({}, {})", "({} ~> $power({}))", "('$pow' & 'er({}, {})' ~> $eval)"])
+@pytest.mark.parametrize(("base", "exponent"), [(10, 23), (-10, 23), (1.05, 7), (-2, -2), (0, 0), (0, 3)])
+def test_a_power_is_correctly_rounded(call, base, exponent):
+    """10^23 lies halfway between two floats, and glibc rounds it to the odd one."""
+    assert output_of(call.format(base, exponent)).output == float(Fraction(base) ** exponent)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("arguments", ["-8, 0.5", "0, -1", "10, 400", "2, $missing", "null, 2", "'2', 2", "1, 2, 3"])
+def test_an_invalid_power_has_the_error_of_the_library(arguments):
+    jlens = pytest.importorskip("jlens")
+    with pytest.raises(jlens.JlensError) as error:
+        jlens.Expression(f"$power({arguments})").evaluate()
+    assert output_of(f"$power({arguments})").cause.endswith(str(error.value))
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("code", ["'$ran' & 'dom()'", "'$shu' & 'ffle([1..50])'"])
+def test_random_numbers_in_an_indirect_eval_are_repeatable(code):
+    first, second = [output_of(f"{code} ~> $eval").output for _ in range(2)]
+    assert first == second is not None
 
 
 @pytest.mark.integration
