@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from engine.base.streams import Stream
-from scenarios.workflow.asl.values import PLACEHOLDER, from_text, is_number, is_placeholder, to_text
+from scenarios.workflow.asl.values import PLACEHOLDER, check_nesting, from_text, is_number, is_placeholder, to_text
 
 MAX_RANGE_ITEMS = 1_000
 HASH_ALGORITHMS = ("MD5", "SHA-1", "SHA-256", "SHA-384", "SHA-512")
@@ -102,6 +102,7 @@ def _get_item(items: list[Any], index: float) -> Any:
 
 def unique(items: list[Any]) -> list[Any]:
     """Return the first of each group of equal `items`."""
+    check_nesting(items)
     return list({_identity(item): item for item in items}.values())
 
 
@@ -116,6 +117,7 @@ def hash_of(data: Any, algorithm: str) -> str:
     """Return the hexadecimal hash of a string, or of any other value as JSON."""
     if algorithm not in HASH_ALGORITHMS:
         raise ValueError(f"the algorithm must be one of {', '.join(HASH_ALGORITHMS)}")
+    check_nesting(data)
     name = algorithm.replace("-", "").lower()
     return hashlib.new(name, _as_string(data).encode(), usedforsecurity=False).hexdigest()
 

@@ -13,6 +13,7 @@ from engine.base.errors import abbreviate
 from scenarios.workflow.asl.errors import DataLimitError
 
 MAX_DEPTH = 100  # levels of objects and arrays
+MAX_NESTING = 500  # levels of a value inside an expression; Python's own limit is higher, and depends on its version
 MAX_PAYLOAD_BYTES = 262_144  # AWS's limit on the input and the output of a state
 PLACEHOLDER = re.compile(r"\$\{[^{}\n]+\}")
 """A value that a deployment tool fills in, such as `${TableName}`."""
@@ -43,9 +44,18 @@ def to_text(value: Any) -> str:
 def from_text(text: str) -> Any:
     """Parse the JSON `text`. Raises ValueError."""
     try:
-        return msgspec.json.decode(text)
-    except (msgspec.DecodeError, RecursionError) as error:
+        value = msgspec.json.decode(text)
+        if len(text) > 2 * MAX_NESTING:
+            check_nesting(value)
+    except (ValueError, RecursionError) as error:
         raise ValueError(f"{abbreviate(text)!r} is not valid JSON") from error
+    return value
+
+
+def check_nesting(value: Any) -> None:
+    """Raise ValueError if `value` has more than `MAX_NESTING` levels."""
+    if _is_too_deep(value, MAX_NESTING):
+        raise ValueError(f"a value is nested more than {MAX_NESTING} levels deep")
 
 
 def describe(value: Any) -> str:
@@ -78,9 +88,11 @@ def _too_deep() -> DataLimitError:
     return DataLimitError(f"the data is nested more than {MAX_DEPTH} levels deep")
 
 
-def _is_too_deep(value: Any) -> bool:
+def _is_too_deep(value: Any, limit: int = MAX_DEPTH) -> bool:
     level = [value] if isinstance(value, (dict, list)) else []
-    for _ in range(MAX_DEPTH):
+    for _ in range(limit):
+        if not level:
+            break
         children = (child for node in level for child in (node.values() if isinstance(node, dict) else node))
         level = [child for child in children if isinstance(child, (dict, list))]
     return bool(level)

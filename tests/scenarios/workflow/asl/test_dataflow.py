@@ -9,6 +9,7 @@ import pytest
 from scenarios.workflow.asl.compiler import definition_from_text
 from scenarios.workflow.asl.history import ExecutionStarted
 from scenarios.workflow.asl.interpreter import replay
+from scenarios.workflow.asl.values import MAX_NESTING
 from tests.scenarios.workflow.support import machine, state
 
 DATA = {
@@ -215,6 +216,25 @@ def test_an_invalid_power_has_the_error_of_the_library(arguments):
 def test_random_numbers_in_an_indirect_eval_are_repeatable(code):
     first, second = [output_of(f"{code} ~> $eval").output for _ in range(2)]
     assert first == second is not None
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    "expression",
+    [
+        "$parse($pad('', LEVELS, '[') & $pad('', LEVELS, ']'))",
+        "$hash($reduce([1..LEVELS], function($a, $b) { {'a': $a} }, 1), 'MD5')",
+        "$distinct([$reduce([2..LEVELS], function($a, $b) { {'a': $a} }, 1)])",
+    ],
+)
+def test_the_nesting_of_an_intermediate_value_has_a_fixed_limit(expression):
+    within, beyond = [output_of(f"$exists({expression})".replace("LEVELS", str(MAX_NESTING + n))) for n in (0, 1)]
+    assert (within.output, beyond.error) == (True, "States.QueryEvaluationError")
+
+
+@pytest.mark.parametrize("levels", [MAX_NESTING + 1, 1_200])
+def test_deeply_nested_text_is_invalid_on_every_python(levels):
+    assert evaluate(f"States.StringToJson('{'[' * levels}{']' * levels}')") == "States.IntrinsicFailure"
 
 
 @pytest.mark.integration
