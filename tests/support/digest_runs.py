@@ -75,6 +75,7 @@ def random_run(name: str, seed: int) -> tuple[Run, Simulation]:
 
 def all_runs() -> Iterator[Run]:
     yield from SENSITIVE_RUNS.values()
+    yield Run("workflow -p definition=tests/support/sensitive_jsonata.json --seed 0")
     for name, case in cases().items():
         yield from [Run(f"{name} {options} --seed 7") for options in case.digest_runs]
     for name in SINGLE:
