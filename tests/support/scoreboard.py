@@ -1,6 +1,8 @@
 """Builds the view data of the summary in Metrics."""
 
+from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.scoreboard import scoreboard_view
+from engine.base.duration import SECOND
 from scenarios.guides import scoreboard_of
 
 
@@ -9,6 +11,17 @@ def summary_of(sim, snapshot=None, controls=None):
     control = controls.current if snapshot and snapshot.is_present else None
     declared, metrics = scoreboard_of(type(sim.scenario)), sim.declared.metric_views(sim)
     return scoreboard_view(sim, declared, metrics, snapshot, control and control.history.sim)
+
+
+def summarize(history, seconds):
+    """Return the summary of the run at `seconds`, and its snapshot."""
+    history.go_to_time(round(seconds * SECOND))
+    controls, snapshot = ControlRuns(history), None
+    if history.sim.fault_log.periods:
+        while controls.has_work:
+            controls.work(1)
+        snapshot = controls.snapshot(controls.compared[-1])
+    return summary_of(history.sim, snapshot, controls), snapshot
 
 
 def row_values(summary):
