@@ -36,7 +36,7 @@ class ScoreboardSpec(NamedTuple):
         work: The labels of the completed work.
         latency: The labels of its mean delay.
         longest_wait: Returns the time (µs) for which the oldest unit has waited that the mean does not yet include.
-        level: The name of the waiting work, or of the fork's length.
+        level: The name of the waiting work.
         margin: Returns the row that follows the latency.
         gauges: The next rows.
         harms: The nouns and verbs of the harms that have a row even while their count is zero.

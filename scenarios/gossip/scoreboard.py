@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.base.duration import format_moment
 from engine.declarations.scoreboard import AgentMargin, ScoreboardSpec
 from engine.simulation import Simulation
 from scenarios.gossip import cluster, propagation
@@ -9,7 +10,12 @@ from scenarios.gossip.tally import tally_of
 
 
 def _margin(sim: Simulation) -> AgentMargin:
-    labels = ("have the latest update", "have latest update", "up to date")
+    """Count the agents that have the update. The label dates it, because few agents can have a new one."""
+    tracked = propagation.followed(sim)
+    receipts = propagation.latest_receipts(sim) if tracked and tracked.is_superseded else propagation.receipts(sim)
+    moment = format_moment(propagation.publication_time(receipts))
+    dated = (f"have the update from {moment}", f"have update of {moment}") if receipts else ()
+    labels = (*dated, "have newest")
     return AgentMargin(labels, propagation.count_current(sim), cluster.live_count(sim))
 
 
@@ -20,7 +26,7 @@ def _longest_wait(sim: Simulation) -> int:
 
 
 SCOREBOARD = ScoreboardSpec(
-    latency=("mean time to spread", "mean spread time", "mean spread", "spread"),
+    latency=("mean time to spread", "mean spread time", "mean delay", "delay"),
     longest_wait=_longest_wait,
     level="agents out of date",
     margin=_margin,

@@ -14,7 +14,8 @@ def _margin(sim: Simulation) -> AgentMargin:
     """Count the running miners whose tip is on the canonical chain. They may lack its newest blocks."""
     chain = cluster.canonical_chain(sim)
     count = sum([chain.holds(node.tree.tip.id, node.tree.tip.height) for node in cluster.running_miners(sim)])
-    return AgentMargin(("miners on the best chain", "on best chain", "best chain"), count, len(cluster.miners(sim)))
+    labels = ("miners now on the best chain", "miners on best chain", "on best chain")
+    return AgentMargin(labels, count, len(cluster.miners(sim)))
 
 
 def _count_unconfirmed(sim: Simulation) -> int:
@@ -24,7 +25,7 @@ def _count_unconfirmed(sim: Simulation) -> int:
 
 SCOREBOARD = ScoreboardSpec(
     work=("blocks added to the chain", "blocks added", "blocks"),
-    latency=("mean propagation time", "mean propagation", "mean spread", "spread"),
+    latency=("mean propagation time", "mean propagation", "mean delay", "delay"),
     margin=_margin,
     gauges=(PresentCount(("unconfirmed tx now", "unconfirmed tx", "unconfirmed"), _count_unconfirmed),),
     metrics=("tx_confirmed", "stale_rate", "reorgs"),

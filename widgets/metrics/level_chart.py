@@ -14,7 +14,8 @@ from widgets.kit.text import Line, cells, clean, clip, first_fitting, wrap
 
 MIN_PLOT_HEIGHT = 2
 MIN_WIDTH_WITH_SIDE_LABELS = 32
-SIDE_WIDTH = 12  # of the name, the present value and the legend, where they stand beside the plot
+SIDE_WIDTH = 14  # of the name, the present value and the legend, where they stand beside the plot
+NAME_WIDTH = 12  # at which a name of three or four words has two even lines
 MIN_HEIGHT_WITH_TITLE = 6  # a lower chart has its name at the side, if it is wide enough
 MIN_WIDTH_WITH_CONTROL = 64  # for the control's present value in the title, beside the legend
 MIN_SCALE = 3  # so that a single unit does not fill the chart
@@ -23,7 +24,7 @@ MIN_EIGHTHS = 2  # of a value above zero, which is drawn as one eighth
 DIP_DIVISOR = 6  # a dip in the excess is filled if it is shorter than this part of the plot
 LEVEL_INK, EXCESS_INK, ZERO_INK = "accent~40", "warn~10", "faint"
 EXCESS_GLYPH = "▒"  # it shows only without colour, because its background has the same ink
-SHORT_LEGEND = "extra"
+SHORT_LEGEND = "above normal"
 FAULT_GLYPH, FAULT_INK = "━", "bad/bad~66"
 NOW = "now"
 
@@ -123,15 +124,15 @@ def _draw_title(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:
     title = first_fitting(titles, sheet.width, shortest)
     sheet.put_text(0, 0, title)
     legends = ["more than without the fault", SHORT_LEGEND]
-    text = first_fitting(legends, sheet.width - cells(title) - 4, "")
+    text = first_fitting(legends, sheet.width - cells(title) - 5, "")
     if has_excess and text:
-        sheet.put_line(sheet.width - cells(text) - 2, 0, _legend(text))
+        sheet.put_line(cells(title) + 3, 0, _legend(text))  # at the right, it could look like the newest column
 
 
 def _draw_side_labels(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:
     """Draw the present value and the name beside the plot, and the legend below them."""
     x, last = sheet.width - SIDE_WIDTH, sheet.height - 1
-    name, present = wrap(clean(chart.name), SIDE_WIDTH), f"{NOW}: {chart.own[-1][1]:,}"
+    name, present = wrap(clean(chart.name), NAME_WIDTH), f"{NOW}: {chart.own[-1][1]:,}"
     for y, text in enumerate([*name, present][: sheet.height]):
         sheet.put_text(x, y, text)
     if has_excess and len(name) < last:
@@ -148,7 +149,7 @@ def _label_outage(sheet: Sheet, chart: LevelChart, top: int, left: int, columns:
         return
     start, end, label = chart.outage
     first, last, size = _column_at(chart, start, columns), _column_at(chart, end, columns), cells(label)
-    places = range(max(0, first - size - 1), min(last + 3, columns - size + 1))
+    places = range(max(0, first - size - 1), min(last + 3, columns - size - 1))  # apart from the labels
     for x in sorted(places, key=lambda x: abs(2 * x + size - first - last)):
         if sheet.is_free(left + x, top, size):
             sheet.put_text(left + x, top, label, "dim")

@@ -102,7 +102,9 @@ def _draw_heading(view: ScoreboardView, width: int, *, is_low: bool = False) -> 
     alone: Line = [(first_fitting(periods, width, clip(periods[-1], width)), "dim")]
     if not view.normal_label:
         return [alone]
-    normal = f" {view.normal_label}".rjust(_normal_width(view, width))
+    normal = view.normal_label.rjust(_normal_width(view, width))
+    if not normal.startswith(" "):  # the two names would read as one
+        normal = f"│{normal}"
     for own in (OWN_LABEL, "run") if is_low else (OWN_LABEL,):
         if period := first_fitting(periods, width - cells(own + normal) - 1, ""):
             return [[(period + (own + normal).rjust(width - cells(period)), "dim")]]

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from app.runs.control_run.chart import level_chart
+from app.runs.control_run.chart import FORK_LENGTH, level_chart
 from app.runs.control_run.faults import name_faults
 from app.runs.control_run.frames import DELAY_UNITS
 from app.runs.control_run.harm import MIN_BACKLOG
+from app.runs.control_run.leading_row import leading_clause
 from app.runs.control_run.recovery import MIN_OUTAGE_STEPS, NOTICEABLE, HarmSign
-from app.runs.control_run.sentences import describe_recovery, format_span, reported_harms
+from app.runs.control_run.sentences import Clause, describe_recovery, format_span, reported_harms
 from app.runs.control_run.snapshot import MIN_TOLD_DELAY_RATIO, RecoverySnapshot
 from engine.base.duration import NEVER, SECOND, format_moment
 from engine.base.plural import plural_noun
@@ -66,10 +67,17 @@ class _Period(NamedTuple):
     has_past_harm: bool = False
     """Whether it includes a harm from which the run has recovered."""
 
+    @property
+    def has_far_longer_mean(self) -> bool:
+        """Whether the mean delay of several units is far longer than the control's."""
+        own, normal = self.own.mean_delay, self.normal and self.normal.mean_delay
+        count = self.own.last.wait_count - self.own.first.wait_count
+        return bool(own and normal and count >= NOTICEABLE and own > MIN_TOLD_DELAY_RATIO * normal)
 
-def recovery_view(snapshot: RecoverySnapshot) -> RecoveryView:
-    """Return the verdict of `snapshot`."""
-    return RecoveryView(snapshot.recovery.base.time, describe_recovery(snapshot), snapshot.tone, snapshot.state)
+
+def recovery_view(snapshot: RecoverySnapshot, lead: Clause | None = None) -> RecoveryView:
+    """Return the verdict of `snapshot`, which starts with the `lead`, if there is one."""
+    return RecoveryView(snapshot.recovery.base.time, describe_recovery(snapshot, lead), snapshot.tone, snapshot.state)
 
 
 def scoreboard_view(
@@ -86,11 +94,10 @@ def scoreboard_view(
     work = work_of(sim)
     if work is None:
         return None
-    recovery = recovery_view(snapshot) if snapshot else None
-    period = _period(sim, work, snapshot, has_recovered=recovery is not None and recovery.state == "recovered")
+    period = _period(sim, work, snapshot)
     compared = snapshot if period.normal else None
-    rows = [_work_row(sim, work, declared, period, compared)]
-    rows += _latency_rows(sim, work, declared, period, compared, control)
+    latency = _latency_row(sim, work, declared, period, compared, control)
+    rows = [_work_row(sim, work, declared, period, compared), *filter(None, [latency])]
     if declared.margin:
         rows.append(_margin_row(declared.margin(sim)))
     gauges = list(_gauge_rows(sim, declared, compared, control))
@@ -98,12 +105,14 @@ def scoreboard_view(
     rows += [*harms, *gauges] if any(row.is_worse for row in harms) else [*gauges, *harms]
     rows += _metric_rows(metrics[_repeats_work(metrics, work) :], declared, compared)
     chart = level_chart(sim, work, declared.level, snapshot)
+    has_normal_delay = period.normal is not None and period.normal.mean_delay is not None
+    lead = leading_clause(compared, latency if has_normal_delay else None, chart) if compared else None
     return ScoreboardView(
         period.labels,
         tuple(rows),
         normal_label="" if compared is None else NO_FAULT if compared.faults.is_first else f"{WITHOUT} it",
         chart=chart,
-        recovery=recovery,
+        recovery=recovery_view(snapshot, lead) if snapshot else None,
         problem=metrics[0].control_heading.problem if metrics and not snapshot else (),
         level=_level_row(chart, work, period, compared) if chart else None,
     )
@@ -112,7 +121,7 @@ def scoreboard_view(
 # The period
 
 
-def _period(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None, *, has_recovered: bool) -> _Period:
+def _period(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None) -> _Period:
     """Return the time since the fault while the runs are compared, and otherwise the recent window.
 
     Soon after a recovery, the period starts there, so that no row shows the harm as if it lasted.
@@ -121,7 +130,7 @@ def _period(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None, *, h
     if snapshot is None:
         return _recent_period(sim, work, recent)
     recovery = snapshot.recovery
-    if has_recovered:
+    if snapshot.state == "recovered":
         end = min(recovery.ended, snapshot.time if recovery.is_final else NEVER)
         start = (end // snapshot.step + 1) * snapshot.step  # that of the next step
         if start < recent:
@@ -129,7 +138,7 @@ def _period(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None, *, h
         if sim.now - start >= MIN_STEPS_AFTER_RECOVERY * snapshot.step:
             period = _recent_period(sim, work, start)
             if period.own.done:
-                return period
+                return period._replace(labels=(f"{period.labels[0]}, after the recovery", *period.labels))
         return _compared_period(snapshot)._replace(has_past_harm=True)
     return _recent_period(sim, work, recent) if recovery.is_final else _compared_period(snapshot)
 
@@ -168,8 +177,20 @@ def _work_row(
         return ScoreRow(labels, (*rate, *own))
     if compared.luck and not compared.has_explained_gap:
         return ScoreRow(labels, own, BY_LUCK)
+    if compared.recovery.has_extra_load and (shares := _shares(work, declared, period.own, period.normal)):
+        return ScoreRow(labels, shares[:1], shares[1])  # the count alone would suggest that the load has helped
     is_worse = compared.is_harmed and period.normal.done - period.own.done >= NOTICEABLE
     return ScoreRow(labels, own, f"{period.normal.done:,}", is_worse)
+
+
+def _shares(work: Work, declared: ScoreboardSpec, *tallies: _Tally) -> tuple[str, ...]:
+    """Return the completed units out of all that each run has had, if the declared harms account for the rest."""
+    losses = [kind for kind in declared.harms if kind[0] == work.noun]
+    has_other_harm = any(tally.harms(kind) for tally in tallies for kind in tally.last.harms if kind not in losses)
+    if not losses or has_other_harm:
+        return ()
+    totals = [tally.done + tally.last.waiting + sum(map(tally.harms, losses)) for tally in tallies]
+    return tuple([f"{tally.done:,}/{total:,}" for tally, total in zip(tallies, totals, strict=True)])
 
 
 def _format_rate(sim: Simulation, period: _Period) -> str:
@@ -178,30 +199,32 @@ def _format_rate(sim: Simulation, period: _Period) -> str:
     return f"{rate:,.{0 if rate >= 10 else 1 if rate >= 1 else 2}f}/{unit}"
 
 
-def _latency_rows(
+def _latency_row(
     sim: Simulation,
     work: Work,
     declared: ScoreboardSpec,
     period: _Period,
     compared: RecoverySnapshot | None,
     control: Simulation | None,
-) -> Iterator[ScoreRow]:
-    """Yield the mean delay if it is measured. While work is stuck, yield its wait instead, which the mean omits."""
-    labels = declared.latency or (("mean time to spread", "spread") if work.spread_time else ("mean delay", "delay"))
-    wait_labels = tuple([label.removeprefix("mean ") for label in labels])
+) -> ScoreRow | None:
+    """Return the mean delay if it is measured. While work is stuck, return its wait instead, which the mean omits."""
+    labels = declared.latency or (("mean time to spread", "delay") if work.spread_time else ("mean delay", "delay"))
     own, normal = _format_delays(period, compared)
     outage = _outage(sim, compared)
     if outage is not None and not (isinstance(work, RequestedWork) and work.waiting):
-        yield ScoreRow(("outage",), (format_pause(work, outage),), _control_outage(sim, period), is_worse=True)
-    elif (wait := outage or _unusual_wait(sim, work, declared, period)) is not None:
+        return ScoreRow(("outage",), (format_pause(work, outage),), _control_outage(sim, period), is_worse=True)
+    if (wait := outage or _unusual_wait(sim, work, declared, period)) is not None:
         usual = _control_wait(control, declared, period)
         is_longer = wait > max(MIN_TOLD_DELAY_RATIO * usual, _shortest_unusual_wait(sim))
         is_worse = bool(outage) or (compared is not None and is_longer)
-        yield ScoreRow(wait_labels, (_format_wait(wait),), _format_wait(usual) if usual else normal, is_worse)
-    elif period.has_past_harm and (work.spread_time or work.delay):
-        yield ScoreRow((*[f"{label} was" for label in labels], labels[-1]), (own,), normal)
-    elif work.spread_time or work.delay:
-        yield ScoreRow(labels, (own,), normal, is_worse=compared is not None and compared.longer_delays is not None)
+        wait_labels = tuple([label.removeprefix("mean ") for label in labels])
+        return ScoreRow(wait_labels, (_format_wait(wait),), _format_wait(usual) if usual else normal, is_worse)
+    if not (work.spread_time or work.delay):
+        return None
+    if period.has_past_harm:
+        return ScoreRow((*[f"{label} was" for label in labels], labels[-1]), (own,), normal)
+    is_worse = compared is not None and (compared.longer_delays is not None or period.has_far_longer_mean)
+    return ScoreRow(labels, (own,), normal, is_worse)
 
 
 def _outage(sim: Simulation, compared: RecoverySnapshot | None) -> int | None:
@@ -229,7 +252,7 @@ def _unusual_wait(sim: Simulation, work: Work, declared: ScoreboardSpec, period:
     if sim.network.cuts and (starts := [fork.start for fork in work.forks if fork.end is None]):
         wait = sim.now - min(starts)  # a block has yet to cross the partition
     elif isinstance(work, RequestedWork) and work.waiting:
-        wait = period.end - period.own.last.paused_since
+        wait = period.end - (work.oldest_arrival if period.end == sim.now else period.own.last.paused_since)
     elif work.spread_time and work.waiting:
         wait = period.end - _waiting_since(sim, period)
     if declared.longest_wait and work.waiting != 0 and period.end == sim.now:
@@ -290,15 +313,15 @@ def _margin_row(margin: AgentMargin) -> ScoreRow:
     labels, count, total, needed = margin
     share = f"{count:,} of {total:,}"
     if not needed:
-        return ScoreRow(labels, (f"{share} now", share, f"{count:,}/{total:,}"), normal=None)
+        return ScoreRow(labels, (share, f"{count:,}/{total:,}"), normal=None)
     texts = f"{share}; needs {needed:,}", f"{count:,}/{total:,}; needs {needed:,}", f"{count:,}; needs {needed:,}"
     return ScoreRow(labels, texts, normal=None, is_worse=count < needed)
 
 
 def _level_row(chart: LevelChart, work: Work, period: _Period, compared: RecoverySnapshot | None) -> ScoreRow:
     """Return the present value of the `chart`. The short labels omit the noun."""
-    short, own = chart.name.partition(" ")[2] or chart.name, chart.own[-1][1]
-    labels = f"{chart.name} now", f"{short} now", short
+    short = FORK_LENGTH if work.fork_length is not None else chart.name.partition(" ")[2] or chart.name
+    labels, own = (f"{chart.name} now", f"{short} now", short), chart.own[-1][1]
     if compared is None or period.normal is None or not compared.is_present:
         return ScoreRow(labels, (f"{own:,}",))
     normal = max(0, period.normal.last.waiting if work.fork_length is None else period.normal.last.fork)

@@ -60,7 +60,7 @@ def test_a_small_pane_drops_the_chart_first():
     assert words(STALLED, 22, 6) == [
         "No request answered",
         "for 1.4 s",
-        "since 3s run no fault",
+        "since 3s run│no fault",
         "answered 2 6",
         "latency >1.4 s 0.24s",
         "up 3 of 4; needs 3",
@@ -121,4 +121,4 @@ def test_the_margin_stays_out_of_the_column_of_the_control():
 def test_a_short_peak_of_the_control_does_not_interrupt_the_marks_of_a_steady_stall():
     chart = replace(CHART, end=20 * SECOND, own=samples(*[3] * 21), normal=samples(*[0, 0, 0, 3] * 5, 0))
     *plot, axis = texts(draw_level_chart(chart, 39, 4))
-    assert "█" not in "".join(plot) and axis.endswith("▒ extra")
+    assert "█" not in "".join(plot) and axis.endswith("▒ above normal")

@@ -66,7 +66,7 @@ def check_counts(snapshot, own, normal):
 
 def check_nouns(snapshot, summary):
     """Check that each count has its noun in every form of the sentence, and that every size draws a whole form."""
-    view, work = recovery_view(snapshot), snapshot.work
+    view, work = summary.recovery, snapshot.work
     nouns = [work.noun, *[harm.noun for harm in work.harms], "s", "agent", "invariant"]
     any_noun = "|".join([*nouns, *map(plural_noun, nouns)])
     for text in view.sentences:

@@ -23,7 +23,7 @@ def test_an_outage_has_one_length_in_the_status_line_the_verdict_and_the_row():
     history = history_of("pbft", 1, "at 3s crash r0,r1; at 9s restart r1", 0)
     summary, _ = summarize(history, 8)
     length = re.match(r"Stalled: no request answered for ([\d.]+ s)", headline(history.sim).texts[0])[1]
-    assert summary.recovery.sentences[-1] == f"No request answered for {length}"
+    assert summary.recovery.sentences[-2:] == (f"No request answered for {length}", f"Stalled for {length}")
     assert summary.rows[1].own == (f">{length}",)
     assert float(length.split()[0]) <= 5
 
@@ -59,7 +59,7 @@ def test_a_stalled_auction_shows_its_outage_in_place_of_a_healthy_wait():
 @pytest.mark.integration
 def test_after_the_recovery_no_row_includes_the_outage_and_the_chart_goes_on():
     summary, snapshot = summarize(history_of("pbft", 17223, "at 3s crash r0", 0), 9)
-    assert (summary.recovery.state, summary.periods[0]) == ("recovered", "last 2.4 s")
+    assert (summary.recovery.state, summary.periods[0]) == ("recovered", "last 2.4 s, after the recovery")
     assert float(summary.rows[1].own[0].removesuffix("s")) < 0.4 and not any(row.is_worse for row in summary.rows)
     assert summary.chart.normal[-1][0] <= snapshot.recovery.ended < summary.chart.end == 9 * SECOND
 
@@ -114,3 +114,57 @@ def drawn(name, seed, script, seconds, size):
 )
 def test_the_rows_give_each_wait_and_name_their_period(name, seed, script, seconds, size, expected):
     assert re.search(expected, drawn(name, seed, script, seconds, size))
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "seconds", "expected"),
+    [
+        ("gossip", 17220, "at 4s partition a-0[1-8] | *", 8, r"(\d+) agents out of date instead of (?s:.*)now: \1\n"),
+        ("pbft", 17223, "at 3s crash r0", 4.6, r"Latency (>\S+ s) instead of (\S+)\n(?s:.*)latency \1 \2\n"),
+        ("auction", 8354, "at 7s crash leader", 16, r"Mean wait (\S+) instead of (\S+)\n(?s:.*)to start \1 \2\n"),
+    ],
+    ids=["missing updates", "stuck request", "late starts"],
+)
+def test_the_verdict_starts_with_a_harm_that_the_count_of_work_hides(name, seed, script, seconds, expected):
+    assert re.match(expected, drawn(name, seed, script, seconds, (39, 9)))
+
+
+@pytest.mark.integration
+def test_the_latency_includes_a_request_that_waits_while_others_are_answered():
+    history = history_of("pbft", 1, "at 2s partition c-1 | *", 0)
+    summary, _ = summarize(history, 5)
+    work = work_of(history.sim)
+    assert history.sim.now - work.oldest_arrival > 2 * SECOND and summary.rows[0].own != ("0",)
+    assert summary.rows[1].own == (f">{format_stall_duration(history.sim.now - work.oldest_arrival)}",)
+
+
+@pytest.mark.integration
+def test_under_extra_load_the_work_is_a_share_of_all_tasks():
+    history = history_of("scaling", 14128, "at 33s spike 10x for 8s", 33)
+    before = work_of(history.sim)
+    summary, _ = summarize(history, 45)
+    after = work_of(history.sim)
+    shed = sum([harm.count for harm in after.harms]) - sum([harm.count for harm in before.harms])
+    done = after.done - before.done
+    assert shed and summary.rows[0].own == (f"{done}/{done + shed + after.waiting}",)
+
+
+@pytest.mark.integration
+def test_a_fork_ends_in_the_chart_when_it_ends_in_the_run():
+    history = history_of("pow", 15816, "at 20s partition miner-[1-4] | *; at 80s heal", 0)
+    summary, snapshot = summarize(history, 130)
+    assert next(time for time, length in summary.chart.own if time > 80 * SECOND and not length) == (
+        snapshot.resolved_fork.end
+    )
+    assert summary.recovery.sentences[-1].startswith("Fork ended")
+
+
+@pytest.mark.integration
+def test_a_later_update_does_not_look_like_harm_after_gossip_has_recovered():
+    history = history_of("gossip", 17220, "at 4s partition a-0[1-8] | *; at 12s heal", 0)
+    summary, _ = summarize(history, 20)
+    assert summary.recovery.state == "recovered" and summary.chart.own[-1][1] > 0
+    assert summary.recovery.sentences[0].endswith("an update reached all agents by t=14s")
+    assert summary.chart.normal[-1][0] <= 14 * SECOND
+    assert summary.rows[2].labels[0] == "have the update from t=18s"

@@ -284,7 +284,7 @@ def test_a_run_that_has_caught_up_has_recovered_although_its_fault_lasts():
 
 def test_a_closed_gap_does_not_deny_an_earlier_one_that_the_chart_may_show():
     chart = Run("paxos", 15168, "at 1.4s crash a-1,a-2").chart(2.5)
-    assert chart.sentences[-1] == "No gap in values now"
+    assert chart.sentences[-2:] == ("No drop in values now", "No drop in work now")
 
 
 def test_a_run_that_is_ahead_has_no_warning():
