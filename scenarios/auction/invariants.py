@@ -38,7 +38,8 @@ def measure_work(sim: Simulation) -> Work:
     """Count the tasks that are done or open. Those of an endless stream arrive even while no market runs."""
     count = sim.meters.value
     has_market = any(sim.lifecycle.is_up(market.id) for market in cluster.markets(sim))
-    waiting = cluster.open_count(sim) or (None if sim.params.continuous and not has_market else 0)
+    unfinished = cluster.open_count(sim) + cluster.unreceived_count(sim)
+    waiting = unfinished or (None if sim.params.continuous and not has_market else 0)
     harms = (
         Harm(*SHILLED_MONEY, round(count(SHILLED_CENTS) / 100), is_fraud=True),
         Harm(*EXPIRED_TASKS, count("tasks_expired")),
