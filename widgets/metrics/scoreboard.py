@@ -15,7 +15,7 @@ from widgets.metrics.level_chart import draw_level_chart, min_chart_height
 
 MIN_SCOREBOARD_WIDTH, MIN_SCOREBOARD_HEIGHT = 20, 4
 MAIN_ROWS = 3  # the work, the latency and the margin, for which a low pane drops the chart
-CLIPPED_ROWS = 2  # a later row is left out if no label fits, since a cut label may lose its period
+CLIPPED_ROWS = 2  # the work and the latency; a later row is left out if no label fits
 GOOD_CHART_HEIGHT = 4  # three rows and the axis, before the verdict gets a second line
 ROOMY_CHART_HEIGHT = 6  # before further rows follow
 MAX_VERDICT_HEIGHT = 2
@@ -116,7 +116,7 @@ def _draw_rows(view: ScoreboardView, width: int) -> list[Line]:
     lines = []
     for index, row in enumerate(view.rows):
         line = _draw_row(row, view, width)
-        if not line and index < CLIPPED_ROWS:
+        if not line and index < CLIPPED_ROWS and not row.has_own_period:
             clipped = [clip(clean(row.labels[-1]), room) for room in range(width, 0, -1)]
             line = _draw_row(replace(row, labels=tuple(clipped)), view, width)
         if line:

@@ -103,7 +103,9 @@ def scoreboard_view(
     gauges = list(_gauge_rows(sim, declared, compared, control))
     harms = list(_harm_rows(work, declared, period, compared))
     rows += [*harms, *gauges] if any(row.is_worse for row in harms) else [*gauges, *harms]
-    rows += _metric_rows(metrics[_repeats_work(metrics, work) :], declared, compared)
+    counted = {row.labels[-1] for row in harms}
+    others = [metric for metric in metrics[_repeats_work(metrics, work) :] if metric.label not in counted]
+    rows += _metric_rows(others, declared, compared)
     chart = level_chart(sim, work, declared.level, snapshot)
     has_normal_delay = period.normal is not None and period.normal.mean_delay is not None
     lead = leading_clause(compared, latency if has_normal_delay else None, chart) if compared else None
@@ -212,7 +214,8 @@ def _latency_row(
     own, normal = _format_delays(period, compared)
     outage = _outage(sim, compared)
     if outage is not None and not (isinstance(work, RequestedWork) and work.waiting):
-        return ScoreRow(("outage",), (format_pause(work, outage),), _control_outage(sim, period), is_worse=True)
+        lengths = format_pause(work, outage), _format_wait(outage)  # the second is shorter than `over 9 s`
+        return ScoreRow(("outage",), lengths, _control_outage(sim, period), is_worse=True)
     if (wait := outage or _unusual_wait(sim, work, declared, period)) is not None:
         usual = _control_wait(control, declared, period)
         is_longer = wait > max(MIN_TOLD_DELAY_RATIO * usual, _shortest_unusual_wait(sim))
@@ -348,7 +351,7 @@ def _harm_rows(
         own, normal = period.own.harms(kind), period.normal.harms(kind) if period.normal else None
         if own or normal or kind in declared.harms:
             noun, verb = kind
-            labels = f"{plural_noun(noun)} {verb}", verb
+            labels = f"{plural_noun(noun)} {verb}", plural_noun(noun) if verb == work.verb else verb
             is_worse = kind in told and not period.has_past_harm
             yield ScoreRow(labels, (f"{own:,}",), "" if normal is None else f"{normal:,}", is_worse)
 
@@ -374,4 +377,4 @@ def _metric_rows(
         labels = [metric.label + period, metric.label.replace("messages", "msgs") + period]
         if metric.cumulative and not metric.window:
             labels.insert(0, f"{metric.label}, whole run")
-        yield ScoreRow(tuple(dict.fromkeys(labels)), (metric.value + unit,), normal)
+        yield ScoreRow(tuple(dict.fromkeys(labels)), (metric.value + unit,), normal, has_own_period=True)

@@ -104,9 +104,8 @@ class CaptionWriter:
             return Caption(NOT_SEEN, "bad!", (f"The protocol has not {verb} to the fault.",))
         told = [one for one in response.reached if one.sentence]
         since = turn.trial.now if turn and turn.trial else 0
-        if (
-            len(told) > 1 or response.awaited
-        ):  # then the effect may be a stage, and not only coincide with the first work
+        # Then the effect may be a stage, and not only coincide with the first work.
+        if len(told) > 1 or response.awaited:
             since -= walkthrough.poll_interval
         if not told or told[-1].note.time <= since:
             return None

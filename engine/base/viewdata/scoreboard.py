@@ -21,12 +21,14 @@ class ScoreRow(Struct, frozen=True):
         own: The run's value.
         normal: The control run's value; empty without a comparison. None if the row is never compared.
         is_worse: Whether the run's value shows harm that lasts.
+        has_own_period: Whether the labels end with another period than the heading's, so that they must not be cut.
     """
 
     labels: tuple[str, ...]
     own: tuple[str, ...]
     normal: str | None = ""
     is_worse: bool = False
+    has_own_period: bool = False
 
 
 class LevelChart(Struct, frozen=True):

@@ -168,3 +168,18 @@ def test_a_later_update_does_not_look_like_harm_after_gossip_has_recovered():
     assert summary.recovery.sentences[0].endswith("an update reached all agents by t=14s")
     assert summary.chart.normal[-1][0] <= 14 * SECOND
     assert summary.rows[2].labels[0] == "have the update from t=18s"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "script", "seconds", "size", "expected", "unwanted"),
+    [
+        ("messaging", "at 4s loss 45%", 8.5, (24, 8), r"\nduplicates \d", r"(?s)\ndelivered .*\ndelivered "),
+        ("hierarchy", "at 5s loss 45%", 14, (22, 6), r"\ndone \d", "…"),
+        ("scheduling", "at 6.7765s crash w-1", 15.8, (62, 16), r"\ndeadlines missed \d", r"\nmissed,"),
+    ],
+    ids=["same verb", "cut period", "same count"],
+)
+def test_no_two_rows_look_alike_and_none_loses_its_period(name, script, seconds, size, expected, unwanted):
+    text = drawn(name, 5, script, seconds, size)
+    assert re.search(expected, text) and not re.search(unwanted, text)
