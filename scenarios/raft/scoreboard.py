@@ -20,5 +20,5 @@ SCOREBOARD = ScoreboardSpec(
     latency=("mean latency", "latency", "delay"),
     level="requests waiting",
     margin=_margin,
-    metrics=("elections", "leader_changes"),
+    metrics=("term", "elections"),
 )

@@ -132,10 +132,13 @@ def _draw_title(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:
 def _draw_side_labels(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:
     """Draw the present value and the name beside the plot, and the legend below them."""
     x, last = sheet.width - SIDE_WIDTH, sheet.height - 1
-    name, present = wrap(clean(chart.name), NAME_WIDTH), f"{NOW}: {chart.own[-1][1]:,}"
-    for y, text in enumerate([*name, present][: sheet.height]):
+    name, value = clean(chart.name), f"{chart.own[-1][1]:,}"
+    texts = [*wrap(name, NAME_WIDTH), f"{NOW}: {value}"]
+    if has_excess and len(texts) > last:
+        texts = min(texts, list(wrap(f"{name}: {value}", SIDE_WIDTH)), key=len)
+    for y, text in enumerate(texts[: sheet.height]):
         sheet.put_text(x, y, text)
-    if has_excess and len(name) < last:
+    if has_excess and len(texts) <= last:
         sheet.put_line(x, last, _legend(SHORT_LEGEND))
 
 

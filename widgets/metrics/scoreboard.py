@@ -106,7 +106,7 @@ def _draw_heading(view: ScoreboardView, width: int, *, is_low: bool = False) -> 
     if not normal.startswith(" "):  # the two names would read as one
         normal = f"│{normal}"
     for own in (OWN_LABEL, "run") if is_low else (OWN_LABEL,):
-        if period := first_fitting(periods, width - cells(own + normal) - 1, ""):
+        if period := first_fitting(periods, width - cells(own + normal) - (1 if is_low else 2), ""):
             return [[(period + (own + normal).rjust(width - cells(period)), "dim")]]
     return [alone, [((OWN_LABEL + normal).rjust(width), "dim")]]
 

@@ -122,3 +122,9 @@ def test_a_short_peak_of_the_control_does_not_interrupt_the_marks_of_a_steady_st
     chart = replace(CHART, end=20 * SECOND, own=samples(*[3] * 21), normal=samples(*[0, 0, 0, 3] * 5, 0))
     *plot, axis = texts(draw_level_chart(chart, 39, 4))
     assert "█" not in "".join(plot) and axis.endswith("▒ above normal")
+
+
+def test_a_chart_of_two_rows_keeps_its_legend():
+    chart = replace(CHART, end=20 * SECOND, own=samples(*[3] * 21), normal=samples(*[0] * 21))
+    lines = [line.rstrip() for line in texts(draw_level_chart(chart, 39, 3))]
+    assert lines[1].endswith("waiting: 3") and lines[2].endswith("▒ above normal")

@@ -60,7 +60,7 @@ def test_a_stalled_auction_shows_its_outage_in_place_of_a_healthy_wait():
 def test_after_the_recovery_no_row_includes_the_outage_and_the_chart_goes_on():
     summary, snapshot = summarize(history_of("pbft", 17223, "at 3s crash r0", 0), 9)
     assert (summary.recovery.state, summary.periods[0]) == ("recovered", "last 2.4 s, after the recovery")
-    assert float(summary.rows[1].own[0].removesuffix("s")) < 0.4 and not any(row.is_worse for row in summary.rows)
+    assert float(summary.rows[1].own[-1].removesuffix("s")) < 0.4 and not any(row.is_worse for row in summary.rows)
     assert summary.chart.normal[-1][0] <= snapshot.recovery.ended < summary.chart.end == 9 * SECOND
 
 
@@ -95,7 +95,7 @@ def drawn(name, seed, script, seconds, size):
     ("name", "seed", "script", "seconds", "size", "expected"),
     [
         ("auction", 8354, "at 7s crash leader", 10.5, (39, 9), r"wait to start >[23]\.\d s 0\.1\ds"),
-        ("auction", 8354, "at 7s crash leader", 16, (39, 9), r"mean wait to start [1-3]\.\d\ds 0\.1\ds"),
+        ("auction", 8354, "at 7s crash leader", 16, (62, 9), r"mean wait to start [1-3]\.\d\ds, now \S+ 0\.1\ds"),
         ("scaling", 3571, "at 33s crash 2 of worker", 42, (22, 6), r"latency >\d\.\d s 2\.15s\nunfinished 18 \d"),
         ("pbft", 6633, "at 3s crash primary", 10, (22, 6), r"last 1\.\d+ s\n.*\n.*\nup 3 of 4; needs 3"),
         ("auction", 2093, "at 6s crash c-02,c-05; at 12s restart *", 26, (62, 16), "re-awarded, whole run 2"),
@@ -121,8 +121,8 @@ def test_the_rows_give_each_wait_and_name_their_period(name, seed, script, secon
     ("name", "seed", "script", "seconds", "expected"),
     [
         ("gossip", 17220, "at 4s partition a-0[1-8] | *", 8, r"(\d+) agents out of date instead of (?s:.*)now: \1\n"),
-        ("pbft", 17223, "at 3s crash r0", 4.6, r"Latency (>\S+ s) instead of (\S+)\n(?s:.*)latency \1 \2\n"),
-        ("auction", 8354, "at 7s crash leader", 16, r"Mean wait (\S+) instead of (\S+)\n(?s:.*)to start \1 \2\n"),
+        ("pbft", 17223, "at 3s crash r0", 4.6, r"The oldest request has waited (\S+ s)\n(?s:.*)latency >\1 "),
+        ("auction", 8354, "at 7s crash leader", 14, r"Mean wait (\S+) instead of (\S+)\n(?s:.*)to start \1 \2\n"),
     ],
     ids=["missing updates", "stuck request", "late starts"],
 )
@@ -183,3 +183,26 @@ def test_a_later_update_does_not_look_like_harm_after_gossip_has_recovered():
 def test_no_two_rows_look_alike_and_none_loses_its_period(name, script, seconds, size, expected, unwanted):
     text = drawn(name, 5, script, seconds, size)
     assert re.search(expected, text) and not re.search(unwanted, text)
+
+
+@pytest.mark.integration
+def test_the_latency_says_that_it_is_back_to_normal_before_the_comparison_ends():
+    summary, _ = summarize(history_of("auction", 8354, "at 7s crash leader", 0), 16)
+    mean, latest, normal = map(float, re.findall(r"[\d.]+", f"{summary.rows[1].own[0]} {summary.rows[1].normal}"))
+    assert ", now " in summary.rows[1].own[0] and not summary.rows[1].is_worse
+    assert mean > 2 * normal and latest == pytest.approx(normal, rel=0.25)
+
+
+@pytest.mark.integration
+def test_after_the_recovery_the_latency_has_its_value_from_before_the_fault():
+    history = history_of("pbft", 17223, "at 3s crash r0", 2.999)
+    delays = history.sim.meters.distributions["latency"]
+    before = delays.total / delays.count
+    assert summarize(history, 9)[0].rows[1].own[0].endswith(f" ({before:.2f}s before)")
+
+
+@pytest.mark.integration
+def test_a_delay_has_the_past_tense_once_the_comparison_has_ended():
+    history = history_of("raft", 20314, "at 2s crash leader", 0)
+    during, after = [summarize(history, seconds)[0].recovery.sentences[-1] for seconds in (2.5, 2.8)]
+    assert during.startswith("Mean delay 0.") and after.startswith("Mean delay was 0.")

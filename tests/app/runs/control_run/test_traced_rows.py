@@ -8,11 +8,13 @@ from statistics import fmean
 
 import pytest
 
+from app.runs.control_run.latency_row import LATEST_STEPS
 from app.runs.control_run.scoreboard import BY_LUCK
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import plural_noun
 from engine.base.viewdata.formatting import NOT_READY, format_metric
+from engine.base.viewdata.panes import WINDOW_STEPS
 from engine.declarations.work import work_of
 from scenarios.catalog import CATALOG
 from scenarios.guides import scoreboard_of
@@ -114,7 +116,11 @@ def check_wait(text, run, end, step):
 
 
 def check_latency(summary, column, run, start, end, step):
-    text = cell(summary.rows[1], column)
+    text, fault = cell(summary.rows[1], column), summary.recovery and summary.recovery.start
+    if further := re.fullmatch(r"(\S+)(?:, now (\S+)| \((\S+) before\))", text):
+        text, latest, before = further.groups()
+        first, last = (end - LATEST_STEPS * step, end) if latest else (fault - WINDOW_STEPS * step, fault)
+        check_mean(latest or before, run, max(BEFORE_RUN, (first + 1) // step * step - 1), last, is_quoted=False)
     has_outage = re.fullmatch(r"[\d.,]+ s", summary.rows[1].own[0])
     if numbers_in(text) and not MEAN.fullmatch(text):
         check_wait(text, run, end, step)
