@@ -10,6 +10,7 @@ from scenarios.common.agent_names import names_of, nth_name
 from scenarios.gossip import stages
 
 MIN_CYCLES = 60  # that an effect may take
+MAX_AGENTS_FOR_PERIODIC_UPDATE = 32  # with more, the next version may come before one has reached a whole side
 MIN_AGENTS_FOR_DELAY = 12  # an update reaches fewer agents within 15 s despite the loss
 
 GUIDE = Guide(
@@ -61,7 +62,8 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         timeout=timeout,
     )
     is_anti_entropy = params.protocol == "anti-entropy"  # a rumour can die out before it reaches every agent
-    if is_anti_entropy and params.update_interval and params.topology == "mesh":
+    is_quick = params.topology == "mesh" and len(agents) <= MAX_AGENTS_FOR_PERIODIC_UPDATE
+    if is_anti_entropy and params.update_interval and is_quick:
         # The main view follows the periodic update, and would leave an added one as soon as the partition stops it.
         work, stops = "", ""
         causes = f"partition and rumour and coverage >= {math.floor(100 * (len(agents) // 2) / len(agents))}%"
