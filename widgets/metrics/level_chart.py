@@ -79,7 +79,7 @@ def draw_level_chart(chart: LevelChart, width: int, height: int) -> list[Line]:
     _label_outage(sheet, chart, top, left, columns)
     _draw_axis(sheet, chart, left, columns)
     if has_title:
-        _draw_title(sheet, chart, has_excess=has_excess)
+        _draw_title(sheet, chart, left, has_excess=has_excess)
     else:
         _draw_side_labels(sheet, chart, has_excess=has_excess)
     return sheet.lines()
@@ -114,8 +114,8 @@ def _legend(text: str) -> Line:
     return [(EXCESS_GLYPH, f"{EXCESS_INK}/{EXCESS_INK}"), (f" {text}", "dim")]
 
 
-def _draw_title(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:
-    """Draw the name and the present value in the first line, and the legend if it fits."""
+def _draw_title(sheet: Sheet, chart: LevelChart, left: int, *, has_excess: bool) -> None:
+    """Draw the name, the present value and the legend in the first line. The legend may use a free top row instead."""
     name, value = clean(chart.name), f"{chart.own[-1][1]:,}"
     shortest = f"{clip(name, sheet.width - len(value) - 2)}: {value}"
     titles = [f"{name}: {value} {NOW}"]
@@ -127,6 +127,8 @@ def _draw_title(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:
     text = first_fitting(legends, sheet.width - cells(title) - 5, "")
     if has_excess and text:
         sheet.put_line(cells(title) + 3, 0, _legend(text))  # at the right, it could look like the newest column
+    elif has_excess and sheet.is_free(left + 1, 1, len(SHORT_LEGEND) + 3):
+        sheet.put_line(left + 1, 1, _legend(SHORT_LEGEND))
 
 
 def _draw_side_labels(sheet: Sheet, chart: LevelChart, *, has_excess: bool) -> None:

@@ -128,3 +128,9 @@ def test_a_chart_of_two_rows_keeps_its_legend():
     chart = replace(CHART, end=20 * SECOND, own=samples(*[3] * 21), normal=samples(*[0] * 21))
     lines = [line.rstrip() for line in texts(draw_level_chart(chart, 39, 3))]
     assert lines[1].endswith("waiting: 3") and lines[2].endswith("▒ above normal")
+
+
+def test_a_long_title_leaves_the_legend_in_the_top_row():
+    own = samples(*[0] * 15, *[3] * 6)
+    chart = replace(CHART, name="fork length (blocks)", end=20 * SECOND, own=own, normal=samples(*[0] * 21))
+    assert "▒ above normal " in texts(draw_level_chart(chart, 39, 6))[1]

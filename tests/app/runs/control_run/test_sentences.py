@@ -204,7 +204,7 @@ def test_a_fork_is_told_with_the_depth_of_its_reorg(seed, heal):
     run = Run("pow", seed, f"at 50s partition miner-[1-4] | *; at {heal}s heal")
     forked, joined = run.sentence(heal - 1), run.sentence(heal + 40)
     deepest = max(reorg.depth for node in run.sim.agents for reorg in node.reorgs if reorg.time >= heal * SECOND)
-    assert forked.startswith("Fork of")
+    assert forked.startswith("The fork's longest branch has")
     assert ("without the partition" in forked) == (heal > 100)
     assert f"reorgs reverted up to {deepest} block" in joined
     assert run.summary(heal + 40).chart.own[-1][1] < deepest, "the chart shows the end of the fork"
@@ -265,7 +265,7 @@ def test_a_routine_fork_after_the_heal_is_not_blamed_on_the_partition():
 
 def test_the_fork_of_a_partition_is_told_until_its_reorg():
     run = Run("pow", 3, "at 50s partition miner-[1-4] | *; at 110s heal")
-    assert run.sentence(110.1) == f"Fork of {work_of(run.sim).fork_length} blocks"
+    assert run.sentence(110.1) == f"The fork's longest branch has {work_of(run.sim).fork_length} blocks"
 
 
 def test_a_run_that_is_still_behind_has_not_resumed_and_has_no_shorter_delay():
@@ -513,7 +513,11 @@ def test_a_fork_under_message_loss_is_charted_and_no_blocks_are_compared():
     params = demo_with("pow", miners=6)
     run = Run("pow", 14015, "at 52.7s loss 50%", params)
     summary, normal = run.summary(133), plain_work("pow", 14015, "", 133, params)
-    assert summary.recovery.sentences == ("A fork of 5 blocks has lasted 77.8 s", "Fork of 5 blocks")
+    assert summary.recovery.sentences == (
+        "Forked for 77.8 s so far; the fork's longest branch has 5 blocks",
+        "The fork's longest branch has 5 blocks",
+        "Fork of 5 blocks",
+    )
     assert (summary.chart.own[-1][1], summary.chart.normal[-1][1]) == (5, normal.fork_length)
     assert reported_harms(run.snapshot(133)) == [ReportedHarm(Measure.FORK)]
 
