@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import lru_cache
 from itertools import pairwise
-from math import isfinite, nan
+from math import isfinite, isinf, isnan, nan
 
 
 def thin(values: tuple[float, ...], count: int) -> tuple[float, ...]:
@@ -34,19 +34,33 @@ def _are_finite(values: Iterable[float]) -> bool:
 
 @lru_cache(maxsize=256)  # most frames draw the same series as the frame before
 def _extremes(values: tuple[float, ...], count: int) -> tuple[float, ...]:
-    step, rest = divmod(len(values), count)
-    ends = [-(-len(values) * index // count) for index in range(count + 1)] if rest else range(0, len(values) + 1, step)
-    intervals = [sorted(values[start:end]) for start, end in pairwise(ends)]
-    if not _are_finite(values):
-        intervals = [one if _are_finite(one) else sorted(filter(isfinite, one)) or [nan] for one in intervals]
-    lows = [*[interval[0] for interval in intervals], nan]  # a comparison with NaN is false
-    highs = [*[interval[-1] for interval in intervals], nan]
+    lows, highs = _pair_limits(values) if len(values) == 2 * count else _limits(values, count)
+    lows.append(nan)  # a comparison with NaN is false
+    highs.append(nan)
     thinned = highs[:-1]
     for index in range(1, count):
         if lows[index] < lows[index - 1] and not lows[index] > lows[index + 1]:
             is_peak = highs[index] > highs[index - 1] and not highs[index] < highs[index + 1]
             thinned[index - 1 if is_peak else index] = lows[index]
     return tuple(thinned)
+
+
+def _limits(values: tuple[float, ...], count: int) -> tuple[list[float], list[float]]:
+    """Return the lowest and the highest finite value of each of `count` equal intervals, or NaN without one."""
+    ends = [-(-len(values) * index // count) for index in range(count + 1)]
+    intervals = [sorted(values[start:end]) for start, end in pairwise(ends)]
+    if not _are_finite(values):
+        intervals = [one if _are_finite(one) else sorted(filter(isfinite, one)) or [nan] for one in intervals]
+    return [interval[0] for interval in intervals], [interval[-1] for interval in intervals]
+
+
+def _pair_limits(values: tuple[float, ...]) -> tuple[list[float], list[float]]:
+    """Return the `_limits` of each two values. A run halves all its series often, and this is several times faster."""
+    if any(map(isinf, values)):
+        return _limits(values, len(values) // 2)
+    pairs = list(zip(values[::2], values[1::2], strict=True))
+    lows = [first if first < second or isnan(second) else second for first, second in pairs]
+    return lows, [first if first > second or isnan(second) else second for first, second in pairs]
 
 
 def thin_to_latest(values: tuple[float, ...], count: int) -> tuple[float, ...]:

@@ -1,6 +1,7 @@
 """Thinning a series keeps its peaks and its dips."""
 
 from math import inf, isnan, nan
+from random import Random
 
 import pytest
 
@@ -35,3 +36,11 @@ def test_only_an_interval_without_a_finite_value_is_a_gap() -> None:
 @pytest.mark.parametrize("extreme", [0.0, 9.0])
 def test_the_latest_value_does_not_hide_an_extreme_just_before_it(extreme: float) -> None:
     assert thin_to_latest((4.0,) * 18 + (extreme, 4.5), 4) == (4, 4, extreme, 4.5)
+
+
+def test_a_series_is_halved_like_one_whose_intervals_are_longer() -> None:
+    random = Random(1)
+    for _ in range(200):
+        values = tuple(random.choices((0.0, 1.0, 2.0, 3.0, nan, inf), (9, 9, 9, 9, 9, 1), k=12))
+        doubled = tuple([value for value in values for _ in range(2)])
+        assert repr(thin(values, 6)) == repr(thin(doubled, 6))
