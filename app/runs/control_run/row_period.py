@@ -53,7 +53,7 @@ class RowPeriod(NamedTuple):
     has_past_harm: bool = False
     """Whether it includes a harm from which the run has recovered."""
     before: WorkTally | None = None
-    """What the run did in the window before a recent fault, if the period is not compared with the control."""
+    """The readings of the window before a recent fault, if the period is not compared with the control."""
 
     @property
     def has_far_longer_mean(self) -> bool:
