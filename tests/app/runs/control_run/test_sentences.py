@@ -434,7 +434,7 @@ def test_gossip_reports_a_clearly_longer_time_to_spread():
 
     params, loss = with_preset(find("gossip"), DEMO, {"fanout": 3}), "at 4.83s loss 30%"
     sentence = Run("gossip", 659101, loss, params).sentence(17)
-    assert sentence.startswith(f"Mean time to spread {mean_time(loss):.2f}s instead of {mean_time(''):.2f}s")
+    assert sentence.startswith(f"Mean time to spread was {mean_time(loss):.2f}s instead of {mean_time(''):.2f}s")
     assert "spread" not in Run("gossip", 659101, "at 4.83s skew a-01 +1ms", params).sentence(17)
 
 

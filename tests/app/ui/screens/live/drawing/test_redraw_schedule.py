@@ -6,7 +6,7 @@ import pytest
 
 from app.runs.live.pacing.driver import FRAME
 from app.ui.screens.live.drawing.redraw_schedule import MANY_AGENTS, STATUS, due_parts
-from tests.support.app import open_live_screen, play_to, screen_text, within
+from tests.support.app import open_live_screen, play_to, screen_text, until, within
 
 COMPARED = {STATUS, "main_view", "agents", "metrics", "events", "headline"}
 
@@ -25,7 +25,9 @@ async def test_all_panes_agree_on_the_coverage_in_every_frame(agents):
     first_frame = 15 if agents < MANY_AGENTS else 45
     async with open_live_screen({"agents": agents}) as (screen, pilot):
         panes = screen.panes
+        await until(pilot, lambda: panes.metrics.scoreboard.display)
         panes.metrics.shown_view = "table"
+        await until(pilot, lambda: "coverage" in "".join(within(panes.metrics, screen_text(screen.app).splitlines())))
         for number in range(first_frame, first_frame + 30):
             await play_to(screen, pilot, number / 30, everything=not counts)
             lines = screen_text(screen.app).splitlines()
