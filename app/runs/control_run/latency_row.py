@@ -34,7 +34,7 @@ def latency_row(
     control: Simulation | None,
     wait: int | None,
 ) -> ScoreRow | None:
-    """Return the mean delay if it is measured, or else the outage or the `wait` (µs), which the mean omits."""
+    """Return the outage or the `wait` (µs), which the mean omits, or else the mean delay; None if there is none."""
     labels = declared.latency or (("mean time to spread", "delay") if work.spread_time else ("mean delay", "delay"))
     own, normal = _format_delays(period, compared)
     outage = _outage(sim, compared)
