@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from app.runs.control_run.recovery import MIN_OUTAGE_STEPS, HarmSign
 from app.runs.control_run.row_period import RowPeriod, WorkTally
-from app.runs.control_run.sentences import reported_harms
 from app.runs.control_run.snapshot import MIN_TOLD_DELAY_RATIO, RecoverySnapshot
 from app.runs.control_run.verdicts import MIN_DELAY_RATIO
 from engine.base.duration import SECOND
@@ -18,7 +17,6 @@ from engine.declarations.work import Work
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.work_trail import RequestedWork
 from engine.simulation import Simulation
-from engine.tools.explanation.reasons.harms import Measure
 from engine.views.headline import end_reason, format_pause, format_stall_duration
 
 LATEST_STEPS = 3  # from which a row takes the present delay
@@ -36,7 +34,7 @@ def latency_row(
 ) -> ScoreRow | None:
     """Return the outage or the `wait` (µs), which the mean omits, or else the mean delay; None if there is none."""
     labels = declared.latency or (("mean time to spread", "delay") if work.spread_time else ("mean delay", "delay"))
-    own, normal = _format_delays(period, compared)
+    own, normal = _format_delay(period.own), "" if period.normal is None else _format_delay(period.normal)
     outage = _outage(sim, compared)
     if outage is not None and not (isinstance(work, RequestedWork) and work.waiting):
         lengths = format_pause(work, outage), _format_wait(outage)  # the second is shorter than `over 9 s`
@@ -138,14 +136,6 @@ def _waiting_since(sim: Simulation, period: RowPeriod) -> int:
 
 def _format_wait(wait: int) -> str:
     return f">{format_stall_duration(wait)}"
-
-
-def _format_delays(period: RowPeriod, compared: RecoverySnapshot | None) -> tuple[str, str]:
-    """Return the mean delays of the run and the control. If the verdict quotes them, they are those of the verdict."""
-    delays = compared.longer_delays if compared else None
-    if compared and delays and any(harm.measure is Measure.DELAY for harm in reported_harms(compared)):
-        return f"{format_metric(delays[0])}s", f"{format_metric(delays[1])}s"
-    return _format_delay(period.own), "" if period.normal is None else _format_delay(period.normal)
 
 
 def _format_delay(tally: WorkTally) -> str:

@@ -6,9 +6,9 @@ from typing import NamedTuple
 
 from app.runs.control_run.faults import name_faults
 from app.runs.control_run.recovery import NOTICEABLE
-from app.runs.control_run.sentences import format_span
 from app.runs.control_run.snapshot import MIN_TOLD_DELAY_RATIO, RecoverySnapshot
 from engine.base.duration import NEVER, SECOND, format_moment
+from engine.base.viewdata.formatting import format_metric
 from engine.declarations.work import Work
 from engine.runtime.observers.work_trail import HarmKind, WorkPoint, point_of
 from engine.simulation import Simulation
@@ -98,7 +98,7 @@ def _before_faults(sim: Simulation, snapshot: RecoverySnapshot) -> WorkTally:
 def _recent_period(sim: Simulation, work: Work, start: int) -> RowPeriod:
     """Return the period of the run alone from `start` (µs), at which a step starts."""
     first = (sim.fault_log.trail.at(start - 1) if start else None) or _BEFORE_RUN
-    label = f"last {format_span(sim.now - start)}" if start else "since the start"
+    label = f"last {format_metric((sim.now - start) / SECOND)} s" if start else "since the start"
     return RowPeriod((label,), start, sim.now, WorkTally(first, point_of(sim, work)))
 
 

@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.scoreboard import recovery_view
+from app.runs.control_run.sentences import recovery_view
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import plural, plural_noun

@@ -8,8 +8,7 @@ import pytest
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import cost_lines
 from app.runs.control_run.report import fault_costs
-from app.runs.control_run.scoreboard import recovery_view
-from app.runs.control_run.sentences import describe_beside_badges, describe_recovery, reported_harms
+from app.runs.control_run.sentences import describe_beside_badges, describe_recovery, recovery_view, reported_harms
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
