@@ -1,8 +1,7 @@
 """Finds the guide to a scenario, and the faults that it suggests for a run.
 
 A built-in scenario's `guide.py` is imported on first use. It has the texts in `GUIDE`, and a function `faults`, which
-takes the agents and values from the run. Its `stages.py`, if it has one, declares `STAGES`, and its
-`scoreboard.py` declares `SCOREBOARD`.
+takes the agents and values from the run. Its `scoreboard.py`, if it has one, declares `SCOREBOARD`.
 """
 
 from __future__ import annotations
@@ -18,7 +17,6 @@ from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.scenario import Scenario
 from engine.declarations.scoreboard import ScoreboardSpec
-from engine.declarations.stages import Stages
 from engine.simulation import Simulation
 from scenarios.launch import launch_sides
 from scenarios.presets import DEMO
@@ -55,15 +53,6 @@ def declared_faults(kind: type[Scenario], runs: Sequence[Simulation] = ()) -> tu
 def suggested_faults(kind: type[Scenario], runs: Sequence[Simulation]) -> tuple[FaultToTry, ...]:
     """Return the `declared_faults`, or the default ones if none applies."""
     return declared_faults(kind, runs) or (() if kind.name in REAL_TIME_SCENARIOS else DEFAULT_FAULTS)
-
-
-def stages_of(kind: type[Scenario]) -> Stages:
-    """Return the stages in which `kind` recovers. Only built-in scenarios declare any."""
-    package = _built_in_package(kind)
-    stages: Stages = (
-        import_module(f"{package}.stages").STAGES if package and find_spec(f"{package}.stages") else Stages()
-    )
-    return stages
 
 
 def scoreboard_of(kind: type[Scenario]) -> ScoreboardSpec:

@@ -131,6 +131,11 @@ def spaced_duration(micros: int) -> str:
     return f"{brief[:digits]} {brief[digits:]}"
 
 
+def format_span(duration: int) -> str:
+    """Format a duration (µs) in seconds, without trailing zeros. A short one has up to two decimals."""
+    return f"{duration / SECOND:,.{2 if duration < 2 * SECOND else 1}f}".rstrip("0").rstrip(".") + " s"
+
+
 def format_moment(time: int) -> str:
     """Format a virtual `time` (µs) so that it cannot be read as a duration."""
     return f"t={time / SECOND:,.2f}".rstrip("0").rstrip(".") + "s"

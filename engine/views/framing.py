@@ -39,7 +39,6 @@ from engine.declarations.durable import durable_attributes
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.declarations.scenario import Scenario
-from engine.declarations.stages import Response
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.liveness.stalls import unsettled_invariant
 from engine.runtime.observers.fault_spans import FaultSpan
@@ -85,6 +84,7 @@ from engine.views.rows import shown_row
 from engine.views.state import state_of
 from engine.views.stopped import with_stop_time
 from engine.views.story import Story
+from engine.views.story_headline import with_story
 from engine.views.summaries import Summary
 from engine.views.versions import with_version_column
 
@@ -101,15 +101,13 @@ PARTS = ("agents", "network", "exchanges", "sequence", "log", "pending", "main_v
 class Framer:
     """Builds the views of one run. It keeps only caches: the state of the screen arrives as `FrameInputs`."""
 
-    def __init__(self, sim: Simulation, responses: Sequence[Response] = ()) -> None:
-        """Events tells the story of a fault by the stages of the scenario's `responses`."""
+    def __init__(self, sim: Simulation) -> None:
         self.sim = sim
-        self._responses = responses
         self._layout: Layout | None = None
         self._layout_of: tuple[Any, ...] = ()
         self._layout_version = 0
         self._event_lines = EventLines(MAX_EVENT_LINES)
-        self._story = Story(sim, self._responses)
+        self._story = Story(sim)
         self._narrated = 0  # the number of notes already turned into event lines
         self._echoed = 0  # the event of the last command that got its line
         self._expired = 0  # the time (µs) of the last line about the end of a fault's duration
@@ -157,7 +155,8 @@ class Framer:
             is_playing=inputs.is_playing,
             command=self.command_headline(inputs),
         )
-        return self._hold.choose({self.sim: candidates}, inputs).headline
+        headline = self._hold.choose({self.sim: candidates}, inputs).headline
+        return headline if inputs.has_tutorial else with_story(self.sim, headline)  # a tutorial tells its own
 
     def command_headline(self, inputs: FrameInputs = DEFAULT_INPUTS) -> Headline | None:
         """Return the headline of a recent command. While the run is paused, a step or a seek away from it ends that."""
@@ -399,19 +398,14 @@ class Framer:
         if sim.restores != self._restores:  # after a rewind the notes differ, so start again
             self._restores, self._narrated, self._echoed, self._expired = sim.restores, 0, 0, 0
             self._event_lines.clear()
-            self._story = Story(sim, self._responses)
+            self._story = Story(sim)
         unnoted = self._new_changes()
         by_notes = declared_by(type(sim.scenario)).narrate is Scenario.narrate
-        staged = self._story.start_reading(self._narrated)
-        for note in trace.notes.after_serial(
-            self._narrated, unless=lambda kind: by_notes and never_narrated(kind) and kind not in staged
-        ):
+        for note in trace.notes.after_serial(self._narrated, unless=lambda kind: by_notes and never_narrated(kind)):
             while unnoted and unnoted[0][0] <= note.index:
                 self._add_change(unnoted.popleft()[1])
             if not (by_notes and is_silent(note.data)):
                 self._add_line(note)
-            if type(note.data) in staged:
-                self._story.add_stage_note(note)
         for _, change in unnoted:
             self._add_change(change)
         self._narrated = trace.note_count

@@ -3,7 +3,7 @@
 The record of faults decides which lines report a fault or a repair. The other roles follow from a line's tone, from
 whether it is a key event or names a faulty agent, and from how often the run reports the same thing anyway. Only an
 outcome is declared, by its note. Roles decide which lines a full pane keeps in view, and which ones explain the status
-line. If the scenario declares its responses, their stages come before the roles that are guessed.
+line. If the scenario tells a story, its stops come before the roles that are guessed.
 """
 
 from __future__ import annotations
@@ -22,17 +22,15 @@ from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine, StoryRole
-from engine.base.viewdata.story_lines import CHANGE_ROLES, as_story_line
+from engine.base.viewdata.story_lines import CHANGE_ROLES, StoryLine, as_story_line
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
-from engine.declarations.stages import Response
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
 from engine.views.agent_groups import describe_group
 from engine.views.events import EventLines
 from engine.views.fault_notes import fault_index, start_line
-from engine.views.stage_lines import StageLines
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -107,12 +105,10 @@ def _subject_of(note: Noted) -> Hashable:
 class Story:
     """The roles of the lines since the latest fault period of `sim` began. Add each line, oldest first."""
 
-    def __init__(self, sim: Simulation, responses: Sequence[Response] = ()) -> None:
+    def __init__(self, sim: Simulation) -> None:
         self._sim = sim
-        self._stages = StageLines(sim, responses)
-        self._has_stages = bool(responses)
         self._listed: tuple[NarrationLine, ...] | None = None  # None if it is out of date
-        self._listed_faults = (0, 0)  # the numbers of periods and of changes to the faults at that time
+        self._listed_faults = (0, 0, 0)  # the numbers of periods, of changes to the faults and of stops at that time
         self._group = _Group("")  # the latest
         self._period = 0  # the number of periods that began before the latest line
         self._faults = 0
@@ -156,18 +152,6 @@ class Story:
         """Add `line`, which says that the duration of a fault is over."""
         self._listed = None
         self._add_step(key, _Step(line, "repair", _Topic("", line.tone), True, self._faults))
-
-    def start_reading(self, serial: int) -> frozenset[type]:
-        """Prepare for the notes after `serial`. Return the classes of those that `add_stage_note` needs."""
-        notes = self._sim.trace.notes
-        if notes.total - len(notes) > serial:
-            self._stages.skip_lost_notes()
-        return self._stages.note_classes if self._sim.fault_log.periods else frozenset()
-
-    def add_stage_note(self, note: Noted) -> None:
-        """Add a `note` that may show a stage of a response. It need not have a line."""
-        if self._stages.add(note):
-            self._listed = None
 
     def _start_period(self, number: int) -> None:
         """Start another story. It keeps the failures, and the faults that outlast the previous one."""
@@ -245,15 +229,15 @@ class Story:
     def listed(self, lines: EventLines) -> tuple[NarrationLine, ...]:
         """Return the `lines` with their roles and stages, and with the stages that have no line among them."""
         log = self._sim.fault_log
-        faults = len(log.periods), log.spans.changes
+        faults = len(log.periods), log.spans.changes, log.stories.count
         if self._listed is None or faults != self._listed_faults:
             self._listed, self._listed_faults = self._with_stages(self._with_roles(lines.by_key())), faults
         return self._listed
 
     def _with_stages(self, lines: tuple[NarrationLine, ...]) -> tuple[NarrationLine, ...]:
-        if not (self._has_stages and self._sim.fault_log.periods):
+        if not (self._sim.fault_log.stories.has_stories and self._sim.fault_log.periods):
             return lines
-        stages = dict(self._stages.by_serial())
+        stages = self._stop_lines()
         naming = [step for step in self._steps.values() if step.topic.names_faulty_agent]
         related = {step.line.index for step in naming}
         usual = {step.line.note for step in naming if self._is_usual_work(step.topic)}
@@ -263,7 +247,7 @@ class Story:
                 stages.pop(line.note, None)
                 marked[position] = replace(as_story_line(line), stage="change")
             elif line.note in stages:
-                marked[position] = replace(stages.pop(line.note), role=line.role, text=line.text)
+                marked[position] = replace(stages.pop(line.note), role=line.role, text=line.text, time=line.time)
             elif line.note in usual and line.role in ("recovery", "notable"):
                 marked[position] = replace(line, role="notable")
             elif line.role and line.index in related:
@@ -274,6 +258,26 @@ class Story:
                 position -= 1
             marked.insert(position, stage)
         return tuple(marked)
+
+    def _stop_lines(self) -> dict[int, StoryLine]:
+        """Return a line for each stop of the latest period, by the serial number of its note or else a negative key.
+
+        A story's first stop has none, because the line of its fault or repair says the same.
+        """
+        log, lines = self._sim.fault_log, {}
+        for position, told in enumerate(log.stories.stops, 1):
+            if told.number > 1 and told.event > log.periods[-1].events:
+                note, text = told.stop.note, told.stop.brief or told.stop.text
+                lines[note.serial if note else -position] = StoryLine(
+                    told.time,
+                    text,
+                    told.stop.tone,
+                    note.index if note else told.event,
+                    note=note.serial if note else 0,
+                    stage="work" if told.is_last else "response",
+                    folded=text,
+                )
+        return lines
 
     def _is_usual_work(self, topic: _Topic) -> bool:
         """Return whether `topic` is no warning, and is routine in lines that name no faulty agent."""

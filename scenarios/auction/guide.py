@@ -3,9 +3,8 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
-from scenarios.auction import stages
 from scenarios.auction.params import AuctionParams
 from scenarios.common.agent_names import names_of
 
@@ -69,8 +68,6 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
             effect="The lease of {target} expires, so its task is open again.",
             causes="lease-lost about health:crashed",
             timeout=timeout,
-            responses=(stages.NEW_AWARD,),
-            watch_repair="It bids again.",
         )
     yield StoryStep(
         title="Crash the manager" if params.managers == 1 else "Crash the managers",
@@ -78,8 +75,6 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
         effect="No task is awarded until the standby takes over.",
         causes="took-over",
         timeout=timeout,
-        responses=(stages.FAILOVER,),
-        watch_repair="It returns as the standby.",
     )
     cheats = contractors[:2]
     goods, duty = ("items", "pay") if params.is_sale else ("tasks", "deliver")
@@ -95,8 +90,6 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
         effect=effect,
         causes=causes,
         timeout=timeout,
-        responses=(stages.NEW_AWARD,),
-        watch_effect="The new auctions.",
     )
 
 

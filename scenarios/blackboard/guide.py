@@ -4,9 +4,8 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BAR_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
-from scenarios.blackboard import stages
 from scenarios.common.agent_names import names_of
 
 GUIDE = Guide(
@@ -46,7 +45,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             command="byzantine boxes wrong",
             effect="The controller demotes boxes after the checker has refuted it {params.strikes} times.",
             causes="demoted about boxes",
-            responses=(stages.DEMOTION,),
         )
     if "guesser" in sources:
         yield StoryStep(
@@ -54,7 +52,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             command="byzantine guesser flood",
             effect="The guesser claims every turn, until the controller demotes it.",
             causes="demoted about guesser",
-            responses=(stages.DEMOTION,),
         )
     if names_of(sim, "controller"):
         yield FaultToTry(

@@ -4,11 +4,9 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BAR_CHART, DELEGATION_TREE, GANTT_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
-from scenarios.hierarchy.stages import LOST_MEMBER, NEW_LEAD
-from scenarios.scheduling.stages import DEAD_WORKER
 
 GUIDE = Guide(
     summary=(
@@ -42,7 +40,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         command=f"crash {nth_name(sim, 'worker', 2)}",
         effect="The scheduler reassigns one task. The lead reassigns the worker's whole share.",
         causes="Central: reassigned > {start.reassigned}; Hierarchy: reassigned > {start.reassigned}",
-        responses=(DEAD_WORKER, LOST_MEMBER),
     )
     yield FaultToTry(
         title="Crash the top",
@@ -57,5 +54,4 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             command=f"crash {lead}",
             effect=f"The team of {lead} replaces it. The central side has no leads.",
             causes="Hierarchy: took-over",
-            responses=(NEW_LEAD,),
         )

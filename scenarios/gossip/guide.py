@@ -4,10 +4,9 @@ import math
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
-from scenarios.gossip import stages
 
 MIN_CYCLES = 60  # that an effect may take
 MAX_AGENTS_FOR_PERIODIC_UPDATE = 32  # with more, the next version may come before one has reached a whole side
@@ -77,8 +76,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         stops=stops,
         then=heal if is_anti_entropy else None,
         timeout=timeout,
-        describe_effect=stages.describe_spread,
-        watch_effect="Messages stop at the partition.",
     )
     if len(agents) >= MIN_AGENTS_FOR_DELAY and params.fanout == 1 and params.interval >= 1:
         yield StoryStep(
@@ -88,10 +85,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             causes="link and heard 5 times",
             stops="coverage = 100%",
             timeout=timeout,
-            describe_effect=stages.describe_spread,
-            report="80% of the messages are lost",
-            watch_effect="Few messages arrive.",
-            watch_repair="The update reaches every agent.",
         )
     else:
         state = "informed" if is_anti_entropy else "infective"
@@ -110,5 +103,4 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect=f"{faulty} alters the text of updates. That violates `one-text-per-version`.",
             causes="one-text-per-version broken",
             timeout=timeout,
-            watch_effect="Metrics counts false updates.",
         )

@@ -4,10 +4,9 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import DELEGATION_TREE, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import nth_name
-from scenarios.hierarchy import stages
 from scenarios.hierarchy.layout import Layout
 
 GUIDE = Guide(
@@ -43,9 +42,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
                 command="crash acting-lead",
                 effect="The next member moves up.",
                 causes=f"{next_successor} took-over",
-                responses=(stages.NEW_LEAD,),
             ),
-            responses=(stages.NEW_LEAD,),
         )
     if layout.span > 1 and (worker := nth_name(sim, "worker", 8)):
         superior = sim.names[layout.home(sim.ids[worker])]
@@ -54,7 +51,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             command=f"crash {worker}",
             effect=f"{superior} detects the crash, and gives any tasks of {worker} to its siblings.",
             causes=f"{superior} member-lost about {worker}",
-            responses=(stages.LOST_MEMBER,),
         )
     if faulty := nth_name(sim, "worker", 5):
         yield FaultToTry(

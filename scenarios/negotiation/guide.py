@@ -3,9 +3,8 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
-from scenarios.negotiation import stages
 
 GUIDE = Guide(
     summary=(
@@ -41,7 +40,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             command="crash state:working",
             effect="A crashed holder blocks its resource until its lease expires.",
             causes="lease-expired",
-            responses=(stages.EXPIRED_LEASE,),
         )
     yield FaultToTry(
         title="Cut off the holders",

@@ -7,9 +7,9 @@ from typing import cast
 from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, STACKED_BAR
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
-from scenarios.pow import cluster, stages
+from scenarios.pow import cluster
 from scenarios.pow.scenario import ProofOfWork
 
 MAX_BLOCKS = 80  # block intervals that an effect may take
@@ -60,10 +60,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect="One side reverts its blocks. Its branch has less work by then.",
             causes=f"reorg and max_reorg_depth >= 3{agreement}",
             timeout=timeout,
-            watch_effect="The others follow.",
         ),
-        describe_effect=stages.describe_branches,
-        watch_effect="Blocks stay on their side.",
     )
     # A miner never forks its own block, so forks are rarer if one miner has much of the hash power.
     is_spread = max([miner.power for miner in miners]) / total < SMALL_SHARE
@@ -71,13 +68,9 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     yield StoryStep(
         title="Slow the network",
         command=f"latency {latency}",
-        report=f"Messages now take {latency}",
         effect="Forks become frequent. Miners find blocks before they hear of each other's.",
         causes=f"fork 10 times and not mined {22 if is_spread else 50} times",
         timeout=timeout,
-        describe_effect=stages.describe_branches,
-        watch_effect="Miners build on old tips.",
-        watch_repair="The next blocks decide which branch wins.",
     )
     if len(honest) > 1:
         share = honest[-1].power / total
@@ -96,8 +89,6 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
         effect=f"{attacker} mines fewer blocks. It has {share:.1%} of the hash power again.",
         causes=f"mined {blocks} times and not {attacker} mined {too_many} times",
         timeout=timeout,
-        report=f"{attacker} has lost its majority",
-        watch_effect="Whether a fork is left.",
     )
     spend_twice = StoryStep(
         title="Spend twice",
@@ -106,8 +97,6 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
         causes="double_spends_won > {start.double_spends_won}",
         timeout=timeout,
         then=restore,
-        report=f"{attacker} starts a double spend",
-        watch_effect="The private branch wins.",
     )
     return StoryStep(
         title=f"Give {attacker} a majority",
@@ -116,6 +105,4 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
         causes=f"{attacker} mined 14 times and not mined 28 times",
         timeout=timeout,
         then=spend_twice,
-        report=f"{attacker} has a majority",
-        watch_effect="Its blocks in the tree.",
     )

@@ -5,10 +5,9 @@ from collections.abc import Iterator
 from engine.base.duration import MILLISECOND, SECOND, format_duration, parse_range
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
-from scenarios.raft import stages
 
 GUIDE = Guide(
     summary=(
@@ -43,15 +42,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         command="crash leader",
         effect="A follower times out, and wins the next election.",
         causes="leader_changes > {start.leader_changes}",
-        responses=(stages.ELECTION,),
-        watch_repair="It follows the new leader, and copies its log.",
     )
     heal = StoryStep(
         title="Heal",
         command="heal",
         effect="The old leader steps down. It sees the higher term.",
         causes="steps-down",
-        watch_effect="It copies the new leader's log.",
     )
     yield StoryStep(
         title="Isolate the leader",
@@ -59,8 +55,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         effect="The other servers elect a new leader.",
         causes="leader_changes > {start.leader_changes}",
         then=None if params.check_quorum else heal,  # with CheckQuorum, it steps down before the heal
-        responses=(stages.ELECTION,),
-        report="The leader is cut off",
     )
     if not params.prevote:  # PreVote keeps the term from rising
         _, longest_timeout = parse_range(params.election_timeout)
@@ -68,10 +62,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         yield StoryStep(
             title="Slow the network",
             command=f"latency {latency}",
-            report=f"Messages now take {latency}",
             effect="Each election times out. The votes arrive too late.",
             causes="split_votes > {start.split_votes + 2}",
             timeout=10 * longest_timeout / SECOND,
-            watch_effect="The term keeps rising.",
-            watch_repair="A candidate gets its votes in time.",
         )

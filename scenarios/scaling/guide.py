@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from engine.base.duration import SECOND
 from engine.base.viewdata.chart_guides import LINE_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import LeadIn, StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
-from scenarios.scaling import cluster, stages
+from scenarios.scaling import cluster
 from scenarios.scaling.params import ScalingParams
 
 MAX_LEASES = 10  # that the detection of a crash may take
@@ -66,9 +66,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         effect="{target} is declared dead. Its tasks return to the queue.",
         causes="suspected and dead",
         timeout=timeout,
-        responses=(stages.RECLAIM,),
         lead_in=calm,
-        watch_repair="Whether it rejoins the pool.",
     )
     if params.eject:
         yield StoryStep(
@@ -79,7 +77,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
             timeout=2 * timeout,  # a slow worker gets few tasks
-            responses=(stages.EJECTION,),
             lead_in=calm,
         )
     if params.loop == "open" and params.arrival_rate:  # in a closed loop, the users wait instead of adding load
@@ -124,7 +121,4 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
         effect=f"{effect}. The pool cannot keep up.",
         causes=causes,
         timeout=duration,
-        report=f"A spike multiplies the load by {factor}",
-        describe_effect=stages.describe_queue,
-        watch_effect="The spike ends.",
     )

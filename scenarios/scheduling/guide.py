@@ -4,10 +4,9 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BAR_CHART, GANTT_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
-from scenarios.scheduling import stages
 
 MAX_EXTRA_TASKS = 1000
 
@@ -37,14 +36,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             command=f"crash {workers[1]}",
             effect=f"The scheduler declares {workers[1]} dead, and reassigns any task that it had.",
             causes=f"worker-dead about {workers[1]}",
-            responses=(stages.DEAD_WORKER,),
         )
         yield StoryStep(
             title="Add a straggler",
             command=f"byzantine {workers[1]} straggler",
             effect=f"The scheduler suspends {workers[1]} for being slow.",
             causes=f"worker-slow about {workers[1]}",
-            responses=(stages.SLOW_WORKER,),
         )
     if workers:
         yield FaultToTry(

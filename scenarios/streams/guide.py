@@ -3,10 +3,9 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
-from scenarios.streams import stages
 
 GUIDE = Guide(
     summary=(
@@ -48,7 +47,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
                 "Others take over its partitions."
             ),
             causes=f"evicted about {consumer} and rebalanced and partitions_moved > {{start.partitions_moved}}",
-            responses=(stages.REBALANCE,),
         )
     if len(brokers) > 1 and sim.params.replication > 1:
         yield StoryStep(
@@ -57,7 +55,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect=f"The partitions of {brokers[0]} get new leaders. "
             "Writes wait until the controller elects an in-sync replica.",
             causes="fenced and leader-elected",
-            responses=(stages.NEW_LEADERS,),
         )
     if sim.params.acks != "0":  # without acks, the record can be lost during a failover
         yield FaultToTry(

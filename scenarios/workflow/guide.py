@@ -3,10 +3,9 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stages import StoryStep
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
-from scenarios.workflow import stages
 
 GUIDE = Guide(
     summary=(
@@ -49,7 +48,6 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             command=f"crash {first},{second}",
             effect="After three missed heartbeats, a dead worker's task is queued again.",
             causes=f"worker-lost about {first} or worker-lost about {second}",
-            responses=(stages.LOST_WORKER,),
         )
     if names_of(sim, "orchestrator"):
         yield FaultToTry(

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from app.runs.rewinding.history import History
 from engine.base.garbage_collection import gc_paused
+from engine.simulation import Simulation
 
 CHUNK = 16  # events between two clock checks
 
@@ -26,6 +27,11 @@ class Lookahead:
         self._to_the_end = to_the_end
         self.found = 0
         """The index of the event that was found; 0 until then."""
+
+    @property
+    def sim(self) -> Simulation:
+        """The copy of the run, where the search stands."""
+        return self._ahead.sim
 
     @property
     def now(self) -> int:

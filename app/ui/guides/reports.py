@@ -1,4 +1,4 @@
-"""Says in a few words which faults a step or a repair has started or ended."""
+"""Says in a few words which faults a step has started."""
 
 from __future__ import annotations
 
@@ -11,18 +11,15 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, LINK_COMMANDS, Faul
 from engine.simulation import Simulation
 
 MAX_NAMED_AGENTS = 2
-_AFTER_REPAIR = {FaultKind.BYZANTINE: "honest again", FaultKind.FREEZE: "running again"}
 
 
-def report_changes(sims: Sequence[Simulation], events: Sequence[int]) -> str:
-    """Return what the commands since these `events` of each run did, without a full stop. It may be empty."""
+def report_faults(sims: Sequence[Simulation], events: Sequence[int]) -> str:
+    """Return the faults that commands have started since these `events` of each run, without a full stop, if any."""
     started: list[Fault] = []
-    ended: list[Fault] = []
     for sim, event in zip(sims, events, strict=True):
         spans = sim.fault_log.spans.between(0, NEVER)
         started += [(sim, span) for span in spans if span.start.event > event and span.start.command is not None]
-        ended += [(sim, span) for span in spans if span.end and span.end.event > event and span.end.command is not None]
-    return _report_start(started) if started else _report_end(ended) if ended else ""
+    return _report_start(started) if started else ""
 
 
 def _report_start(faults: Sequence[Fault]) -> str:
@@ -36,19 +33,6 @@ def _report_start(faults: Sequence[Fault]) -> str:
     if first.kind in DOWN_KINDS:
         return f"{_name_agents(faults)} {first.traits.adjective}"
     return _agents_are(faults, first.traits.adjective) if first.traits.adjective else ""
-
-
-def _report_end(faults: Sequence[Fault]) -> str:
-    kinds = {span.kind for _, span in faults}
-    if kinds == {FaultKind.PARTITION}:
-        return "The network is healed"
-    if kinds <= LINK_COMMANDS.keys():
-        return "The links are restored"
-    if kinds <= set(DOWN_KINDS):
-        return f"{_name_agents(faults)} restarted"
-    if len(kinds) == 1 and (state := _AFTER_REPAIR.get(kinds.pop())):
-        return _agents_are(faults, state)
-    return "The fault is repaired" if len(faults) == 1 else "The faults are repaired"
 
 
 def _agents_are(faults: Sequence[Fault], adjective: str) -> str:

@@ -8,7 +8,6 @@ from functools import partial
 from typing import NamedTuple
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.sentences import format_span
 from app.runs.live.pacing.driver import Driver
 from app.runs.rewinding.branches import Input
 from app.ui.guides.effects import (
@@ -19,31 +18,36 @@ from app.ui.guides.effects import (
     target_of,
     virtual_duration,
 )
-from app.ui.guides.ending import Closing, Ending
+from app.ui.guides.ending import Ending
 from app.ui.guides.repairs import Repair, repair_since
-from app.ui.guides.reports import report_changes
-from app.ui.guides.response import AwaitedResponse
-from app.ui.guides.trial import TIMEOUT_S, EffectTrial, Verdict
+from app.ui.guides.reports import report_faults
+from app.ui.guides.trial import EffectTrial, Verdict
 from engine.base.commands.vocabulary import ScenarioCommand
-from engine.base.duration import NEVER, SECOND
+from engine.base.duration import NEVER, SECOND, format_span
 from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
-from engine.declarations.stages import StoryStep
-from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
-from scenarios.guides import stages_of, suggested_faults
+from engine.declarations.stories import StoryStep
+from scenarios.guides import suggested_faults
 from scenarios.launch import read_script
 from scenarios.registry import REAL_TIME_SCENARIOS
 
 SKIP_TO_EFFECT = "Skip to the effect"
 SKIP_TO_NORMAL = "Skip to the recovery"
 RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
-MAX_UNREPORTED_SKIP_S = 2  # on the screen, before a fault
+MAX_UNREPORTED_SKIP_S = 2  # on the screen
 
 FindMoment = Callable[[float], int | None]
 """The argument of `Driver.skip_ahead`."""
 Resume = Callable[[Callable[[], None]], None]
 """Calls its argument, which gives the commands that had to wait for a skip. That may raise CommandError."""
+
+
+class _Skip(NamedTuple):
+    """The way to the next stop: its `title`, the moments of a jump there, and the test that ends playing there."""
+
+    title: str
+    find_moment: FindMoment
+    has_arrived: Callable[[], bool]
 
 
 class StoryTurn(NamedTuple):
@@ -57,15 +61,14 @@ class StoryTurn(NamedTuple):
     trial: EffectTrial | None = None
     is_repair: bool = False
     target: str = ""  # the name of the agent that was chosen, if the command left the choice open
-    reports: tuple[str, ...] = ()  # what it did, at several lengths
-    repaired_step: FaultToTry | None = None  # if it is a repair, and the user has given no command since that step
+    report: str = ""  # the faults that it started, without a full stop
 
 
 class Walkthrough:
     """The progress through the suggested faults in the runs of `driver`.
 
-    The story of a fault has up to five parts: the fault, its effect, the protocol's own response, the repair, and the
-    return to normal, which `controls` judge if there are any. The next fault is offered only after the last.
+    If the run tells the story of a fault, that has the stops. Any other fault has up to four: the fault, its effect,
+    the repair, and the return to normal, which `controls` judge if there are any. The next fault follows those.
 
     It follows from the commands before the current position, so it is right after a rewind and on every branch.
     A command of the user's own ends the steps of the current fault. The story then continues with whatever is active.
@@ -78,13 +81,11 @@ class Walkthrough:
         self._runs = driver.runs
         self._kind = type(driver.runs.scenario)
         self._sims = [history.sim for history in driver.runs.histories]
-        self.stages = stages_of(self._kind)
+        self._stories = driver.sim.fault_log.stories
         self.poll_interval = virtual_duration(self._kind, 1 / POLLS_PER_S)
         """The virtual time (µs) by which a stop may follow what it shows."""
-        self._timeout = virtual_duration(self._kind, TIMEOUT_S)
         self._turns: list[StoryTurn] = []
-        self._skipped_at: list[tuple[list[Input], ...]] = []  # the inputs at each skip that followed no turn
-        self._responses: dict[Hashable, AwaitedResponse] = {}
+        self._remark, self._remark_position = "", (0, 0)
         self._endings: dict[Hashable, Ending] = {}
         self._faults: Sequence[FaultToTry] = ()
         self._faults_key: object = None  # finding the faults of a large run is too slow for every frame
@@ -107,9 +108,12 @@ class Walkthrough:
         return past[-1] if past and past[-1].inputs == self._inputs() else None
 
     @property
-    def is_followed(self) -> bool:
-        """Whether `advance` was called since the user's latest command."""
-        return self.turn is not None or (bool(self._skipped_at) and self._inputs() in self._skipped_at)
+    def remark(self) -> str:
+        """What the latest `advance` did beyond its offer, such as skipping time. It is empty once the run moves on."""
+        sim = self._driver.sim
+        is_recent = 0 <= sim.now - self._remark_position[1] <= virtual_duration(self._kind, MAX_UNREPORTED_SKIP_S)
+        is_shown = (sim.events, sim.now) == self._remark_position or (is_recent and not self._driver.paused)
+        return self._remark if is_shown else ""
 
     @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:
@@ -126,16 +130,10 @@ class Walkthrough:
         return effect is not None and effect[1] == "waiting"
 
     @property
-    def response(self) -> AwaitedResponse | None:
-        """The protocol's response to the active fault, if that is part of the story and the effect has been seen."""
-        effect = self.effect
-        if not self.stages.responses or (effect and effect[1] != "seen"):
-            return None
-        return self._response_to_step() or self._response_to_own_fault()
-
-    @property
     def ending(self) -> Ending | None:
-        """The return to normal, if the story has come to that."""
+        """The return to normal, if the story has come to that. A story that the run tells has its own ending."""
+        if self._stories.latest is not None:
+            return None
         periods = [sim.fault_log.periods[-1] if sim.fault_log.periods else None for sim in self._sims]
         if not any(periods) or self.is_waiting or self._next_step_of_fault() or self._repair():
             return None
@@ -143,24 +141,14 @@ class Walkthrough:
         key = self._driver.history.branch.number, *[period and period.events for period in periods], *changes
         if key not in self._endings:
             timeout = virtual_duration(self._kind, RECOVERY_TIMEOUT_S)
-            self._endings[key] = Ending(self._sims, self._controls, self.stages.describe_normal, timeout)
+            self._endings[key] = Ending(self._sims, self._controls, timeout)
         return self._endings[key]
-
-    @property
-    def closing(self) -> Closing | None:
-        """The end of the story that the latest turn belongs to, once the run has reached it."""
-        turn, ending = self.turn, self.ending
-        if (response := self.response) and response.awaited:
-            return None
-        if ending is None or (turn and not turn.is_repair and not self._has_changed_faults(turn)):
-            return None
-        return ending.closing
 
     @property
     def offer(self) -> str:
         """The title of what `advance` does next. It is empty after the last fault's story."""
         if skip := self._next_skip():
-            return skip[0]
+            return skip.title
         action = self._next_action()
         return action.title if action else ""
 
@@ -179,63 +167,33 @@ class Walkthrough:
     def _inputs(self) -> tuple[list[Input], ...]:
         return tuple([history.branch.given[: history.applied_input_count] for history in self._runs.histories])
 
-    def _has_changed_faults(self, turn: StoryTurn) -> bool:
-        """Return whether a fault has started or ended since the time of `turn`. A step that adds load starts none."""
-        spans = [span for sim in self._sims for span in sim.fault_log.spans.between(turn.now, NEVER)]
-        return any(span.start.time >= turn.now or span.end is not None for span in spans)
+    def _next_skip(self) -> _Skip | None:
+        """Return the way to the next stop, if that needs no command."""
+        turn, stories = self.turn, self._stories
+        if title := stories.offer:
+            told = stories.count, stories.latest
 
-    def _response_to_step(self) -> AwaitedResponse | None:
-        """Return the response to the latest step, unless its fault has ended without one, or the user ended it.
+            def has_arrived() -> bool:
+                return (stories.count, stories.latest) != told
 
-        A further fault can make the response impossible, so the story then continues with the repair.
-        """
-        past = self._past_turns()
-        if not past or not isinstance(step := past[-1].step, StoryStep) or not step.responses:
-            return None
-        turn, spans = past[-1], [span for sim in self._sims for span in sim.fault_log.spans.active()]
-        if self.turn is None and _has_later_fault(self._sims, turn):
-            return None
-        key = self._driver.history.branch.number, turn.events
-        if key not in self._responses:
-            limit = turn.now + 2 * max(self._timeout, round(step.timeout * SECOND))  # once for the effect
-            self._responses[key] = AwaitedResponse(self._sims, step.responses, turn.events, limit)
-        response, is_active = self._responses[key], any(span.start.time == turn.now for span in spans)
-        return response if is_active or (self.turn is not None and response.has_started) else None
-
-    def _response_to_own_fault(self) -> AwaitedResponse | None:
-        """Return the response to a crash or a freeze that is the only fault, if the scenario has expected one."""
-        sim = self._driver.sim
-        spans = sim.fault_log.spans.active()
-        if self.effect or len(spans) != 1 or spans[0].kind not in (FaultKind.CRASH, FaultKind.FREEZE):
-            return None
-        start = spans[0].start
-        key = self._driver.history.branch.number, start.event
-        if key not in self._responses:
-            due = [one for one in self.stages.responses if one.is_due and one.is_due(sim, spans[0].target)]
-            if not due:
-                return None
-            self._responses[key] = AwaitedResponse([sim], due, [start.event], start.time + self._timeout)
-        return self._responses[key]
-
-    def _next_skip(self) -> tuple[str, FindMoment] | None:
-        """Return the title and the target of the skip to the next stop, if that needs no command."""
-        turn = self.turn
+            return _Skip(title, lambda _: self._driver.sim.now if has_arrived() else stories.next_time + 1, has_arrived)
         if turn and turn.trial and self.is_waiting:
-            return SKIP_TO_EFFECT, partial(self._find_verdict, turn.trial)
-        if (response := self.response) and (stage := response.awaited):
-            stops = response.count_stops()
-            return stage.title, self._run_until(lambda: response.awaited is None or response.count_stops() > stops)
-        if (ending := self.ending) and ending.closing is None:
-            return SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True)
+            return _Skip(SKIP_TO_EFFECT, partial(self._find_verdict, turn.trial), lambda: not self.is_waiting)
+        if (ending := self.ending) and not ending.is_reached:
+            return _Skip(SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True), self._has_ended)
         return None
 
     def _next_fault(self) -> FaultToTry | None:
-        """Return the first fault that has been neither started nor skipped. Several may have the same title."""
+        """Return the first fault that has been neither started nor skipped, and whose story the run has not had.
+
+        Several may have the same title.
+        """
         started = [turn.started for turn in self._past_turns()]
         for fault in self.faults:
-            if fault.title not in started:
+            if fault.title in started:
+                started.remove(fault.title)
+            elif not (isinstance(fault, StoryStep) and fault.story in self._stories.begun):
                 return fault
-            started.remove(fault.title)
         return None
 
     def _next_step_of_fault(self) -> FaultToTry | None:
@@ -264,22 +222,35 @@ class Walkthrough:
     def advance(self, selected: str = "", resume: Resume = lambda commands: commands()) -> None:
         """Do what `offer` says. `selected` is the name of the selected agent.
 
+        A playing run plays to the next stop and pauses. A paused one jumps there, and so does one that is on its way.
         A step may have to run to the moment for its commands. If that takes long, `resume` gives them later.
         Raises CommandError if the run refuses a step. That fault is then skipped.
         """
+        driver = self._driver
+        self._remark = ""
         if skip := self._next_skip():
-            if not self.is_followed:
-                self._skipped_at.append(self._inputs())
-            self._driver.skip_ahead(skip[1])
+            if driver.paused or driver.has_goal:
+                driver.paused = True
+                self._take_skips(self._jump(skip), resume)
+            else:
+                driver.play_until(skip.has_arrived)
         elif isinstance(action := self._next_action(), Repair):
-            before, step = self._events(), self.turn.step if self.turn else None
             try:
                 self._apply("\n".join(action.commands))
             finally:
-                reports = _as_sentences(report_changes(self._sims, before))
-                self._record("", is_repair=True, reports=reports, repaired_step=step)
+                self._record("", is_repair=True)
         elif action is not None:
-            self._take_skips(self._run_step(action, selected), resume)
+            started = "" if self._next_step_of_fault() else action.title
+            self._take_skips(self._run_step(action, selected, started), resume)
+
+    def start(self, fault: FaultToTry, selected: str = "", resume: Resume = lambda commands: commands()) -> None:
+        """Give the first step of one of the `faults`, whichever is next in turn. See `advance`."""
+        self._take_skips(self._run_step(fault, selected, fault.title), resume)
+
+    def _jump(self, skip: _Skip) -> Iterator[FindMoment]:
+        start = self._driver.sim.now
+        yield skip.find_moment
+        self._set_remark(self._describe_skip(start))
 
     def _take_skips(self, skips: Iterator[FindMoment], resume: Resume) -> None:
         """Take each of the `skips`. Asking for the next one gives the commands that precede it."""
@@ -310,57 +281,58 @@ class Walkthrough:
         """Return whether the story is over, or a script has started another fault."""
         self.follow()
         ending = self.ending
-        return ending is None or ending.closing is not None
+        return ending is None or ending.is_reached
 
-    def _run_step(self, step: FaultToTry, selected: str) -> Iterator[FindMoment]:
+    def _run_step(self, step: FaultToTry, selected: str, started: str) -> Iterator[FindMoment]:
         """Give the commands of `step`, and yield each skip that must come first. A replayed command ends it."""
-        started = "" if self._next_step_of_fault() else step.title
+        sim, lead_in = self._driver.sim, step.lead_in if isinstance(step, StoryStep) else None
         lines, target, trial = step.command.splitlines() or [""], "", None
-        inputs, asked_at = self._inputs(), self._driver.sim.now
-        yield from self._lead_in(step)
-        before, skips = self._events(), self._describe_lead_in(step, self._driver.sim.now - asked_at)
+        inputs, asked_at, stops, has_added_work = self._inputs(), sim.now, self._stories.count, False
+        if lead_in:
+            yield self._run_until(partial(lead_in.is_ready, sim), sim.now + round(lead_in.timeout * SECOND))
+        before, goal = self._events(), lead_in.goal if lead_in and lead_in.is_ready(sim) else ""
         try:
             for number, line in enumerate(lines, 1):
                 if lacks_target(self._kind, self._sims, line):
-                    limit = self._driver.sim.now + SELECTOR_POLLS * self.poll_interval
+                    limit = sim.now + SELECTOR_POLLS * self.poll_interval
                     yield self._run_until(partial(self._has_target, line), limit)
                 if self._inputs() != inputs:
                     return
-                target = target or target_of(line, self._driver.sim)
-                command = complete_command(line, self._driver.sim, selected)
+                target = target or target_of(line, sim)
+                command = complete_command(line, sim, selected)
                 if number == len(lines):
-                    trial = EffectTrial(self._runs, step, command)
+                    trial, stops = EffectTrial(self._runs, step, command), self._stories.count
                 if len(lines) > 1 and self._adds_work(command):
+                    changes = self._count_fault_changes()
                     with suppress(CommandError):  # the fault may have its effect without the extra work
                         self._apply(command)
+                        has_added_work |= self._count_fault_changes() == changes
                 else:
                     self._apply(command)
                 inputs = self._inputs()
         except CommandError as error:
             self._record(started)
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
-        report = (step.report if isinstance(step, StoryStep) else "") or report_changes(self._sims, before)
-        self._record(started, step, trial, target=target, reports=_as_sentences(report, skips))
+        is_told = self._stories.count > stops
+        self._record(started, step, None if is_told else trial, target=target, report=report_faults(self._sims, before))
+        self._set_remark(self._describe_skip(asked_at, goal), "Added work" if has_added_work else "")
 
-    def _lead_in(self, step: FaultToTry) -> Iterator[FindMoment]:
-        """Yield the skips to a moment at which the effect of `step` cannot be taken for that of something else."""
-        sim, controls, ending = self._driver.sim, self._controls, self.ending
-        if controls and ending and ending.closing and ending.closing.outcome != "unrecovered" and ending.is_repaired:
-            yield self._run_until(lambda: controls.is_chart_complete, sim.now + self._timeout, needs_control=True)
-        if isinstance(step, StoryStep) and (lead_in := step.lead_in):
-            yield self._run_until(partial(lead_in.is_ready, sim), sim.now + round(lead_in.timeout * SECOND))
-
-    def _describe_lead_in(self, step: FaultToTry, duration: int) -> tuple[str, ...]:
-        """Return a sentence at several lengths about the skip of `duration` µs before `step`, unless it is short."""
+    def _describe_skip(self, start: int, goal: str = "") -> str:
+        """Return a sentence about the time since `start` (µs), without a full stop. It is empty if that is short."""
+        duration = self._driver.sim.now - start
         if duration <= virtual_duration(self._kind, MAX_UNREPORTED_SKIP_S):
-            return ()
-        skipped, lead_in = f"Skipped {format_span(duration)}", step.lead_in if isinstance(step, StoryStep) else None
-        return (
-            (f"{skipped} to {lead_in.goal}", skipped) if lead_in and lead_in.is_ready(self._driver.sim) else (skipped,)
-        )
+            return ""
+        return f"Skipped {format_span(duration)}{goal and ' to '}{goal}"
+
+    def _set_remark(self, *sentences: str) -> None:
+        self._remark = " ".join([f"{sentence}." for sentence in sentences if sentence])
+        self._remark_position = self._driver.sim.events, self._driver.sim.now
 
     def _adds_work(self, command: str) -> bool:
         return all(isinstance(one.command, ScenarioCommand) for one in read_script(command, self._kind))
+
+    def _count_fault_changes(self) -> int:
+        return sum([sim.fault_log.spans.changes for sim in self._sims])
 
     def _has_target(self, command: str) -> bool:
         return not lacks_target(self._kind, self._sims, command)
@@ -380,27 +352,9 @@ class Walkthrough:
         *,
         is_repair: bool = False,
         target: str = "",
-        reports: tuple[str, ...] = (),
-        repaired_step: FaultToTry | None = None,
+        report: str = "",
     ) -> None:
         now = self._driver.sim.now
         self._turns.append(
-            StoryTurn(
-                self._inputs(), self._events(), now, started, step, trial, is_repair, target, reports, repaired_step
-            )
+            StoryTurn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, report)
         )
-
-
-def _has_later_fault(sims: Sequence[Simulation], turn: StoryTurn) -> bool:
-    """Return whether a fault that a command has started after `turn` is active."""
-    return any(
-        span.start.event > event and span.start.command is not None
-        for sim, event in zip(sims, turn.events, strict=True)
-        for span in sim.fault_log.spans.active()
-    )
-
-
-def _as_sentences(report: str, skips: Sequence[str] = ()) -> tuple[str, ...]:
-    """Return `report` after each form of the sentence about a skip, and then alone. It may be empty."""
-    forms = [*[(skip, report) for skip in skips], (report,)]
-    return tuple(filter(None, [" ".join([f"{text}." for text in form if text]) for form in forms]))

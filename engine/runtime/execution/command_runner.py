@@ -205,6 +205,7 @@ class CommandRunner:
                     sim.series.mark_command(sim.now, verb_of(command))
                 sim.series.keep_command(UserCommand(index, sim.now, timed.command))
         sim.invariant_checker.after_event(event)
+        sim.fault_log.stories.notice_faults()
         self._loop.check_livelock()
 
     def _refusal(self, timed: ScheduledCommand, error: CommandError) -> CommandError:

@@ -22,6 +22,7 @@ from engine.runtime.observers.active_faults import (
     link_setting,
 )
 from engine.runtime.observers.fault_spans import FaultSpans
+from engine.runtime.observers.story_log import StoryLog
 from engine.runtime.observers.totals import RunTotals, totals_of
 from engine.runtime.observers.work_trail import WorkTrail
 
@@ -104,6 +105,7 @@ class FaultPeriodLog:
         self.periods: list[FaultPeriod] = []
         self.commands: list[SharedCommand] = []
         self.trail = WorkTrail()
+        self.stories = StoryLog(sim)
         self._part_of_setup: frozenset[Hashable] = frozenset()
         """The faults from before the open period, such as a traitor that a parameter asks for. They need no repair."""
         self._brief_until = NEVER
@@ -298,12 +300,13 @@ class FaultPeriodLog:
     def state(self) -> dict[str, Any]:
         """Return the log for a checkpoint."""
         own = {name: value for name, value in vars(self).items() if name not in ("_sim", "_has_started_fault")}
-        return own | {"spans": self.spans.state()}
+        return own | {"spans": self.spans.state(), "stories": self.stories.state()}
 
     def load(self, state: dict[str, Any]) -> None:
         """Restore the log from a checkpoint."""
         self.spans.load(state["spans"])
-        vars(self).update(state, spans=self.spans)
+        self.stories.load(state["stories"])
+        vars(self).update(state, spans=self.spans, stories=self.stories)
 
 
 def rank_at(sim: Simulation, time: int) -> int:

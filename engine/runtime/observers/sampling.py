@@ -37,7 +37,7 @@ class MetricSampler:
     def next_time(self, until: int) -> int:
         """Return the time (µs) of the next sample, for a run that continues to `until`."""
         sim = self._sim
-        sample_time = min(sim.series.next_time, sim.fault_log.next_time)
+        sample_time = min(sim.series.next_time, sim.fault_log.next_time, sim.fault_log.stories.next_time)
         if self._sample_tail:
             sample_time = min(sample_time, sim.series.next_tail_time)
         if self._ratios:  # skip the steps that leave the window before anything happens
@@ -63,6 +63,9 @@ class MetricSampler:
             sim.series.add_to_tail(sim.now, *self._measure_tail(self._sample_tail))
         if is_reading_due or is_sample_due or sim.fault_log.next_time <= sim.now:  # other calls depend on pauses
             sim.fault_log.update()
+            sim.fault_log.stories.update()
+        elif sim.fault_log.stories.next_time <= sim.now:
+            sim.fault_log.stories.update()
 
     def _measure(self) -> tuple[Mapping[str, Any], Mapping[str, float | None], bytes]:
         """Return the metrics, their recent values and the agent states."""

@@ -17,6 +17,7 @@ import anyio
 from app.runs.live.pacing.choice_pacer import ChoicePacer
 from app.runs.live.pacing.pace import PaceKeeper
 from app.runs.live.pacing.runs import Runs
+from app.runs.live.pacing.story_pacer import StoryPacer
 from app.runs.live.pacing.undo import UndoLog
 from app.runs.rewinding.branches import Branch
 from app.runs.rewinding.history import History
@@ -74,6 +75,13 @@ class _Search(NamedTuple):
     on_done: Callable[[Lookahead], None]
 
 
+class _Goal(NamedTuple):
+    """The state at which a playing run pauses, and the speed that the user had chosen."""
+
+    is_reached: Callable[[], bool]
+    speed: float | None
+
+
 class Driver:
     """Paces one run, or several in step. `speed` is virtual seconds per real second; None is max speed."""
 
@@ -98,6 +106,8 @@ class Driver:
         self._wakeup = anyio.Event()
         self._chunk = MIN_CHUNK
         self._choices = ChoicePacer(self.history)
+        self.story_pacer = StoryPacer(self.history, self._choices.advance)
+        self._goal: _Goal | None = None
         self._restart_pace()
         self._last_slice = clock()
         self._was_over = self._is_over
@@ -133,6 +143,9 @@ class Driver:
         self._paused = value
         self._seek = None
         self.ended = False
+        if self._goal is not None:
+            self.speed, self._goal = self._goal.speed, None
+        self.story_pacer.stop_waiting()
         self._restart_measurements()
         if not value:
             self._was_over = self._is_over
@@ -146,8 +159,22 @@ class Driver:
     def set_speed(self, speed: float | None) -> None:
         """Set the speed, clamped to between 1/1024 and 4096. None is max speed."""
         self.speed = _clamp_speed(speed)
+        self._goal = self._goal and self._goal._replace(speed=self.speed)
+        self.story_pacer.stop_waiting()
         self._was_over = self._is_over
         self._restart_pace()
+
+    def play_until(self, is_reached: Callable[[], bool]) -> None:
+        """Play at no more than the scenario's default speed, and pause when `is_reached`, with the earlier speed."""
+        self.paused = False
+        speed, default = self.speed, self.sim.declared.default_speed
+        self.set_speed(min(speed or default, default))
+        self._goal = _Goal(is_reached, speed)
+
+    @property
+    def has_goal(self) -> bool:
+        """Whether the run is on its way after `play_until`."""
+        return self._goal is not None
 
     @property
     def is_seeking(self) -> bool:
@@ -188,6 +215,8 @@ class Driver:
             return f"max speed, {rate / 1000:,.0f}k ev/s" if rate >= 1000 else "max speed"
         inverse = 1 / self.speed
         chosen = f"1/{inverse:g}×" if inverse > 1 and inverse.is_integer() else f"{self.speed:.4g}×"
+        if self.story_pacer.is_waiting:
+            return f"{chosen}, waits while you read"
         reached = self._pace.speed_reached
         return chosen if reached is None else f"{chosen}, reaching {_format_measured_speed(reached)}"
 
@@ -343,6 +372,8 @@ class Driver:
             self._keep_pace(budget / len(self.runs.histories), is_interrupted)
         if self.runs.follow() and not self.is_seeking:
             self.paused = True
+        if self._goal is not None and self._goal.is_reached():
+            self.paused = True
         if self.runs.is_at_end and not self.is_seeking and not self.paused:
             self.paused = self.ended = True
 
@@ -360,7 +391,7 @@ class Driver:
                 if self.speed is None:
                     done = self.history.advance(target, self._chunk, to_the_end=not self._was_over)
                 else:
-                    done = self._choices.advance(target, self._chunk)
+                    done = self.story_pacer.advance(target, self._chunk, self.speed)
             after = clock()
             if stopped():
                 self.paused = True
@@ -377,7 +408,7 @@ class Driver:
         self.history.add_running_time(self._last_slice - began, is_user_waiting=began < self._typing_until)
         if self.speed is None:
             self._stop_when_over(done)
-        elif self._choices.is_delaying:  # virtual time stands still meanwhile
+        elif self._choices.is_delaying or self.story_pacer.is_waiting:  # virtual time stands still meanwhile
             self._restart_pace()
         else:
             self._pace.record_slice(began, self._last_slice, self.sim.now, is_complete=is_complete)
@@ -465,10 +496,13 @@ class Driver:
     def go_to_key_event(self, by: int, missed: Callable[[Lookahead], None] = lambda _: None) -> bool:
         """Pause and seek to the next (`by=1`) or previous (`by=-1`) key event. Return False if there is none.
 
-        If no later key event is known, search ahead. If that search fails, the run stays where it is and `missed` is
-        called.
+        The stops of a story count as key events. If no later one is known, search ahead. If that search fails, the run
+        stays where it is and `missed` is called.
         """
-        target = self.runs.key_event_seek_target(by)
+        target, stories = self.runs.key_event_seek_target(by), self.sim.fault_log.stories
+        if by > 0 and stories.next_stage and len(self.runs.histories) == 1:
+            self._go_to_stop_or_key_event(target, missed)
+            return True
         if target is not None:
             self.go_to_moment(*target)
             return True
@@ -487,6 +521,26 @@ class Driver:
 
         self.look_ahead(is_key_event, go_to_found_event)
         return True
+
+    def _go_to_stop_or_key_event(self, known: tuple[int, int] | None, missed: Callable[[Lookahead], None]) -> None:
+        """Search for the story's next stop, as far as the next key event, which may be `known`."""
+        count = self.sim.fault_log.stories.count
+
+        def is_target(ahead: History) -> bool:
+            is_at_key_event = ahead.sim.events >= known[0] if known else is_key_event(ahead)
+            return is_at_key_event or ahead.sim.fault_log.stories.count > count
+
+        def go_there(lookahead: Lookahead) -> None:
+            stories = lookahead.sim.fault_log.stories
+            if stories.count > count:
+                stop = stories.stops[max(count - stories.count, -len(stories.stops))]
+                self.go_to_moment(stop.event, stop.time)
+            elif lookahead.found:
+                self.go_to(lookahead.found)
+            else:
+                missed(lookahead)
+
+        self.look_ahead(is_target, go_there)
 
     def look_ahead(self, is_target: EventTest, on_done: Callable[[Lookahead], None]) -> None:
         """Pause and search for a future event that satisfies `is_target`, for at most the scenario's horizon.

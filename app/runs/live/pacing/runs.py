@@ -60,9 +60,13 @@ class Runs:
     def key_event_seek_target(self, by: int) -> tuple[int, int] | None:
         """Return the seek target (event, time) of the next (`by=1`) or previous (`by=-1`) key event, or None.
 
-        One of the two values is NEVER.
+        One of the two values is NEVER, except for a past stop of a story, which counts as a key event.
         """
-        key_event = self.history.adjacent_key_event(by)
+        sim, key_event = self.history.sim, self.history.adjacent_key_event(by)
+        stops = [(told.event, told.time) for told in sim.fault_log.stories.stops] if by < 0 else []
+        stop = max([position for position in stops if position < (sim.events, sim.now)], default=None)
+        if stop is not None and (key_event is None or stop > (key_event.index, key_event.time)):
+            return stop
         return None if key_event is None else (key_event.index, NEVER)
 
     # Commands

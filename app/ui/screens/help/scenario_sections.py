@@ -23,7 +23,7 @@ from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.activities import has_activities
-from scenarios.guides import declared_guide, guide_of, stages_of, suggested_faults
+from scenarios.guides import declared_guide, guide_of, suggested_faults
 from scenarios.presets import DEMO
 from scenarios.registry import REAL_TIME_SCENARIOS
 
@@ -176,7 +176,7 @@ def _fault_blocks(topic: Topic) -> Iterator[Block]:
     if faults:
         select = "To select an agent, click it, or press {agents} and use the arrow keys."
         yield Paragraph(f"{topic.notice} {select} {preset}", is_remark=True)
-    if len(topic.runs) == 1 and stages_of(topic.kind).responses:
+    if len(topic.runs) == 1 and topic.runs[0].fault_log.stories.has_stories:
         yield Paragraph(EVENTS_LEGEND, is_remark=True)
 
 

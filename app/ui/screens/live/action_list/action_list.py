@@ -35,6 +35,7 @@ from app.ui.screens.live.controls.filters import FilterController
 from app.ui.screens.live.controls.lifecycle import LifecycleController
 from app.ui.screens.live.controls.playback import PlaybackController
 from app.ui.screens.live.controls.selection import SelectionController
+from app.ui.screens.live.controls.suggestion import STORIES
 from app.ui.screens.live.dialogs.export_form import FORMAT_LABELS
 from app.ui.screens.live.dialogs.go_to import GoToDialog
 from app.ui.screens.live.host import ScreenHost
@@ -128,7 +129,7 @@ class ActionListController:
         entries = [
             one if one.group in (REPAIRS, own_group) else _hide_if_unavailable(one, unavailable) for one in entries
         ]
-        groups = REPAIRS, own_group, NETWORK, self._run.scenario.title, CONTROLS, ""
+        groups = REPAIRS, own_group, NETWORK, self._run.scenario.title, STORIES, CONTROLS, ""
         return sorted(entries, key=lambda entry: groups.index(entry.group))
 
     # Agents

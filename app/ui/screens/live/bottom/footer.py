@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
 
 from textual.binding import Binding
@@ -10,32 +9,26 @@ from textual.widget import Widget
 
 from app.ui.bindings.actions import BY_ID, LIST_ID, UNDO_ID, Action
 from app.ui.bindings.pane_keys import pane_bindings
-from app.ui.guides.narration import Caption
 from app.ui.screens.key_hints import GAP_CELLS, Hint, KeyHints, displayed_key, has_key
 from widgets.kit.clickable import KEY_INK, LABEL_INK, clickable
 from widgets.kit.glyphs import OMITTED
-from widgets.kit.text import Line, cells, clean, clip, clip_words, line_cells
+from widgets.kit.text import Line, cells, clean, clip, line_cells
 
 RESUME = "Resume"
 SPEED = "Speed"
-WATCH = "Watch:"
 STOPPED = "Stopped:"
 UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
-BESIDE_CAPTION = ("pause", "peel", LIST_ID, "help")
 BESIDE_PANE_KEYS = ("manual", "help", "back", UNDO_ID, "pause", LIST_ID, "command", "face", "export", "menu", "quit")
 """The actions that follow the keys of a pane, the most useful first."""
-_SENTENCE_END = re.compile(r"(?<=\.) ")
 
 
 class LiveFooter(KeyHints):
     """The main keys. Their positions depend only on the width and on the user's key bindings.
 
     Actions of rank 0 are always shown. Unavailable keys are dimmed and keep their place.
-    A caption takes the place of the keys, except for those that fit at its right. A click on it acts as escape, so
-    that the keys can be restored without a keyboard. While the timeline has the focus, its legend covers the last
-    keys, and so do the offer of an item's history and the breakpoint at which the run has stopped. The keys of a
-    focused pane take the place of the main keys. Each of these hides a caption, until `raise_caption` is called.
+    While the timeline has the focus, its legend covers the last keys, and so do the offer of an item's history and the
+    breakpoint at which the run has stopped. The keys of a focused pane take the place of the main keys.
     """
 
     def __init__(self, actions: tuple[Action, ...]) -> None:
@@ -44,11 +37,9 @@ class LiveFooter(KeyHints):
         self._unavailable: frozenset[str] = frozenset()
         self._labels: Mapping[str, str] = {}
         self._pane: type[Widget] | None = None
-        self._caption: Caption | None = None
         self._legend: list[Line] = []
         self._offered_item = ""
         self._breakpoint = ""
-        self._is_caption_raised = False
 
     @property
     def has_pane_keys(self) -> bool:
@@ -64,28 +55,15 @@ class LiveFooter(KeyHints):
         The keys of `pane` come first.
         """
         if (paused, unavailable, labels, pane) != (self._paused, self._unavailable, self._labels, self._pane):
-            self._is_caption_raised &= pane is None or pane is self._pane
             self._labels = labels
             self._pane = pane
             self._paused = paused
             self._unavailable = unavailable
             self.redraw_changed()
 
-    def show_caption(self, caption: Caption | None) -> None:
-        """Draw `caption`, or only keys if it is None."""
-        if caption != self._caption:
-            self._caption = caption
-            self.redraw_changed()
-
-    def raise_caption(self) -> None:
-        """Show captions in place of the legend, the keys of a pane or the breakpoint that the footer has now."""
-        self._is_caption_raised = True
-        self.redraw_changed()
-
     def show_breakpoint(self, text: str) -> None:
         """Say at which breakpoint the run has stopped. An empty `text` ends that."""
         if text != self._breakpoint:
-            self._is_caption_raised &= not text
             self._breakpoint = text
             self.redraw_changed()
 
@@ -96,27 +74,22 @@ class LiveFooter(KeyHints):
             self.redraw_changed()
 
     def show_legend(self, entries: list[Line]) -> None:
-        """Draw these entries of the timeline's legend. Without any, draw the caption or the keys again."""
+        """Draw these entries of the timeline's legend. Without any, draw the keys again."""
         if entries != self._legend:
-            self._is_caption_raised &= bool(self._legend) or not entries
             self._legend = entries
             self.redraw_changed()
 
     def _fill_line(self, line: Line, width: int) -> None:
-        if self._caption is not None and self._is_caption_raised:
-            self._append_caption(line, self._caption, width)
-        elif self._legend:
+        if self._legend:
             self._append_legend(line, width)
-        elif self._offered_item and self._caption is None and has_key(self.app, BY_ID["why"]):
+        elif self._offered_item and has_key(self.app, BY_ID["why"]):
             self._append_history_offer(line, width)
         elif self._pane is not None:
             self._append_pane_keys(line, self._pane, width)
         elif self._breakpoint:
             self._append_breakpoint(line, width)
-        elif self._caption is None:
-            self._append_keys(line, width)
         else:
-            self._append_caption(line, self._caption, width)
+            self._append_keys(line, width)
 
     def _hints(self) -> list[Hint]:
         """Return the hints of the keys that are not hidden. The two keys for the speed share a label."""
@@ -162,21 +135,6 @@ class LiveFooter(KeyHints):
                 self._append_key(line, hint, GAP_CELLS)
             free -= hint.width
         line += [(" " * free, "plain"), *end]
-
-    def _append_caption(self, line: Line, caption: Caption, width: int) -> None:
-        sentence = _fit_caption(caption, width)
-        free = width - line_cells(sentence)
-        hints: list[Hint] = []
-        for action in self._actions:
-            if action.id in BESIDE_CAPTION and has_key(self.app, action):
-                label = "Keys" if action.id == "peel" else self._with_current_label(action).label
-                hint = Hint(displayed_key(self.app, action), action._replace(label=label))
-                if hint.width <= free:
-                    hints.append(hint)
-                    free -= hint.width
-        line += clickable(BY_ID["peel"].target, sentence)
-        line.append((" " * (free + GAP_CELLS), "plain"))
-        self._append_hints(line, hints)
 
     def _append_keys(self, line: Line, width: int) -> None:
         hints = self._hints_that_fit(width)
@@ -225,37 +183,6 @@ class LiveFooter(KeyHints):
         if action.id != "pause":
             return action
         return action._replace(label=RESUME if self._paused else action.label.ljust(len(RESUME)))
-
-
-def _fit_caption(caption: Caption, width: int) -> Line:
-    """Return the longest form of `caption` that fits in `width`. What has happened comes first, and stays longest."""
-    texts, watches = list(map(clean, caption.texts)), list(map(clean, caption.watch))
-    forms = [(text, watch) for text in (*texts, _first_sentence(texts[-1])) for watch in watches]
-    for text, watch in (*forms, *[(text, "") for text in texts if text]):
-        free = width - line_cells(_caption_line(caption, text, _first_sentence(watch)))
-        if free >= 0:
-            return _caption_line(caption, text, _leading_sentences(watch, cells(_first_sentence(watch)) + free))
-    if watches and not texts[-1]:
-        return _caption_line(caption, "", _leading_sentences(watches[-1], width - cells(f"{WATCH} ")))
-    return _caption_line(caption, _leading_sentences(texts[-1], width - cells(f"{caption.label} ")), "")
-
-
-def _first_sentence(text: str) -> str:
-    return _SENTENCE_END.split(text)[0]
-
-
-def _caption_line(caption: Caption, text: str, watch: str) -> Line:
-    pieces = [(caption.label, caption.ink), (text, "title"), (WATCH if watch else "", "warn!"), (watch, "title")]
-    shown = [(words, ink) for words, ink in pieces if words]
-    return [(f" {words}" if position else words, ink) for position, (words, ink) in enumerate(shown)]
-
-
-def _leading_sentences(text: str, width: int) -> str:
-    """Return as many sentences of `text` as fit in `width`. A long first sentence is cut after a word."""
-    sentences = _SENTENCE_END.split(text)
-    while len(sentences) > 1 and cells(" ".join(sentences)) > width:
-        sentences.pop()
-    return clip_words(" ".join(sentences), width)
 
 
 def _drop_labels(hints: list[Hint], width: int) -> list[Hint]:

@@ -39,7 +39,9 @@ from engine.base.viewdata.panes import Column
 from widgets.kit.pane import Pane
 
 TAB_TITLES = ("Main", "Agents", "Messages", "Metrics", "Events")
-FIXED_ROWS = 4  # header, status line, timeline and footer
+FIXED_ROWS = 3  # header, timeline and footer
+MIN_ROWS_FOR_TALL_STATUS_LINE = 32
+MIN_COLUMNS_FOR_STORY = 190  # at which a story's sentence fits in one row, beside a badge
 NOTICE_DURATION_S = 4.0
 MIN_COLUMNS_PER_SIDE = 90
 """Several main views are placed in a row if each gets this many columns. Otherwise they are stacked."""
@@ -72,6 +74,8 @@ class LayoutController:
         self.current = AGENTS
         """The number of the pane that has the focus, or that gets it back from a prompt or the timeline."""
         self.is_zoomed = False
+        self.tells_stories = False
+        """Whether a fault can start a story, for which the status line keeps a second row where there is room."""
         self.shows_all_parts = False
         """Whether side-by-side main views have room for all their parts."""
         self.main_view_size = (0, 0)
@@ -130,7 +134,10 @@ class LayoutController:
     def _place_panes(self, size: Size) -> Size:
         """Place the panes on a screen of `size`, and return the size of the main view."""
         terminal = size_class(*size, small=self._host.has_class("-narrow"))
-        area = Size(size.width, size.height - FIXED_ROWS)
+        is_tall = size.height >= MIN_ROWS_FOR_TALL_STATUS_LINE and size.width < MIN_COLUMNS_FOR_STORY
+        status_rows = 2 if is_tall and self.tells_stories and self._host.tutorial is None else 1
+        self._panes.status_line.styles.height = status_rows
+        area = Size(size.width, size.height - FIXED_ROWS - status_rows)
         if not self._saved_key[0] and is_tabbed(self._preset, terminal, area):
             self.current = MAIN_VIEW  # with room for one pane only, start with the main view
         if (self._saved_name, terminal) != self._saved_key:

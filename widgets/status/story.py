@@ -1,0 +1,38 @@
+"""A stop of a story in the status line, on one row or two."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from engine.base.viewdata.panes import ActiveFault
+from engine.base.viewdata.story_lines import StoryHeadline
+from widgets.kit.text import Line, cells, clean, clip_lines, line_cells, wrap
+from widgets.status.faults import badges_with_countdown, fault_badges
+
+GAP = 1  # cells before the number, and after the sentence
+
+
+def compose_story(
+    faults: Sequence[ActiveFault], stop: StoryHeadline, notice: Line, width: int, rows: int
+) -> list[Line]:
+    """Return up to `rows` lines with the badges and the longest text of `stop` that fits beside them.
+
+    If none does, the sentence takes the badges' place. The `notice` of a replay ends the last row if that has room.
+    """
+    label = f"{stop.label} " if stop.label else ""
+    texts = [clean(text).removeprefix(label) for text in stop.texts]
+    timed, named = badges_with_countdown(faults, width // 3), fault_badges(faults, width // 3, with_names=True)
+    forms = [(text, badges) for text in texts for badges in (timed or named, fault_badges(faults, width // 5))]
+    for text, badges in (*forms, (texts[-1], [])):
+        indent = line_cells(badges) + GAP + cells(label)
+        wrapped = wrap(text, width - indent - GAP)
+        if len(wrapped) <= rows:
+            break
+    first, *others = clip_lines(wrapped, max(1, rows), width - indent - GAP)
+    ink = "bad!" if stop.tone == "bad" else "title"
+    lines: list[Line] = [[*badges, (" " * GAP, "plain"), (label, "accent!"), (first, ink)]]
+    lines += [[(" " * indent, "plain"), (text, ink)] for text in others]
+    lines += [[] for _ in range(rows - len(lines))]
+    if notice and (free := width - line_cells(lines[-1]) - line_cells(notice)) >= GAP:
+        lines[-1] = [*lines[-1], (" " * free, "plain"), *notice]
+    return lines
