@@ -87,7 +87,8 @@ class Work(Struct, frozen=True):
             `rate_window`.
         harms: The counts of failed work and of frauds, the worst first, such as `Harm("request", "timed out", 3)`. The
             verdict on a fault compares them.
-        delay: The name of the distribution in `sim.meters` that has the seconds for which each unit has waited.
+        delay: The name of the distribution in `sim.meters` that has the seconds for which each unit has waited
+            since its arrival, including the time in a client's queue.
         forks: The latest forks, as `ChainFork`, if the work is the blocks of a chain.
         why_missed: The reason, as a clause, why work that a fault has prevented is not done later.
         fork_length: The blocks of the longest branch since the last common one, or 0 without a fork. If it is given,

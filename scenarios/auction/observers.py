@@ -14,6 +14,7 @@ from engine.simulation import Simulation
 from scenarios.auction import cluster, notes, task_stream
 from scenarios.auction.messages import COUNTED, UPKEEP, Call
 from scenarios.auction.params import AuctionParams
+from scenarios.auction.participant import Worker
 from scenarios.auction.task_stream import COMPACT_EVERY
 from scenarios.auction.trader import Trader
 from scenarios.common.key_events import is_milestone, is_notable
@@ -38,6 +39,12 @@ class AuctionObservers(Scenario):
             sim.meters.count("ended")
             sim.meters.count(f"tasks_{noted.data.became}")
             sim.meters.tick(noted.data.became, noted.time)
+
+    @hears(notes.Paid)
+    def count_faked_task(self, sim: Simulation, noted: Noted[notes.Paid]) -> None:
+        payee, task = sim.agents[noted.data.to], noted.data.task
+        if isinstance(payee, Worker) and task not in payee.delivered and sim.meters.count(f"faked {task}") == 1:
+            sim.meters.count("faked")
 
     @hears(notes.Ended)
     def discard_task_counters(self, sim: Simulation, noted: Noted[notes.Ended]) -> None:

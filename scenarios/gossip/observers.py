@@ -9,7 +9,7 @@ from engine.declarations.decorators import hears, one_of, sees
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from scenarios.gossip import cluster, notes, propagation
+from scenarios.gossip import cluster, notes, propagation, spread
 from scenarios.gossip.faults import is_false
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.membership import BAD_REPUTATION
@@ -27,7 +27,9 @@ class GossipObservers(Scenario):
 
     @hears(notes.Rumour)
     def follow_update(self, sim: Simulation, noted: Noted[notes.Rumour]) -> None:
-        propagation.follow_update(sim, Version(noted.data.key, noted.data.version, noted.agent))
+        version = Version(noted.data.key, noted.data.version, noted.agent)
+        propagation.follow_update(sim, version)
+        spread.start_timing(sim, version)
 
     @sees(Push, Answer, AnswerV2)
     def count_sent_updates(self, sim: Simulation, sender: int, message: Push | Answer) -> None:
@@ -42,7 +44,9 @@ class GossipObservers(Scenario):
     def count_receipt(self, sim: Simulation, noted: Noted[notes.Heard | notes.HeardCertificate]) -> None:
         agent = one_of(Gossiper, sim, noted.agent)
         key = noted.data.key
-        propagation.record_receipt(sim, noted, Version(key, noted.data.version, noted.data.origin))
+        version = Version(key, noted.data.version, noted.data.origin)
+        propagation.record_receipt(sim, noted, version)
+        spread.record_holder(sim, agent.id, version)
         if noted.data.origin != agent.id:
             sim.meters.count("deliveries")
             if sim.lifecycle.misbehaved and isinstance(noted.data, notes.Heard) and is_false(noted.data):
@@ -162,7 +166,6 @@ def _record_time_to_all(sim: Simulation, agent: int, tracked: Tracked) -> None:
     sim.meters.gauge("reached all at", sim.now)
     if not tracked.has_reached_all:
         tracked.has_reached_all = True
-        sim.meters.observe("time to all", seconds(duration))
         if tracked.is_superseded:
             sim.note(
                 agent, notes.AllHaveVersion(tracked.version.key, tracked.version.version, brief_duration(duration))

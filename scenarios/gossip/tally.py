@@ -75,6 +75,14 @@ class Tracked(Struct):
         return version == self.version
 
 
+class Spreading(Struct):
+    """A version that has not reached all live agents, and the agents that have it or a later one."""
+
+    version: Version
+    published_at: int
+    holders: set[int]
+
+
 class Tally(Struct):
     """All records of one run."""
 
@@ -82,6 +90,7 @@ class Tally(Struct):
     updates: dict[str, Update] = field(default_factory=dict)  # by key, oldest first, including fabricated ones
     tracked: list[Tracked] = field(default_factory=list)  # see `propagation.py`
     followed: int = 0  # the index in `tracked` of the version that the views follow
+    spreading: list[Spreading] = field(default_factory=list)  # see `spread.py`
     absent: set[int] = field(default_factory=set)  # agents that are down or have left
     discovered_by: Counter[int] = field(default_factory=Counter)  # new agent → how many have discovered it
     distrusted_by: Counter[int] = field(default_factory=Counter)  # agent → how many distrust it

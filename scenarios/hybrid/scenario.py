@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
+from engine.base.duration import seconds
 from engine.base.viewdata.main_view import MessageKind
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import durability, hears, liveness, metric, safety
@@ -10,6 +11,7 @@ from engine.declarations.partitions import ProposedPartition, first_half, runnin
 from engine.declarations.recent import Ratio
 from engine.declarations.theory import Theory, broken_premise
 from engine.declarations.work import LONGEST_EXPONENTIAL, Work
+from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.hybrid import cluster, headlines, notes, views
@@ -18,12 +20,13 @@ from scenarios.hybrid.committee import CommitteeNode
 from scenarios.hybrid.faults import MISBEHAVIOURS
 from scenarios.hybrid.gadget import GadgetNode
 from scenarios.hybrid.node import Node
+from scenarios.hybrid.notes import Finalised
 from scenarios.hybrid.params import HybridParams
 from scenarios.hybrid.protocol import PROTOCOL
 from scenarios.hybrid.tutorials import EXPERIMENTS
 from scenarios.pow.chain import BlockRecord
 from scenarios.pow.cluster import total_hash_power
-from scenarios.pow.forks import latest_forks
+from scenarios.pow.forks import found_at, latest_forks
 from scenarios.pow.invariants import MAX_WAIT_BLOCKS, count_harms
 from scenarios.pow.miner import Miner
 from scenarios.pow.notes import Adopted, Found
@@ -32,20 +35,32 @@ from scenarios.pow.scenario import ProofOfWork
 from scenarios.pow.theory import LOAD_COMMANDS, NEGLIGIBLE_DELAY
 
 
+def _mining_times(sim: Simulation, node: Node, last: BlockRecord) -> list[int]:
+    """Return when each block up to `last` was mined (µs), above the highest checkpoint that any node has finalized."""
+    count = max(0, last.height - sim.meters.value("highest finalized"))
+    return [found_at(sim, record) for record in node.tree.ancestors(last, count)]
+
+
+def _open_arrivals(sim: Simulation) -> list[int]:
+    node = cluster.canonical_node(sim)
+    return _mining_times(sim, node, node.tree.tip)
+
+
 def measure_work(sim: Simulation) -> Work:
     """Count the blocks that are finalized, and those that are not yet. One checkpoint takes several blocks."""
     params, node = sim.params, cluster.canonical_node(sim)
     waiting = 0 if sim.scenario.is_enough(sim) else node.tree.tip.height - node.final.height or None
     gap = (LONGEST_EXPONENTIAL + 2 * (params.min_finality_lag + params.checkpoint_every)) * params.interval
     harms, forks = count_harms(sim), latest_forks(sim)
-    return Work(
+    return TimedWork(
         "block",
         "finalized",
         node.final.height,
         waiting,
         gap,
         harms,
-        delay="finality delay",
+        delay="time to finality",
+        open_arrivals=_open_arrivals,
         forks=forks,
         hash_power=total_hash_power(sim),
     )
@@ -197,6 +212,14 @@ class Hybrid(ProofOfWork):
             ) > MAX_WAIT_BLOCKS:
                 return f"a transaction of {node.name} is unconfirmed after {waited} blocks"
         return super().paid(sim)
+
+    @hears(Finalised)
+    def time_finalized_blocks(self, sim: Simulation, noted: Noted[Finalised]) -> None:
+        """Record the time from the mining of each block until the first node finalizes it."""
+        node = nodes(sim)[noted.agent]
+        for mined in _mining_times(sim, node, node.final):
+            sim.meters.observe("time to finality", seconds(noted.time - mined))
+        sim.meters.count("highest finalized", max(0, node.final.height - sim.meters.value("highest finalized")))
 
     @hears(Found)
     def record_finality_time(self, sim: Simulation, noted: Noted[Found]) -> None:

@@ -42,6 +42,8 @@ class Workload(Struct):
 
     arrivals: int = 0  # not counting the tasks of commands
     waiting: dict[str, int] = {}  # the number of tasks that are not delegated yet, by skill; never 0
+    queued_at: dict[str, list[int]] = {}  # when each of those tasks arrived (µs), by skill
+    arrived_at: dict[int, int] = {}  # the same for each open order, by number
     orders: int = 0
     open: dict[str, Delegation] = {}  # by message id, oldest first
     windows: dict[int, list[str]] = {}  # each agent's message ids, from its oldest open one on
@@ -70,7 +72,7 @@ class Client(Agent):
             "fetch documents": "discovery timeout",
             "retry": "timeout of message {}",
         },
-        formats={"agent": "agent suspected", "time": "since", "duration": "timeout"},
+        formats={"agent": "agent suspected", "time": "since", "_: time": "queued_at arrived_at", "duration": "timeout"},
     )
 
     def __init__(self, params: InteropParams) -> None:
@@ -124,7 +126,7 @@ class Client(Agent):
         """Take on `count` new tasks that need `skill`."""
         self.ctx.note(notes.Submitted(count))
         self.look_for_agents()
-        self.enqueue(skill, count)
+        self.enqueue(skill, count, self.ctx.true_time)
 
     # Discovery
 
@@ -189,7 +191,8 @@ class Client(Agent):
 
     # Delegation
 
-    def enqueue(self, skill: str, count: int) -> None:
+    def enqueue(self, skill: str, count: int, arrived: int) -> None:
+        self.workload.queued_at.setdefault(skill, []).extend([arrived] * count)
         self.workload.waiting[skill] = self.workload.waiting.get(skill, 0) + count
         self.delegate_waiting()
 
@@ -210,6 +213,7 @@ class Client(Agent):
     def delegate(self, skill: str, agent: int) -> None:
         workload = self.workload
         workload.orders = number = workload.orders + 1
+        workload.arrived_at[number] = workload.queued_at[skill].pop(0)
         message_id = f"m{number}"
         message = a2a.UserMessage(message_id, (a2a.DataPart(a2a.Order(number, skill)),))
         workload.open[message_id] = delegation = Delegation(message, agent, self.ctx.true_time)
@@ -232,7 +236,7 @@ class Client(Agent):
         delegation = self.workload.open[message_id]
         if self.ctx.has_left(delegation.agent):
             self.close(delegation)
-            self.enqueue(delegation.order.skill, 1)
+            self.enqueue(delegation.order.skill, 1, self.workload.arrived_at.pop(delegation.order.number))
             return
         self.suspected.add(delegation.agent)
         note = notes.Polled if delegation.task_id else notes.Resent
@@ -297,10 +301,11 @@ class Client(Agent):
             self.close(delegation)
             order, duration = delegation.order.number, self.ctx.true_time - delegation.since
             self.ctx.note(notes.Completed(order, delegation.agent, delegation.task_id, delegation.result, duration))
+            del self.workload.arrived_at[order]
 
     def reassign(self, delegation: Delegation) -> None:
         order = delegation.order
         self.close(delegation)
         self.directory.withdraw(delegation.agent, order.skill)
         self.ctx.note(notes.Rejected(order.number, order.skill, delegation.agent))
-        self.enqueue(order.skill, 1)
+        self.enqueue(order.skill, 1, self.workload.arrived_at.pop(order.number))

@@ -10,6 +10,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import durability, liveness, safety
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
+from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.interop import notes
@@ -30,12 +31,26 @@ def client_of(sim: Simulation) -> Client:
     return client
 
 
+def _open_arrivals(sim: Simulation) -> list[int]:
+    workload = client_of(sim).workload
+    return [*workload.arrived_at.values(), *[time for times in workload.queued_at.values() for time in times]]
+
+
 def measure_work(sim: Simulation) -> Work:
     """Count the tasks whose result the client has, and those that it waits for."""
     params, workload = sim.params, client_of(sim).workload
     waiting = len(workload.open) + sum(workload.waiting.values())
     gap, harms = 4 * params.calls * params.work, (Harm("execution", "repeated", sim.meters.value("repeats")),)
-    return Work("task", "completed", sim.meters.value("completed"), waiting, gap, harms, delay="latency")
+    return TimedWork(
+        "task",
+        "completed",
+        sim.meters.value("completed"),
+        waiting,
+        gap,
+        harms,
+        delay="since arrival",
+        open_arrivals=_open_arrivals,
+    )
 
 
 class InteropInvariants(InteropMetrics):

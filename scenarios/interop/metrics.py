@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from engine.base.duration import SECOND
-from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.decorators import counter, hears, metric, one_of, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.interop import notes
 from scenarios.interop.a2a_server import RETAINED
+from scenarios.interop.client import Client
 from scenarios.interop.params import MAX_CALLS, InteropParams
 
 TRACKED_PER_AGENT = 2 * RETAINED  # orders whose executions are counted; more than the servers remember
@@ -39,6 +40,8 @@ class InteropMetrics(Scenario):
         meters, agent = sim.meters, noted.data.agent
         meters.count("completed")
         meters.observe("latency", noted.data.duration / SECOND)
+        arrived = one_of(Client, sim, noted.agent).workload.arrived_at[noted.data.order]
+        meters.observe("since arrival", (noted.time - arrived) / SECOND)
         first_results = meters.tables.setdefault("first results", {})
         if agent not in first_results and len(first_results) < MAX_FIRST_RESULTS:
             first_results[agent] = ()

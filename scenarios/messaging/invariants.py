@@ -13,6 +13,7 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.protocols.sequences import Numbers
 from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.messaging import messages, notes, outstanding
@@ -27,6 +28,11 @@ CHECKED_REQUESTS = 1_000  # the latest requests, whose responders are remembered
 TRANSLATED_ORDERS = frozenset(
     " + ".join(f"{product} x{quantity}" for quantity, product in map(str.split, order.split(", "))) for order in ORDERS
 )
+
+
+def _open_arrivals(sim: Simulation) -> list[int]:
+    """With at-most-once delivery, a message without an outcome may be lost, so it does not wait."""
+    return [] if sim.params.delivery == "at-most-once" else outstanding.send_times(sim)
 
 
 def measure_work(sim: Simulation) -> Work:
@@ -46,7 +52,9 @@ def measure_work(sim: Simulation) -> Work:
         Harm("message", "expired", count("expired")),
         Harm("duplicate", "delivered", count("duplicate")),
     )
-    return Work("message", "delivered", count("delivered"), waiting, gap, harms, delay="latency")
+    return TimedWork(
+        "message", "delivered", count("delivered"), waiting, gap, harms, delay="latency", open_arrivals=_open_arrivals
+    )
 
 
 class MessagingInvariants(Scenario):

@@ -40,6 +40,11 @@ def count_outstanding(sim: Simulation) -> int:
     return len(_outstanding_messages(sim))
 
 
+def send_times(sim: Simulation) -> list[int]:
+    """Return the time (µs) at which each message without an outcome was sent."""
+    return list(_outstanding_messages(sim).values())
+
+
 def describe_forgotten(sim: Simulation) -> str:
     """Describe the messages that no agent stores any more or, failing that, the overdue ones. Return "" if none."""
     outstanding = _outstanding_messages(sim)

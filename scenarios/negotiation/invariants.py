@@ -12,6 +12,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import durability, liveness, one_of, safety
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.negotiation import notes
@@ -26,6 +27,11 @@ OVERDUE_FACTOR = 10  # an endless run reports a job that takes this many times a
 SHARE_TOLERANCE = 1e-9
 
 
+def _open_arrivals(sim: Simulation) -> list[int]:
+    requested = sim.meters.tables.get("requested at", {})
+    return [requested[one.id][0] for one in sim.alive(Process) if one.pending is not None and one.id in requested]
+
+
 def measure_work(sim: Simulation) -> Work | None:
     """Count the jobs, meals or deals. Processes with fixed demands complete nothing."""
     params, done = sim.params, sim.meters.value("finished")
@@ -36,7 +42,9 @@ def measure_work(sim: Simulation) -> Work | None:
     waiting = sum([process.job is not None for process in sim.alive(Process)])
     noun, count = "job" if params.mode == "resources" else "meal", sim.meters.value
     harms = (Harm(noun, "aborted", count("victim")), Harm("lease", "expired", count("lease-expired")))
-    return Work(noun, "finished", done, waiting, 10 * params.hold, harms, delay="waiting")
+    return TimedWork(
+        noun, "finished", done, waiting, 10 * params.hold, harms, delay="waiting", open_arrivals=_open_arrivals
+    )
 
 
 class NegotiationInvariants(NegotiationMetrics):

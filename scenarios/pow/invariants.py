@@ -29,6 +29,7 @@ from scenarios.pow.forks import fork_length, latest_forks
 from scenarios.pow.metrics import BLOCK_INTERVAL, REVERTED_BLOCKS
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
+from scenarios.pow.propagation import open_deliveries
 from scenarios.pow.tree import BlockTree
 
 MAX_WAIT_BLOCKS = 20  # a funded transaction must be mined within this many blocks, unless they are full
@@ -54,6 +55,7 @@ def measure_work(sim: Simulation) -> Work:
         fork_length=length,
         hash_power=total_hash_power(sim),
         interval=BLOCK_INTERVAL,
+        open_arrivals=open_deliveries,
     )
 
 

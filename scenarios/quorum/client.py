@@ -84,7 +84,7 @@ class Client(Agent):
         },
         formats={
             "agent": "writer replicas suspected",
-            "time": "timestamp written_at started",
+            "time": "timestamp written_at started arrivals",
         },
     )
 
@@ -96,6 +96,7 @@ class Client(Agent):
         self.contexts: dict[str, CausalContext] = {}
         self.generated = 0
         self.queue: list[Call] = []
+        self.arrivals: list[int] = []  # when the running operation and each queued one arrived, in µs
         self.operation: Operation | None = None
         self.last_call: Call | None = None
         self.last_result: Versions | None = None  # None after a timeout
@@ -139,6 +140,7 @@ class Client(Agent):
     def submit(self, call: Call) -> None:
         """Run `call` after the calls that were submitted before it."""
         self.queue.append(call)
+        self.arrivals.append(self.ctx.true_time)
         self._start_next()
 
     def _start_next(self) -> None:
@@ -155,6 +157,7 @@ class Client(Agent):
         """Start a random operation on a random key."""
         params, rng = self._params, self.rng
         self.generated += 1
+        self.arrivals.append(self.ctx.true_time)
         key = f"k{1 + rng.below(params.keys)}"
         if not rng.chance(params.write_share):
             self._start(Call("get", key))
@@ -248,10 +251,12 @@ class Client(Agent):
             value, written_at = (versions[-1].value, versions[-1].written_at) if versions else (None, None)
             self.ctx.returned(operation.number, value, written_at)
             self.ctx.note(notes.Got(call.key, versions, latency))
+        del self.arrivals[:1]
         self._start_next()
 
     def _abandon(self, operation: Operation) -> None:
         self.operation = None
+        del self.arrivals[:1]
         if operation.is_writing:  # Nothing undoes the write at the replicas that it has reached.
             self.ctx.gave_up(operation.number)
         else:

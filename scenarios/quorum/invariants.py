@@ -13,6 +13,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import durability, liveness, safety
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
+from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.quorum import notes
@@ -64,10 +65,14 @@ def _missing_copies(sim: Simulation, key: str, versions: Versions, needed: int) 
     return ""
 
 
+def _open_arrivals(sim: Simulation) -> list[int]:
+    return [time for client in sim.alive(Client) for time in client.arrivals]
+
+
 def measure_work(sim: Simulation) -> Work:
     """Count the operations that reached a quorum. A client whose operation times out has work until its load ends."""
     params, clients = sim.params, sim.alive(Client)
-    waiting = sum([client.operation is not None for client in clients])
+    waiting = sum([len(client.arrivals) for client in clients])
     has_work = any(client.has_work for client in clients)
     gap = LONGEST_EXPONENTIAL / params.rate if params.rate else 0
     done = sim.meters.value("reads") + sim.meters.value("writes")
@@ -75,7 +80,16 @@ def measure_work(sim: Simulation) -> Work:
         Harm("stale read", "returned", sim.meters.value("stale-read")),
         Harm("operation", "timed out", sim.meters.value("timed-out")),
     )
-    return Work("operation", "completed", done, waiting or (None if has_work else 0), gap, harms, delay="latency")
+    return TimedWork(
+        "operation",
+        "completed",
+        done,
+        waiting or (None if has_work else 0),
+        gap,
+        harms,
+        delay="since arrival",
+        open_arrivals=_open_arrivals,
+    )
 
 
 class QuorumInvariants(QuorumMetrics):

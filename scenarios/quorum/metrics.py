@@ -9,13 +9,14 @@ from __future__ import annotations
 from bisect import bisect_right
 
 from engine.base.duration import SECOND, seconds
-from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.decorators import counter, hears, metric, one_of, percentile
 from engine.declarations.describe import kind_of_type
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.quorum import notes
+from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring, divergent_keys
 from scenarios.quorum.node import Node
 from scenarios.quorum.params import QuorumParams
@@ -84,7 +85,7 @@ class QuorumMetrics(Scenario):
     def count_read(self, sim: Simulation, noted: Noted[notes.Got]) -> None:
         got, meters = noted.data, sim.meters
         meters.count("reads")
-        self._count_completion(sim, got.latency)
+        self._count_completion(sim, noted.agent, got.latency)
         if expected := _table(sim, "expected").pop(noted.agent):
             seen = got.versions[-1].written_at if got.versions else self._last_expired_delete(sim, got.key)
             missed = len(expected) - bisect_right(expected, seen)
@@ -107,7 +108,7 @@ class QuorumMetrics(Scenario):
             sim.meters.count("deletes")
             deleted = _table(sim, "deleted")
             deleted[position] = max(deleted.get(position, ()), (noted.data.version.written_at,))
-        self._count_completion(sim, noted.data.latency)
+        self._count_completion(sim, noted.agent, noted.data.latency)
         acknowledged = _table(sim, "acknowledged")
         times = sorted([*acknowledged.get(position, ()), noted.data.version.written_at])
         acknowledged[position] = tuple(times[-MAX_STALENESS:])
@@ -117,7 +118,8 @@ class QuorumMetrics(Scenario):
         sim.meters.count("failed gets" if noted.data.call == "get" else "failed writes")
         sim.meters.gauge("active at", sim.now)
 
-    def _count_completion(self, sim: Simulation, latency: int) -> None:
+    def _count_completion(self, sim: Simulation, client: int, latency: int) -> None:
+        sim.meters.observe("since arrival", seconds(sim.now - one_of(Client, sim, client).arrivals[0]))
         sim.meters.observe("latency", seconds(latency))
         sim.meters.gauge("active at", sim.now)
 

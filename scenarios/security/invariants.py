@@ -40,7 +40,7 @@ def measure_work(sim: Simulation) -> Work:
         done = sum([party.is_done for party in parties])
         return Work("party", "finished", done, len(parties) - done, harms=frauds)
     clients, denied = sim.alive(Client), count("denied tasks")
-    waiting = sum([client.task is not None for client in clients])
+    waiting = sum([(client.task is not None) + len(client.queue) for client in clients])
     has_load = any(client.generates for client in clients)
     gap = LONGEST_EXPONENTIAL / sim.params.rate if has_load else 0
     harms = (*frauds, Harm("task", "denied", denied))

@@ -22,6 +22,7 @@ from engine.declarations.decorators import durability, liveness, safety
 from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
+from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.streams import accounting, cluster, notes
@@ -42,6 +43,20 @@ def _is_fully_replicated(sim: Simulation, noted: Noted) -> bool:
     return sim.params.acks == "all" and not sim.params.unclean_election and not sim.lifecycle.misbehaved
 
 
+def _open_arrivals(sim: Simulation) -> list[int]:
+    """Return when each unconsumed command in the orchestrator's outbox or in an input partition was created."""
+    producer = cluster.orchestrator(sim).producer
+    records = [record for queue in producer.queues.values() for record in queue]
+    records += [record for batch in producer.in_flight.values() for record in batch.request.records]
+    for partition in cluster.config_of(sim).input_partitions:
+        for batch in reversed(cluster.leader_log(sim, partition).batches):
+            if all(accounting.has_reached(sim, record.id, "consumed") for record in batch.records):
+                break  # a partition is consumed in order
+            records += batch.records
+    created = {record.id: record.created for record in records}
+    return [time for command, time in created.items() if not accounting.has_reached(sim, command, "consumed")]
+
+
 def measure_work(sim: Simulation) -> Work:
     """Count the commands that were consumed and not dead-lettered, and those that were produced and still can be."""
     count = sim.meters.value
@@ -54,7 +69,16 @@ def measure_work(sim: Simulation) -> Work:
         Harm("command", "processed again", count("duplicates")),
     )
     gap = LONGEST_EXPONENTIAL * sim.params.process_time
-    return Work("command", "processed", count("consumed") - dead_letters, waiting, gap, harms, delay="latency")
+    return TimedWork(
+        "command",
+        "processed",
+        count("consumed") - dead_letters,
+        waiting,
+        gap,
+        harms,
+        delay="latency",
+        open_arrivals=_open_arrivals,
+    )
 
 
 class StreamsInvariants(Scenario):

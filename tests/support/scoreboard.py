@@ -8,7 +8,7 @@ from scenarios.guides import scoreboard_of
 
 def summary_of(sim, snapshot=None, controls=None):
     """Return the summary of `sim`. The `controls` of its `snapshot` must have caught up."""
-    control = controls.current if snapshot and snapshot.is_present else None
+    control = controls.current if snapshot and controls.has_caught_up else None
     declared, metrics = scoreboard_of(type(sim.scenario)), sim.declared.metric_views(sim)
     return scoreboard_view(sim, declared, metrics, snapshot, control and control.history.sim)
 
@@ -25,5 +25,5 @@ def summarize(history, seconds):
 
 
 def row_values(summary):
-    """Return the longest value of the run and that of the control, by the longest label of each row."""
-    return {row.labels[0]: (row.own[0], row.normal) for row in summary.rows}
+    """Return the values in both columns, by the longest label of each row."""
+    return {row.labels[0]: (row.own, row.other) for row in summary.rows}

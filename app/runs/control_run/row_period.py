@@ -2,116 +2,127 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from app.runs.control_run.faults import name_faults
-from app.runs.control_run.recovery import NOTICEABLE
-from app.runs.control_run.snapshot import MIN_TOLD_DELAY_RATIO, RecoverySnapshot
+from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import NEVER, SECOND, format_moment
-from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.formatting import NO_FAULT, WITHOUT
 from engine.declarations.work import Work
-from engine.runtime.observers.work_trail import HarmKind, WorkPoint, point_of
+from engine.runtime.observers.work_trail import HarmKind, Latency, WorkPoint, mean_latency, point_of
 from engine.simulation import Simulation
 
-MIN_STEPS_AFTER_RECOVERY = 3  # before the rows leave out the time of the harm
+LATEST_STEPS = 3  # that show the present latency
+THIS_RUN, SINCE_START = "this run", "whole run"
 
 _BEFORE_RUN = WorkPoint({}, *[0] * (len(WorkPoint._fields) - 1))
 
 
 class WorkTally(NamedTuple):
-    """The readings of one run at the start and at the end of a period."""
+    """The readings of one run at both ends of a period, and the longest delay (µs) that was observed between them."""
 
     first: WorkPoint
     last: WorkPoint
+    longest_delay: int
 
     @property
     def done(self) -> int:
         return max(0, self.last.done - self.first.done)  # a reorg can shorten a chain
 
     @property
-    def delay_count(self) -> int:
-        return self.last.wait_count - self.first.wait_count
+    def mean_latency(self) -> Latency | None:
+        return mean_latency(self.first, self.last)
 
     @property
-    def mean_delay(self) -> float | None:
-        """The mean delay in seconds; None if none was measured."""
-        count = self.delay_count
-        return (self.last.wait_total - self.first.wait_total) / count / SECOND if count > 0 else None
+    def worst_latency(self) -> Latency | None:
+        if self.last.longest_open > self.longest_delay:
+            return Latency(self.last.longest_open, is_lower_bound=True)
+        return Latency(self.longest_delay) if self.last.delay_count > self.first.delay_count else None
 
     def harms(self, kind: HarmKind) -> int:
         return self.last.harms.get(kind, 0) - self.first.harms.get(kind, 0)
 
 
 class RowPeriod(NamedTuple):
-    """The time that the rows cover, from `start` to `end` (µs), and what the runs did in it."""
+    """The `labels` of the time that the rows cover, the titles of the two `columns`, and the tally of each.
+
+    The `other` column has the control run if the period is `compared`, and otherwise the whole run.
+    """
 
     labels: tuple[str, ...]
-    start: int
-    end: int
+    columns: tuple[str, str]
     own: WorkTally
-    normal: WorkTally | None = None
-    has_past_harm: bool = False
-    """Whether it includes a harm from which the run has recovered."""
-    before: WorkTally | None = None
-    """The readings of the window before a recent fault, if the period is not compared with the control."""
+    other: WorkTally
+    compared: RecoverySnapshot | None = None
+    is_window: bool = False
+    """Whether the first column covers the recent window of the metrics."""
 
-    @property
-    def has_far_longer_mean(self) -> bool:
-        """Whether the mean delay of several units is far longer than the control's."""
-        own, normal = self.own.mean_delay, self.normal and self.normal.mean_delay
-        return bool(own and normal and self.own.delay_count >= NOTICEABLE and own > MIN_TOLD_DELAY_RATIO * normal)
+
+def control_label(snapshot: RecoverySnapshot) -> str:
+    """Return the name of the control run, which may include earlier faults."""
+    return NO_FAULT if snapshot.faults.is_first else f"{WITHOUT} it"
 
 
 def period_of(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None) -> RowPeriod:
     """Return the time since the fault while the runs are compared, and otherwise the recent window.
 
-    Soon after a recovery, the period starts there, so that no row shows the harm as if it lasted.
+    Soon after a recovery, the window starts there, so that it shows whether the run is normal again.
     """
-    period = _choose_period(sim, work, snapshot)
-    return period._replace(before=_before_faults(sim, snapshot)) if snapshot and not period.normal else period
-
-
-def _choose_period(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None) -> RowPeriod:
-    recent = sim.meters.window_start(sim.now)
+    start, step = sim.meters.window_start(sim.now), sim.meters.step
     if snapshot is None:
-        return _recent_period(sim, work, recent)
+        return _recent_period(sim, work, start)
     recovery = snapshot.recovery
-    if snapshot.state == "recovered":
-        end = min(recovery.ended, snapshot.time if recovery.is_final else NEVER)
-        start = (end // snapshot.step + 1) * snapshot.step  # that of the next step
-        if start < recent:
-            return _recent_period(sim, work, recent)
-        if sim.now - start >= MIN_STEPS_AFTER_RECOVERY * snapshot.step:
-            period = _recent_period(sim, work, start)
-            if period.own.done:
-                return period._replace(labels=(f"{period.labels[0]}, after the recovery", *period.labels))
-        return _compared_period(snapshot)._replace(has_past_harm=True)
-    return _recent_period(sim, work, recent) if recovery.is_final else _compared_period(snapshot)
-
-
-def _before_faults(sim: Simulation, snapshot: RecoverySnapshot) -> WorkTally:
-    """Return what the run did in the window before the first fault of `snapshot`."""
-    last = snapshot.states[0].reading
-    return WorkTally(sim.fault_log.trail.at(last.time - sim.meters.window) or _BEFORE_RUN, last.own)
+    if snapshot.state != "recovered":
+        return _recent_period(sim, work, start) if recovery.is_final else _compared_period(snapshot)
+    end = min(recovery.ended, snapshot.reached_all_at, snapshot.time if recovery.is_final else NEVER)
+    start = max(start, (end // step + 1) * step)
+    return _recent_period(sim, work, start) if sim.now - start >= step else _compared_period(snapshot)
 
 
 def _recent_period(sim: Simulation, work: Work, start: int) -> RowPeriod:
     """Return the period of the run alone from `start` (µs), at which a step starts."""
-    first = (sim.fault_log.trail.at(start - 1) if start else None) or _BEFORE_RUN
-    label = f"last {format_metric((sim.now - start) / SECOND)} s" if start else "since the start"
-    return RowPeriod((label,), start, sim.now, WorkTally(first, point_of(sim, work)))
+    meters, trail, now = sim.meters, sim.fault_log.trail, point_of(sim, work)
+    first = (trail.at(start - 1) if start else None) or _BEFORE_RUN
+    longest = max(
+        [now.longest_delay, *[delay for time, delay in trail.column("longest_delay", start) if time >= start]]
+    )
+    delays = meters.distributions.get(work.spread_time or work.delay)
+    whole = WorkTally(_BEFORE_RUN, now, round(min(delays.highest * SECOND, NEVER)) if delays else 0)
+    is_window = start == meters.window_start(sim.now)
+    title = f"last {meters.window / SECOND:,.6g} s" if is_window else f"since {format_moment(start).removeprefix('t=')}"
+    return RowPeriod((), (title, SINCE_START), WorkTally(first, now, longest), whole, is_window=is_window)
 
 
 def _compared_period(snapshot: RecoverySnapshot) -> RowPeriod:
     recovery = snapshot.recovery
-    base, reading = recovery.base, recovery.reading
-    start, end = format_moment(base.time), format_moment(reading.time)
-    labels: tuple[str, ...] = (f"since {start}", f"since {start.removeprefix('t=')}")
+    start, end = format_moment(recovery.base.time), format_moment(snapshot.time)
+    labels: tuple[str, ...] = (f"since {start}",)
     if not snapshot.is_present:
         labels = f"from {start} to {end}", f"{start} to {end}", f"until {end}"
     elif not recovery.base_index and len(snapshot.faults.commands) == 1:
-        fault, bare = name_faults(snapshot.spans), name_faults(snapshot.spans, article="")
-        labels = f"since {fault} at {start}", f"since {bare} at {start}", f"since {fault}", *labels
-    return RowPeriod(
-        labels, base.time, reading.time, WorkTally(base.own, reading.own), WorkTally(base.normal, reading.normal)
-    )
+        fault = name_faults(snapshot.spans)
+        labels = f"since {fault} at {start}", f"since {fault}", *labels
+    between = [state.reading for state in snapshot.states[recovery.base_index + 1 :]]
+    readings = [recovery.base, *[one for one in between if one.time < snapshot.time], recovery.reading]
+    own, normal = _tally([one.own for one in readings]), _tally([one.normal for one in readings])
+    return RowPeriod(labels, (THIS_RUN, control_label(snapshot)), own, normal, snapshot)
+
+
+def _tally(points: Sequence[WorkPoint]) -> WorkTally:
+    """Return the tally of consecutive readings.
+
+    A fault starts within a step. If the step's longest delay precedes it, the mean of the rest stands in for that.
+    """
+    first, second, *_ = points
+    count, longest = second.delay_count - first.delay_count, second.longest_delay
+    if longest == first.longest_delay:
+        longest = (second.delay_total - first.delay_total) // count if count else 0
+    return WorkTally(first, points[-1], max([longest, *[point.longest_delay for point in points[2:]]]))
+
+
+def present_latency(snapshot: RecoverySnapshot) -> Latency | None:
+    """Return the run's mean latency in the last few steps of the comparison."""
+    recovery = snapshot.recovery
+    earlier = snapshot.states[max(recovery.base_index, len(snapshot.states) - 1 - LATEST_STEPS)]
+    return mean_latency(earlier.reading.own, recovery.reading.own)
