@@ -63,7 +63,7 @@ KEYWORDS = {
     "restart": "recover reboot revive bring back",
     "heal": "repair reconnect fix network",
     "next-fault": "suggest suggestion",
-    "metrics": "chart graph plot statistics throughput",
+    "metrics": "chart graph plot statistics throughput theory published worst mean",
     "story": "log history",
     "why": "cause causal explain happened",
     "zoom": "enlarge bigger larger maximize full screen fullscreen",
