@@ -119,7 +119,7 @@ class CentralSide(Scheduling):
         **dict.fromkeys(METRICS, ""),
         **Scheduling.metric_labels,
         "reassigned": "reassigned",
-        "top_messages": "top messages",
+        "top_messages": "messages at the top",
     }
 
     def begin(self, sim: Simulation) -> None:
@@ -146,7 +146,7 @@ class HierarchySide(Hierarchy):
     metric_labels: ClassVar[Mapping[str, str]] = {
         **dict.fromkeys(METRICS, ""),
         **Hierarchy.metric_labels,
-        "top_messages": "top messages",
+        "top_messages": "messages at the top",
     }
 
     def begin(self, sim: Simulation) -> None:

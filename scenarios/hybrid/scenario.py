@@ -111,11 +111,11 @@ class Hybrid(ProofOfWork):
     }
     metric_labels: ClassVar[Mapping[str, str]] = {
         "finalised_height": "finalized",
-        "justified_height": "justified",
+        "justified_height": "justified height",
         "finality_delay": "mean lag",
-        "height": "height",
+        "height": "chain height",
         "conflicting": "conflicts",
-        "slashable": "slashable",
+        "slashable": "slashable stake",
         "reorgs": "reorgs",
         **ProofOfWork.metric_labels,
     }

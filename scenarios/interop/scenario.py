@@ -94,7 +94,7 @@ class Interop(InteropInvariants):
         "completed": "tasks done",
         "tool_calls": "tool calls",
         "tool_executions": "executions",
-        "executions_per_call": "per call",
+        "executions_per_call": "executions/call",
         "tasks": "tasks",
         "repeated_executions": "repeated",
         "retries": "retries",

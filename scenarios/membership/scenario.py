@@ -107,13 +107,13 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
         "served": "requests done",
         "failed_requests": "failed",
         "false_positives": "false deaths",
-        "detection_periods": "detection",
+        "detection_periods": "periods to detect",
         "suspicions": "suspicions",
         "messages_per_member_per_period": "messages/period",
-        "predictions": "predictions",
-        "predictions_correct": "correct",
+        "predictions": "crashes predicted",
+        "predictions_correct": "predicted correctly",
         "refutations": "refutations",
-        "removal_periods": "removal",
+        "removal_periods": "periods to remove",
         "false_positive_rate": "false rate",
     }
 

@@ -220,6 +220,7 @@ class Client(Agent):
         self.last_call, self.last_result = call, None
         self._last_failure = request.message.request
         self.ctx.note(notes.TimedOut(call.name, call.key, len(request.replies), needed))
+        del self.arrivals[:1]
         self._start_next()
 
     def _write(self, operation: Operation, read: Request) -> None:
@@ -256,7 +257,6 @@ class Client(Agent):
 
     def _abandon(self, operation: Operation) -> None:
         self.operation = None
-        del self.arrivals[:1]
         if operation.is_writing:  # Nothing undoes the write at the replicas that it has reached.
             self.ctx.gave_up(operation.number)
         else:

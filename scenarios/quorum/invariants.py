@@ -88,6 +88,7 @@ def measure_work(sim: Simulation) -> Work:
         gap,
         harms,
         delay="since arrival",
+        interval="latency",
         open_arrivals=_open_arrivals,
     )
 

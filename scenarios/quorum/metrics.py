@@ -69,6 +69,11 @@ def _is_superseded_somewhere(sim: Simulation, key: str, version: Version) -> boo
     )
 
 
+def _observe_time_since_arrival(sim: Simulation, client: int) -> None:
+    """Record how long the operation of `client` has taken. One that times out counts too."""
+    sim.meters.observe("since arrival", seconds(sim.now - one_of(Client, sim, client).arrivals[0]))
+
+
 class QuorumMetrics(Scenario):
     """The part of the scenario that measures a run."""
 
@@ -115,11 +120,12 @@ class QuorumMetrics(Scenario):
 
     @hears(notes.TimedOut)
     def count_failure(self, sim: Simulation, noted: Noted[notes.TimedOut]) -> None:
+        _observe_time_since_arrival(sim, noted.agent)
         sim.meters.count("failed gets" if noted.data.call == "get" else "failed writes")
         sim.meters.gauge("active at", sim.now)
 
     def _count_completion(self, sim: Simulation, client: int, latency: int) -> None:
-        sim.meters.observe("since arrival", seconds(sim.now - one_of(Client, sim, client).arrivals[0]))
+        _observe_time_since_arrival(sim, client)
         sim.meters.observe("latency", seconds(latency))
         sim.meters.gauge("active at", sim.now)
 
@@ -183,7 +189,11 @@ class QuorumMetrics(Scenario):
     repaired = counter(notes.Repaired, "updates of a replica's key by read repair or anti-entropy")
     resurrected = counter(notes.Resurrected, "deletes that were undone because their tombstones had been purged")
     unavailable = counter(notes.TimedOut, "gets, puts and deletes that timed out without a quorum")
-    latency_p95 = percentile("latency", 0.95, "95th percentile of the duration of the operations that succeeded")
+    latency_p95 = percentile(
+        "latency",
+        0.95,
+        "95th percentile of the time from starting an operation to its success, without its time in the client's queue",
+    )
     writes = counter("writes", "puts and deletes that were acknowledged")
     deletes = counter("deletes", "deletes that were acknowledged")
     handoffs = counter(notes.HandedOff, "hinted or moved keys that were delivered to their replicas")

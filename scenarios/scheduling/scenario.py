@@ -83,7 +83,7 @@ class Scheduling(SchedulingInvariants):
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "done": "done",
-        "missed_deadlines": "missed",
+        "missed_deadlines": "deadlines missed",
         "makespan": "makespan",
         "cost": "cost",
         "utilisation": "utilization",

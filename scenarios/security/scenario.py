@@ -88,9 +88,9 @@ class Security(SecurityMetrics, SecurityInvariants):
     phases = "handshake", "call", "response"
     metric_labels: ClassVar[Mapping[str, str]] = {
         "attacks": "attacks",
-        "read_by_adversary": "read",
-        "forged_accepted": "forgeries won",
-        "replays_accepted": "replays won",
+        "read_by_adversary": "read by adversary",
+        "forged_accepted": "forgeries accepted",
+        "replays_accepted": "replays accepted",
         "denied": "denied",
         "audit_gaps": "audit gaps",
         "audit_alarms": "audit alarms",

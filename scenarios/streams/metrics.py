@@ -42,8 +42,8 @@ class StreamsMetrics(Scenario):
     metric_labels: ClassVar[Mapping[str, str]] = {
         "lag": "lag",
         "throughput": "throughput",
-        "partitions_moved": "moved",
-        "lost": "lost",
+        "partitions_moved": "partitions moved",
+        "lost": "records lost",
         "duplicates": "duplicates",
         "rebalances": "rebalances",
         "latency_p95": "latency p95",

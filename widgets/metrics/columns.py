@@ -9,7 +9,7 @@ from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN
 from engine.base.viewdata.panes import MetricView
 from widgets.kit.text import cells, clean
 from widgets.metrics.pairs import DIVIDER
-from widgets.metrics.values import MAX_SYMBOL_LENGTH, full_label, with_unit
+from widgets.metrics.values import MAX_SYMBOL_LENGTH, full_label, theory_texts, with_unit
 
 THEORY = " theory "
 MIN_TEXT_WIDTH = 14  # cells for a label and its value
@@ -62,7 +62,7 @@ def needed_columns(metrics: tuple[MetricView, ...]) -> Widths:
         short_text=short_text,
         rival=widest([with_unit(metric, metric.rival) for metric in metrics], MAX_VALUE_WIDTH),
         unit=widest([clean(metric.unit) for metric in metrics if len(metric.unit) > MAX_SYMBOL_LENGTH], MAX_UNIT_WIDTH),
-        theory=widest([clean(metric.theory) for metric in metrics], MAX_SPARKLINE_WIDTH),
+        theory=widest([text for metric in metrics for text in theory_texts(metric)], MAX_SPARKLINE_WIDTH),
         whole_run=has_whole_run * (len(WHOLE_RUN) + 2 + COLUMN_STEP),
         control=CONTROL_WIDTH * any(metric.control for metric in metrics),
     )

@@ -29,7 +29,15 @@ from widgets.metrics.columns import (
 from widgets.metrics.notes import luck_caveat, window_titles
 from widgets.metrics.pairs import DIVIDER, Pair, PairForms, control_forms, differ_widely, pair_forms
 from widgets.metrics.sparkline import sparkline, two_sparklines
-from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, period_mark, value_forms, with_unit
+from widgets.metrics.values import (
+    MIN_LABEL_WIDTH,
+    full_label,
+    long_unit,
+    period_mark,
+    theory_texts,
+    value_forms,
+    with_unit,
+)
 
 MIN_PLOT_HEIGHT, MIN_PLOT_WIDTH = 3, 20  # a title and two lines
 
@@ -189,8 +197,8 @@ class MetricTable(LineList):
         if widths.whole_run:
             whole_run = "" if metric.whole_run == NO_VALUE else with_unit(metric, metric.whole_run)
             line.append((fit(f" {WHOLE_RUN} {whole_run}" if whole_run else "", widths.whole_run), "dim"))
-        if widths.theory and metric.theory:
-            line.append((THEORY + fit(clean(metric.theory), widths.theory), "dim"))
+        if widths.theory and (texts := theory_texts(metric)):
+            line.append((THEORY + fit(_fitting(texts, widths.theory), widths.theory), "dim"))
         return line
 
     def _draw_sparkline(self, metric: MetricView) -> Line:

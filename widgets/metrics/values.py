@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from math import isfinite
+
 from engine.base.viewdata.formatting import NO_VALUE, WHOLE_RUN
 from engine.base.viewdata.panes import MetricView
 from widgets.kit.digits import with_fewer_digits
@@ -50,3 +52,10 @@ def append_unit(value: str, unit: str) -> str:
         return value
     gap = " " if len(unit) > 1 and unit.isalpha() else ""
     return f"{value}{gap}{unit}"
+
+
+def theory_texts(metric: MetricView) -> tuple[str, ...]:
+    """Return the theoretical value, or else that the run has left its conditions, longest first; empty without one."""
+    if metric.theory:
+        return (clean(metric.theory),)
+    return ("no longer applies", "n/a") if any(map(isfinite, metric.theory_series)) else ()
