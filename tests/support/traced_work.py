@@ -6,7 +6,7 @@ demos under crashes, partitions, loss and latency. Times are in µs.
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from copy import copy
 from itertools import pairwise
@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from engine.base.commands.vocabulary import Partition
 from engine.base.duration import SECOND
-from engine.runtime.events import KIND, MESSAGE, SENT, TIME, Kind
+from engine.runtime.events import KIND, MESSAGE, SENT, TARGET, TIME, Kind
 from scenarios.auction.params import Task
 from scenarios.scaling.messages import Submit
 from tests.support.compliance import CHUNK_EVENTS
@@ -34,6 +34,7 @@ class Trace:
             events += map(sim.trace.ring.at, range(len(events) + 1, sim.events + 1))
         self.params, self.names, self.now = sim.params, list(sim.names), end
         self.commands = [(event[TIME], event[MESSAGE]) for event in events if event[KIND] == Kind.COMMAND]
+        self.timers = [(event[TIME], event[TARGET], event[MESSAGE]) for event in events if event[KIND] == Kind.TIMER]
         self.messages = [(event[SENT], event[MESSAGE]) for event in events if event[KIND] <= Kind.DROPPED]
         """The time of sending and the content of each message that has arrived or was lost."""
 
@@ -97,12 +98,11 @@ class Reading(NamedTuple):
     Attributes:
         done: The completed work.
         level: The waiting work, or the length of the fork.
-        delays: The delay of each unit of work, in the order of measurement.
+        delays: The time that each unit of work took from its arrival, in the order of measurement.
         harms: The count of each harm, in the order of `Work.harms`.
-        margin: The usable agents, all agents, and the quorum if there is one.
-        gauges: The values of `ScoreboardSpec.gauges`.
-        oldest: The time at which the oldest unit in progress arrived.
-        completed_delays: The delays of only the completed units, if `delays` also has others. A verdict quotes these.
+        margin: The quorum if there is one, the usable agents, and all agents.
+        gauges: The values of the first `ScoreboardSpec.gauges`.
+        unfinished: The arrival of each unit whose delay is not known yet.
     """
 
     done: int
@@ -111,26 +111,31 @@ class Reading(NamedTuple):
     harms: Sequence[int | None] | None = None
     margin: tuple[int, ...] = ()
     gauges: tuple[int, ...] = ()
-    oldest: int | None = None
-    completed_delays: Sequence[int] | None = None
+    unfinished: Sequence[int] | None = None
 
 
 # PBFT and Raft
 
 
-def read_requests(trace, members, quorum, harms):
-    """Read a run in which each client has one request at a time, and the first `members` agents are the replicas."""
-    waiting = [note.time for note in trace.open_requests("asked", "answered")]
+def read_requests(trace, arrivals, members, quorum, harms):
+    """Read a run in which clients are answered in the order of their `arrivals`, which are times and clients.
+
+    The first `members` agents are the replicas.
+    """
+    queues = defaultdict(list)
+    for time, client in arrivals:
+        queues[client].append(time)
+    delays = [note.time - queues[note.agent].pop(0) for note in trace.of("answered")]
+    waiting = [time for client in trace.live() for time in queues[client]]
     usable = max([len(side.intersection(trace.live(), range(members))) for side in trace.sides()])
-    delays = trace.durations("asked", "answered")
-    return Reading(
-        len(delays), len(waiting), delays, harms, (usable, members, quorum), oldest=min(waiting, default=trace.now)
-    )
+    return Reading(len(delays), len(waiting), delays, harms, (quorum, usable, members), unfinished=waiting)
 
 
 def read_pbft(trace):
+    """A request arrives when the client's timer fires, and may then wait in its queue."""
     replicas = trace.params.replicas
-    return read_requests(trace, replicas, replicas - (replicas - 1) // 3, harms=())
+    arrivals = [(time, client) for time, client, name in trace.timers if name == "ask" and time <= trace.now]
+    return read_requests(trace, arrivals, replicas, replicas - (replicas - 1) // 3, harms=())
 
 
 def read_raft(trace):
@@ -143,7 +148,8 @@ def read_raft(trace):
         else:
             stale += note.data.call == "read" and note.data.version < required[note.agent]
             newest[key] = max(newest[key], note.data.version)
-    return read_requests(trace, trace.params.servers, trace.params.servers // 2 + 1, harms=(stale,))
+    arrivals = [(note.time, note.agent) for note in trace.of("asked")]
+    return read_requests(trace, arrivals, trace.params.servers, trace.params.servers // 2 + 1, harms=(stale,))
 
 
 # Gossip
@@ -156,35 +162,35 @@ def read_gossip(trace):
     received = [note.data.text in texts for note in trace.of("heard") if note.agent != note.data.origin]
     held, live = {note.agent: note.data.version for note in trace.of("heard")}, trace.live()
     informed = sum([held.get(agent) == published[-1].data.version for agent in live])
-    lowest = min([held.get(agent, 0) for agent in live])
+    versions = [held.get(agent, 0) for agent in live]
+    delays, spreading = spread_times(trace)
+    unfinished = {version: time for version, time in spreading.items() if min(versions) < version <= max(versions)}
+    newest = published[-1].data.version if informed else max(unfinished, default=0)
     return Reading(
         done=sum(received),
-        level=len(live) - informed if informed else 0,  # nobody waits for an update that no live agent has
-        delays=spread_times(trace),
+        level=sum([version < newest for version in versions]),  # nobody waits for an update that no live agent has
+        delays=delays,
         harms=(received.count(False),),
         margin=(informed, len(live)),
-        oldest=min([note.time for note in published if note.data.version > lowest], default=trace.now),
+        unfinished=list(unfinished.values()),
     )
 
 
 def spread_times(trace):
-    """Return the time that each version took to reach all live agents.
-
-    A later version counts too. A version is not timed if it is superseded while it cannot reach another agent.
-    """
+    """Return the time until all live agents had each version or a later one, and when the others were published."""
     held, spreading, delays = Counter(), {}, []
     for note in trace.of("rumour", "heard"):
-        then, version = trace.until(note.time), note.data.version
-        live = then.live()
+        version = note.data.version
         if note.kind == "rumour":
-            versions = [held[agent] for agent in live] if len(then.sides()) == 1 else [0]
-            spreading = {old: time for old, time in spreading.items() if min(versions) < old <= max(versions)}
             spreading[version] = note.time
             continue
         before, held[note.agent] = held[note.agent], version
-        for complete in [one for one in spreading if before < one <= min([held[agent] for agent in live])]:
-            delays.append(note.time - spreading.pop(complete))
-    return delays
+        lowest = min([held[agent] for agent in trace.until(note.time).live()])
+        for complete in [one for one in spreading if one <= lowest]:
+            published = spreading.pop(complete)
+            if before < complete:
+                delays.append(note.time - published)
+    return delays, spreading
 
 
 # The auction
@@ -197,20 +203,13 @@ def read_auction(trace):
     ended, began = trace.first_by("task", "ended"), trace.first_by("task", "began")
     outcomes = Counter([note.data.became for note in ended.values()])
     waiting = [task for task, time in released.items() if time <= trace.now and task not in ended]
-    started, completed_delays = {}, []
-    for note in trace.of("began", "delivered"):
-        if note.kind == "began":
-            started[note.agent, note.data.task] = note.time
-        else:
-            completed_delays.append(started[note.agent, note.data.task] - released[note.data.task])
-    shilled = 0  # only a Byzantine agent is a shill
+    shilled = faked = 0  # only a Byzantine agent cheats
     return Reading(
         done=outcomes["done"],
         level=len(waiting),
         delays=[note.time - released[note.data.task] for note in trace.of("began")],
-        harms=(shilled, outcomes["expired"], outcomes["refused"], trace.count("lease-lost")),
-        oldest=min([released[task] for task in waiting if task not in began], default=trace.now),
-        completed_delays=completed_delays,
+        harms=(shilled, faked, outcomes["expired"], outcomes["refused"], trace.count("lease-lost")),
+        unfinished=[released[task] for task in waiting if task not in began],
     )
 
 
@@ -243,21 +242,39 @@ def read_pow(trace):
     for note in trace.of("adopted", "aside"):
         if note.agent != (origin := mined[block_of(note)]).agent:
             arrivals.setdefault((note.agent, block_of(note)), note.time - origin.time)
-    deep = best[: max(0, len(best) - trace.params.confirmations + 1)]
-    confirmed = sum([len(note.data.transfers) for note in trace.of("included") if block_of(note) in deep])
+    missing = [
+        [mined[block].time for block in best if (miner, block) not in arrivals and mined[block].agent != miner]
+        for miner in trace.live()
+    ]
+    lagging = [
+        times for chain, times in zip(chains, missing, strict=True) if chain not in rivals and is_late(trace, times)
+    ]
     eclipsed, reverted = 0, None  # no fault here is an eclipse, and reverted blocks have no row
     return Reading(
         done=len(best),
         level=len(best) - common,
         delays=list(arrivals.values()),
         harms=(trace.count("defrauded"), eclipsed, reverted),
-        margin=(len(chains) - len(rivals), len(trace.names)),
-        gauges=(trace.count("signed") - confirmed,),
-        oldest=min(
-            [note.time for block, note in mined.items() if any(block not in chain for chain in chains)],
-            default=trace.now,
-        ),
+        margin=(len(chains) - len(rivals) - len(lagging), len(trace.names)),
+        gauges=(len(mined) - len(best),),
+        unfinished=[time for times in missing for time in times],
     )
+
+
+def is_late(trace, times):
+    """Return whether the blocks that were mined at `times` are too many, or too old, to be in flight after a fault."""
+    oldest, commands = min(times, default=trace.now), [time for time, _ in trace.commands if time <= trace.now]
+    has_met_fault = len(commands) == 1 or any(oldest < time for time in commands)
+    return len(times) > 4 or (trace.now - oldest > 12 * trace.params.latency * SECOND and has_met_fault)
+
+
+def read_hybrid(trace):
+    """A block waits from its mining until the first node finalizes it or a descendant."""
+    mined, final, delays = {block_of(note): note for note in trace.of("mined")}, 0, []
+    for note in trace.of("finalised"):
+        delays += [note.time - mined[block].time for block in chain_to(block_of(note), mined)[final:]]
+        final = max(final, note.data.height)
+    return Reading(final, delays=delays)
 
 
 # Autoscaling
@@ -274,7 +291,7 @@ def read_scaling(trace):
         delays=[note.time - due[note.data.task] for note in trace.of("done")],
         harms=(trace.count("dead-letter"), trace.count("shed"), trace.count("timed-out")),
         gauges=(count_ready_workers(trace),),
-        oldest=min([due[task] for task in waiting], default=trace.now),
+        unfinished=[due[task] for task in waiting],
     )
 
 
@@ -300,6 +317,15 @@ def read_messaging(trace):
         delays=[note.time - note.data.letter.born for note in delivered],
         harms=(trace.count("given-up"), trace.count("expired"), trace.count("duplicate")),
     )
+
+
+def read_interop(trace):
+    """The demo's tasks are delegated in the order of their arrival."""
+    submitted = [note.time for note in trace.of("submitted") for _ in range(note.data.count)]
+    arrivals = dict(enumerate(submitted, 1))
+    delays = [note.time - arrivals.pop(note.data.order) for note in trace.of("completed")]
+    harms = (trace.count("executed-again", "ran-again"),)
+    return Reading(len(delays), len(arrivals), delays, harms, unfinished=list(arrivals.values()))
 
 
 def read_generals(trace):
@@ -328,7 +354,7 @@ PARTIAL_READERS = {
         delays=[note.data.waited for note in trace.of("done")],
     ),
     "generals": read_generals,
-    "hybrid": lambda trace: Reading(max([note.data.height for note in trace.of("finalised")], default=0)),
+    "hybrid": read_hybrid,
     "scheduling": lambda trace: Reading(trace.count("completed")),
     "hierarchy": lambda trace: Reading(
         trace.total("tasks-done", "count"),
@@ -354,16 +380,11 @@ PARTIAL_READERS = {
     ),
     "quorum": lambda trace: Reading(
         trace.count("got", "wrote"),
-        delays=[note.data.latency for note in trace.of("got", "wrote")],
+        delays=None if trace.of("timed-out") else [note.data.latency for note in trace.of("got", "wrote")],
         harms=(trace.count("stale-read"), trace.count("timed-out")),
     ),
     "security": lambda trace: Reading(sum([not note.data.denial for note in trace.of("answered")])),
-    "interop": lambda trace: Reading(
-        trace.count("completed"),
-        level=trace.total("submitted", "count") - trace.count("completed"),
-        delays=[note.data.duration for note in trace.of("completed")],
-        harms=(trace.count("executed-again", "ran-again"),),
-    ),
+    "interop": read_interop,
 }
 """The demos for which counts of notes give the completed work, and some of the other values."""
 

@@ -75,7 +75,7 @@ def period_of(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None) ->
     recovery = snapshot.recovery
     if snapshot.state != "recovered":
         return _recent_period(sim, work, start) if recovery.is_final else _compared_period(snapshot)
-    end = min(recovery.ended, snapshot.reached_all_at, snapshot.time if recovery.is_final else NEVER)
+    end = min(recovery.ended, snapshot.time if recovery.is_final else NEVER)
     start = max(start, (end // step + 1) * step)
     return _recent_period(sim, work, start) if sim.now - start >= step else _compared_period(snapshot)
 

@@ -4,7 +4,6 @@ import pytest
 from msgspec.structs import replace
 
 from engine.base.duration import NEVER, SECOND
-from engine.base.viewdata.recovery import RecoveryView
 from engine.base.viewdata.scoreboard import LevelChart, ScoreboardView, ScoreRow
 from tests.support.traffic import texts
 from widgets.kit.text import line_cells
@@ -17,25 +16,27 @@ def samples(*values):
 
 
 CHART = LevelChart(
-    "requests waiting",
+    ("requests waiting", "waiting"),
     0,
     5 * SECOND,
     own=samples(1, 0, 1, 4, 4, 4),
     normal=samples(1, 0, 1, 1, 1, 1),
+    normal_label="no fault",
     faults=((3 * SECOND, NEVER),),
     fault_name="crash",
 )
 STALLED = ScoreboardView(
-    ("since the crash at t=3s", "since t=3s", "since 3s"),
+    ("since the crash at t=3s", "since t=3s"),
+    ("this run", "no fault"),
     (
-        ScoreRow(("requests answered", "answered"), ("2",), "6"),
-        ScoreRow(("latency",), (">1.4 s",), "0.24s", is_worse=True),
-        ScoreRow(("replicas up", "up"), ("3 of 4; needs 3", "3; needs 3"), None),
-        ScoreRow(("view changes",), ("1",), "0"),
+        ScoreRow(("requests answered", "answered"), "2", "6"),
+        ScoreRow(("mean latency", "latency"), ">0.75 s", "0.24 s", is_worse=True),
+        ScoreRow(("worst latency", "worst"), ">1.4 s", "0.43 s", is_worse=True),
+        ScoreRow(("replicas up (need 3)", "up (need 3)"), "3 of 4"),
+        ScoreRow(("view",), "1", "0"),
+        ScoreRow(("view changes so far",), "1", "0"),
     ),
-    "no fault",
     CHART,
-    RecoveryView(3 * SECOND, ("No request answered for 1.4 s",), "bad", "stalled"),
 )
 
 
@@ -43,28 +44,37 @@ def words(view, width, height):
     return [" ".join(line.split()) for line in texts(draw_scoreboard(view, width, height))]
 
 
-def test_a_usual_pane_prefers_three_rows_of_chart_to_a_fourth_row_of_numbers():
-    lines = words(STALLED, 39, 9)
-    assert lines[:5] == [
-        "No request answered for 1.4 s",
-        "since t=3s this run no fault",
-        "requests answered 2 6",
-        "latency >1.4 s 0.24s",
-        "replicas up 3 of 4; needs 3",
+def test_a_usual_pane_has_five_aligned_rows_over_a_chart_with_one_title():
+    lines = texts(draw_scoreboard(STALLED, 40, 14))
+    assert [line.rstrip() for line in lines[:7]] == [
+        "since t=3s            this run  no fault",
+        "requests answered            2         6",
+        "mean latency           >0.75 s    0.24 s",
+        "worst latency           >1.4 s    0.43 s",
+        "replicas up (need 3)    3 of 4",
+        "view                         1         0",
+        "requests waiting: 4 now       ─ no fault",
     ]
-    assert [line[:2] for line in lines[5:8]] == ["4┤", "│ ", "0┤"] and "crash" in lines[8]
-    assert "view changes 1 0" in words(STALLED, 60, 16)
+    assert lines[7].startswith(" 4┤") and lines[11].startswith(" 0┤") and "crash" in lines[12]
+    assert lines[13].split() == ["└0s", "└2s", "└4s", "now"]
+    assert "view changes so far 1 0" in words(STALLED, 60, 20)
 
 
-def test_a_small_pane_drops_the_chart_first():
-    assert words(STALLED, 22, 6) == [
-        "No request answered",
-        "for 1.4 s",
-        "since 3s run│no fault",
+def test_a_small_pane_drops_the_chart_first_and_keeps_its_columns_apart():
+    assert words(STALLED, 22, 7) == [
+        "since t=3s",
+        "this run / no fault",
         "answered 2 6",
-        "latency >1.4 s 0.24s",
-        "up 3 of 4; needs 3",
+        "latency >0.75 s 0.24 s",
+        "worst >1.4 s 0.43 s",
+        "up (need 3) 3 of 4",
+        "waiting 4",
     ]
+
+
+def test_only_the_values_that_show_harm_have_the_warning_colour():
+    lines = draw_scoreboard(STALLED, 40, 14)
+    assert [text for line in lines for text, ink in line if "warn" in ink] == [">0.75 s", ">1.4 s"]
 
 
 def test_every_size_is_filled_without_overflow():
@@ -72,14 +82,6 @@ def test_every_size_is_filled_without_overflow():
         for height in range(4, 15):
             lines = draw_scoreboard(STALLED, width, height)
             assert len(lines) <= height and max(map(line_cells, lines)) <= width
-
-
-@pytest.mark.parametrize("normal", [CHART.normal, CHART.own, ()])
-def test_only_what_exceeds_the_control_has_the_warning_colour_and_its_own_glyph(normal):
-    lines = draw_level_chart(replace(CHART, normal=normal), 39, 7)
-    warned = "".join([text for line in lines[1:] for text, ink in line if "warn" in ink])
-    assert set(warned) == ({"▒"} if normal == CHART.normal else set())
-    assert not any("warn" in ink for _, ink in lines[-2]), "the control has the lowest row too"
 
 
 def test_a_small_value_looks_different_from_none_beside_a_peak():
@@ -97,40 +99,22 @@ def test_the_scale_is_a_round_number_with_a_floor():
 
 @pytest.mark.parametrize(
     ("start", "end", "axis"),
-    [
-        (1.2, 2.9, "t=0s ────━━━ loss ━━─────── now"),
-        (0.0, 0.7, "t=0s ━━ loss ended ──────── now"),
-    ],
+    [(1.2, 2.9, "──────━━━ loss ━━───────────"), (0.0, 0.7, "━━━━ loss ended ────────────")],
     ids=["inside", "after"],
 )
 def test_the_name_of_a_repaired_fault_does_not_label_the_healthy_time(start, end, axis):
-    chart = replace(CHART, faults=((round(start * SECOND), round(end * SECOND)),), fault_name="message loss")
-    assert texts(draw_level_chart(chart, 31, 5))[-1] == axis
+    chart = replace(CHART, faults=((round(start * SECOND), round(end * SECOND)),), fault_name="loss")
+    assert texts(draw_level_chart(chart, 31, 6))[-2].strip() == axis
 
 
-def test_the_name_of_an_active_fault_takes_the_place_of_now_to_stay_in_its_bar():
-    chart = replace(CHART, faults=((round(3.6 * SECOND), NEVER),))
-    assert texts(draw_level_chart(chart, 31, 5))[-1].endswith("──━━crash━")
+def test_the_control_is_a_line_at_its_own_level_also_above_the_run():
+    chart = replace(CHART, own=samples(0, 0, 0, 0, 0, 0), normal=samples(0, 0, 0, 8, 8, 8))
+    assert texts(draw_level_chart(chart, 23, 6))[1:4] == [
+        " 8┤            ╭───────",
+        "  │            │",
+        " 0┤────────────╯▁▁▁▁▁▁▁",
+    ]
 
 
-def test_the_margin_stays_out_of_the_column_of_the_control():
-    heading, *_, margin = texts(draw_scoreboard(STALLED, 39, 9))[1:5]
-    assert len(margin.rstrip()) == heading.index("this run") + len("this run")
-
-
-def test_a_short_peak_of_the_control_does_not_interrupt_the_marks_of_a_steady_stall():
-    chart = replace(CHART, end=20 * SECOND, own=samples(*[3] * 21), normal=samples(*[0, 0, 0, 3] * 5, 0))
-    *plot, axis = texts(draw_level_chart(chart, 39, 4))
-    assert "█" not in "".join(plot) and axis.endswith("▒ above normal")
-
-
-def test_a_chart_of_two_rows_keeps_its_legend():
-    chart = replace(CHART, end=20 * SECOND, own=samples(*[3] * 21), normal=samples(*[0] * 21))
-    lines = [line.rstrip() for line in texts(draw_level_chart(chart, 39, 3))]
-    assert lines[1].endswith("waiting: 3") and lines[2].endswith("▒ above normal")
-
-
-def test_a_long_title_leaves_the_legend_in_the_top_row():
-    own = samples(*[0] * 15, *[3] * 6)
-    chart = replace(CHART, name="fork length (blocks)", end=20 * SECOND, own=own, normal=samples(*[0] * 21))
-    assert "▒ above normal " in texts(draw_level_chart(chart, 39, 6))[1]
+def test_a_chart_without_a_control_has_no_legend():
+    assert texts(draw_level_chart(replace(CHART, normal=()), 39, 6))[0].strip() == "requests waiting: 4 now"

@@ -25,3 +25,21 @@ async def test_spare_rows_plot_a_recent_delay_and_repeat_no_value(name, plotted)
     for metric in metrics:
         ends = [line.partition(f" {metric.label} ")[2] for line in lines]
         assert sum([metric.value in end for end in ends]) <= 1, metric.label
+
+
+@pytest.mark.integration
+async def test_the_table_says_that_a_theory_no_longer_applies_after_a_fault():
+    async with open_live_screen(find("pbft").presets["demo"], scenario="pbft", seed=5) as (screen, pilot):
+        screen.draw(everything=True)
+        await pilot.press("4", "z")
+        await settle(pilot)
+        rows = []
+        for command in ("", "crash r0"):
+            screen.driver.history.advance(screen.sim.now + 2 * SECOND, NEVER)
+            if command:
+                screen.run_command(command)
+            screen.draw(everything=True)
+            screen.panes.metrics.shown_view = "table"
+            await settle(pilot)
+            rows.append(screen_text(pilot.app))
+    assert "theory 29" in rows[0] and "theory no longer applies" in rows[1]

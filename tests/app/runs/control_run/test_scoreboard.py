@@ -1,208 +1,153 @@
 """The rows and the chart of the summary in particular runs."""
 
-import re
-
 import pytest
 
-from app.runs.control_run.sentences import format_span
+from app.runs.control_run.scoreboard import format_latency
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
-from engine.runtime.observers.work_trail import RECENT_READINGS
-from engine.views.headline import format_stall_duration, headline
-from scenarios.launch import launch
-from scenarios.presets import DEMO, with_preset
-from scenarios.registry import find
+from engine.runtime.observers.work_trail import RECENT_READINGS, Latency
 from tests.app.runs.control_run.support import history_of
 from tests.support.scoreboard import row_values, summarize, summary_of
 from tests.support.traffic import texts
 from widgets.metrics.scoreboard import draw_scoreboard
 
+pytestmark = pytest.mark.integration
 
-@pytest.mark.integration
-def test_an_outage_has_one_length_in_the_status_line_the_verdict_and_the_row():
-    history = history_of("pbft", 1, "at 3s crash r0,r1; at 9s restart r1", 0)
-    summary, _ = summarize(history, 8)
-    length = re.match(r"Stalled: no request answered for ([\d.]+ s)", headline(history.sim).texts[0])[1]
-    assert summary.recovery.sentences[-2:] == (f"No request answered for {length}", f"Stalled for {length}")
-    assert summary.rows[1].own == (f">{length}",)
-    assert float(length.split()[0]) <= 5
+POW_PARTITION = "at 20s partition miner-[1-4] | *; at 60s heal"
 
 
-@pytest.mark.integration
-def test_an_outage_starts_with_the_fault_or_the_first_waiting_request_and_ends_with_an_answer():
-    script = "at 0.55s loss 30%\nat 1.33s loss 0%"
-    plain, start, pauses = launch("raft", with_preset(find("raft"), DEMO, {}), 17357, script), None, []
-    while plain.seconds < 2:
-        done = work_of(plain).done
-        plain.run(events=1)
-        if start is not None and work_of(plain).done > done:
-            pauses.append((max(start, round(0.55 * SECOND)), plain.now))
-            start = None
-        if start is None and work_of(plain).waiting:
-            start = plain.now
-    start, end = max(pauses, key=lambda pause: pause[1] - pause[0])
-    history = history_of("raft", 17357, script, 0)
-    assert summarize(history, 1.28)[0].recovery.sentences[-1].endswith(format_stall_duration(1_280_000 - start))
-    after, _ = summarize(history, 2.16)
-    assert after.recovery.sentences[0].startswith(f"Resumed after an outage of {format_span(end - start)}")
-    assert after.chart.outage[2] == f"{format_span(end - start)} outage"
+def summary_at(name, seed, script, seconds):
+    return summarize(history_of(name, seed, script, 0), seconds)[0]
 
 
-@pytest.mark.integration
-def test_a_stalled_auction_shows_its_outage_in_place_of_a_healthy_wait():
-    summary, _ = summarize(history_of("auction", 17435, "at 4s crash m-1,s-1", 0), 13)
-    length, normal = row_values(summary)["outage"]
-    assert normal == "none" and length in summary.recovery.sentences[0]
-    assert float(length.split()[0]) <= 9 and "mean wait to start" not in row_values(summary)
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "seconds", "label", "value"),
+    [
+        ("pbft", 1, "at 5s crash r0,r1; at 20s restart r0,r1", 23, "mean latency", "9.6 s"),
+        ("pbft", 18801, "at 3s crash primary", 4.8, "mean latency", ">0.66 s"),
+        ("pbft", 18801, "at 3s crash primary", 4.8, "worst latency", ">1.2 s"),
+        ("pbft", 18801, "at 3s crash primary", 6, "view", "1"),
+        ("raft", 1, "at 1s crash leader", 1.5, "term", "3"),
+        ("pow", 18133, POW_PARTITION, 60.1, "worst propagation time", ">35 s"),
+        ("pow", 18133, POW_PARTITION, 65, "mean propagation time", ">8.9 s"),
+        ("pow", 18133, POW_PARTITION, 65, "stale blocks so far", "7"),
+        ("pow", 18165, "at 20s partition * > miner-5", 70, "worst propagation time", ">48 s"),
+        ("pow", 18165, "at 20s partition * > miner-5", 70, "miners on best chain", "7 of 8"),
+        ("pow", 4, "at 40s partition miner-5 | *", 100, "miners on best chain", "7 of 8"),
+        ("gossip", 18131, "at 4s partition a-0[1-8] | *; at 23s heal", 24.8, "mean time to spread", "11 s"),
+        ("interop", 18136, "at 8.5s crash tools", 13.1, "worst latency", ">4.1 s"),
+        ("hybrid", 18167, "at 30s crash v1,v2", 100, "worst time to finality", ">83 s"),
+        ("auction", 18113, "at 8.46s crash c-06", 18.2, "mean wait to start", "0.89 s"),
+        ("auction", 18118, "at 7.79s byzantine 1 of contractor pretender", 16.6, "tasks completed", "7"),
+        ("auction", 18118, "at 7.79s byzantine 1 of contractor pretender", 16.6, "tasks faked", "1"),
+        ("scaling", 18808, "at 6s crash w-1,w-2", 13, "workers desired", "5"),
+        ("streams", 1, "at 3s loss 100%", 9, "worst latency", ">6.0 s"),
+        ("paxos", 1, "at 3s loss 100%", 9, "worst latency", ">5.8 s"),
+        ("messaging", 1, "at 3s loss 100%", 9, "worst latency", ">5.7 s"),
+    ],
+)
+def test_a_row_shows_the_harm(name, seed, script, seconds, label, value):
+    assert row_values(summary_at(name, seed, script, seconds))[label][0] == value
 
 
-@pytest.mark.integration
-def test_after_the_recovery_no_row_includes_the_outage_and_the_chart_goes_on():
-    summary, snapshot = summarize(history_of("pbft", 17223, "at 3s crash r0", 0), 9)
-    assert (summary.recovery.state, summary.periods[0]) == ("recovered", "last 2.4 s, after the recovery")
-    assert float(summary.rows[1].own[-1].removesuffix("s")) < 0.4 and not any(row.is_worse for row in summary.rows)
-    assert summary.chart.normal[-1][0] <= snapshot.recovery.ended < summary.chart.end == 9 * SECOND
+def test_the_chart_of_an_outage_rises_with_the_queues_of_the_clients_and_drains():
+    history = history_of("pbft", 1, "at 5s crash r0,r1; at 20s restart r0,r1", 0)
+    assert summarize(history, 20)[0].chart.own[-1][1] == 38
+    chart = summarize(history, 23)[0].chart
+    assert chart.own[-1][1] == 25 and chart.normal_label == "no fault"
+    assert chart.normal[-1][0] == chart.end and max([level for _, level in chart.normal]) < 10
 
 
-@pytest.mark.integration
+@pytest.mark.parametrize(("name", "command"), [("raft", "put c-1 k1 a"), ("quorum", "put c1 k1 a")])
+def test_a_command_counts_from_its_arrival_at_a_busy_client(name, command):
+    history = history_of(name, 1, "; ".join([f"at 1s {command}"] * 8), 1.001)
+    assert work_of(history.sim).waiting >= 8
+    history.go_to_time(4 * SECOND)
+    distributions = history.sim.meters.distributions
+    served = distributions["answer" if name == "raft" else "latency"]
+    assert distributions[work_of(history.sim).delay].highest > 3 * served.total / served.count
+
+
+def test_an_operation_that_times_out_counts_towards_the_latency():
+    history = history_of("quorum", 1, "at 3s loss 100%", 0)
+    worst, _ = row_values(summarize(history, 6)[0])["worst latency"]
+    assert worst == format_latency(Latency(round(history.sim.params.timeout * SECOND)))
+
+
+def test_after_the_recovery_the_latency_is_normal_and_nothing_has_the_warning_colour():
+    history = history_of("pbft", 18801, "at 3s crash primary", 0)
+    assert [row.is_worse for row in summarize(history, 5.5)[0].rows[1:3]] == [True, True]
+    summary, _ = summarize(history, 9)
+    assert summary.columns[1] == "whole run" and not any(row.is_worse for row in summary.rows)
+    present, whole = [float(text.strip("> s")) for text in row_values(summary)["worst latency"]]
+    assert present < 1 and whole > 2
+    assert summary.rows[0].other == f"{work_of(history.sim).done}"
+
+
 @pytest.mark.parametrize(
     ("name", "script", "label", "value"),
     [
-        ("pbft", "at 1s crash r3", "replicas up", "3 of 4; needs 3"),
-        ("pbft", "at 1s partition r0,r1 | *", "replicas connected", "2 of 4; needs 3"),
-        ("pbft", "at 1s byzantine r3 silent", "replicas correct", "3 of 4; needs 3"),
-        ("raft", "at 1s freeze s1,s2,s3", "servers up", "2 of 5; needs 3"),
+        ("pbft", "at 1s crash r3", "replicas up", "3 of 4"),
+        ("pbft", "at 1s partition r0,r1 | *", "replicas connected", "2 of 4"),
+        ("pbft", "at 1s partition r2 | r3", "replicas connected", "3 of 4"),
+        ("pbft", "at 1s crash r1; at 1s partition r2 | r3", "replicas connected", "2 of 4"),
+        ("pbft", "at 1s byzantine r3 silent", "replicas correct", "3 of 4"),
+        ("raft", "at 1s freeze s1,s2,s3", "servers up", "2 of 5"),
+        ("raft", "at 1s crash s1,s2; at 1s partition s3 | s4", "servers up", "3 of 5"),
     ],
 )
 def test_the_margin_counts_only_members_that_can_form_a_quorum(name, script, label, value):
-    assert row_values(summary_of(history_of(name, 1, script, 1.1).sim))[label] == (value, None)
+    assert row_values(summary_of(history_of(name, 1, script, 1.1).sim))[f"{label} (need 3)"] == (value, "")
 
 
-@pytest.mark.integration
+def test_gossip_counts_the_agents_that_lack_any_update_and_names_the_followed_one():
+    script = "at 4s partition a-0[1-8] | *; at 23s heal; at 25s rumour a-01 again; at 25s loss 80%; at 40s loss 0%"
+    summary = summary_at("gossip", 18131, script, 41.6)
+    assert summary.chart.own[-1][1] == 2 and row_values(summary)["agents with f2"][0] == "16 of 16"
+    assert not [label for label in row_values(summary) if "worst" in label or "messages" in label]
+
+
+def test_a_fork_between_two_readings_stays_in_the_chart():
+    history = history_of("pow", 33117, "", 0)
+    assert summarize(history, 62)[0].chart.own[-1][1] == 2
+    assert max([level for _, level in summarize(history, 76.5)[0].chart.own]) == 2
+
+
+def test_a_fork_lasts_in_the_chart_as_long_as_in_the_run():
+    history = history_of("pow", 18133, POW_PARTITION, 0)
+    chart = summarize(history, 100)[0].chart
+    fork = max(work_of(history.sim).forks, key=lambda fork: fork.reverted)
+    assert next(time for time, length in chart.own if time > fork.start and not length) == fork.end
+
+
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "seconds"),
+    [("scaling", 14128, "at 33s spike 10x for 8s", 45), ("pow", 5907, "at 20s partition miner-[1-4] | *", 70)],
+)
+def test_work_that_the_load_or_luck_decides_is_not_compared(name, seed, script, seconds):
+    summary = summary_at(name, seed, script, seconds)
+    assert summary.columns[1] == "no fault" and (summary.rows[0].other, summary.rows[0].is_worse) == ("", False)
+
+
 def test_a_run_without_faults_keeps_only_its_recent_readings():
     sim = history_of("raft", 1, "", 10).sim
     assert RECENT_READINGS <= len(sim.fault_log.trail.column("done", 0)) < 2 * RECENT_READINGS
 
 
-def drawn(name, seed, script, seconds, size):
-    """Return the lines of the summary at `seconds`, with single spaces."""
-    summary, _ = summarize(history_of(name, seed, script, 0), seconds)
-    return "\n".join([" ".join(line.split()) for line in texts(draw_scoreboard(summary, *size))])
-
-
-@pytest.mark.integration
 @pytest.mark.parametrize(
-    ("name", "seed", "script", "seconds", "size", "expected"),
-    [
-        ("auction", 8354, "at 7s crash leader", 10.5, (39, 9), r"wait to start >[23]\.\d s 0\.1\ds"),
-        ("auction", 8354, "at 7s crash leader", 16, (62, 9), r"mean wait to start [1-3]\.\d\ds, now \S+ 0\.1\ds"),
-        ("scaling", 3571, "at 33s crash 2 of worker", 42, (22, 6), r"latency >\d\.\d s 2\.15s\nunfinished 18 \d"),
-        ("pbft", 6633, "at 3s crash primary", 10, (22, 6), r"last 1\.\d+ s\n.*\n.*\nup 3 of 4; needs 3"),
-        ("auction", 2093, "at 6s crash c-02,c-05; at 12s restart *", 26, (62, 16), "re-awarded, whole run 2"),
-        (
-            "gossip",
-            4417,
-            "",
-            15,
-            (22, 6),
-            r"last 9 s\nreceived 29 \(3\.2/s\)\nmean spread time 3\.03s(?s:.*)msgs/agent",
-        ),
-        ("gossip", 4417, "at 4s partition a-0[1-8] | *", 8, (39, 9), r"time to spread >(\d\.\d) s >\1 s"),
-        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70, (62, 16), r"at most \d blocks? without(?s:.*) 8 +varies"),
-    ],
-    ids=["stuck", "started", "queued", "recovered", "whole run", "healthy", "spreading", "luck"],
+    ("name", "script", "seconds", "size"),
+    [("messaging", "at 4s loss 45%", 8.5, (24, 8)), ("scheduling", "at 6.7765s crash w-1", 15.8, (62, 30))],
 )
-def test_the_rows_give_each_wait_and_name_their_period(name, seed, script, seconds, size, expected):
-    assert re.search(expected, drawn(name, seed, script, seconds, size))
+def test_no_two_rows_have_the_same_label(name, script, seconds, size):
+    summary = summary_at(name, 5, script, seconds)
+    labels = [line.split("  ")[0].removesuffix(" so far") for line in texts(draw_scoreboard(summary, *size))]
+    labels = [label for label in labels if label[:1].isalpha()]
+    assert len(labels) == len(set(labels)) > 3
 
 
-@pytest.mark.integration
 @pytest.mark.parametrize(
-    ("name", "seed", "script", "seconds", "expected"),
-    [
-        ("gossip", 17220, "at 4s partition a-0[1-8] | *", 8, r"(\d+) agents out of date instead of (?s:.*)now: \1\n"),
-        ("pbft", 17223, "at 3s crash r0", 4.6, r"The oldest request has waited (\S+ s)\n(?s:.*)latency >\1 "),
-        ("auction", 8354, "at 7s crash leader", 14, r"Mean wait (\S+) instead of (\S+)\n(?s:.*)to start \1 \2\n"),
-    ],
-    ids=["missing updates", "stuck request", "late starts"],
+    ("latency", "text"),
+    [(Latency(24_400), "24 ms"), (Latency(256_000), "0.26 s"), (Latency(4_190_000, is_lower_bound=True), ">4.1 s")],
 )
-def test_the_verdict_starts_with_a_harm_that_the_count_of_work_hides(name, seed, script, seconds, expected):
-    assert re.match(expected, drawn(name, seed, script, seconds, (39, 9)))
-
-
-@pytest.mark.integration
-def test_the_latency_includes_a_request_that_waits_while_others_are_answered():
-    history = history_of("pbft", 1, "at 2s partition c-1 | *", 0)
-    summary, _ = summarize(history, 5)
-    work = work_of(history.sim)
-    assert history.sim.now - work.oldest_arrival > 2 * SECOND and summary.rows[0].own != ("0",)
-    assert summary.rows[1].own == (f">{format_stall_duration(history.sim.now - work.oldest_arrival)}",)
-
-
-@pytest.mark.integration
-def test_under_extra_load_the_work_is_a_share_of_all_tasks():
-    history = history_of("scaling", 14128, "at 33s spike 10x for 8s", 33)
-    before = work_of(history.sim)
-    summary, _ = summarize(history, 45)
-    after = work_of(history.sim)
-    shed = sum([harm.count for harm in after.harms]) - sum([harm.count for harm in before.harms])
-    done = after.done - before.done
-    assert shed and summary.rows[0].own == (f"{done}/{done + shed + after.waiting}",)
-
-
-@pytest.mark.integration
-def test_a_fork_ends_in_the_chart_when_it_ends_in_the_run():
-    history = history_of("pow", 15816, "at 20s partition miner-[1-4] | *; at 80s heal", 0)
-    summary, snapshot = summarize(history, 130)
-    assert next(time for time, length in summary.chart.own if time > 80 * SECOND and not length) == (
-        snapshot.resolved_fork.end
-    )
-    assert summary.recovery.sentences[-1].startswith("Fork ended")
-
-
-@pytest.mark.integration
-def test_a_later_update_does_not_look_like_harm_after_gossip_has_recovered():
-    history = history_of("gossip", 17220, "at 4s partition a-0[1-8] | *; at 12s heal", 0)
-    summary, _ = summarize(history, 20)
-    assert summary.recovery.state == "recovered" and summary.chart.own[-1][1] > 0
-    assert summary.recovery.sentences[0].endswith("an update reached all agents by t=14s")
-    assert summary.chart.normal[-1][0] <= 14 * SECOND
-    assert summary.rows[2].labels[0] == "have the update from t=18s"
-
-
-@pytest.mark.integration
-@pytest.mark.parametrize(
-    ("name", "script", "seconds", "size", "expected", "unwanted"),
-    [
-        ("messaging", "at 4s loss 45%", 8.5, (24, 8), r"\nduplicates \d", r"(?s)\ndelivered .*\ndelivered "),
-        ("hierarchy", "at 5s loss 45%", 14, (22, 6), r"\ndone \d", "…"),
-        ("scheduling", "at 6.7765s crash w-1", 15.8, (62, 16), r"\ndeadlines missed \d", r"\nmissed,"),
-    ],
-    ids=["same verb", "cut period", "same count"],
-)
-def test_no_two_rows_look_alike_and_none_loses_its_period(name, script, seconds, size, expected, unwanted):
-    text = drawn(name, 5, script, seconds, size)
-    assert re.search(expected, text) and not re.search(unwanted, text)
-
-
-@pytest.mark.integration
-def test_the_latency_says_that_it_is_back_to_normal_before_the_comparison_ends():
-    summary, _ = summarize(history_of("auction", 8354, "at 7s crash leader", 0), 16)
-    mean, latest, normal = map(float, re.findall(r"[\d.]+", f"{summary.rows[1].own[0]} {summary.rows[1].normal}"))
-    assert ", now " in summary.rows[1].own[0] and not summary.rows[1].is_worse
-    assert mean > 2 * normal and latest == pytest.approx(normal, rel=0.25)
-
-
-@pytest.mark.integration
-def test_after_the_recovery_the_latency_has_its_value_from_before_the_fault():
-    history = history_of("pbft", 17223, "at 3s crash r0", 2.999)
-    delays = history.sim.meters.distributions["latency"]
-    before = delays.total / delays.count
-    assert summarize(history, 9)[0].rows[1].own[0].endswith(f" ({before:.2f}s before)")
-
-
-@pytest.mark.integration
-def test_a_delay_has_the_past_tense_once_the_comparison_has_ended():
-    history = history_of("raft", 20314, "at 2s crash leader", 0)
-    during, after = [summarize(history, seconds)[0].recovery.sentences[-1] for seconds in (2.5, 2.8)]
-    assert during.startswith("Mean delay 0.") and after.startswith("Mean delay was 0.")
+def test_a_latency_has_its_unit_and_a_lower_bound_is_rounded_down(latency, text):
+    assert format_latency(latency) == text

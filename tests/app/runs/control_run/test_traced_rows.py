@@ -8,13 +8,10 @@ from statistics import fmean
 
 import pytest
 
-from app.runs.control_run.latency_row import LATEST_STEPS
-from app.runs.control_run.scoreboard import BY_LUCK
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import plural_noun
-from engine.base.viewdata.formatting import NOT_READY, format_metric
-from engine.base.viewdata.panes import WINDOW_STEPS
+from engine.base.viewdata.formatting import NO_VALUE, NOT_READY
 from engine.declarations.work import work_of
 from scenarios.catalog import CATALOG
 from scenarios.guides import scoreboard_of
@@ -34,7 +31,8 @@ COLUMNS = 37
 SHARES = (0.3, 0.9, 1.3, 2.4)  # the moments after a fault, in windows; the repair comes after one
 LOOKAHEAD = 5 * SECOND  # a message enters the trace only when it arrives or is lost
 BEFORE_RUN = -1
-MEAN = re.compile(r"[\d.,]+s")
+LATENCY = re.compile(r"(>?)([\d,]+(?:\.(\d+))?) (s|ms)")
+UNITS = {"s": SECOND, "ms": SECOND // 1000}
 
 
 def traced_run(name, seed, script, end):
@@ -62,14 +60,16 @@ def draw_faults(sim, kind, random):
 
 
 def limits_of(summary, snapshot, now, step):
-    """Return the times (µs) of the readings between which the rows count, as the heading names them."""
-    if summary.normal_label:
+    """Return the times (µs) of the readings between which each column counts, as the heading names them."""
+    if summary.periods:
         start, end = snapshot.recovery.base.time, snapshot.time
         named = [float(text.replace(",", "")) for text in re.findall(r"t=([\d.,]+)s", summary.periods[0])]
         assert named == pytest.approx([start / SECOND, end / SECOND][: 1 + (end != now or len(named) > 1)], abs=0.006)
-        return start, end
-    named = re.fullmatch(r"last ([\d.,]+) s", summary.periods[-1])
-    return (round((now - float(named[1].replace(",", "")) * SECOND) / step) * step if named else 0) - 1, now
+        return (start, end), (start, end)
+    time = numbers_in(summary.columns[0])[0] * SECOND
+    start = round(time / step) if summary.columns[0].startswith("since") else max(0, (now - round(time)) // step + 1)
+    assert summary.columns[1] == "whole run"
+    return (start * step - 1, now), (BEFORE_RUN, now)
 
 
 def numbers_in(text):
@@ -77,56 +77,44 @@ def numbers_in(text):
 
 
 def cell(row, column):
-    """Return the longest text of `row` for this run (column 0) or the control (column 1)."""
-    return row.normal if column else row.own[0]
+    return row.other if column else row.own
 
 
-def check_work(name, text, run, start, end):
-    """Compare the completed work, and its rate if `text` has one."""
-    if text == BY_LUCK:
-        assert name in MINING_DEMOS
+def check_work(name, text, first, last):
+    """Compare the completed work. The control has none where luck or the load decides it."""
+    assert numbers_in(text) == [max(0, last.done - first.done)] or (not text and name in (*MINING_DEMOS, "scaling"))
+
+
+def check_time(text, least, most, *, is_lower_bound):
+    """Check that `text`, with its unit and its rounding, gives a time from `least` to `most` (µs)."""
+    bound, number, decimals, unit = LATENCY.fullmatch(text).groups()
+    shown, digit = float(number.replace(",", "")) * UNITS[unit], UNITS[unit] / 10 ** len(decimals or "")
+    below, above = (digit, 0) if bound else (digit / 2, digit / 2)
+    assert bool(bound) == is_lower_bound and least - below - 2 <= shown <= most + above + 2, (text, least, most)
+
+
+def check_latency(texts, run, start, end, step):
+    """Compare the mean and the worst time from the arrival. Unfinished work counts with its age, as a lower bound."""
+    mean, *worst = texts
+    last = run(end)
+    delays = last.delays[len(run(start).delays) :]
+    if last.unfinished is None and any(text.startswith(">") for text in texts):
+        return  # the trace does not have the arrivals of the unfinished work
+    ages = [end - arrival for arrival in last.unfinished or ()]
+    if not delays and not any(ages):
+        assert set(texts) == {NO_VALUE}
         return
-    done, *rate = numbers_in(text)
-    assert done == max(0, run(end).done - run(start).done)
-    if rate:
-        unit = 60 * SECOND if "/min" in text else SECOND
-        assert rate[0] == pytest.approx(done * unit / (end - start), rel=0.05, abs=0.005)
-
-
-def check_mean(text, run, start, end, *, is_quoted):
-    """Compare the mean of the delays that were measured in the period. `is_quoted` says that the verdict has it."""
-    first, last = run(start), run(end)
-    delays = last.delays[len(first.delays) :]
-    if is_quoted and last.completed_delays is not None:
-        delays = last.completed_delays[len(first.completed_delays) :]
-    if delays:
-        assert text in [f"{format_metric(max(0, fmean(delays) + error) / SECOND)}s" for error in (-1, 1)]
-    else:
-        assert not numbers_in(text)
-
-
-def check_wait(text, run, end, step):
-    """Check a lower bound such as `>1.4 s`, or an outage, which is accurate to a `step`. Both are rounded."""
-    (seconds,) = numbers_in(text)
-    since = end - round((seconds - (0.1 if "." in text else 1)) * SECOND)
-    if not text.startswith(">"):
-        assert run(min(end, since + step)).done >= run(end).done
-    elif run(end).oldest is not None:
-        assert run(end).oldest <= since
-
-
-def check_latency(summary, column, run, start, end, step):
-    text, fault = cell(summary.rows[1], column), summary.recovery and summary.recovery.start
-    if further := re.fullmatch(r"(\S+)(?:, now (\S+)| \((\S+) before\))", text):
-        text, latest, before = further.groups()
-        first, last = (end - LATEST_STEPS * step, end) if latest else (fault - WINDOW_STEPS * step, fault)
-        check_mean(latest or before, run, max(BEFORE_RUN, (first + 1) // step * step - 1), last, is_quoted=False)
-    has_outage = re.fullmatch(r"[\d.,]+ s", summary.rows[1].own[0])
-    if numbers_in(text) and not MEAN.fullmatch(text):
-        check_wait(text, run, end, step)
-    elif not has_outage:
-        verdict = summary.recovery.sentences[0] if summary.normal_label else ""
-        check_mean(text, run, start, end, is_quoted="mean delay" in verdict.lower())
+    finished, bound = fmean(delays or [0]), fmean([*delays, *ages])
+    expected = bound if bound > 1.1 * finished else finished
+    check_time(mean, expected, expected, is_lower_bound=expected != finished)
+    for text in worst:
+        # A longer delay just before the fault can hide those in the rest of its step.
+        later = last.delays[len(run(min(end, (start + step) // step * step - 1)).delays) :]
+        is_hidden = (start + 1) % step and max(run(start).delays, default=0) >= max(delays, default=0)
+        highest = max([*delays, *ages])
+        least = max([0, *later, *ages]) if is_hidden else highest
+        is_open = text.startswith(">") if least < highest else max(ages, default=0) > max(delays, default=0)
+        check_time(text, least, highest, is_lower_bound=is_open)
 
 
 def check_harms(rows, column, sim, first, last):
@@ -138,28 +126,30 @@ def check_harms(rows, column, sim, first, last):
 
 
 def check_present_values(summary, column, sim, present):
-    """Compare the margin, the gauges and the level. The control has no margin, and the others only while compared."""
-    declared, rows = scoreboard_of(type(sim.scenario)), row_values(summary)
+    """Compare the margin and the gauges. The control has no margin."""
+    declared, rows = scoreboard_of(type(sim.scenario)), summary.rows
     if not column and (declared.margin or present.margin):
-        assert tuple(numbers_in(rows[declared.margin(sim).labels[0]][0])) == present.margin
-    texts = [rows[gauge.labels[0]][column] for gauge in declared.gauges]
-    values = list(present.gauges)
-    if present.level is not None:
-        texts.append(cell(summary.level, column))
-        values.append(present.level)
-    for text, value in zip(texts, values, strict=True):
+        margin = next(row for row in rows if row.labels[0].startswith(declared.margin(sim).labels[0]))
+        needed = re.findall(r"need (\d+)", margin.labels[0])
+        assert (*map(int, needed), *numbers_in(margin.own)) == present.margin
+    for gauge, value in zip(declared.gauges, present.gauges, strict=False):
+        row = next(row for row in rows if row.labels[0].startswith(gauge.labels[0]))
+        text = cell(row, column or (gauge.is_total and not summary.periods))
         assert numbers_in(text) == [value] or (column and text in ("", NOT_READY))
 
 
-def check_rows(name, summary, sim, runs, start, end):
-    """Compare the first of the `runs` with the column of this run, and the second with that of the control."""
-    for column, run in enumerate(runs if summary.normal_label else runs[:1]):
-        check_work(name, cell(summary.rows[0], column), run, start, end)
+def check_rows(name, summary, sim, runs, limits):
+    """Compare the first of the `runs` with the first column. The second has the control, or else the whole run."""
+    for column, (start, end) in enumerate(limits):
+        run = runs[column if summary.periods else 0]
+        check_work(name, cell(summary.rows[0], column), run(start), run(end))
         if run(end).delays is not None:
-            check_latency(summary, column, run, start, end, sim.meters.step)
+            texts = [cell(row, column) for row in summary.rows[1:3] if row.labels[0].startswith(("mean", "worst"))]
+            check_latency(texts, run, start, end, sim.meters.step)
         if run(end).harms is not None:
             check_harms(row_values(summary), column, sim, run(start), run(end))
-        check_present_values(summary, column, sim, run(sim.now))
+        if summary.periods or not column:
+            check_present_values(summary, column, sim, run(sim.now))
 
 
 def check_samples(name, chart, runs, step):
@@ -168,7 +158,8 @@ def check_samples(name, chart, runs, step):
     Only an auction's level can rise without an event, since tasks arrive even while all its managers are down.
     """
     for samples, run in zip((chart.own, chart.normal), runs, strict=True):
-        assert list(samples) == [(time, run(time).level) for time, _ in samples]
+        readings = [sample for sample in samples if name != "pow" or sample[0] % step == step - 1]  # not a fork's marks
+        assert readings == [(time, run(time).level) for time, _ in readings]
     times = [time for time, _ in chart.own]
     for time in range(chart.start + step - 1, chart.end, step):
         level, charted = runs[0](time).level, chart.own[bisect_right(times, time) - 1][1] if time >= times[0] else 0
@@ -197,7 +188,7 @@ def sweep(name, seed, commands, shares=SHARES):
         summary, snapshot = summarize(history, now / SECOND)
         limits, chart = limits_of(summary, snapshot, now, step), summary.chart
         if runs:
-            check_rows(name, summary, history.sim, runs, *limits)
+            check_rows(name, summary, history.sim, runs, limits)
             if runs[0](now).level is not None:
                 check_samples(name, chart, runs, step)
         if chart is not None:

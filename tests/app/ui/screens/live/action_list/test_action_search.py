@@ -56,6 +56,8 @@ PBFT = {
     "timeout 2s": ("open_parameters_dialog", "timeout", "2s"),
     "csv": ("open_dialog", "csv"),
     "svg": ("open_picture_dialog", "svg"),
+    "theory": ("run_action", "screen.pane(4)"),
+    "worst": ("run_action", "screen.pane(4)"),
     "r2": ("run_action", "screen.inspect"),
     "crash r4": ("refuse", "No agent matches “r4”; the agents are r0 to r3, c-1 to c-2."),
     "crash r1 and replica 7": ("refuse", "No agent matches “replica 7”; the agents are r0 to r3, c-1 to c-2."),
