@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from engine.base.duration import seconds
 from engine.base.viewdata.panes import Headline
-from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.stopped import running
@@ -24,7 +22,6 @@ from scenarios.raft.cluster import (
     supporters,
 )
 from scenarios.raft.membership import Membership, majority
-from scenarios.raft.metrics import outage_start
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY, Client
 from scenarios.raft.views import vote_counts
@@ -53,19 +50,17 @@ def explained_headlines(sim: Simulation) -> Iterator[ExplainedHeadline]:
         )
         yield from _waiting_client_headline(sim, leader)
         return
-    # The report of a stall has its own duration.
-    duration = "" if stall_of(sim) else f" for {seconds(sim.now - (outage_start(sim) or 0)):.2f} s"
     if leader is None or (not sim.lifecycle.is_up(leader.id) and _has_had_successor(sim, leader)):
-        yield ExplainedHeadline(_no_leader_headline(sim, duration), status.no_leader)
+        yield ExplainedHeadline(_no_leader_headline(sim), status.no_leader)
     elif not sim.lifecycle.is_up(leader.id):
-        brief = f"leader {leader.name} is frozen"
-        yield ExplainedHeadline(Headline((f"{brief}{duration}", brief), "warn", NO_QUORUM_RANK), status.no_leader)
+        headline = Headline((f"leader {leader.name} is frozen",), "warn", NO_QUORUM_RANK)
+        yield ExplainedHeadline(headline, status.no_leader)
     elif leader.transfer_target != NOBODY:
         brief = f"{leader.name} is transferring leadership to {sim.name_of(leader.transfer_target)}"
-        headline = Headline((f"{brief} · no requests accepted{duration}", brief), "warn", ELECTION_RANK)
+        headline = Headline((f"{brief} · no requests accepted", brief), "warn", ELECTION_RANK)
         yield ExplainedHeadline(headline, partial(status.transfer, leader=leader))
     else:
-        yield ExplainedHeadline(_no_quorum_headline(sim, leader, duration), partial(status.no_quorum, leader=leader))
+        yield ExplainedHeadline(_no_quorum_headline(sim, leader), partial(status.no_quorum, leader=leader))
 
 
 def _waiting_client_headline(sim: Simulation, leader: Server) -> Iterator[ExplainedHeadline]:
@@ -84,7 +79,7 @@ def _has_had_successor(sim: Simulation, leader: Server) -> bool:
     return any(last_entry(server)[0] > leader.term for server in servers(sim))
 
 
-def _no_quorum_headline(sim: Simulation, leader: Server, duration: str) -> Headline:
+def _no_quorum_headline(sim: Simulation, leader: Server) -> Headline:
     """Say whether the leader lacks a majority for its requests, for their replies, or for its term."""
     supporting = supporters(sim, leader)
     has_new_majority = Membership(leader.members.voters).is_quorum(supporting)
@@ -102,23 +97,23 @@ def _no_quorum_headline(sim: Simulation, leader: Server, duration: str) -> Headl
         later = len(answering - supporting)
         cause = f"{later}/{len(voters)} voters {'is' if later == 1 else 'are'} in a later term"
     brief = f"leader {leader.name} cannot commit"
-    return Headline((f"{brief}{duration}: {cause}", brief), "warn", NO_QUORUM_RANK)
+    return Headline((f"{brief}: {cause}", brief), "warn", NO_QUORUM_RANK)
 
 
-def _no_leader_headline(sim: Simulation, duration: str) -> Headline:
+def _no_leader_headline(sim: Simulation) -> Headline:
     if advice := slow_network_advice(sim):
-        texts = (f"no leader{duration} · {advice}", advice, "no leader") if duration else (advice,)
+        texts = f"no leader · {advice}", advice, "no leader"
         return Headline(texts, "warn", ELECTION_RANK)
     if candidates := running_candidates(sim):
-        return _election_headline(sim, candidates, duration)
-    return Headline((f"no leader{duration}", "no leader"), "warn", ELECTION_RANK)
+        return _election_headline(sim, candidates)
+    return Headline(("no leader",), "warn", ELECTION_RANK)
 
 
-def _election_headline(sim: Simulation, candidates: list[Server], duration: str) -> Headline:
+def _election_headline(sim: Simulation, candidates: list[Server]) -> Headline:
     front_runner = leading_candidate(candidates)
     granted, _, needed = vote_counts(sim, front_runner)
     brief = f"{front_runner.name} is a candidate in term {front_runner.term}: {granted} of {needed} votes"
     advice = ""
     if len(candidates) >= TOO_MANY_CANDIDATES:
         advice = f" · {len(candidates)} candidates at once: widen election_timeout"
-    return Headline((f"{brief} · no leader{duration}{advice}", brief + advice, brief), "warn", ELECTION_RANK)
+    return Headline(tuple(dict.fromkeys((brief + advice, brief))), "warn", ELECTION_RANK)

@@ -106,7 +106,6 @@ def _result_data(recording: Recording, sim: Simulation, findings: Sequence[Findi
 
 def _format_result(recording: Recording, label: str, sim: Simulation, findings: Sequence[Finding], costs: Costs) -> str:
     from app.base.reports.formatting import format_table
-    from app.runs.control_run.verdicts import NO_WORK
     from app.runs.real_programs.watch.coverage import describe_coverage
     from engine.base.duration import brief_duration
     from engine.base.plural import plural
@@ -119,13 +118,21 @@ def _format_result(recording: Recording, label: str, sim: Simulation, findings: 
     rows = [(f"{finding.time:.3f}s", finding.kind, finding.message) for finding in findings]
     data = _result_data(recording, sim, findings, costs)
     failures = format_table(_failure_rows(data))
-    shown = [one for period in costs for one in period["verdicts"] if one["unknown"] != NO_WORK]
-    shown += [period["recovery"] for period in costs if period["recovery"]]
-    verdicts = [(f"{one['time']:.3f}s", one["text"]) for one in sorted(shown, key=lambda one: one["time"])]
+    verdicts = [row for period in costs for row in _verdict_rows(period)]
     unseen = format_table([("! warning", f"{one['text']}. {one['remedy']}.") for one in data.get("blind_spots", ())])
     coverage = describe_coverage(recording, sim)
     sections = title, failures, format_table(verdicts, right=[0]), coverage, unseen, format_table(rows, right=[0])
     return "\n\n".join(filter(None, sections))
+
+
+def _verdict_rows(period: dict[str, Any]) -> list[tuple[str, str]]:
+    """Return a row for the recovery from the faults of `period`, or else for its last verdict, if there is one."""
+    from app.runs.control_run.verdicts import NO_WORK
+    from app.runs.control_run.wording import list_faults
+
+    known = [one for one in period["verdicts"] if one["unknown"] != NO_WORK]
+    last = period["recovery"] or next(reversed(known), None)
+    return [(f"{last['time']:.3f}s", f"{list_faults(period['faults'])}: {last['text']}")] if last else []
 
 
 def _failure_rows(data: dict[str, Any]) -> list[tuple[str, str, str]]:

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from app.runs.control_run.recovery import NOTICEABLE, HarmSign
-from app.runs.control_run.sentences import Texts, describe_harm, format_span
+from app.runs.control_run.sentences import Texts, format_span
 from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import SECOND
 from engine.base.plural import plural, plural_noun
 from engine.base.viewdata.formatting import format_metric
+from engine.declarations.work import Harm
 
 MAX_COSTS = 2  # more do not fit in a sentence that is read aloud
 
@@ -36,6 +37,10 @@ def describe_remainder(snapshot: RecoverySnapshot) -> str:
     if recovery.sign is HarmSign.FAILING and (harms := snapshot.harms):
         return f"{describe_harm(snapshot, harms[0])} so far"
     return f"the run is {plural(recovery.gap, work.noun)} behind" if recovery.gap > 0 else f"{nouns} are still waiting"
+
+
+def describe_harm(snapshot: RecoverySnapshot, harm: Harm) -> str:
+    return f"{plural(harm.count, harm.noun)} {harm.verb}"
 
 
 def _without_cost(snapshot: RecoverySnapshot) -> Texts:

@@ -11,9 +11,14 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_log import FaultPeriod
 from engine.runtime.observers.fault_spans import FaultSpan
 
+ABSENT_KINDS = (*DOWN_KINDS, FaultKind.DEPARTURE)
 _SLOW_LINK_KINDS = (FaultKind.LATENCY, FaultKind.REORDER, FaultKind.BANDWIDTH)
 DELAYING_KINDS = (FaultKind.SLOWDOWN, *_SLOW_LINK_KINDS)
 """The faults that only make messages late."""
+LATENT_KINDS = (FaultKind.BYZANTINE, FaultKind.WAITING_CRASH)
+"""The faults that may do their harm at any later time."""
+INTERMITTENT_KINDS = (FaultKind.LOSS, *DELAYING_KINDS)
+"""The faults under which work continues in fits and starts."""
 FORKING_KINDS = (FaultKind.PARTITION, FaultKind.LOSS, *_SLOW_LINK_KINDS)
 """The faults that keep a new block from some miners, and so explain a fork."""
 
@@ -43,6 +48,16 @@ class ComparedFaults(NamedTuple):
         """Return the faults that were active at any time from `start` to `end`."""
         return [span for span in self.spans if span.start.time <= end and span.end_time >= start]
 
+    def active_at(self, time: int) -> list[FaultSpan]:
+        """Return the faults that are active at `time`. A departure stays so."""
+        started = [span for span in self.spans if span.start.time <= time]
+        return [span for span in started if span.end_time > time or span.kind is FaultKind.DEPARTURE]
+
+    def last_change_by(self, time: int) -> int:
+        """Return the latest start or end of a fault up to `time`."""
+        changes = [change for span in self.spans for change in (span.start.time, span.end_time) if change <= time]
+        return max(changes, default=self.first.start.time)
+
     def has_fault_between(self, start: int, end: int) -> bool:
         """Return whether a fault was injected after `start`, and by `end`."""
         return any(start < time <= end for period in self.periods for time in period.fault_times)
@@ -53,11 +68,7 @@ class ComparedFaults(NamedTuple):
 
     def absent_at(self, time: int) -> list[int]:
         """Return the agents that are down or have left at `time`."""
-        down = {
-            span.target for span in self.spans if span.kind in DOWN_KINDS and span.start.time <= time < span.end_time
-        }
-        left = {span.target for span in self.spans if span.kind is FaultKind.DEPARTURE and span.start.time <= time}
-        return sorted(down | left)
+        return sorted({span.target for span in self.active_at(time) if span.kind in ABSENT_KINDS})
 
     def are_repaired_at(self, time: int) -> bool:
         """Return whether no fault is active at `time`."""

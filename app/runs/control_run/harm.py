@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from app.runs.control_run.verdicts import is_beyond_chance
+from engine.base.duration import SECOND
 from engine.runtime.observers.meters import RATE_BUCKETS
 from engine.runtime.observers.work_trail import HarmKind, WorkPoint
 
@@ -43,6 +44,19 @@ class PairedReading(NamedTuple):
     def done_since(self, earlier: PairedReading) -> tuple[int, int]:
         """Return the units that the run and the control have completed since the `earlier` reading."""
         return self.own.done - earlier.own.done, self.normal.done - earlier.normal.done
+
+    def latencies_since(self, earlier: PairedReading) -> tuple[float, float]:
+        """Return the mean latencies (s) of the run and the control since `earlier`; 0 where there is none."""
+        own, normal = (
+            (now.wait_total - then.wait_total) / max(1, now.wait_count - then.wait_count) / SECOND
+            for now, then in ((self.own, earlier.own), (self.normal, earlier.normal))
+        )
+        return own, normal
+
+    def latency_ratio(self, earlier: PairedReading) -> float:
+        """Return the run's mean latency since `earlier` as a multiple of the control's; 0 if either is unknown."""
+        own, normal = self.latencies_since(earlier)
+        return own / normal if normal else 0.0
 
     def harms_since(self, earlier: PairedReading, kind: HarmKind) -> tuple[int, int]:
         """Return how often the run and the control have had a `kind` of harm since the `earlier` reading."""

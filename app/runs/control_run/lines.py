@@ -1,114 +1,94 @@
-"""The recoveries from a run's faults and the verdicts on them, as lines of Events and for the status line."""
+"""Puts the verdict on the latest faults into the status line, and the last one on each fault into Events."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from operator import attrgetter
-
-from msgspec.structs import replace
-
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.faults import ComparedFaults, name_faults
-from app.runs.control_run.sentences import describe_beside_badges, summarize
+from app.runs.control_run.faults import INTERMITTENT_KINDS, LATENT_KINDS
+from app.runs.control_run.forms import Form
+from app.runs.control_run.sentences import Sentence, describe_normal_work, describe_run
 from app.runs.control_run.snapshot import RecoverySnapshot
-from app.runs.control_run.verdicts import NO_WORK, Verdict
-from app.runs.control_run.wording import describe_at_several_lengths, tone_of
 from engine.base.duration import SECOND
-from engine.base.viewdata.headline_text import dated_texts
 from engine.base.viewdata.panes import Headline, NarrationLine
-from engine.runtime.observers.fault_log import FaultPeriod
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
-from engine.views.commands import command_headline
-from engine.views.headline import ACTED, COMMANDED, COST, COST_SO_FAR, NO_COST, RECOVERY, highest_ranking
+from engine.tools.explanation.reasons.harms import ReportedHarm
+from engine.views.headline import ACTED, COMMANDED, NEWS, NOW, VERDICT, causes_in, is_warning, with_cause
+from engine.views.headline_hold import READING_TIME_S
 
-REPAIRED = COMMANDED + 1  # the rank of a verdict that answers the repair of its fault
-VERDICT_DISPLAY_TIME_S = 10.0  # real seconds in the status line
-INTERIM_DISPLAY_TIME_S = 5.0  # for the cost of an active fault, which is soon out of date
+DISPLAY_TIME_S = 10.0  # real seconds for which the status line reports a recovery
 MAX_LISTED_PERIODS = 200  # Events keeps only the latest lines
 
-TOLD_BY_RECOVERY = ("fraud", "stall", "failed work", "less work", "delay", "backlog")
-"""The kinds of effect that the screen leaves to the sentence about the recovery, which stays up to date."""
+
+class VerdictHeadline(Headline, frozen=True):
+    """A status line with the verdict, which reports `harm`, and the line that follows it as its `cause`."""
+
+    harm: ReportedHarm | None = None
+    cause: Headline | None = None
 
 
-def cost_lines(controls: ControlRuns) -> list[NarrationLine]:
-    """Return a line for each known verdict and for each milestone of a recovery, oldest first."""
+def closing_lines(controls: ControlRuns) -> list[NarrationLine]:
+    """Return the verdict at the end of each comparison that has one, oldest first."""
     lines = []
     for faults in controls.compared[-MAX_LISTED_PERIODS:]:
-        costs = [
-            (verdict.time, describe_at_several_lengths(verdict, _name_of(faults, verdict))[0], tone_of(verdict))
-            for verdict in _shown_verdicts(controls, faults.first)
-        ]
         for snapshot in controls.milestones(faults):
-            costs.append((snapshot.time, summarize(snapshot), "accent" if snapshot.tone == "plain" else snapshot.tone))
-        fault_event = faults.first.events + 1  # the line opens it
-        lines += [NarrationLine(time, f"{text}.", tone, fault_event, is_summary=True) for time, text, tone in costs]
-    return sorted(lines, key=attrgetter("time"))
+            sentence = describe_run(snapshot)
+            if sentence and not snapshot.violations and not _is_premature(sentence, snapshot):
+                tone = "accent" if sentence.tone == "good" else sentence.tone
+                fault_event = faults.first.events + 1  # the line opens it
+                time = snapshot.latest.reading.time
+                lines.append(NarrationLine(time, f"{sentence.texts[0]}.", tone, fault_event, is_summary=True))
+    return lines
 
 
-def with_costs(
-    headline: Headline, controls: ControlRuns, snapshot: RecoverySnapshot | None, speed: float | None
-) -> Headline:
-    """Return the status line: the run's `headline`, the verdict on the latest fault, or its `snapshot`.
+def with_verdict(headline: Headline, sim: Simulation, snapshot: RecoverySnapshot | None, speed: float | None) -> Headline:
+    """Return the status line: the verdict of `snapshot`, or else the run's own `headline`.
 
     `speed` is in virtual seconds per second. None stands for the default speed.
     """
-    sim = controls.sim
-    speed = speed or sim.declared.default_speed
-    for verdict in verdict_headlines(sim, controls, speed):
-        if verdict.rank > headline.rank:
-            return highest_ranking([headline, verdict])
-    if snapshot is None or headline.rank >= ACTED:
+    if snapshot is None or snapshot.violations or snapshot.has_later_violation:
         return headline
-    is_old = snapshot.recovery.is_final and sim.now - snapshot.time > VERDICT_DISPLAY_TIME_S * speed * SECOND
-    if is_old or snapshot.is_outdated:
+    sentence = describe_run(snapshot)
+    if sentence is None or _is_premature(sentence, snapshot):
         return headline
-    is_attacked = any(sim.agents[agent].mode != "honest" for agent in sim.lifecycle.misbehaved)
-    is_news = snapshot.has_had_effect and not is_attacked
-    own = Headline(describe_beside_badges(snapshot), snapshot.tone, RECOVERY if is_news else NO_COST)
-    if headline.rank < own.rank or (is_news and headline.tone not in ("warn", "bad")):
-        return own
-    return _before_warning(own, headline) if is_news and snapshot.is_harmed and not snapshot.luck else headline
+    if sentence.tone != "good":
+        return _with_harm(headline, sentence, snapshot)
+    age_s = (sim.now - snapshot.time) / SECOND / (speed or sim.declared.default_speed)
+    if age_s > DISPLAY_TIME_S:
+        if not snapshot.faults.active_at(sim.now):
+            return headline
+        sentence = describe_normal_work(snapshot)
+    is_fresh = sentence.is_recovery and snapshot.is_settled and age_s <= READING_TIME_S
+    if is_fresh and (headline.rank < ACTED or headline.rank == NOW or _answers_repair(headline, snapshot)):
+        return VerdictHeadline(sentence.texts, sentence.tone, VERDICT, harm=sentence.harm)
+    if headline.rank >= ACTED or (is_warning(headline) and headline.time is None):  # the two would conflict
+        return headline
+    return VerdictHeadline(sentence.texts, sentence.tone, VERDICT, harm=sentence.harm)
 
 
-def _before_warning(effect: Headline, warning: Headline) -> Headline:
-    """Return the `effect` of a fault, followed where it fits by the scenario's `warning`, which often is its cause."""
-    *whole, shortest = dated_texts(warning)  # which may be only a countdown
-    joined = [f"{first} · {second}" for seconds in (whole, [shortest]) for first in effect.texts for second in seconds]
-    return replace(warning, texts=(*joined, *effect.texts), tone=effect.tone, time=None)
+def _is_premature(sentence: Sentence, snapshot: RecoverySnapshot) -> bool:
+    """Return whether `sentence` is good news, although a fault may do its harm at any later time."""
+    active = snapshot.faults.active_at(snapshot.latest.reading.time)
+    return sentence.tone == "good" and any(span.kind in LATENT_KINDS for span in active)
 
 
-def verdict_headlines(sim: Simulation, controls: ControlRuns, speed: float) -> Iterator[Headline]:
-    """Yield a headline for the verdict on the latest fault, if that is recent at `speed`."""
-    period = sim.fault_log.periods[-1]
-    display_time = (VERDICT_DISPLAY_TIME_S if period.repair else INTERIM_DISPLAY_TIME_S) * speed * SECOND
-    for verdict in _shown_verdicts(controls, period)[-1:]:
-        is_current = verdict.faults == period.faults and verdict.is_repaired == (period.repair is not None)
-        if not is_current or sim.now - verdict.time > display_time:
-            return
-        texts = describe_at_several_lengths(verdict, _name_of(controls.compared[-1], verdict), period.start.time)
-        command = command_headline(sim, speed)
-        if command and period.repair and command.index == period.repair.events:
-            yield Headline(_as_answer_to_repair(texts), tone_of(verdict), REPAIRED)
-        else:
-            rank = NO_COST if not verdict.effects else COST if verdict.is_repaired else COST_SO_FAR
-            yield Headline(texts, tone_of(verdict), rank)
+def _answers_repair(headline: Headline, snapshot: RecoverySnapshot) -> bool:
+    return headline.rank == COMMANDED and any(span.end and span.end.event == headline.index for span in snapshot.spans)
 
 
-def _as_answer_to_repair(texts: tuple[str, ...]) -> tuple[str, ...]:
-    """Return the `texts` of a verdict, each preceded by a form that also acknowledges the repair."""
-    return tuple([form for text in texts for form in (f"Repaired · {text}", text)])
+def _with_harm(headline: Headline, sentence: Sentence, snapshot: RecoverySnapshot) -> Headline:
+    """Return the `sentence` about a harm. If `headline` warns of a present state, it follows as the cause.
 
-
-def _name_of(faults: ComparedFaults, verdict: Verdict) -> str:
-    return name_faults([span for span in faults.spans if span.start.event <= verdict.events])
-
-
-def _shown_verdicts(controls: ControlRuns, period: FaultPeriod) -> list[Verdict]:
-    """Return the verdicts that have something to add to the sentence about the recovery."""
-    shown: list[Verdict] = []
-    for verdict in controls.verdicts(period):
-        effects = tuple([effect for effect in verdict.effects if effect.kind not in TOLD_BY_RECOVERY])
-        is_repeated = bool(shown) and (shown[-1].effects, shown[-1].is_repaired) == (effects, verdict.is_repaired)
-        if (effects and not is_repeated) or verdict.remark or verdict.unknown not in ("", NO_WORK):
-            shown.append(verdict._replace(effects=effects, resumed_after=None))
-    return shown
+    The scenario describes a fork and the sides of a broadcast better than a count does. Under an intermittent fault,
+    its warnings come and go, and the fault's badge is the cause.
+    """
+    kinds = {span.kind for span in snapshot.faults.active_at(snapshot.latest.reading.time)}
+    is_state = headline.time is None and is_warning(headline)
+    is_split = is_state and snapshot.work.is_broadcast and FaultKind.PARTITION in kinds
+    if headline.rank >= ACTED or is_split or (snapshot.form is Form.FORKED and headline.rank > NEWS):
+        return headline
+    is_passing = headline.tone != "bad" and snapshot.form is not Form.STOPPED and kinds.issubset(INTERMITTENT_KINDS)
+    if not is_state or (kinds and is_passing):
+        texts = with_cause(sentence.texts, [sentence.cause] if sentence.cause else [])
+        return VerdictHeadline(texts, sentence.tone, VERDICT, harm=sentence.harm)
+    texts = with_cause(sentence.texts, causes_in(headline))
+    return VerdictHeadline(texts, sentence.tone, VERDICT, headline.answer, harm=sentence.harm, cause=headline)

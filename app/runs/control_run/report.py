@@ -6,6 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
+from app.runs.control_run.faults import ComparedFaults
+from app.runs.control_run.forms import Form
 from app.runs.control_run.recovery import HarmSign
 from app.runs.control_run.sentences import summarize
 from app.runs.control_run.snapshot import RecoverySnapshot
@@ -31,12 +33,22 @@ def fault_costs(history: History, on_progress: Callable[[int], None] = lambda no
         controls.work(PROGRESS_INTERVAL_S)
         on_progress(controls.latest_time)
     return [
-        _period_data(faults.first, controls.verdicts(faults.first), controls.snapshot(faults))
+        _period_data(faults.first, controls.verdicts(faults.first), _recovery_of(controls, faults))
         for faults in controls.compared
     ]
 
 
-def _period_data(period: FaultPeriod, verdicts: list[Verdict], snapshot: RecoverySnapshot | None) -> dict[str, Any]:
+def _recovery_of(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any] | None:
+    """Return the data of the recovery from `faults`. A later fault without an effect does not replace its text."""
+    snapshot = controls.snapshot(faults)
+    if snapshot is None:
+        return None
+    harmful = [one for one in controls.milestones(faults) if one.has_had_effect]
+    is_news = snapshot.has_had_effect or snapshot.violations or snapshot.form not in (Form.WORKING, Form.UNKNOWN)
+    return _recovery_data(snapshot, summarize(harmful[-1] if harmful and not is_news else snapshot))
+
+
+def _period_data(period: FaultPeriod, verdicts: list[Verdict], recovery: dict[str, Any] | None) -> dict[str, Any]:
     """Return the cost of one fault period, as `analyze --json` prints it.
 
     Keys:
@@ -64,16 +76,16 @@ def _period_data(period: FaultPeriod, verdicts: list[Verdict], snapshot: Recover
             }
             for verdict in verdicts
         ],
-        "recovery": snapshot and _recovery_data(snapshot),
+        "recovery": recovery,
     }
 
 
-def _recovery_data(snapshot: RecoverySnapshot) -> dict[str, Any]:
+def _recovery_data(snapshot: RecoverySnapshot, text: str) -> dict[str, Any]:
     """Return the recovery from one fault period, as `analyze --json` prints it. Times are in seconds.
 
     Keys:
         time: The end of the comparison: that of the recovery, the next fault or the end of the run.
-        text: The sentence of the last chart. The screen may join this period with the next, and then says more.
+        text: The [verdict](control-run.md#the-verdict), as Events has it.
         outage: The longest time for which no work was completed because of the faults; 0 if there was none.
         caught_up_after: The time from the first fault until the run had caught up or its backlog was gone. It is null
             if that has not happened, if the run was never behind, and where luck exceeds the effect, as in mining.
@@ -87,7 +99,7 @@ def _recovery_data(snapshot: RecoverySnapshot) -> dict[str, Any]:
     caught_up_after = round(seconds(last_harmed.ended - snapshot.faults.first.start.time), DIGITS)
     return {
         "time": round(seconds(last.reading.time), DIGITS),
-        "text": summarize(snapshot),
+        "text": text,
         "outage": round(seconds(max(outages)), DIGITS),
         "caught_up_after": caught_up_after if last_harmed.has_caught_up else None,
         "behind": None if snapshot.luck else last.reading.gap,

@@ -11,9 +11,8 @@ from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
 from engine.base.duration import NEVER, SECOND
-from engine.base.plural import plural, plural_noun
+from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_metric
-from engine.declarations.work import Work
 from engine.runtime.observers.fault_log import Assessment, FaultPeriod
 from engine.runtime.observers.totals import RunTotals
 
@@ -23,7 +22,6 @@ MIN_DELAY_RATIO = 1.25  # a smaller difference between two means is usually luck
 MIN_BACKLOG_RATIO, MIN_BACKLOG = 2, 10  # queues vary more than means do
 MIN_DEVIATIONS = 2  # standard deviations by which a count of routine harm must exceed that of the control
 MIN_LATE_HARM = 2  # a healthy run can have one in progress at any moment, such as a fork
-MIN_NAMED_SPAN_RATIO = 1.25
 WHOLE_SECONDS_FROM = 3
 
 LATE = "late "  # starts the subject of a harm that has followed the repair
@@ -55,12 +53,8 @@ class Verdict(NamedTuple):
     """A further fact for the reader if there is no effect, or if the cost is unknown."""
     resumed_after: int | None = None
     """The µs after the repair within which a stalled run completed work again."""
-    compared_for: int | None = None
-    """The µs from the first fault on over which the work was compared, if a reader could assume a longer time."""
-    no_less_work: str = ""
-    """The claim that stands in for the effects if there are none, such as `no decrease in tasks completed`."""
-    luck: str = ""
-    """A random process, such as mining, that any fault changes, so that the work differs by chance."""
+    has_luck: bool = False
+    """Whether any fault changes a random process, such as mining, so that the work differs by chance."""
 
 
 class Pair(NamedTuple):
@@ -130,17 +124,11 @@ class _Comparison:
             *self._delay(self._at_repair[0].totals, self._at_repair[1]),
         )
         if effects:
-            if self.has_passed_repair:
-                verdict = verdict._replace(compared_for=_span_to_name(period, verdict.time))
             has_stall = any(effect.kind == "stall" for effect in effects)
             return verdict._replace(effects=effects, resumed_after=self._resumption(run.totals) if has_stall else None)
         if run.totals.work is None:
             return verdict._replace(unknown=NO_WORK)
-        work = run.totals.work
-        return verdict._replace(
-            no_less_work=f"no decrease in {plural_noun(work.noun)} {work.verb}",
-            remark=_limit_of_comparison(run.totals, control),
-        )
+        return verdict._replace(remark=_limit_of_comparison(run.totals, control))
 
     def _harms(self, run: RunTotals, control: RunTotals, kind: Kind) -> Iterator[Effect]:
         """Yield the frauds, or the failed work, of which the run has more than the control.
@@ -178,9 +166,9 @@ class _Comparison:
             suffix = " longer" if in_control else ""
             if run.totals.is_stalled and now > self._period.repaired and self.has_passed_repair:
                 suffix += " so far"
-            yield Effect(
-                "stall", "", f"stalled for {format_rough_span(own - in_control)}{suffix}", (own - in_control) / SECOND
-            )
+            work, excess = run.totals.work, own - in_control
+            start = f"no {work.noun} {work.verb}" if work else "stalled"
+            yield Effect("stall", "", f"{start} for {format_rough_span(excess)}{suffix}", excess / SECOND)
 
     def _stalled_time(self, totals: RunTotals, now: int) -> int:
         """Return the µs between the first fault and `now` for which a run was stalled."""
@@ -198,7 +186,7 @@ class _Comparison:
             return
         own, normal = mean_delay(before, run), mean_delay(before, control)
         if own is not None and normal is not None and own > MIN_DELAY_RATIO * normal:
-            text = f"mean delay {format_metric(own)} s instead of {format_metric(normal)} s"
+            text = f"mean latency {format_metric(own)} s instead of {format_metric(normal)} s"
             yield Effect("delay", "", text, own - normal)
             return
         yield from _backlog(run, control)
@@ -215,12 +203,6 @@ def is_beyond_chance(own: int, normal: int, deviations: float = MIN_DEVIATIONS) 
     return own - normal > deviations * math.sqrt(max(0, own + normal))
 
 
-def _span_to_name(period: FaultPeriod, now: int) -> int | None:
-    """Return the µs from the first fault to the repair, unless that is about the time until `now` and a true repair."""
-    span = period.repaired - period.start.time
-    return span if period.has_brief_end or now - period.start.time > MIN_NAMED_SPAN_RATIO * span else None
-
-
 def _violations(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
     yield from [Effect("violation", name, f"{name} violated") for name in run.violated if name not in control.violated]
 
@@ -232,17 +214,7 @@ def _exceptions(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
 
 def _less_work(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
     if run.work and control.work and (count := control.work.done - run.work.done) > 0:
-        yield Effect("less work", "", describe_difference(run.work, count), count)
-
-
-def describe_difference(work: Work, gap: int, *, is_owed: bool = False) -> str:
-    """Name the units that the run lacks. It can make up for what `is_owed`.
-
-    A broadcast counts an update once for each agent, so its count needs the verb.
-    """
-    if work.is_broadcast:
-        return f"{plural(gap, f'fewer {work.noun}')} {work.verb}"
-    return f"{plural(gap, work.noun)} {'behind' if is_owed else 'fewer'}"
+        yield Effect("less work", "", f"{plural(count, f'fewer {run.work.noun}')} {run.work.verb}", count)
 
 
 def _backlog(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
@@ -250,7 +222,7 @@ def _backlog(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
     if run.work and control.work and run.work.done >= control.work.done:
         own, normal = run.work.waiting or 0, control.work.waiting or 0
         if own >= max(MIN_BACKLOG_RATIO * normal, normal + MIN_BACKLOG):
-            text = f"backlog reached {plural(own, run.work.noun)} instead of {normal:,}"
+            text = f"{plural(own, run.work.noun)} {run.work.waiting_label} instead of {normal:,}"
             yield Effect("backlog", "", text, own - normal)
 
 

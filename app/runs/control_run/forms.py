@@ -1,0 +1,278 @@
+"""Chooses the form of the verdict at each reading of a recovery.
+
+A form needs clear evidence to start, and less to continue. It then stays for some readings, unless it becomes false.
+Like a `Recovery`, it depends only on the readings up to its own.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from enum import Enum, auto
+from typing import NamedTuple
+
+from app.runs.control_run.faults import DELAYING_KINDS, FORKING_KINDS, INTERMITTENT_KINDS, ComparedFaults
+from app.runs.control_run.harm import MIN_BACKLOG, WINDOW, PairedReading
+from app.runs.control_run.recovery import NOTICEABLE, WEAK_DEVIATIONS, HarmSign, Recovery
+from app.runs.control_run.verdicts import MIN_DELAY_RATIO, is_beyond_chance
+from engine.declarations.work import Work
+from engine.runtime.observers.fault_kinds import FaultKind
+
+HOLD_STEPS = 3  # at least two seconds at the default speed of a demo
+LONG_LOOK_STEPS = 3 * WINDOW  # over which an intermittent fault is judged
+SLOWER_RATIO = 2  # of the mean latencies, unless a fault delays messages
+NORMAL_RATIO = 1.5  # from which a latency is not called normal
+NORMAL_HASH_POWER_CHANGE = 0.2
+
+
+class Form(Enum):
+    """The present state of a run after a fault, the worst first."""
+
+    STOPPED = auto()
+    FORKED = auto()
+    CATCHING_UP = auto()
+    BACKLOG = auto()
+    SLOWER = auto()
+    FAILING = auto()
+    LESS_WORK = auto()
+    WORKING = auto()
+    UNKNOWN = auto()
+    """There is too little evidence for any other form."""
+
+
+_BLOCKED_FORMS = (Form.STOPPED, Form.CATCHING_UP, Form.BACKLOG)
+
+
+class HeldForm(NamedTuple):
+    """A `form`, and the index of the state `since` which it applies."""
+
+    form: Form = Form.UNKNOWN
+    since: int = 0
+    blocked_until: int = 0
+    """The index of the latest state with an outage or a backlog, which explain the latency up to then."""
+
+
+class FormTracker:
+    """The forms of the states of one `RecoveryTracker`. `work` is that at the first fault."""
+
+    def __init__(self, work: Work, step: int, *, has_luck: bool) -> None:
+        self._work = work
+        self._step = step
+        self._has_luck = has_luck
+        self._forms = [HeldForm()]
+
+    def form_at(self, states: Sequence[Recovery], index: int, faults: ComparedFaults) -> Form:
+        """Return the form of the tracker's `states` at `index`."""
+        while (following := len(self._forms)) <= index:
+            evidence = self._evidence(states, following, faults)
+            self._forms.append(evidence.hold(evidence.choose()))
+        return self._forms[index].form
+
+    def preview(self, states: Sequence[Recovery], faults: ComparedFaults) -> Form:
+        """Return the form of the last of the `states`, which lies between two readings.
+
+        Only a fork or a false form changes it, because the next reading could take back any other change.
+        """
+        last = self.form_at(states, len(states) - 2, faults)
+        evidence = self._evidence(states, len(states) - 1, faults)
+        if not evidence.is_true(last):
+            return evidence.choose()
+        return Form.FORKED if last is not Form.STOPPED and evidence.applies(Form.FORKED) else last
+
+    def _evidence(self, states: Sequence[Recovery], index: int, faults: ComparedFaults) -> _Evidence:
+        return _Evidence(states, index, self._forms[index - 1], faults, self._work, self._step, has_luck=self._has_luck)
+
+
+class _Evidence:
+    """What the `states` up to `index` show, given the form of the one before, which is `last`."""
+
+    def __init__(
+        self,
+        states: Sequence[Recovery],
+        index: int,
+        last: HeldForm,
+        faults: ComparedFaults,
+        work: Work,
+        step: int,
+        *,
+        has_luck: bool,
+    ) -> None:
+        self._states = states
+        self._index = index
+        self._last = last
+        self._faults = faults
+        self._work = work
+        self._window = WINDOW * step
+        self._has_luck = has_luck
+        self._state = states[index]
+        self._now = now = self._state.reading
+        self._kinds = {span.kind for span in faults.active_at(now.time)}
+        self._is_intermittent = not self._kinds.isdisjoint(INTERMITTENT_KINDS)
+        self._look = LONG_LOOK_STEPS if self._is_intermittent else WINDOW
+        self._is_split = FaultKind.PARTITION in self._kinds and (work.is_broadcast or work.fork_length is not None)
+
+    def choose(self) -> Form:
+        """Return the form that applies, or the last one if that is recent and still true."""
+        form, since, _ = self._last
+        best = next(one for one in Form if self.applies(one))
+        is_recent = self._index - since < (WINDOW if self._is_intermittent else HOLD_STEPS)
+        is_harm = form not in (Form.WORKING, Form.UNKNOWN)
+        is_held = is_harm and is_recent and best not in (Form.STOPPED, Form.FORKED)
+        return form if is_held and self.is_true(form) else best
+
+    def hold(self, form: Form) -> HeldForm:
+        """Return the record of `form`, which follows the last one."""
+        since = self._last.since if form is self._last.form else self._index
+        return HeldForm(form, since, self._index if form in _BLOCKED_FORMS else self._last.blocked_until)
+
+    def is_true(self, form: Form) -> bool:
+        """Return whether the sentence of `form`, which was the last one, is still true."""
+        now, state = self._now, self._state
+        match form:
+            case Form.STOPPED:
+                return state.sign is HarmSign.STOPPED
+            case Form.FORKED:
+                return now.own.fork > 0
+            case Form.CATCHING_UP:
+                return now.own.waiting > 1 and now.own.waiting < self._peak
+            case Form.BACKLOG:
+                return now.own.waiting > 1 and not self._is_draining
+            case Form.SLOWER:
+                return bool(self._kinds) and now.latency_ratio(state.base) > 1
+            case Form.FAILING:
+                return any(now.harms_since(state.base, kind)[0] for kind in state.failures)
+            case Form.LESS_WORK:
+                return state.gap > 0
+            case Form.WORKING:
+                return not self._has_changed_since(self._states[self._index - 1].reading.time)
+        return True
+
+    def applies(self, form: Form) -> bool:
+        """Return whether there is enough evidence to start `form`, or to continue it."""
+        continues = form is self._last.form
+        match form:
+            case Form.STOPPED:
+                return self._has_stopped(continues=continues)
+            case Form.FORKED:
+                is_explained = continues or not self._kinds.isdisjoint(FORKING_KINDS)
+                is_long = self._state.is_harmed and self._state.sign is HarmSign.FORKED
+                return self._work.fork_length is not None and self._now.own.fork > 0 and (is_explained or is_long)
+            case Form.CATCHING_UP:
+                return self._has_backlog and self._is_draining
+            case Form.BACKLOG:
+                return self._has_backlog
+            case Form.SLOWER:
+                return self._is_slower(continues=continues)
+            case Form.FAILING:
+                is_open = self._state.is_harmed or self._is_intermittent
+                earlier = self._earlier(self._look)
+                return is_open and any(self._now.harms_since(earlier, kind)[0] for kind in self._state.failures)
+            case Form.LESS_WORK:
+                return self._does_less(continues=continues)
+            case Form.WORKING:
+                return self._works(continues=continues)
+        return True
+
+    def _earlier(self, steps: int, limit: int = 0) -> PairedReading:
+        """Return the reading that many `steps` ago, but none before the base or the index `limit`."""
+        return self._states[min(self._index, max(self._index - steps, self._state.base_index, limit))].reading
+
+    def _has_changed_since(self, time: int) -> bool:
+        now = self._now.time
+        return self._faults.has_fault_between(time, now) or self._faults.has_repair_between(time, now)
+
+    def _has_stopped(self, *, continues: bool) -> bool:
+        """Return whether the run has an outage. A lossy or slow network has short pauses all the time."""
+        state = self._state
+        is_long = self._now.time - state.outages.start >= self._window
+        has_steady_fault = bool(self._kinds.difference(INTERMITTENT_KINDS))
+        is_clear = continues or is_long or has_steady_fault or not self._is_intermittent
+        return state.sign is HarmSign.STOPPED and is_clear
+
+    @property
+    def _has_backlog(self) -> bool:
+        now, follows = self._now, self._last.form in _BLOCKED_FORMS
+        if now.own.waiting <= 1:
+            return False
+        if self._work.is_broadcast:  # while each update spreads in its own time, the excess comes and goes
+            return self._state.is_harmed and not self._is_intermittent and (follows or now.backlog > 0)
+        if follows:
+            return now.backlog >= (1 if self._state.is_harmed else NOTICEABLE)
+        if self._state.is_harmed:
+            return now.backlog >= (MIN_BACKLOG if self._is_intermittent else NOTICEABLE)
+        return now.backlog >= MIN_BACKLOG and is_beyond_chance(now.own.waiting, max(0, now.normal.waiting))
+
+    @property
+    def _peak(self) -> int:
+        """The most units that have waited in the last window."""
+        return max([state.reading.own.waiting for state in self._states[max(0, self._index - WINDOW) : self._index]])
+
+    @property
+    def _is_draining(self) -> bool:
+        """Whether the backlog has shrunk by more than chance. After an outage or a repair, any fall counts."""
+        if self._is_intermittent or self._is_split or self._state.sign is HarmSign.STOPPED:
+            return False
+        is_expected = self._last.form in (Form.STOPPED, Form.CATCHING_UP) or not self._kinds
+        peak = max(0, self._peak)
+        return peak - self._now.own.waiting >= (1 if is_expected else max(NOTICEABLE, math.sqrt(peak)))
+
+    @property
+    def _recent_latency_ratio(self) -> float:
+        return self._now.latency_ratio(self._earlier(self._look, self._unblocked))
+
+    @property
+    def _unblocked(self) -> int:
+        """The index of the first state after an outage or a backlog that is not expected to return, or else 0."""
+        return self._last.blocked_until + 1 if self._last.blocked_until and not self._is_intermittent else 0
+
+    def _is_slower(self, *, continues: bool) -> bool:
+        """Return whether an active fault has raised the mean latency, both since its start and recently."""
+        _, samples = self._now.done_since(self._earlier(self._index, self._unblocked))
+        if not self._kinds or self._is_split or samples < NOTICEABLE:
+            return False
+        slows_spread = self._is_intermittent and bool(self._work.spread_time)
+        ratio = MIN_DELAY_RATIO if slows_spread or not self._kinds.isdisjoint(DELAYING_KINDS) else SLOWER_RATIO
+        if continues or (self._is_intermittent and self._last.form in _BLOCKED_FORMS):
+            ratio = (1 + ratio) / 2
+        return min(self._now.latency_ratio(self._state.base), self._recent_latency_ratio) > ratio
+
+    def _does_less(self, *, continues: bool) -> bool:
+        """Return whether the run is behind by more than luck, and has recently lost further work."""
+        state, now = self._state, self._now
+        if state.gap < NOTICEABLE or not self._kinds or self._is_split:
+            return False
+        if now.relative_hash_power < 1:
+            own, normal = now.done_since(state.base)
+            return continues or is_beyond_chance(normal, own, WEAK_DEVIATIONS)
+        own, normal = now.done_since(self._earlier(LONG_LOOK_STEPS, self._unblocked))
+        is_losing = own < normal if continues else is_beyond_chance(normal, own, WEAK_DEVIATIONS)
+        return state.is_harmed and state.sign is HarmSign.LAGGING and is_losing
+
+    def _works(self, *, continues: bool) -> bool:
+        """Return whether the run has completed work since the latest fault or repair, and shows no harm."""
+        state, now = self._state, self._now
+        has_caught_up = state.is_level and not (self._is_intermittent or self._has_luck or self._work.is_broadcast)
+        if (state.is_harmed and not has_caught_up) or self._is_split:
+            return False
+        may_fork = self._work.fork_length is not None and not self._kinds.isdisjoint(FORKING_KINDS)
+        if may_fork or abs(now.relative_hash_power - 1) > NORMAL_HASH_POWER_CHANGE:
+            return False
+        if continues and self.is_true(Form.WORKING):
+            return not self._kinds or self._recent_latency_ratio <= SLOWER_RATIO
+        if self._kinds and self._recent_latency_ratio > NORMAL_RATIO:
+            return False
+        return self._done_since_change >= (1 if state.sign else NOTICEABLE) and not self._is_falling_behind
+
+    @property
+    def _is_falling_behind(self) -> bool:
+        """Whether the run has lost work recently, although that is not yet a harm."""
+        is_comparable = not (self._has_luck or self._work.is_broadcast)
+        return is_comparable and self._now.gap - self._earlier(WINDOW, self._unblocked).gap >= NOTICEABLE
+
+    @property
+    def _done_since_change(self) -> int:
+        """The units that the run has completed since the first reading after the latest fault or repair."""
+        changed, index = self._faults.last_change_by(self._now.time), self._index
+        while index > max(0, self._index - LONG_LOOK_STEPS) and self._states[index - 1].reading.time >= changed:
+            index -= 1
+        return self._now.done_since(self._states[index].reading)[0]
