@@ -9,6 +9,7 @@ from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.stopped import running
+from scenarios.common.silence import can_exchange
 from scenarios.raft.cluster import (
     can_commit,
     current_leader,
@@ -64,11 +65,16 @@ def explained_headlines(sim: Simulation) -> Iterator[ExplainedHeadline]:
 
 
 def _waiting_client_headline(sim: Simulation, leader: Server) -> Iterator[ExplainedHeadline]:
-    """Yield a headline if a client waits for a stopped server, although `leader` can commit."""
+    """Yield a headline if a client waits for a stopped or cut-off server, although `leader` can commit."""
     for client in running(sim, Client):
-        if client.command and client.leader != NOBODY and not sim.lifecycle.is_up(client.leader):
+        if (
+            client.command
+            and client.leader not in (NOBODY, leader.id)
+            and not can_exchange(sim, leader.id, client.leader)
+        ):
             start, server = f"{leader.name} leads, but {client.name}", sim.name_of(client.leader)
-            texts = f"{start} sent its request to {server}, which is not running", f"{start} waits for {server}"
+            state = "cut off" if sim.lifecycle.is_up(client.leader) else "not running"
+            texts = f"{start} sent its request to {server}, which is {state}", f"{start} waits for {server}"
             headline = Headline(texts, "warn", WAITING_CLIENT_RANK)
             yield ExplainedHeadline(headline, partial(clients.pending_request, client=client))
             return

@@ -7,7 +7,7 @@ Like a `Recovery`, it depends only on the readings up to its own.
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from enum import Enum, auto
 from typing import NamedTuple
 
@@ -21,6 +21,7 @@ from engine.runtime.observers.fault_kinds import FaultKind
 HOLD_STEPS = 3  # at least two seconds at the default speed of a demo
 LONG_LOOK_STEPS = 3 * WINDOW  # over which an intermittent fault is judged
 SLOWER_RATIO = 2  # of the mean latencies, unless a fault delays messages
+VISIBLE_RATIO = 1.1  # below which two rounded latencies may look alike
 NORMAL_RATIO = 1.5  # from which a latency is not called normal
 NORMAL_HASH_POWER_CHANGE = 0.2
 
@@ -50,6 +51,12 @@ class HeldForm(NamedTuple):
     since: int = 0
     blocked_until: int = 0
     """The index of the latest state with an outage or a backlog, which explain the latency up to then."""
+
+
+def slower_ratio(work: Work, kinds: Set[FaultKind]) -> float:
+    """Return the ratio of two mean latencies that luck does not explain, after faults of these `kinds`."""
+    slows_all = not kinds.isdisjoint(INTERMITTENT_KINDS if work.spread_time else DELAYING_KINDS)
+    return MIN_DELAY_RATIO if slows_all else SLOWER_RATIO
 
 
 class FormTracker:
@@ -108,7 +115,6 @@ class _Evidence:
         self._now = now = self._state.reading
         self._kinds = {span.kind for span in faults.active_at(now.time)}
         self._is_intermittent = not self._kinds.isdisjoint(INTERMITTENT_KINDS)
-        self._look = LONG_LOOK_STEPS if self._is_intermittent else WINDOW
         self._is_split = FaultKind.PARTITION in self._kinds and (work.is_broadcast or work.fork_length is not None)
 
     def choose(self) -> Form:
@@ -138,7 +144,7 @@ class _Evidence:
             case Form.BACKLOG:
                 return now.own.waiting > 1 and not self._is_draining
             case Form.SLOWER:
-                return bool(self._kinds) and now.latency_ratio(state.base) > 1
+                return bool(self._kinds) and not state.is_final and now.latency_ratio(state.base) > VISIBLE_RATIO
             case Form.FAILING:
                 return any(now.harms_since(state.base, kind)[0] for kind in state.failures)
             case Form.LESS_WORK:
@@ -164,9 +170,9 @@ class _Evidence:
             case Form.SLOWER:
                 return self._is_slower(continues=continues)
             case Form.FAILING:
-                is_open = self._state.is_harmed or self._is_intermittent
-                earlier = self._earlier(self._look)
-                return is_open and any(self._now.harms_since(earlier, kind)[0] for kind in self._state.failures)
+                state, earlier = self._state, self._earlier(LONG_LOOK_STEPS if self._is_intermittent else WINDOW)
+                is_open = state.is_harmed or (self._is_intermittent and not state.is_final)
+                return is_open and any(self._now.harms_since(earlier, kind)[0] for kind in state.failures)
             case Form.LESS_WORK:
                 return self._does_less(continues=continues)
             case Form.WORKING:
@@ -218,7 +224,10 @@ class _Evidence:
 
     @property
     def _recent_latency_ratio(self) -> float:
-        return self._now.latency_ratio(self._earlier(self._look, self._unblocked))
+        """The ratio of the mean latencies, over the shortest recent time that is long enough to have one."""
+        looks = (LONG_LOOK_STEPS,) if self._is_intermittent else (WINDOW // 2, WINDOW, LONG_LOOK_STEPS)
+        ratios = (self._now.latency_ratio(self._earlier(steps, self._unblocked)) for steps in looks)
+        return next(filter(None, ratios), 0.0)
 
     @property
     def _unblocked(self) -> int:
@@ -228,10 +237,9 @@ class _Evidence:
     def _is_slower(self, *, continues: bool) -> bool:
         """Return whether an active fault has raised the mean latency, both since its start and recently."""
         _, samples = self._now.done_since(self._earlier(self._index, self._unblocked))
-        if not self._kinds or self._is_split or samples < NOTICEABLE:
+        if not self._kinds or self._is_split or self._state.is_final or samples < NOTICEABLE:
             return False
-        slows_spread = self._is_intermittent and bool(self._work.spread_time)
-        ratio = MIN_DELAY_RATIO if slows_spread or not self._kinds.isdisjoint(DELAYING_KINDS) else SLOWER_RATIO
+        ratio = slower_ratio(self._work, self._kinds)
         if continues or (self._is_intermittent and self._last.form in _BLOCKED_FORMS):
             ratio = (1 + ratio) / 2
         return min(self._now.latency_ratio(self._state.base), self._recent_latency_ratio) > ratio
@@ -239,11 +247,11 @@ class _Evidence:
     def _does_less(self, *, continues: bool) -> bool:
         """Return whether the run is behind by more than luck, and has recently lost further work."""
         state, now = self._state, self._now
-        if state.gap < NOTICEABLE or not self._kinds or self._is_split:
+        if state.gap < NOTICEABLE or not self._kinds or self._is_split or state.is_final:
             return False
         if now.relative_hash_power < 1:
             own, normal = now.done_since(state.base)
-            return continues or is_beyond_chance(normal, own, WEAK_DEVIATIONS)
+            return continues or (own >= 0 and is_beyond_chance(normal, own))
         own, normal = now.done_since(self._earlier(LONG_LOOK_STEPS, self._unblocked))
         is_losing = own < normal if continues else is_beyond_chance(normal, own, WEAK_DEVIATIONS)
         return state.is_harmed and state.sign is HarmSign.LAGGING and is_losing
@@ -252,6 +260,7 @@ class _Evidence:
         """Return whether the run has completed work since the latest fault or repair, and shows no harm."""
         state, now = self._state, self._now
         has_caught_up = state.is_level and not (self._is_intermittent or self._has_luck or self._work.is_broadcast)
+        has_caught_up |= continues and state.disturbed <= self._states[self._last.since].reading.time
         if (state.is_harmed and not has_caught_up) or self._is_split:
             return False
         may_fork = self._work.fork_length is not None and not self._kinds.isdisjoint(FORKING_KINDS)
@@ -261,7 +270,7 @@ class _Evidence:
             return not self._kinds or self._recent_latency_ratio <= SLOWER_RATIO
         if self._kinds and self._recent_latency_ratio > NORMAL_RATIO:
             return False
-        return self._done_since_change >= (1 if state.sign else NOTICEABLE) and not self._is_falling_behind
+        return self._has_worked_since_change and not self._is_falling_behind
 
     @property
     def _is_falling_behind(self) -> bool:
@@ -270,9 +279,12 @@ class _Evidence:
         return is_comparable and self._now.gap - self._earlier(WINDOW, self._unblocked).gap >= NOTICEABLE
 
     @property
-    def _done_since_change(self) -> int:
-        """The units that the run has completed since the first reading after the latest fault or repair."""
+    def _has_worked_since_change(self) -> bool:
+        """Whether work was completed since the latest fault or repair. Unless a harm has ended, one may yet show."""
         changed, index = self._faults.last_change_by(self._now.time), self._index
         while index > max(0, self._index - LONG_LOOK_STEPS) and self._states[index - 1].reading.time >= changed:
             index -= 1
-        return self._now.done_since(self._states[index].reading)[0]
+        done, _ = self._now.done_since(self._states[index].reading)
+        if self._state.sign is not None and self._state.disturbed > self._states[index].reading.time:
+            return done > 0
+        return done >= NOTICEABLE and self._index - index >= (WINDOW if self._is_intermittent else WINDOW // 2)

@@ -7,9 +7,8 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from app.runs.control_run.verdicts import is_beyond_chance
-from engine.base.duration import SECOND
 from engine.runtime.observers.meters import RATE_BUCKETS
-from engine.runtime.observers.work_trail import HarmKind, WorkPoint
+from engine.runtime.observers.work_trail import HarmKind, Latency, WorkPoint, mean_latency
 
 WINDOW = RATE_BUCKETS  # steps
 PACE_WINDOWS = (1, 2, 4, 8, 16)  # the smaller a loss of pace is, the longer it takes to exceed chance
@@ -45,18 +44,14 @@ class PairedReading(NamedTuple):
         """Return the units that the run and the control have completed since the `earlier` reading."""
         return self.own.done - earlier.own.done, self.normal.done - earlier.normal.done
 
-    def latencies_since(self, earlier: PairedReading) -> tuple[float, float]:
-        """Return the mean latencies (s) of the run and the control since `earlier`; 0 where there is none."""
-        own, normal = (
-            (now.wait_total - then.wait_total) / max(1, now.wait_count - then.wait_count) / SECOND
-            for now, then in ((self.own, earlier.own), (self.normal, earlier.normal))
-        )
-        return own, normal
+    def latencies_since(self, earlier: PairedReading) -> tuple[Latency | None, Latency | None]:
+        """Return the mean latencies of the run and the control since the `earlier` reading, as Metrics has them."""
+        return mean_latency(earlier.own, self.own), mean_latency(earlier.normal, self.normal)
 
     def latency_ratio(self, earlier: PairedReading) -> float:
         """Return the run's mean latency since `earlier` as a multiple of the control's; 0 if either is unknown."""
         own, normal = self.latencies_since(earlier)
-        return own / normal if normal else 0.0
+        return own.duration / normal.duration if own and normal and normal.duration else 0.0
 
     def harms_since(self, earlier: PairedReading, kind: HarmKind) -> tuple[int, int]:
         """Return how often the run and the control have had a `kind` of harm since the `earlier` reading."""

@@ -40,7 +40,9 @@ def closing_lines(controls: ControlRuns) -> list[NarrationLine]:
     return lines
 
 
-def with_verdict(headline: Headline, sim: Simulation, snapshot: RecoverySnapshot | None, speed: float | None) -> Headline:
+def with_verdict(
+    headline: Headline, sim: Simulation, snapshot: RecoverySnapshot | None, speed: float | None
+) -> Headline:
     """Return the status line: the verdict of `snapshot`, or else the run's own `headline`.
 
     `speed` is in virtual seconds per second. None stands for the default speed.

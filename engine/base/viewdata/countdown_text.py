@@ -18,7 +18,7 @@ def remaining_bar(remaining: int, full: int, width: int) -> str:
 def format_remaining(remaining: int) -> str:
     """Format µs, rounded up, so that a timer that is still running never shows 0."""
     if remaining <= 0:
-        return "expired"
+        return "0 s"
     if remaining < SECOND:
         return brief_duration(ceil(remaining / MILLISECOND) * MILLISECOND)
     return (

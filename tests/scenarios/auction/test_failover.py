@@ -149,7 +149,7 @@ def delays(sim: Simulation) -> list[float]:
 def test_every_task_is_done_and_paid_after_the_latency_rises(latency: str) -> None:
     sim = launch("auction", {}, 1, f"at 3s latency {latency}")
     sim.finish(events=10_000)
-    assert sim.over == "every task has ended: 24 done"
+    assert sim.over == "every task has ended (24 done)"
     assert not any(contractor.unpaid for contractor in sim.alive(Contractor))
 
 

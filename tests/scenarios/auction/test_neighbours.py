@@ -168,4 +168,4 @@ def test_a_corrupted_transfer_does_not_duplicate_a_task(round: int) -> None:
 def test_a_task_that_is_announced_before_the_first_event_is_done() -> None:
     sim = launch("auction", {"mode": "neighbours", "tasks": 0}, 1, "at 0s announce c-02")
     sim.finish()
-    assert (sim.failures, sim.over) == ((), "every task has ended: 1 done")
+    assert (sim.failures, sim.over) == ((), "every task has ended (1 done)")

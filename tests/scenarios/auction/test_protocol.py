@@ -66,7 +66,7 @@ def test_one_task_is_announced_bid_for_awarded_done_and_paid() -> None:
     assert sim.metrics()["messages_per_task"] == 31
     note_kinds = [note.kind for note in sim.trace.notes]
     assert note_kinds == ["announced", "awarded", "began", "delivered", "paid", "done"]
-    assert sim.over == "every task has ended: 1 done"
+    assert sim.over == "every task has ended (1 done)"
 
 
 @pytest.mark.parametrize("n", [1, 4, 9])
@@ -309,7 +309,7 @@ def test_it_works_at_any_size(mode: str, contractors: int, tasks: int) -> None:
         contractors = max(2, contractors)  # no topology links a single one
     sim = play(mode=mode, contractors=contractors, tasks=tasks)
     assert sim.metrics()["tasks_done"] == tasks
-    assert sim.over == (f"every task has ended: {tasks} done" if tasks else "there was no task")
+    assert sim.over == (f"every task has ended ({tasks} done)" if tasks else "there was no task")
 
 
 def test_total_loss_causes_few_events() -> None:
