@@ -3,7 +3,7 @@
 from unittest.mock import Mock
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
-from app.runs.control_run.lines import verdict_headlines, with_costs
+from app.runs.control_run.lines import with_verdict
 from app.runs.live.commands.command_trial import CommandTrial
 from app.runs.live.launch import launch_runs
 from app.runs.live.pacing.driver import Driver
@@ -62,13 +62,6 @@ class Demo:
         while self.driver.is_seeking:
             self.driver._continue_seek(1)
 
-    def verdicts(self):
-        """Return the verdicts that are candidates for the status line."""
-        if self.controls is None or not self.sim.fault_log.periods:
-            return []
-        self.snapshot()
-        return list(verdict_headlines(self.sim, self.controls, self.driver.speed))
-
     def snapshot(self):
         """Return the recovery from the latest fault, or None."""
         if self.controls is None or not self.sim.fault_log.periods:
@@ -79,7 +72,7 @@ class Demo:
 
     def headline(self):
         own, snapshot = self.framer.frame(("headline",), self.inputs).headline, self.snapshot()
-        return with_costs(own, self.controls, snapshot, None) if self.controls and self.sim.fault_log.periods else own
+        return with_verdict(own, self.controls.sim, snapshot, None) if self.controls and self.sim.fault_log.periods else own
 
     def status(self):
         return self.headline().texts[0]

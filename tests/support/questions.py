@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import cost_lines, with_costs
+from app.runs.control_run.lines import closing_lines, with_verdict
 from app.runs.questions.reasons import questions_about
 from engine.tools.explanation.violations.symptom import violated
 from engine.views.framing import Framer
@@ -37,8 +37,8 @@ class Moment:
             for _ in range(10):
                 if controls.catch_up(60):
                     break
-            self.headline = with_costs(self.headline, controls, controls.snapshot(controls.compared[-1]), None)
-            self.lines = sorted([*self.lines, *cost_lines(controls)], key=lambda line: line.time)
+            self.headline = with_verdict(self.headline, controls.sim, controls.snapshot(controls.compared[-1]), None)
+            self.lines = sorted([*self.lines, *closing_lines(controls)], key=lambda line: line.time)
         self.questions = questions_about(history, controls)
 
     def status(self):

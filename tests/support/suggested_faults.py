@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from time import process_time
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import with_costs
+from app.runs.control_run.lines import with_verdict
 from app.runs.live.launch import start_session
 from app.runs.live.session import Session
 from app.runs.questions.searches import search_for_harm, search_for_line
@@ -75,7 +75,7 @@ class Demo:
         controls = self.controls
         controls.catch_up(1)
         snapshot = controls.snapshot(controls.compared[-1])
-        return with_costs(headline(self.sim, is_playing=True), controls, snapshot, None), snapshot
+        return with_verdict(headline(self.sim, is_playing=True), controls.sim, snapshot, None), snapshot
 
     def ask(self, score):
         """Add the answer of `W` to `score`, and return the status line. A violation has a dialog of its own."""

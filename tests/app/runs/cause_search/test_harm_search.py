@@ -5,7 +5,7 @@ from statistics import median
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import with_costs
+from app.runs.control_run.lines import with_verdict
 from app.runs.questions.searches import search_for_harm
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
@@ -31,7 +31,7 @@ def search_at(history, *, has_control=True):
         controls = ControlRuns(history)
         while not controls.catch_up(1):
             pass
-        line = with_costs(line, controls, controls.snapshot(controls.compared[-1]), None)
+        line = with_verdict(line, controls.sim, controls.snapshot(controls.compared[-1]), None)
     return line.texts[0], search_for_harm(history, line, controls)
 
 

@@ -8,7 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from app.entry.commandline.cli import main
-from app.runs.control_run.lines import cost_lines
+from app.runs.control_run.lines import closing_lines
 from app.runs.links.reader import read_link
 from app.runs.links.writer import write_link
 from app.runs.live.replays import ensure_checked, open_replay_session
@@ -211,7 +211,7 @@ async def test_events_gives_the_recovery_from_a_period_that_max_speed_has_skippe
         assert "no fault" not in screen_text(pilot.app)
         await press(pilot, "d")
         assert "rewind into the fault period" in toasts(screen.app)[-1]
-        assert any(line.text.startswith("After the crash: resumed") for line in cost_lines(screen.control.controls))
+        assert any(line.text.startswith("After the crash: resumed") for line in closing_lines(screen.control.controls))
 
 
 @pytest.mark.parametrize("name", ["gossip", "auction", "pow", "pbft", "scaling"])
@@ -381,7 +381,7 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
             screen.run_command(command)
         forward(screen, 100)
         frame = await read(screen, pilot)
-        costs, chart = cost_lines(screen.control.controls), screen.control.recovery
+        costs, chart = closing_lines(screen.control.controls), screen.control.recovery
         work = screen.control.scoreboard(()).rows[0]
         screen.lifecycle.recording.open_recorder(file).finish()
         link = write_link("https://example.org/", "pbft", screen.session.params, screen.driver.runs)
@@ -392,7 +392,7 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
         async with open_application(app) as pilot:
             live(app).driver.go_to_end()
             assert (await read(live(app), pilot)).rows == frame.rows
-            assert cost_lines(live(app).control.controls) == costs
+            assert closing_lines(live(app).control.controls) == costs
             assert live(app).control.recovery == chart
 
     for form, options in (("svg", ()), ("cast", ("--from", f"{frame.now}us"))):
