@@ -6,7 +6,6 @@ from collections.abc import Callable
 
 from app.runs.rewinding.history import History
 from engine.base.garbage_collection import gc_paused
-from engine.simulation import Simulation
 
 CHUNK = 16  # events between two clock checks
 
@@ -21,7 +20,8 @@ class Lookahead:
     """
 
     def __init__(self, history: History, is_target: EventTest, until: int, *, to_the_end: bool) -> None:
-        self._ahead = history.copy_at_position()
+        self.ahead = history.copy_at_position()
+        """The copy of the run, where the search stands."""
         self._is_target = is_target
         self._until = until
         self._to_the_end = to_the_end
@@ -29,18 +29,13 @@ class Lookahead:
         """The index of the event that was found; 0 until then."""
 
     @property
-    def sim(self) -> Simulation:
-        """The copy of the run, where the search stands."""
-        return self._ahead.sim
-
-    @property
     def now(self) -> int:
         """The virtual time in µs that the search has reached."""
-        return self._ahead.sim.now
+        return self.ahead.sim.now
 
     def search(self, budget_s: float) -> bool:
         """Search for about `budget_s` seconds. Return True if the search is finished."""
-        ahead = self._ahead
+        ahead = self.ahead
         end = ahead.clock() + budget_s
         with gc_paused():
             while True:

@@ -531,7 +531,9 @@ class Driver:
             return is_at_key_event or ahead.sim.fault_log.stories.count > count
 
         def go_there(lookahead: Lookahead) -> None:
-            stories = lookahead.sim.fault_log.stories
+            stories = lookahead.ahead.sim.fault_log.stories
+            if stories.count == count and stories.next_stage:  # a stop stands for the key events just before it
+                lookahead.ahead.advance(stories.next_time + 1, NEVER)
             if stories.count > count:
                 stop = stories.stops[max(count - stories.count, -len(stories.stops))]
                 self.go_to_moment(stop.event, stop.time)

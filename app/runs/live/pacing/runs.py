@@ -63,10 +63,16 @@ class Runs:
         One of the two values is NEVER, except for a past stop of a story, which counts as a key event.
         """
         sim, key_event = self.history.sim, self.history.adjacent_key_event(by)
-        stops = [(told.event, told.time) for told in sim.fault_log.stories.stops] if by < 0 else []
-        stop = max([position for position in stops if position < (sim.events, sim.now)], default=None)
-        if stop is not None and (key_event is None or stop > (key_event.index, key_event.time)):
-            return stop
+        stories = sim.fault_log.stories
+        if by < 0 and stories.stops:
+            latest = stories.stops[-1]
+            if key_event and latest.number > 1 and latest.time == sim.now:  # the stop stands for the events just before
+                earlier = [one for one in self.history.branch.key_events if one.time < sim.now - stories.interval]
+                key_event = earlier[-1] if earlier else None
+            stops = [(told.event, told.time) for told in stories.stops]
+            stop = max([position for position in stops if position < (sim.events, sim.now)], default=None)
+            if stop is not None and (key_event is None or stop > (key_event.index, key_event.time)):
+                return stop
         return None if key_event is None else (key_event.index, NEVER)
 
     # Commands
