@@ -37,6 +37,23 @@ def test_a_timestamp_has_no_hour_24():
     assert parse_timestamp("2025-01-01T24:00:00Z") is None
 
 
+@pytest.mark.parametrize(
+    ("text", "time"),
+    [
+        ("2025-01-01T00:00:00+05:60", None),
+        ("2025-01-01T00:00:00-00:99", None),
+        ("2025-01-01T00:00:00+24:00", None),
+        ("2025-01-01T00:00:60Z", None),
+        ("2025-02-29T00:00:00Z", None),
+        ("0000-01-01T00:00:00Z", None),
+        ("2025-01-01T05:59:00+05:59", 0),
+        ("2024-12-31T23:00:01.2345678-01:00", 1_234_567),
+    ],
+)
+def test_every_field_of_a_timestamp_has_the_range_of_rfc_3339(text, time):
+    assert parse_timestamp(text) == time
+
+
 @pytest.mark.integration
 @pytest.mark.parametrize("name", SINGLE)
 def test_a_random_run_with_faults_adds_no_floats_with_sum(name):

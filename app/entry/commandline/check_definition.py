@@ -24,7 +24,7 @@ from engine.runtime.observers.evidence import Evidence, RepeatableRun
 from scenarios.definition_files import SCENARIO, definition_params
 from scenarios.inputs.parameters import input_files
 from scenarios.workflow import stacks
-from scenarios.workflow.asl.errors import DocumentError, Problem
+from scenarios.workflow.asl.errors import DocumentError, Problem, Unsupported
 from scenarios.workflow.data import RunData
 from scenarios.workflow.generation.mock_file import mock_file_of
 from scenarios.workflow.generation.review import Review, review
@@ -101,6 +101,8 @@ def _validate_machine(file: str, params: Mapping[str, str], seed: int) -> _Verdi
         definition = load_definition(file, machine, params.get("definition_uri", ""))
     except DocumentError as error:
         return _Verdict(machine, errors=error.problems)
+    if unsupported := [problem for problem in definition.warnings if isinstance(problem, Unsupported)]:
+        return _Verdict(machine, errors=unsupported)
     values = {**definition_params(file), **params}
     data = _load_data(values)
     cases = review(data)

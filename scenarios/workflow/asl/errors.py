@@ -57,6 +57,15 @@ class Problem(NamedTuple):
         return f"{self.label}, line {self.line}, column {self.column}: {self.message}"
 
 
+class Unsupported(Problem):
+    """Something that AWS rejects, and that an earlier release ran.
+
+    It is an error in `check`, and only a warning in a run, so that the recordings of that release still open.
+    """
+
+    __slots__ = ()
+
+
 class DocumentError(FileError):
     """A definition, a mock file or an input that is invalid. `problems` lists its errors in order."""
 

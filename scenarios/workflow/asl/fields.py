@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 
 from engine.base.commands.selection import suggest
 from engine.base.errors import abbreviate
-from scenarios.workflow.asl.errors import Problem
+from scenarios.workflow.asl.errors import Problem, Unsupported
 from scenarios.workflow.asl.source import Document, Location
 from scenarios.workflow.asl.values import describe, is_placeholder
 
@@ -43,6 +43,10 @@ class Report:
     def warn(self, location: Location, message: str) -> None:
         """Record a warning at `location`."""
         self.warnings.append(self._document.problem(location, message))
+
+    def warn_unsupported(self, location: Location, message: str) -> None:
+        """Record something `Unsupported` at `location`."""
+        self.warnings.append(Unsupported(*self._document.problem(location, message)))
 
 
 class Fields:

@@ -21,6 +21,9 @@ from scenarios.workflow.asl.values import PLACEHOLDER
 
 _STRING_OR_COMMENT = re.compile(rf"{QUOTED}|/\*.*?(?:\*/|\Z)", re.DOTALL)
 _STATES_MEMBER = re.compile(r"\$states\s*\.\s*`?(\w+)")
+_READ_VARIABLE = re.compile(r"\$\w+")
+_OWN_EVAL = re.compile(r"\$eval\s*:=|function\s*\([^)]*\$eval\b")
+_NO_EVAL = "the JSONata function $eval is not supported; use $parse to read JSON"
 _OUTCOME_OWNERS = {RESULT: "a Task, Parallel or Map state", ERROR_OUTPUT: "a Catch"}
 
 
@@ -34,7 +37,9 @@ class JsonataExpression:
         """
         code = _STRING_OR_COMMENT.sub(" ", text)
         if re.search(r"\$eval\s*\(", code):
-            raise ExpressionError("the JSONata function $eval is not supported; use $parse to read JSON")
+            raise ExpressionError(_NO_EVAL)
+        self.unsupported = _NO_EVAL if "$eval" in _READ_VARIABLE.findall(code) and not _OWN_EVAL.search(code) else ""
+        """Why AWS rejects the expression although it can run here, or an empty string."""
         for member in _STATES_MEMBER.findall(code):
             _check_states_member(member, outcome)
         self.field = field

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from msgspec import Struct
@@ -88,7 +89,7 @@ class _TemplateCompiler:
                 return Constant(value)
             return ArrayTemplate(items)
         if self.is_jsonata and is_jsonata_text(value):
-            return _compile(self._jsonata, value, self.report, location)
+            return _compile(partial(self._jsonata, location), value, self.report, location)
         if isinstance(location[-1], int):
             fix = "build the array with States.Array in a field whose name ends in .$"
         else:
@@ -115,14 +116,17 @@ class _TemplateCompiler:
             return Constant(values)
         return ObjectTemplate(members)
 
-    def _jsonata(self, text: str, field: str) -> Expression:
+    def _jsonata(self, location: Location, text: str, field: str) -> Expression:
         if not (text.startswith("{%") and text[2:].endswith("%}")):
             raise ExpressionError(
                 f"{abbreviate(text)!r} must start with {{% and end with %}}, without spaces outside them"
             )
         from scenarios.workflow.asl.jsonata_expressions import JsonataExpression
 
-        return JsonataExpression(text[2:-2], field, self.outcome)
+        expression = JsonataExpression(text[2:-2], field, self.outcome)
+        if expression.unsupported:
+            self.report.warn_unsupported(location, expression.unsupported)
+        return expression
 
 
 def _compile(compiler: Callable[[str, str], Expression], value: Any, report: Report, location: Location) -> Expression:

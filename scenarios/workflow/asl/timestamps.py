@@ -5,23 +5,31 @@ from __future__ import annotations
 import re
 from datetime import UTC, datetime, timedelta
 
-EPOCH = "2025-01-01T00:00:00Z"
-
-_START = datetime.fromisoformat(EPOCH)
+_START = datetime(2025, 1, 1, tzinfo=UTC)
+EPOCH = f"{_START:%Y-%m-%dT%H:%M:%SZ}"
 _MICROSECOND = timedelta(microseconds=1)
 _UNIX_OFFSET = (_START - datetime(1970, 1, 1, tzinfo=UTC)) // _MICROSECOND
-# The pattern excludes the hour 24, which `fromisoformat` accepts only from Python 3.14 on.
-_TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\dT([01]\d|2[0-3]):\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)", re.ASCII)
+# What `fromisoformat` accepts depends on the version of Python, so this pattern and the calendar decide alone.
+_TIMESTAMP = re.compile(
+    r"(\d{4})-(\d\d)-(\d\d)T([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?:\.(?P<fraction>\d+))?"
+    r"(?:Z|(?P<sign>[+-])(?P<hours>[01]\d|2[0-3]):(?P<minutes>[0-5]\d))",
+    re.ASCII,
+)
 
 
 def parse_timestamp(value: object) -> int | None:
     """Return the virtual time of a timestamp in µs, or None if `value` is not one."""
-    if not (isinstance(value, str) and _TIMESTAMP.fullmatch(value)):
+    match = _TIMESTAMP.fullmatch(value) if isinstance(value, str) else None
+    if match is None:
         return None
+    year, month, day, hour, minute, second = map(int, match.groups()[:6])
+    microsecond = int((match["fraction"] or "")[:6].ljust(6, "0"))
     try:
-        return (datetime.fromisoformat(value) - _START) // _MICROSECOND
-    except ValueError:
+        local = datetime(year, month, day, hour, minute, second, microsecond, UTC)
+    except ValueError:  # the calendar has no such day
         return None
+    offset = timedelta(hours=int(match["hours"] or 0), minutes=int(match["minutes"] or 0))
+    return (local - _START + (offset if match["sign"] == "-" else -offset)) // _MICROSECOND
 
 
 def format_timestamp(time: int) -> str:

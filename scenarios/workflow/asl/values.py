@@ -18,6 +18,7 @@ MAX_PAYLOAD_BYTES = 262_144  # AWS's limit on the input and the output of a stat
 PLACEHOLDER = re.compile(r"\$\{[^{}\n]+\}")
 """A value that a deployment tool fills in, such as `${TableName}`."""
 
+_TOO_DEEP = f"a value is nested more than {MAX_NESTING} levels deep"
 _encode = msgspec.json.Encoder().encode
 
 
@@ -45,17 +46,19 @@ def from_text(text: str) -> Any:
     """Parse the JSON `text`. Raises ValueError."""
     try:
         value = msgspec.json.decode(text)
-        if len(text) > 2 * MAX_NESTING:
-            check_nesting(value)
-    except (ValueError, RecursionError) as error:
+    except RecursionError as error:
+        raise ValueError(_TOO_DEEP) from error
+    except ValueError as error:
         raise ValueError(f"{abbreviate(text)!r} is not valid JSON") from error
+    if len(text) > 2 * MAX_NESTING:
+        check_nesting(value)
     return value
 
 
 def check_nesting(value: Any) -> None:
     """Raise ValueError if `value` has more than `MAX_NESTING` levels."""
     if _is_too_deep(value, MAX_NESTING):
-        raise ValueError(f"a value is nested more than {MAX_NESTING} levels deep")
+        raise ValueError(_TOO_DEEP)
 
 
 def describe(value: Any) -> str:

@@ -199,3 +199,14 @@ def test_check_validates_all_state_machines_and_the_other_commands_need_one(caps
 )
 def test_a_mistake_is_refused(capsys, args, message):
     assert message in command_error(capsys, *args)
+
+
+@pytest.mark.parametrize(
+    ("expression", "status"),
+    [("'1 + 2' ~> $eval", 2), ("$map(['1', '2'], $eval)", 2), ("'$eval'", 0), ("($eval := 3; $eval)", 0)],
+)
+def test_check_rejects_an_indirect_call_of_eval(run_cli, write, expression, status):
+    state = {"Type": "Pass", "Output": f"{{% {expression} %}}", "End": True}
+    path = write("eval.asl.json", json.dumps({"QueryLanguage": "JSONata", "StartAt": "A", "States": {"A": state}}))
+    result = run_cli(f"check {path} --strict", status)
+    assert ("$eval is not supported" in result.out + result.err) == bool(status)

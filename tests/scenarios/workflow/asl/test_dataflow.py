@@ -190,6 +190,12 @@ def test_jsonata(expression, expected):
     assert (execution.error or execution.output) == expected
 
 
+@pytest.mark.parametrize("levels", [501, 5000])
+def test_a_text_that_is_nested_too_deeply_names_the_limit(levels):
+    parse = state("Pass", Parameters={"value.$": f"States.StringToJson('{levels * '['}{levels * ']'}')"})
+    assert "nested more than 500 levels deep" in execute(machine({}, A=parse)).cause
+
+
 def output_of(expression):
     return execute(machine({"QueryLanguage": "JSONata"}, A=state("Pass", Output=f"{{% {expression} %}}")))
 
