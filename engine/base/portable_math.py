@@ -7,10 +7,11 @@ difference would make two runs with the same seed diverge.
 from __future__ import annotations
 
 import math
-from decimal import ROUND_HALF_EVEN, Context, Decimal
+from decimal import ROUND_HALF_EVEN, Context, Decimal, DivisionByZero, InvalidOperation, Overflow, localcontext
 from functools import lru_cache
 
-_DECIMALS = Context(prec=50, rounding=ROUND_HALF_EVEN)
+DECIMALS = Context(50, ROUND_HALF_EVEN, -999_999, 999_999, 1, 0, [], [InvalidOperation, DivisionByZero, Overflow])
+"""The context for all decimal arithmetic. It takes nothing from the program's own context or from `DefaultContext`."""
 _SQRT_HALF = 0.7071067811865476
 _LN2_HIGH = 0.6931471803691238  # 33 significant bits: exact when multiplied by an exponent
 _LN2_LOW = 1.9082149292705877e-10
@@ -74,7 +75,8 @@ def power(base: float, exponent: float) -> float:
 
     It rounds only once, from 50 decimal digits, so it nearly always equals the result of a good C library.
     """
-    return float(_DECIMALS.power(Decimal(base), Decimal(exponent))) if exponent else 1.0
+    with localcontext(DECIMALS) as context:
+        return float(context.power(Decimal(base), Decimal(exponent))) if exponent else 1.0
 
 
 def normal_quantile(p: float) -> float:

@@ -13,9 +13,11 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.note_glyphs import GLYPHS
 from engine.base.viewdata.panes import MetricView
+from engine.declarations.authoring.members import is_built_in
 from engine.declarations.authoring.overrides import declared_by
-from engine.declarations.decorators import MetricSpec
+from engine.declarations.decorators import LiveMetricSpec, MetricSpec
 from engine.declarations.recent import recent_value
+from engine.declarations.sampled_metrics import measure_all
 from engine.declarations.theory import Theory
 
 if TYPE_CHECKING:
@@ -58,7 +60,7 @@ def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
     scenario = sim.scenario
     if not scenario.metrics and not sim.declared.live_metrics:
         return (*_operation_count(sim), *_message_counts(sim))
-    measured = declared_by(scenario).measure(sim)
+    measured = measure_all(scenario, sim)
     builder = _RowBuilder(sim, _theories(sim, measured))
     rows = {}
     for spec in scenario.metrics:
@@ -71,6 +73,8 @@ def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
         rows[spec.name] = view
     values = declared_by(scenario).measure_live(sim)
     for live in declared_by(scenario).live_metrics:
+        if _is_outdated(type(scenario), live):
+            continue
         is_share = live.replaces in rows and rows[live.replaces].is_share
         spec = MetricSpec(live.name, live.help, live.unit, is_share=is_share)
         samples = sim.series.plotted_samples(live.name)
@@ -83,6 +87,12 @@ def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
     order = dict.fromkeys([*declared_by(scenario).foremost, *labels, *rows])
     declared = [replace(rows[name], label=str(labels.get(name, rows[name].label))) for name in order if name in rows]
     return (*declared, *_operation_count(sim))
+
+
+def _is_outdated(kind: type, live: LiveMetricSpec) -> bool:
+    """Return whether a user's subclass has overridden the metric that `live` replaces, and not `live` itself."""
+    nearest = next((base for base in kind.__mro__ if live.name in vars(base) or live.replaces in vars(base)), None)
+    return nearest is not None and live.name not in vars(nearest) and not is_built_in(nearest.__module__)
 
 
 def _operation_count(sim: Simulation) -> tuple[MetricView, ...]:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.decorators import is_declared, method_named
+from engine.declarations.exceptions import SCENARIO_ERRORS
 
 if TYPE_CHECKING:
     from engine.declarations.scenario import Scenario
@@ -27,9 +28,30 @@ def measure_sampled(scenario: Scenario, sim: Simulation) -> dict[str, Any]:
     owner, methods = sim.view_cache.get(measure_sampled, (None, None))
     if owner is not scenario:
         _, methods = sim.view_cache[measure_sampled] = scenario, _sampled_methods(scenario)
-    if methods is None:
+    return measure_all(scenario, sim) if methods is None else measure_each(methods, sim)
+
+
+def measure_all(scenario: Scenario, sim: Simulation) -> dict[str, Any]:
+    """Return the result of `measure`. If that raises, return the metrics that do not, or raise if all of them do."""
+    try:
         return declared_by(scenario).measure(sim)
-    return {name: method(sim) for name, method in methods.items()}
+    except SCENARIO_ERRORS as error:
+        sim.sample_error = sim.sample_error or error
+        methods = {spec.name: method_named(scenario, spec.name) for spec in scenario.metrics}
+        if values := measure_each({name: one for name, one in methods.items() if is_declared(one)}, sim):
+            return values
+        raise
+
+
+def measure_each(methods: Mapping[str, Callable[[Simulation], Any]], sim: Simulation) -> dict[str, Any]:
+    """Return the result of each of the `methods` that does not raise. `sim.sample_error` keeps the first exception."""
+    values = {}
+    for name, method in methods.items():
+        try:
+            values[name] = method(sim)
+        except SCENARIO_ERRORS as error:
+            sim.sample_error = sim.sample_error or error
+    return values
 
 
 def _sampled_methods(scenario: Scenario) -> dict[str, Callable[[Simulation], Any]] | None:

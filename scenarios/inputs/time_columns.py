@@ -5,10 +5,11 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterable
-from decimal import Decimal
+from decimal import Decimal, localcontext
 
 from engine.base.duration import MICROS_PER_UNIT, SECOND
 from engine.base.errors import FileError
+from engine.base.portable_math import DECIMALS
 from engine.base.separators import ambiguity_advice, decimal_mark, is_ambiguous, normalize_number
 from scenarios.inputs.table import Table, TableColumn
 from scenarios.inputs.timestamps import DAY, TimestampError, elapsed_times, is_timestamp
@@ -112,17 +113,18 @@ class TimeColumns:
 
     def _read_unix_times(self, column: TableColumn, quantities: list[tuple[str, str]]) -> list[int]:
         """Return the µs since the earliest Unix time. Floats are too coarse for this, so it uses decimals."""
-        scale = self._micros_per_unit(column)
-        if not column.unit or column.unit in _NOT_UNITS:
-            # Without a unit, the number of digits tells seconds from milliseconds, microseconds and nanoseconds.
-            digits = Decimal(quantities[0][0]).adjusted() - Decimal(MIN_UNIX_TIME).adjusted()
-            scale = _SCALES["s"] / 1000 ** min(3, max(0, digits // 3))
-        times = [Decimal(number) * (_SCALES[unit] if unit else scale) for number, unit in quantities]
-        earliest = min(times)
-        if max(times) - earliest > MAX_SECONDS * SECOND:
-            name = next(name for name, other in self._table.columns.items() if other is column)
-            raise self.error(name, times.index(max(times)), "all Unix times must have the same unit")
-        return [round(time - earliest) for time in times]
+        with localcontext(DECIMALS):
+            scale = self._micros_per_unit(column)
+            if not column.unit or column.unit in _NOT_UNITS:
+                # Without a unit, the number of digits tells seconds from milliseconds, microseconds and nanoseconds.
+                digits = Decimal(quantities[0][0]).adjusted() - Decimal(MIN_UNIX_TIME).adjusted()
+                scale = _SCALES["s"] / 1000 ** min(3, max(0, digits // 3))
+            times = [Decimal(number) * (_SCALES[unit] if unit else scale) for number, unit in quantities]
+            earliest = min(times)
+            if max(times) - earliest > MAX_SECONDS * SECOND:
+                name = next(name for name, other in self._table.columns.items() if other is column)
+                raise self.error(name, times.index(max(times)), "all Unix times must have the same unit")
+            return [round(time - earliest) for time in times]
 
     def _read_timestamps(self, name: str, column: TableColumn) -> list[int]:
         try:

@@ -18,7 +18,7 @@ from widgets.kit.glyphs import NO, YES
 DISPLAY_TIME_S = 5.0  # on the screen; the verdict follows
 
 
-class Narrator:
+class StepNarrator:
     """Puts the latest step of `walkthrough` in `sim` into words.
 
     `key_of` returns the user's key for an action. `advise` returns what the user can do about a verdict.

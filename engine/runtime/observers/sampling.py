@@ -1,17 +1,19 @@
 """Samples a run's metrics: for its time series, and at each step of the recent window.
 
-Sampling must not affect the run, so an exception in scenario code gives an empty sample instead of a failure.
+Sampling must not affect the run, so an exception in scenario code leaves out one value instead of failing.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import NEVER
-from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.decorators import method_named
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.recent import Ratio, recent_values
+from engine.declarations.recent import Ratio, recent_value
+from engine.declarations.sampled_metrics import measure_each
 from engine.declarations.scenario import LazyMetrics
 from engine.runtime.liveness.stalls import next_reading_time, take_reading
 
@@ -26,7 +28,9 @@ class MetricSampler:
 
     def __init__(self, sim: Simulation) -> None:
         self._sim = sim
-        self._ratios = {spec.name: spec.recent for spec in sim.scenario.metrics if isinstance(spec.recent, Ratio)}
+        specs = sim.scenario.metrics
+        self._ratios = {spec.name: spec.recent.totals for spec in specs if isinstance(spec.recent, Ratio)}
+        self._recent = {spec.name: partial(recent_value, spec=spec) for spec in specs if spec.recent}
         self._step_end = self._reading_time = NEVER
         self._sample_tail: TailSample | None = None
 
@@ -52,7 +56,7 @@ class MetricSampler:
             sim.fault_log.spans.end_due()
             return
         if self._step_end <= sim.now:
-            sim.meters.end_step(sim.now, self._ratio_totals())
+            sim.meters.end_step(sim.now, measure_each(self._ratios, sim))
         is_reading_due, is_sample_due = self._reading_time <= sim.now, sim.series.next_time <= sim.now
         if is_reading_due:
             sim.series.work = take_reading(sim, sim.fault_log.trail)
@@ -69,13 +73,14 @@ class MetricSampler:
 
     def _measure(self) -> tuple[Mapping[str, Any], Mapping[str, float | None], bytes]:
         """Return the metrics, their recent values and the agent states."""
-        sim, scenario = self._sim, self._sim.scenario
-        try:
-            live = {name: value for name, value in declared_by(scenario).measure_live(sim).items() if value is not None}
-            return {**declared_by(scenario).sample(sim), **live}, recent_values(sim), declared_by(scenario).states(sim)
-        except SCENARIO_ERRORS as error:
-            sim.sample_error = sim.sample_error or error
-            return {}, {}, b""
+        sim, declared = self._sim, self._sim.declared
+        methods = {"live": declared.measure_live, "sample": declared.sample, "states": declared.states}
+        parts = measure_each(methods, sim)
+        if "live" not in parts:
+            live = {spec.name: method_named(sim.scenario, spec.name) for spec in declared.live_metrics}
+            parts["live"] = measure_each(live, sim)
+        values = {name: value for name, value in parts["live"].items() if value is not None}
+        return {**parts.get("sample", {}), **values}, measure_each(self._recent, sim), parts.get("states", b"")
 
     def _measure_tail(self, sample: TailSample) -> tuple[bytes, Mapping[str, float]]:
         """Return the agent states and the values of `sample`."""
@@ -85,15 +90,6 @@ class MetricSampler:
         except SCENARIO_ERRORS as error:
             sim.sample_error = sim.sample_error or error
             return b"", {}
-
-    def _ratio_totals(self) -> dict[str, tuple[float, float]]:
-        """Return the running totals of each metric whose recent value is a `Ratio`."""
-        sim = self._sim
-        try:
-            return {name: ratio.totals(sim) for name, ratio in self._ratios.items()}
-        except SCENARIO_ERRORS as error:
-            sim.sample_error = sim.sample_error or error
-            return {}
 
     def _theoretical_values(self) -> dict[str, float]:
         sim = self._sim
