@@ -211,7 +211,7 @@ LIVE: tuple[Action, ...] = (
         "N",
         "next_fault",
         "Next fault",
-        "Run the next suggested fault or repair, or skip to its effect or recovery",
+        "Run the next suggested fault or repair, or go to the next stop of its story",
         FAULTS,
         40,
     ),

@@ -17,9 +17,9 @@ from engine.base.errors import ScenarioError
 class FaultToTry(Struct, frozen=True):
     """A fault for the user to inject, and its effect in the `demo` preset, or with the defaults if there is none.
 
-    On the live screen, `N` runs the faults of a guide in order in one run. It shows the first sentence of `effect`, or
-    more if it fits. After a fault's last step, it repairs the common commands, such as `crash`, and skips to the
-    recovery. Repair a command of your own with `then`.
+    On the live screen, `N` runs the faults of a guide in order in one run. Once `effect` has occurred, the status line
+    shows it, or its first sentence. After a fault's last step, `N` repairs the common commands, such as `crash`, and
+    skips to the recovery. Repair a command of your own with `then`.
 
     `swarmscope check` tests each fault in a run of its own, with seed 7. It gives the command when the run would have
     been on the screen for 10 s, and watches for another 30 s. What the fault `stops` must be absent from the last 15 s.
