@@ -12,6 +12,7 @@ from scenarios.auction.params import CAPABILITIES
 from scenarios.auction.trader import TASKS_PER_SLOT
 
 UNDERCUT_RATIO = 0.5  # an undercutting bid, as a share of the true cost
+FAKES_WORK = "defaulter"  # the mode of a contractor that reports progress and never finishes
 UNLIMITED_SLOTS = 1 << 30
 SHILLED_AWARDS, SHILLED_CENTS = "shilled awards", "shilled cents"  # counters of what shills have cost the winners
 

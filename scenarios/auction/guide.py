@@ -1,14 +1,25 @@
 """The guide to the auction scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
+from engine.base.duration import SECOND
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.decorators import one_of
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
+from engine.views.stopped import running
+from scenarios.auction.contractor import Contractor
+from scenarios.auction.faults import FAKES_WORK
+from scenarios.auction.manager import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST
 from scenarios.auction.params import AuctionParams
+from scenarios.auction.stories.cheat import Cheat
+from scenarios.auction.stories.contractors import WinnerCrash
+from scenarios.auction.stories.managers import Failover
 from scenarios.common.agent_names import names_of
 
 MAX_PERIODS = 20  # leases, gaps between tasks or deadlines that an effect may take
+MIN_WORK_US = SECOND // 2  # that the suggested crash interrupts
 
 GUIDE = Guide(
     summary=(
@@ -24,10 +35,10 @@ GUIDE = Guide(
         "from. Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
         "below the rows shows the time until the manager or its standby acts. Zoom the view for the board, which "
         "lists tasks with their bids, progress and remaining lease.\n\n"
-        "Each failed award halves the manager's trust in the contractor. The manager divides each bid by that "
-        "trust, so at 50% a bid of 1.27 counts as 2.54. Below 30%, the contractor is `barred`: the manager ignores "
-        "its bids for ten lease periods. Under second price, a lone bidder gets the ceiling, which is the most "
-        "that the manager pays for the task."
+        f"Each failed award multiplies the manager's trust in the contractor by {FAILURE_TRUST_FACTOR:g}. The manager "
+        f"divides each bid by that trust, so at 50% a bid of 1.27 counts as 2.54. Below {MIN_TRUST:.0%}, the "
+        f"contractor is `barred`: the manager ignores its bids for {BAR_LEASES} lease periods. Under second price, a "
+        "lone bidder gets the ceiling, which is the most that the manager pays for the task."
     ),
     symbols={
         "◇ ↻": "a task is announced, or re-announced",
@@ -60,7 +71,8 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
 
 def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[FaultToTry]:
     timeout = MAX_PERIODS * max(params.lease, params.gap)
-    announce = ["announce leader"] if params.managers == 1 else []  # the command takes one agent
+    needs_work = not params.continuous and params.managers == 1  # the command takes one agent
+    announce = ["announce leader"] if needs_work else []
     if not params.is_sale:  # a buyer does no work
         yield StoryStep(
             title="Crash a busy contractor",
@@ -68,6 +80,8 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
             effect="The lease of {target} expires, so its task is open again.",
             causes="lease-lost about health:crashed",
             timeout=timeout,
+            story=WinnerCrash,
+            lead_in=LeadIn(_has_long_job, params.lease, "work in progress") if params.continuous else None,
         )
     yield StoryStep(
         title="Crash the manager" if params.managers == 1 else "Crash the managers",
@@ -75,22 +89,31 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
         effect="No task is awarded until the standby takes over.",
         causes="took-over",
         timeout=timeout,
+        story=Failover,
     )
-    cheats = contractors[:2]
+    cheat = contractors[0]
     goods, duty = ("items", "pay") if params.is_sale else ("tasks", "deliver")
-    if params.continuous and len(cheats) == 2:
-        effect = f"The cheats win {goods} and never {duty}. The leases of {' and '.join(cheats)} expire."
-        causes = "; ".join([f"awarded about {name} and lease-lost about {name}" for name in cheats])
-    else:  # one cheat may win all remaining tasks
-        effect = f"A cheat wins {goods} and does not {duty}, so its leases expire."
-        causes = "lease-lost about health:byzantine"
     yield StoryStep(
-        title="Add a cheat" if len(cheats) == 1 else "Add two cheats",
-        command="\n".join([*4 * announce, f"byzantine {','.join(cheats)} defaulter"]),
-        effect=effect,
-        causes=causes,
+        title="Add a cheat",
+        command="\n".join([*4 * announce, f"byzantine {cheat} {FAKES_WORK}"]),
+        effect=f"{cheat} wins {goods} and does not {duty}, so its leases expire.",
+        causes=f"lease-lost about {cheat}",
         timeout=timeout,
+        story=Cheat,
+        lead_in=LeadIn(partial(_is_idle, name=cheat), timeout, f"an idle {cheat}") if params.continuous else None,
     )
+
+
+def _is_idle(sim: Simulation, name: str) -> bool:
+    """Return whether the contractor `name` has no task and no open bid, so that its next bid is a cheat's."""
+    contractor = one_of(Contractor, sim, sim.ids[name])
+    return not contractor.jobs and not contractor.valid_bids()
+
+
+def _has_long_job(sim: Simulation) -> bool:
+    """Return whether every job has lasted a while, so that a crash interrupts some work, and there is such a job."""
+    jobs = [job for contractor in running(sim, Contractor) for job in contractor.jobs.values()]
+    return bool(jobs) and all(sim.now - job.started >= MIN_WORK_US for job in jobs)
 
 
 def _trading_faults(traders: list[str], params: AuctionParams) -> Iterator[FaultToTry]:

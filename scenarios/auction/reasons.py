@@ -14,6 +14,11 @@ from scenarios.auction.records import TaskRecord
 MAX_PASSED_OVER = 2  # better bids that one sentence explains
 
 
+def format_trust(trust: float) -> str:
+    """Format a trust from 0 to 1 as a percentage, with at most one decimal."""
+    return f"{round(100 * trust, 1):g}%"
+
+
 class RoundReasons:
     """Describes how the bids of a task's latest round counted, and where its price comes from."""
 
@@ -68,6 +73,12 @@ class RoundReasons:
         return [one for one in others if self._is_better(self.amount(one), self._weighted(leaders[1]))]
 
     # The price
+
+    @property
+    def is_lone_bid_at_limit(self) -> bool:
+        """Whether the winner had no rival, so that the ceiling or the reserve is the price."""
+        record = self._record
+        return len(self.ranking) == 1 and record.rule != "first-price" and record.price == self._limit
 
     def price_source(self) -> str:
         """Return what the price equals, such as `c-02's bid 2.11`. The round must have a winner."""
@@ -141,7 +152,7 @@ class RoundReasons:
         return f"{self.amount(bidder):.{places}f} {self.adjustment(bidder, places)}".rstrip()
 
     def _trust_text(self, bidder: int) -> str:
-        return f"trust {round(100 * self._record.trust[bidder], 1):g}%"
+        return f"trust {format_trust(self._record.trust[bidder])}"
 
     def _weighted(self, bidder: int) -> float:
         return weighted_bid(self._valid_bids[bidder], self._record.trust.get(bidder, 1.0), rising=self._is_sale)

@@ -2,6 +2,7 @@
 
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
+from scenarios.auction.manager import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR
 
 WINNERS_CRASH = Experiment(
     name="winners-crash",
@@ -410,9 +411,10 @@ DEFAULTER = Experiment(
     name="defaulter",
     title="A contractor that never delivers",
     watch=(
-        "One contractor bids half its cost, wins, reports progress and never delivers. After three times the promised "
-        "duration, the manager revokes the task and halves its trust. After the second default, the contractor is "
-        "barred for ten lease periods. Its bids are still the lowest, but win nothing."
+        "One contractor bids half its cost, wins, reports progress and never delivers. After "
+        f"{OVERDUE_FACTOR} times the promised duration, the manager revokes the task and multiplies its trust by "
+        f"{FAILURE_TRUST_FACTOR:g}. Below {MIN_TRUST:.0%}, the contractor is barred for {BAR_LEASES} lease periods. "
+        "Its bids are still the lowest, but win nothing."
     ),
     params={"tasks": 60, "deadline": 90.0},
     script="at 0s byzantine c-01 defaulter",
@@ -440,7 +442,10 @@ DEFAULTER = Experiment(
             goal="no result arrives",
             text="c-01 keeps reporting progress.",
             when="lease-lost",
-            seen="After three times the promised duration, m-1 revoked {task} from {holder} and halved its trust.",
+            seen=(
+                f"After {OVERDUE_FACTOR} times the promised duration, m-1 revoked {{task}} from {{holder}}, whose "
+                f"trust fell to {FAILURE_TRUST_FACTOR:.0%}."
+            ),
             ask=Question(
                 text="What does m-1 do?",
                 answers={
@@ -454,7 +459,10 @@ DEFAULTER = Experiment(
             goal="keep watching c-01",
             text="c-01 holds other tasks, and completes none of them.",
             when="barred",
-            seen="After a second default, {contractor} is barred. It wins no task for 30 s, however low it bids.",
+            seen=(
+                f"The trust in {{contractor}} fell below {MIN_TRUST:.0%}, so it is barred. It wins no task for "
+                f"{BAR_LEASES} lease periods, however low it bids."
+            ),
         ),
         Step(
             goal="run to the end",

@@ -271,14 +271,21 @@ def test_default_parameters() -> None:
     assert (AuctionParams().contractors, AuctionParams().managers, AuctionParams().tasks) == (8, 1, 24)
 
 
-def test_a_lease_violation_names_clock_skew_as_its_cause() -> None:
-    cut = "partition c-01,c-02,c-03,c-04 | *"
-    slow = launch("auction", {}, 1, f"at 2s skew c-0* -80%\nat 4s {cut}\nat 20s heal")
-    back = launch("auction", {}, 1, "at 3s partition m-1 | *\nat 3500ms skew m-1 -90%")
-    for sim, name, moment in ((slow, "one-award", "2s"), (back, "one-manager", "3.5s")):
-        sim.run(until=20)
-        [detail] = [one["detail"] for one in sim.invariants() if one["name"] == name]
-        assert detail.endswith(f"clocks were changed at {moment}, and leases require equal clock rates")
+@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize(
+    ("invariant", "script"),
+    [
+        # The task outlasts the manager's lease at any pace, and the slow clock keeps the contractor's lease valid.
+        ("one-award", "at 1s announce m-1 50\nat 2s skew c-0* -90%\nat 3s partition state:working | *"),
+        ("one-manager", "at 1.9s partition m-1 | *\nat 2s skew m-1 -90%"),
+    ],
+)
+def test_a_lease_violation_names_clock_skew_as_its_cause(invariant, script, seed):
+    sim = launch("auction", {"tasks": 0}, seed, script)
+    sim.run(until=12)
+    [result] = [one for one in sim.invariants() if one["name"] == invariant]
+    assert result["holds"] is False, f"the script did not violate {invariant}"
+    assert result["detail"].endswith("clocks were changed at 2s, and leases require equal clock rates")
 
 
 @pytest.mark.parametrize("mode", ["contract-net", "single-item"])

@@ -1,0 +1,117 @@
+"""The task that a story follows. The sentences and the task timeline both read it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from msgspec import Struct
+
+from engine.base.duration import NEVER
+from engine.declarations.stories import NoteT, Story
+from engine.runtime.events import MESSAGE, SENT, TIME
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from scenarios.auction import cluster, messages, notes
+from scenarios.auction.manager import Manager
+from scenarios.auction.records import TaskRecord
+
+_LEASE_ENDINGS = (notes.LeaseLost, notes.GivenBack, notes.Ended)
+_KEPT_NOTES = (notes.Awarded, notes.TrustLowered, notes.Delivered, notes.Paid, *_LEASE_ENDINGS)
+
+
+class HeldLease(Struct):
+    """One award of the task, from `start` to `end` (µs). `renewals` has the times at which a report renewed it."""
+
+    holder: int
+    round: int
+    start: int
+    end: int = NEVER
+    has_expired: bool = False
+    renewals: list[int] = []
+
+
+class FollowedTask:
+    """The history of one task, from the award that it has when the story first looks at it."""
+
+    def __init__(self, sim: Simulation, record: TaskRecord) -> None:
+        self.name = record.task.id
+        self.market = record.task.market
+        awarded = sim.now - (self.manager(sim).ctx.steady - record.awarded)
+        self.leases = [HeldLease(record.winner, record.round, awarded)]
+        bid = record.bids.get(record.winner)
+        self.promised = bid.lasts if bid else 0
+        """The µs of work that the first holder promised; 0 if an earlier manager had its bid."""
+        self._notes: list[Noted[Any]] = []
+        self._serial = sim.trace.notes.total
+        self._event = next((index for index, event in sim.trace.ring.newest() if event[TIME] < awarded), 0)
+        self.update(sim)
+
+    def manager(self, sim: Simulation) -> Manager:
+        """Return the acting manager of the task's market."""
+        return cluster.acting_manager(sim, self.market)
+
+    def record(self, sim: Simulation) -> TaskRecord | None:
+        """Return the manager's record of the task, or None if it has none, as for a task that ended long ago."""
+        return self.manager(sim).tasks.get(self.name)
+
+    def first(self, kind: type[NoteT]) -> Noted[NoteT] | None:
+        """Return the first note of this class about the task, or None."""
+        return next((note for note in self._notes if isinstance(note.data, kind)), None)
+
+    def update(self, sim: Simulation) -> None:
+        """Read the notes and the renewals since the last call."""
+        for note in sim.trace.notes.after_serial(self._serial, unless=lambda kind: kind not in _KEPT_NOTES):
+            if note.data.task == self.name:
+                self._add_note(note)
+        for event in sim.trace.ring.after(self._event):
+            if isinstance(renewal := event[MESSAGE], messages.Renewed) and renewal.task == self.name:
+                for lease in self.leases:
+                    if lease.round == renewal.round:
+                        lease.renewals.append(event[SENT])
+        self._serial, self._event = sim.trace.notes.total, sim.trace.ring.total
+
+    def _add_note(self, note: Noted[Any]) -> None:
+        self._notes.append(note)
+        latest = self.leases[-1]
+        if isinstance(note.data, (notes.Awarded, *_LEASE_ENDINGS)) and latest.end == NEVER:
+            latest.end, latest.has_expired = note.time, isinstance(note.data, notes.LeaseLost)
+        if isinstance(note.data, notes.Awarded):
+            self.leases.append(HeldLease(note.data.to, note.data.round, note.time))
+
+
+class TaskStory(Story):
+    """A story whose subject is a task."""
+
+    def __init__(self, sim: Simulation, followed: FollowedTask | None = None) -> None:
+        super().__init__(sim)
+        self.followed: FollowedTask | None = None
+        """None until the story has found its task."""
+        self.task = ""
+        self.other_round = ""
+        """Another task, whose bids the present stop is about."""
+        if followed is not None:
+            self.adopt(followed)
+
+    @property
+    def subject(self) -> FollowedTask:
+        """The task, for the stages that come after the story has found it."""
+        assert self.followed is not None
+        return self.followed
+
+    def adopt(self, followed: FollowedTask) -> None:
+        """Make `followed` the subject."""
+        self.followed, self.task = followed, followed.name
+
+    def follow(self, sim: Simulation) -> None:
+        if self.followed is not None:
+            self.followed.update(sim)
+
+
+def unfinished_award(sim: Simulation, contractor: int) -> TaskRecord | None:
+    """Return the record of a task on which `contractor` has a lease and no result yet, or None."""
+    delivered = next(one.delivered for one in cluster.workers(sim) if one.id == contractor)
+    for manager in cluster.acting_managers(sim):
+        for name, lease in manager.leases.held.items():
+            if lease.holder == contractor and name not in delivered:
+                return manager.tasks[name]
+    return None

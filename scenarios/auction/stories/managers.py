@@ -1,0 +1,226 @@
+"""The stories of a voter that crashes or restarts: a market's leader, its standby, or the witness."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from engine.base.duration import format_span
+from engine.base.plural import join_with_and
+from engine.declarations.decorators import one_of
+from engine.declarations.stories import Stage, Stop, Story, stage
+from engine.runtime.events import SOURCE
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from scenarios.auction import cluster, notes, waiting
+from scenarios.auction.manager import Manager, partner_timeout
+from scenarios.auction.stories import sentences
+from scenarios.auction.stories.followed_task import FollowedTask, TaskStory
+from scenarios.auction.witness import Witness
+
+MAX_NAMED_TASKS = 3
+
+
+def _with_guarantee(sim: Simulation, event: str, cost: str, brief_cost: str) -> Stop:
+    """Return the last stop of a story about leadership, with the result of the invariant `one-manager`."""
+    is_broken = sentences.is_broken(sim, "one-manager")
+    guarantee = "Two managers have led at once." if is_broken else "Two managers never led at once."
+    return Stop(f"{event} {guarantee} {cost}", f"{guarantee} {brief_cost}", tone="bad" if is_broken else "good")
+
+
+def _describe_role(sim: Simulation, voter: int) -> str:
+    """Return the role and the name of a voter that does not lead."""
+    return f"The {'standby' if isinstance(sim.agents[voter], Manager) else 'witness'} {sim.names[voter]}"
+
+
+class Failover(TaskStory):
+    """A market has no leader but a majority, after the crash or the restart of `voter`. It follows the first award."""
+
+    hears = (notes.TookOver, notes.Awarded)
+
+    def __init__(self, sim: Simulation, market: int, voter: int) -> None:
+        super().__init__(sim)
+        self.market = market
+        self.voter = voter
+        self.leader = ""
+
+    def open(self, sim: Simulation) -> Stop:
+        name = sim.names[self.voter]
+        if sim.lifecycle.is_up(self.voter):
+            return Stop(
+                f"{name} restarts, and no manager leads. A manager always restarts as a standby, so only an election "
+                "can give the market a leader.",
+                f"{name} restarts. Nobody awards tasks until a standby wins an election.",
+            )
+        if not getattr(sim.agents[self.voter], "acting", False):
+            brief = f"{name} crashes before any manager leads. The others can still vote."
+            return Stop(f"{brief} Nobody awards tasks until a standby wins an election.", brief)
+        return Stop(
+            f"The manager {name} crashes, and its heartbeats stop. Nobody awards tasks or renews leases until "
+            "its standby wins an election.",
+            f"The manager {name} crashes. Its heartbeats stop, and nobody awards tasks.",
+        )
+
+    @stage("Wait for the election", "No standby won an election")
+    def vote(self, sim: Simulation) -> Stop | None:
+        takeover = self._takeover()
+        grant = takeover and sim.trace.raw_event(takeover.index)
+        if takeover is None or grant is None:
+            return None
+        self.leader, voter = sim.names[takeover.agent], one_of(Witness, sim, grant[SOURCE])
+        lease = format_span(voter.leadership_lease)
+        return Stop(
+            f"{self.leader} hears no heartbeat, and asks for votes. {voter.name} has heard none for a whole leadership "
+            f"lease of {lease}, so it votes yes. With 2 of 3 votes, {self.leader} takes over.",
+            f"After {lease} without a heartbeat, {voter.name} votes for {self.leader}, which takes over.",
+            takeover,
+        )
+
+    @stage("See why it waits", "{leader} did not start to lead")
+    def old_leases(self, sim: Simulation) -> Stop:
+        manager = cluster.acting_manager(sim, self.market)
+        held, wait = [one.task.id for one in waiting.held_back_tasks(manager)], format_span(manager.takeover_delay)
+        if not held:
+            return Stop(
+                f"An award that {manager.name} has not heard of could last another {wait}, so it would hold back "
+                "older tasks. But none is waiting.",
+                f"Old leases can last {wait}, but {manager.name} has no older task to hold back.",
+            )
+        tasks = join_with_and(held) if len(held) <= MAX_NAMED_TASKS else f"the {len(held)} waiting tasks"
+        return Stop(
+            f"{manager.name} cannot know whether an earlier leader awarded {tasks}. So it holds "
+            f"{'them' if len(held) > 1 else 'it'} back for {wait}, until any old lease has expired.",
+            f"{manager.name} holds back older tasks for {wait}, until any old lease expires.",
+        )
+
+    @stage("Wait for its first award", "{leader} awarded no task")
+    def first_award(self, sim: Simulation) -> Stop | None:
+        award, takeover = self._first_award(), self._takeover()
+        if award is None or takeover is None:
+            return None
+        record = one_of(Manager, sim, award.agent).tasks[award.data.task]
+        task = record.task.id
+        if record.state == "awarded":
+            self.adopt(FollowedTask(sim, record))
+        is_new = record.task.released >= takeover.time
+        reason = "arrived after the takeover, so it has no old lease" if is_new else "can have no old lease any more"
+        first = f"{self.leader} makes its first award, to {sim.names[award.data.to]}."
+        return Stop(f"{task} {reason}. {first}", f"{first} {task} can have no old lease.", award)
+
+    @stage("Let old leases expire", "The old leases did not expire")
+    def outcome(self, sim: Simulation) -> Stop | None:
+        manager, award = cluster.acting_manager(sim, self.market), self._first_award()
+        if award is None or manager.ctx.steady < manager.old_leases_expiry:
+            return None
+        gap, cause = format_span(award.time - self.start), "restart" if sim.lifecycle.is_up(self.voter) else "crash"
+        return _with_guarantee(
+            sim,
+            f"The old leases have expired, so {manager.name} may auction any task.",
+            f"The first award came {gap} after the {cause}.",
+            f"First award {gap} after the {cause}.",
+        )
+
+    def _takeover(self) -> Noted[notes.TookOver] | None:
+        return self.first(notes.TookOver, lambda note: note.data.market == self.market)
+
+    def _first_award(self) -> Noted[notes.Awarded] | None:
+        won = self._takeover()
+        return won and self.first(notes.Awarded, lambda note: note.agent == won.agent and note.index > won.index)
+
+
+class VoterCrash(Story):
+    """The standby or the witness crashes, and the `leader` still has a majority."""
+
+    hears = (notes.Ended, notes.Paid)
+
+    def __init__(self, sim: Simulation, leader: Manager, voter: int) -> None:
+        super().__init__(sim)
+        self.leader = leader.id
+        self.voter = voter
+        self._is_standby = voter == leader.partner
+
+    def stages(self) -> Sequence[Stage]:
+        return [self.payment] if self._is_standby else []
+
+    def open(self, sim: Simulation) -> Stop:
+        leader = one_of(Manager, sim, self.leader)
+        other = next(sim.names[voter] for voter in leader.voters if voter != self.voter)
+        crash = f"{_describe_role(sim, self.voter)} crashes."
+        return Stop(
+            f"{crash} {leader.name} and {other} are still 2 of the 3 voters, so the acks of {other} renew the "
+            f"leadership lease. If {leader.name} fails too, no manager can take over.",
+            f"{crash} {leader.name} still has 2 of 3 votes, with {other}.",
+        )
+
+    @stage("Wait for a payment", "The manager paid for no task")
+    def payment(self, sim: Simulation) -> Stop | None:
+        paid = self.first(notes.Paid, lambda note: note.agent == self.leader and note.data.alone)
+        if paid is None:
+            return None
+        leader, task, standby = one_of(Manager, sim, self.leader), paid.data.task, sim.names[self.voter]
+        ended = self.first(notes.Ended, lambda note: note.data.task == task)
+        wait = paid.time - (ended.time if ended else self.start)
+        silence = format_span(partner_timeout(leader))
+        cost = f"The payment waited {format_span(wait)}." if wait else "The payment did not have to wait."
+        return Stop(
+            f"{leader.name} pays only once its standby has a copy of the result, or has been silent for {silence}. "
+            f"So it now pays for {task} without {standby}. {cost}",
+            f"{standby} has been silent for {silence}, so {leader.name} pays for {task} without its copy.",
+            paid,
+        )
+
+
+class VoterRestart(Story):
+    """A manager or the witness restarts while `leader` is the acting manager."""
+
+    def __init__(self, sim: Simulation, leader: Manager, voter: int) -> None:
+        super().__init__(sim)
+        self.market = leader.market
+        self.voter = voter
+        self.name = sim.names[voter]
+        self._is_manager = voter == leader.partner
+
+    def stages(self) -> Sequence[Stage]:
+        return [self.caught_up] if self._is_manager else []
+
+    def open(self, sim: Simulation) -> Stop:
+        if not self._is_manager:
+            brief = f"The witness {self.name} restarts, and acks heartbeats again."
+            return Stop(f"{brief} Its promised term was on disk, so it cannot vote twice in one term.", brief)
+        return Stop(
+            f"{self.name} restarts. A manager always restarts as a standby, because its partner may have taken over.",
+            f"{self.name} restarts as a standby, because its partner may lead.",
+        )
+
+    @stage("Let it catch up", "{name} got no copy of the records")
+    def caught_up(self, sim: Simulation) -> Stop | None:
+        standby, leader = one_of(Manager, sim, self.voter), cluster.acting_manager(sim, self.market)
+        if standby.stale or standby.acting:
+            return None
+        time = format_span(sim.now - self.start)
+        return _with_guarantee(
+            sim,
+            f"{self.name} follows the heartbeats of {leader.name} in term {standby.term}, and copies its records.",
+            f"Catching up took {time}.",
+            f"{self.name} copied {leader.name}'s records in {time}.",
+        )
+
+
+class NoMajority(Story):
+    """Too few voters of a market run to elect a leader, or to renew its lease."""
+
+    MAJORITY = 2
+
+    def __init__(self, sim: Simulation, running: int, voters: int) -> None:
+        super().__init__(sim)
+        self._count = f"Only {running} of {voters} voters runs" if running else f"None of the {voters} voters runs"
+
+    def open(self, sim: Simulation) -> Stop:
+        rule = f"{self._count}. A leader needs {self.MAJORITY} votes"
+        return Stop(
+            f"{rule} to win or renew its lease, and no task is awarded without that lease.",
+            f"{rule} to award tasks.",
+            tone="warn",
+        )
+
+    def lasts(self, sim: Simulation) -> bool:
+        return True
