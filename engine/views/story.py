@@ -3,13 +3,13 @@
 The record of faults decides which lines report a fault or a repair. The other roles follow from a line's tone, from
 whether it is a key event or names a faulty agent, and from how often the run reports the same thing anyway. Only an
 outcome is declared, by its note. Roles decide which lines a full pane keeps in view, and which ones explain the status
-line. If the scenario tells a story, its stops come before the roles that are guessed.
+line. If the scenario tells a story, each of its stops has a line too.
 """
 
 from __future__ import annotations
 
 import re
-from bisect import bisect_left, bisect_right
+from bisect import bisect_left
 from collections import Counter, deque
 from collections.abc import Hashable, Mapping, Sequence
 from contextlib import suppress
@@ -27,6 +27,7 @@ from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
 from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.observers.story_log import ToldStop
 from engine.runtime.trace.trace import Noted
 from engine.views.agent_groups import describe_group
 from engine.views.events import EventLines
@@ -227,61 +228,43 @@ class Story:
             return False
 
     def listed(self, lines: EventLines) -> tuple[NarrationLine, ...]:
-        """Return the `lines` with their roles and stages, and with the stages that have no line among them."""
+        """Return the `lines` with their roles, and with the stops of the scenario's stories."""
         log = self._sim.fault_log
         faults = len(log.periods), log.spans.changes, log.stories.count
         if self._listed is None or faults != self._listed_faults:
-            self._listed, self._listed_faults = self._with_stages(self._with_roles(lines.by_key())), faults
+            self._listed, self._listed_faults = self._with_stops(self._with_roles(lines.by_key())), faults
         return self._listed
 
-    def _with_stages(self, lines: tuple[NarrationLine, ...]) -> tuple[NarrationLine, ...]:
-        if not (self._sim.fault_log.stories.has_stories and self._sim.fault_log.periods):
-            return lines
-        stages = self._stop_lines()
-        naming = [step for step in self._steps.values() if step.topic.names_faulty_agent]
-        related = {step.line.index for step in naming}
-        usual = {step.line.note for step in naming if self._is_usual_work(step.topic)}
-        marked = list(lines)
-        for position, line in enumerate(lines):
-            if line.role in CHANGE_ROLES:
-                stages.pop(line.note, None)
-                marked[position] = replace(as_story_line(line), stage="change")
-            elif line.note in stages:
-                marked[position] = replace(stages.pop(line.note), role=line.role, text=line.text, time=line.time)
-            elif line.note in usual and line.role in ("recovery", "notable"):
-                marked[position] = replace(line, role="notable")
-            elif line.role and line.index in related:
-                marked[position] = replace(as_story_line(line), is_related=True)
-        for stage in stages.values():
-            position = bisect_right(marked, stage.time, key=attrgetter("time"))
-            while position and marked[position - 1].time == stage.time and marked[position - 1].index > stage.index:
-                position -= 1
-            marked.insert(position, stage)
-        return tuple(marked)
+    def _with_stops(self, lines: tuple[NarrationLine, ...]) -> tuple[NarrationLine, ...]:
+        """Return the `lines` with one for each stop, which replaces the line of the note that the stop reports.
 
-    def _stop_lines(self) -> dict[int, StoryLine]:
-        """Return a line for each stop of the latest period, by the serial number of its note or else a negative key.
-
-        A story's first stop has none, because the line of its fault or repair says the same.
+        The line of a fault, a repair or a failure stays, and stands for its stop. A story's first stop is such a one.
         """
-        log, lines = self._sim.fault_log, {}
-        for position, told in enumerate(log.stories.stops, 1):
-            if told.number > 1 and told.event > log.periods[-1].events:
-                note, text = told.stop.note, told.stop.brief or told.stop.text
-                lines[note.serial if note else -position] = StoryLine(
-                    told.time,
-                    text,
-                    told.stop.tone,
-                    note.index if note else told.event,
-                    note=note.serial if note else 0,
-                    stage="work" if told.is_last else "response",
-                    folded=text,
-                )
-        return lines
+        told = [one for one in self._sim.fault_log.stories.stops if one.number > 1]
+        if not (told and lines):
+            return lines
+        roles = {line.note: line.role for line in lines if line.note}
+        stops = [self._stop_line(one, roles) for one in told if one.time >= lines[0].time]
+        stops = [stop for stop in stops if stop.role not in (*CHANGE_ROLES, "failure")]
+        reported = {stop.note for stop in stops if stop.note}
+        others = [line for line in lines if line.note not in reported]
+        return tuple(merge(others, stops, key=attrgetter("time", "index")))
 
-    def _is_usual_work(self, topic: _Topic) -> bool:
-        """Return whether `topic` is no warning, and is routine in lines that name no faulty agent."""
-        return topic.tone not in _ALARMING_TONES and self._is_routine(topic._replace(names_faulty_agent=False))
+    def _stop_line(self, told: ToldStop, roles: Mapping[int, StoryRole]) -> StoryLine:
+        """Return the line of a stop. `roles` has the role of each note that has a line, by its serial number.
+
+        The line has the exact time of its note, unless the stop has waited for later events too.
+        """
+        log, stop, note = self._sim.fault_log, told.stop, told.stop.note
+        return StoryLine(
+            note.time if note and told.time - note.time <= log.stories.interval else told.time,
+            stop.brief or stop.text,
+            stop.tone,
+            note.index if note else told.event,
+            role=roles.get(note.serial, "") if note else "",
+            note=note.serial if note else 0,
+            is_stop=bool(log.periods) and told.event > log.periods[-1].events,
+        )
 
     def _with_role(self, key: Hashable, line: NarrationLine, role: StoryRole) -> NarrationLine:
         """Return `line` with its `role`, and with the sentences of its group."""

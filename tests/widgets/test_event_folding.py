@@ -4,7 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from engine.base.viewdata.panes import NarrationLine
-from engine.base.viewdata.story_lines import StoryLine, as_story_line, brief_text
+from engine.base.viewdata.story_lines import StoryLine, as_story_line
 from tests.support.app import open_live_screen, press, screen_text, settle, within
 from widgets.event_folding import fold
 
@@ -19,9 +19,7 @@ def lines_of(*texts):
 
 
 def shown(lines, rows, width=40):
-    """Return the text of each row, with a bar between the sentences that share one."""
-    folded = fold(lines, rows, width).values()
-    return [" | ".join([row, *[brief_text(lines[one]) for one in later]]) for texts, later in folded for row in texts]
+    return [row for texts in fold(lines, rows, width).values() for row in texts]
 
 
 STORY = ("routine 1", "fault", "routine 2", "detection", "notable", "recovery", "routine 3", "routine 4")
@@ -111,59 +109,46 @@ def test_an_outcome_takes_the_place_of_the_newest_notable_line():
     assert shown(lines, 4) == ["fault", "detection", "outcome", "notable"]
 
 
-def staged(*texts):
-    """Return the lines of a scenario with stages. A first word such as `Response` names a declared stage."""
-    lines = lines_of(*[f"routine {text}" if text[0].isupper() else text for text in texts])
-    for position, (line, text) in enumerate(zip(lines, texts, strict=True)):
-        if text[0].isupper():
-            lines[position] = replace(as_story_line(line), text=text, stage=text.split()[0].lower())
-        elif line.role in ("fault", "ended", "repair"):
-            lines[position] = replace(as_story_line(line), stage="change")
-    return lines
+def with_stops(*texts):
+    """Return the lines of `lines_of`. A text whose first word is `stop` is a stop of a story."""
+    lines = lines_of(*texts)
+    return [replace(as_story_line(one), role="", is_stop=True) if one.role == "stop" else one for one in lines]
 
 
-STAGES = ("fault", "detection", "Detection", "routine 1", "Response", "Work", "recovery", "notable", "routine 2")
-NARROW = 12  # no two sentences fit into a row
+TOLD = ("fault", "detection", "stop 2", "routine 1", "stop 3", "stop 4", "recovery", "routine 2")
 
 
-def test_few_rows_keep_the_fault_the_response_and_the_newest_stage():
-    assert shown(staged(*STAGES), 3, NARROW) == ["fault", "Response", "Work"]
-    assert shown(staged(*STAGES, "summary"), 3, NARROW) == ["fault", "Response", "summary"]
-    assert shown(staged(*STAGES), 4, NARROW) == ["fault", "Detection", "Response", "Work"]
+def test_the_latest_stops_come_before_all_other_lines():
+    assert shown(with_stops(*TOLD), 3) == ["fault", "stop 3", "stop 4"]
+    assert shown(with_stops(*TOLD), 4) == ["fault", "stop 2", "stop 3", "stop 4"]
 
 
-def test_a_violation_and_an_outcome_come_before_the_stages():
-    lines = staged("fault", "Response", "failure", "outcome", "Work", "routine")
-    assert shown(lines, 2, NARROW) == ["failure", "outcome"]
-    assert shown(lines, 4, NARROW) == ["fault", "failure", "outcome", "Work"]
+def test_only_newer_lines_get_the_rows_that_the_stops_leave():
+    assert shown(with_stops(*TOLD), 7) == ["fault", "stop 2", "stop 3", "stop 4", "recovery", "routine 2"]
 
 
-def test_the_oldest_stages_share_a_row_before_any_is_hidden():
-    lines = staged("fault", "Detection", "routine", "Response", "Work", "notable", "routine")
-    assert shown(lines, 3) == ["fault | Detection", "Response", "Work"]
-    assert shown(lines, 2) == ["fault | Detection", "Response | Work"]
+def test_the_fault_and_its_repair_stay_beside_the_latest_stop_or_the_closing_line():
+    repaired = ("ended", "stop 2", "stop 3", "repair", "notable", "stop 5", "routine")
+    assert shown(with_stops(*repaired), 3) == ["ended", "repair", "stop 5"]
+    assert shown(with_stops(*repaired, "summary"), 3) == ["ended", "repair", "summary"]
+    assert shown(with_stops(*repaired, "summary"), 4) == ["ended", "repair", "stop 5", "summary"]
 
 
-def test_other_lines_get_only_the_rows_that_the_stages_leave():
-    lines = staged("fault", "Detection", "routine 1", "Response", "Work", "routine 2", "routine 3")
-    assert shown(lines, 5) == ["fault", "Detection", "Response", "Work", "routine 3"]
+def test_an_earlier_stop_comes_before_the_lines_after_a_repair():
+    assert shown(with_stops("ended", "stop 2", "repair", "recovery", "notable"), 3) == ["ended", "stop 2", "repair"]
 
 
-def test_a_long_stage_is_wrapped_instead_of_cut():
-    lines = staged("fault", "Detection", "Response", "summary of a cost that is longer than one row", "routine")
-    assert shown(lines, 3) == ["fault | Response", "summary of a cost that is longer than", "one row"]
+def test_a_violation_and_an_outcome_come_before_the_stops():
+    lines = with_stops("fault", "stop 2", "failure", "outcome", "stop 3", "routine")
+    assert shown(lines, 2) == ["failure", "outcome"]
+    assert shown(lines, 4) == ["fault", "failure", "outcome", "stop 3"]
 
 
-def test_a_violation_is_not_cut_to_make_room_for_the_cost():
-    lines = staged("fault", "failure of an invariant, with more details than fit", "routine", "summary " + "s" * 30)
-    assert shown(lines, 3) == ["fault", "failure of an invariant, with more", "details than fit"]
+def test_the_latest_stop_is_wrapped_before_an_earlier_one_gets_a_row():
+    lines = with_stops("fault", "stop 2", "stop with many words", "routine")
+    assert shown(lines, 3, 16) == ["fault", "stop with many", "words"]
 
 
-def test_a_repair_becomes_a_remark_on_its_fault_if_that_makes_room_for_a_stage():
-    lines = staged("ended", "Detection", "Response with a sentence that fills its row", "repair", "Work " + "w" * 40)
-    assert shown(lines, 3, 46) == ["ended; repaired at 0.000s. | Detection", lines[2].text, lines[4].text]
-
-
-def test_a_second_fault_is_shown_before_the_detection():
-    lines = staged("fault 1", "Detection", "Response", "fault 2", "Work", "routine")
-    assert shown(lines, 4, NARROW) == ["fault 1", "Response", "fault 2", "Work"]
+def test_a_fault_has_its_brief_form_if_that_saves_a_row():
+    fault = StoryLine(0, "r0 crashed and lost its state.", "bad", 1, role="fault", brief="r0 crashed.")
+    assert shown([fault, *with_stops(*TOLD)[1:]], 3, 16) == ["r0 crashed.", "stop 3", "stop 4"]

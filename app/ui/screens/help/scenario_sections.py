@@ -52,9 +52,8 @@ CONTROL_LEGEND = (
     "The control is one run, not an average, so a difference can be luck. For mined blocks, its column says “varies”."
 )
 EVENTS_LEGEND = (
-    "After a fault, Events keeps its story in view: the fault, its detection, the protocol's response, the first work "
-    "after that, the repair and the return to normal. These stages are bold, and may share a row, each after its time. "
-    "{story} lists every line."
+    "Faults and repairs are bold. A full Events pane keeps them in view, with the latest steps of the protocol's "
+    "response and the line that says how the fault ended. {story} lists every line."
 )
 MESSAGE_NAMES = (
     "Each type of message is followed by what its receiver does. Some have another name in the log, and in commands "
