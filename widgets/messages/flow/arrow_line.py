@@ -1,6 +1,6 @@
 """Draw one arrow: its label at the sender, its dots, and its mark at the receiver.
 
-├ call for proposals ──●── to c-02 lost ▶│
+├ call for proposals ──●── lost to c-02 ▶│
 │◀───●────────────────────────────── bid ┤
 """
 

@@ -1,7 +1,7 @@
 """Compose the diagram: the arrows under their headings, the cause of any fault, and the latest exchanges.
 
 manager m-1                    contractors
-├ call for proposals ──●── to c-02 lost ▶│
+├ call for proposals ──●── lost to c-02 ▶│
 │◀───●────────────────────────────── bid ┤
 c-02 is down
 7.0s bid for t-07         c-01, c-05 → m-1
@@ -78,8 +78,7 @@ class FlowDiagram:
                 lines.append(self._arrow_line(view, row, marks[len(self._drawn)], window, playback, len(lines)))
         drawn_lanes = {id(lane) for row in rows for lane in row.lanes}
         hidden = [lane for lane in lanes if id(lane) not in drawn_lanes]
-        drawn = [(row.arrow, mark) for row, mark in zip(rows, marks, strict=True)]
-        return lines + cause_lines(view, drawn, hidden, window, self._width, height - height_of(sections))
+        return lines + cause_lines(view, marks, hidden, window, self._width, height - height_of(sections))
 
     def _sections_for(self, arrows: Sequence[FlowArrow], height: int) -> list[Section]:
         if arrows is not self._arrows:

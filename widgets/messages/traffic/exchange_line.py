@@ -121,7 +121,7 @@ def _outcomes(view: NetworkView, exchange: ListedExchange, until: int) -> list[l
     if len(receivers) > 1 or len(missed) < sum([one.target in receivers for one in exchange.messages]):
         return [counted]
     name = clean(view.names[min(receivers)])
-    named = f", held for {name}" if outcome == "held" else f", {len(missed):,} to {name} {outcome}"
+    named = f", held for {name}" if outcome == "held" else f", {len(missed):,} {outcome} to {name}"
     return [[_Piece(named, ink)], counted]
 
 

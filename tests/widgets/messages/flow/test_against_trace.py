@@ -20,6 +20,7 @@ from widgets.messages.flow.rows import choose_sections
 
 LOSSES = (Kind.LOST, Kind.CUT, Kind.DROPPED)
 ARRIVALS = (Kind.DELIVER, Kind.ENVELOPE)
+CAUSE = "down|cut off|partition|hears? |loss|latency|faults|discarded|Byzantine"
 RECENT_S = 4  # real seconds for which a loss is shown
 
 
@@ -80,7 +81,7 @@ def check_mark(moment, arrow, row):
         return "idle"
     mark = re.sub(r"^(\d)/(\d)", r"\1 of \2", mark)
     assert "lost" in mark or not moment.new_losses(ended)
-    if match := re.fullmatch("(to and from|to|from) (.+) lost", mark):
+    if match := re.fullmatch("lost (to and from|to|from) (.+)", mark):
         agents, ends = agents_in(sim, match[2]), {"to": [TARGET], "from": [SOURCE]}.get(match[1], [SOURCE, TARGET])
         assert agents <= {one[end] for one in lost for end in ends}
         assert all(any(one[end] in agents for end in ends) for one in moment.new_losses(ended))
@@ -144,10 +145,10 @@ def check_moment(moment, size):
         for one in moment.new_losses(moment.ended)
         if one not in on_rows and label_of(one[MESSAGE]) not in shown_labels
     ]:
-        assert re.search("lost:|(messages|more) lost", text), lines
+        assert re.search(CAUSE, text), lines
         seen["hidden"] += 1
     if any(not re.fullmatch("|idle|(altered|forged)( by .+)?", row.mark) for row in rows):
-        assert re.search("down|cut off|partition|hears? |loss|latency|faults|discarded|Byzantine", text), lines
+        assert re.search(CAUSE, text), lines
     return seen
 
 

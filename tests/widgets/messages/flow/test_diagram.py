@@ -41,7 +41,7 @@ def test_a_crashed_contractor_shows_once_on_each_direction_and_has_one_line():
     lines = diagram_lines(view_at("auction", 7.2, "at 3s crash c-02"), (42, 7))
     assert [line.replace("●", "─") for line in lines[:5]] == [
         "manager m-1                    contractors",
-        "├ call for proposals ───── to c-02 lost ▶│",
+        "├ call for proposals ───── lost to c-02 ▶│",
         "│◀ none from c-02 ────────────────── bid ┤",
         "├ award ────────────────────────────────▶│",
         "│◀─────────────────────────────── result ┤",
@@ -127,7 +127,7 @@ def test_the_arrows_follow_the_parameters(params, labels):
 def test_the_steps_of_pbft_stop_with_the_primary():
     lines = diagram_lines(view_at("pbft", 3, "at 2s crash r0"), (28, 9))
     stopped = dict.fromkeys(["REPLY", "PRE-PREPARE", "PREPARE", "COMMIT"], "stopped")
-    assert marks(lines) == {"REQUEST": "to r0 lost", **stopped, "VIEW-CHANGE": "idle"}
+    assert marks(lines) == {"REQUEST": "lost to r0", **stopped, "VIEW-CHANGE": "idle"}
     assert lines[-1] == "r0 is down"
 
 
@@ -137,28 +137,28 @@ def test_the_steps_of_pbft_stop_with_the_primary():
         (
             "partition c-01,c-02 | *",
             "call for proposals",
-            "to c-01, c-02 lost",
+            "lost to c-01, c-02",
             "partition: c-01, c-02 cut off from c-03…c-06, m-1, s-1, w-1",
         ),
-        ("partition m-1 | c-01", "call for proposals", "to c-01 lost", "partition: m-1 cut off from c-01"),
-        ("partition * > c-01", "call for proposals", "to c-01 lost", "one-way partition: c-01 hears nothing"),
-        ("partition c-01 > *", "bid", "from c-01 lost", "one-way partition: no agent hears c-01"),
+        ("partition m-1 | c-01", "call for proposals", "lost to c-01", "partition: m-1 cut off from c-01"),
+        ("partition * > c-01", "call for proposals", "lost to c-01", "one-way partition: c-01 hears nothing"),
+        ("partition c-01 > *", "bid", "lost from c-01", "one-way partition: no agent hears c-01"),
         (
             "partition * > c-01,c-02",
             "call for proposals",
-            "to c-01, c-02 lost",
+            "lost to c-01, c-02",
             "one-way partition: c-01, c-02 do not hear the rest",
         ),
         (
             "partition c-01,c-02 > *",
             "bid",
-            "from c-01, c-02 lost",
+            "lost from c-01, c-02",
             "one-way partition: the rest do not hear c-01, c-02",
         ),
         ("latency 300ms", "bid", "takes 0.3s", "300ms latency on all links"),
         ("latency 2s m-1 > c-01", "call for proposals", "takes 2s to c-01", "2s latency from m-1 to c-01"),
         ("freeze c-01", "call for proposals", "4 held for c-01", "c-01 is frozen"),
-        ("loss 100% m-1 - c-01", "call for proposals", "to c-01 lost", "100% packet loss between c-01 and m-1"),
+        ("loss 100% m-1 - c-01", "call for proposals", "lost to c-01", "100% packet loss between c-01 and m-1"),
     ],
 )
 def test_a_fault_shows_on_its_arrow_with_its_cause(script, label, mark, cause):
@@ -186,7 +186,7 @@ def test_a_second_freeze_does_not_count_the_messages_of_the_first():
 
 def test_messages_to_an_agent_that_the_user_has_removed_are_lost():
     lines = diagram_lines(view_at("scaling", 6, "at 3s leave w-2", seed=17404), LARGE)
-    assert (marks(lines)["assigned task"], below_arrows(lines)[0]) == ("to w-2 lost", "w-2 has left")
+    assert (marks(lines)["assigned task"], below_arrows(lines)[0]) == ("lost to w-2", "w-2 has left")
 
 
 def test_faults_with_the_same_short_name_are_counted():
@@ -195,20 +195,20 @@ def test_faults_with_the_same_short_name_are_counted():
     assert "2 partitions; 10% loss" in texts and not any("partition; partition" in text for text in texts)
 
 
-def test_a_small_pane_has_the_word_lost_the_cause_and_a_word_about_its_hidden_types():
+def test_a_small_pane_has_the_word_lost_and_the_cause():
     lines = diagram_lines(view_at("scaling", 9, "at 3s loss 30%"), (29, 6))
     assert all(re.fullmatch(r"\d\d% lost", mark) for mark in marks(lines).values())
-    assert below_arrows(lines) == ["30% loss; other messages lost"]
+    assert below_arrows(lines) == ["30% packet loss on all links"]
 
 
-def test_a_type_without_a_row_is_named_if_it_loses_messages():
+def test_a_fault_that_hits_only_a_type_without_a_row_is_named():
     lines = diagram_lines(view_at("auction", 8, "at 3s crash w-1"), MEDIUM)
-    assert below_arrows(lines)[:2] == ["w-1 is down", "lost: heartbeat"]
+    assert below_arrows(lines)[0] == "w-1 is down"
 
 
 def test_requests_that_were_all_lost_are_not_called_stopped():
     lines = diagram_lines(view_at("pbft", 3.05, "at 2s crash r0", seed=27103), LARGE)
-    assert marks(lines)["REQUEST"] == "to r0 lost" and marks(lines)["COMMIT"] == "stopped"
+    assert marks(lines)["REQUEST"] == "lost to r0" and marks(lines)["COMMIT"] == "stopped"
 
 
 def test_the_list_keeps_the_last_loss_among_newer_messages():
@@ -218,7 +218,7 @@ def test_the_list_keeps_the_last_loss_among_newer_messages():
 
 def test_a_stopped_agent_is_missed_on_the_reply_to_what_it_has_lost():
     drawn = marks(diagram_lines(view_at("quorum", 3.21, "at 1s crash n2", seed=27210), LARGE))
-    assert [drawn[label] for label in ("put", "put ack", "get", "get reply")] == ["", "", "to n2 lost", "none from n2"]
+    assert [drawn[label] for label in ("put", "put ack", "get", "get reply")] == ["", "", "lost to n2", "none from n2"]
 
 
 def test_the_list_shows_the_announcements_that_a_partition_stops():
@@ -228,7 +228,7 @@ def test_the_list_shows_the_announcements_that_a_partition_stops():
 
 def test_a_candidate_that_has_won_is_no_longer_named():
     rows = arrow_rows(diagram_lines(view_at("raft", 0.93, "at 0.6s partition leader | *", seed=27105), MEDIUM))
-    assert (rows[0].senders, rows[0].mark, rows[2].senders) == ("candidate", "to s1 lost", "leaders s1, s3")
+    assert (rows[0].senders, rows[0].mark, rows[2].senders) == ("candidate", "lost to s1", "leaders s1, s3")
 
 
 def test_a_lying_primary_is_named_only_if_messages_have_stopped():

@@ -47,7 +47,7 @@ def test_the_list_says_who_sent_what_to_whom_and_what_became_of_it():
     ("targets", "lost", "text"),
     [
         (range(1, 8), (), "miner-1 → all"),
-        (range(1, 8), (3,), "miner-1 → all, 1 to miner-4 lost"),
+        (range(1, 8), (3,), "miner-1 → all, 1 lost to miner-4"),
         (range(1, 8), (3, 4), "miner-1 → all, 2 lost"),
         (range(1, 8), range(1, 8), "miner-1 → all lost"),
         (range(1, 7), (), "miner-1 → 6 miners"),
@@ -55,7 +55,7 @@ def test_the_list_says_who_sent_what_to_whom_and_what_became_of_it():
     ],
 )
 def test_a_broadcast_takes_one_row(targets, lost, text):
-    sent = [message(to, 0, to, cause=1, fate="lost" if to in lost else "arrived") for to in targets]
+    sent = [message(to, 0, to, cause=1, fate="lost" if lost to in else "arrived") for to in targets]
     assert listed(network(*sent))[1:] == [f"0.0s inv {text}"]
 
 
@@ -81,7 +81,7 @@ def test_a_retry_says_so():
     sim.apply("crash r0")
     watch(sim, 5)
     rows = [row.partition(" ")[2] for row in listed(Framer(sim).network(), (68, 24), selected=sim.ids["c-1"])]
-    assert rows[1:3] == ["REQUEST 1 c-1 → r0 lost", "REQUEST 1 again c-1 → all, 1 to r0 lost"]
+    assert rows[1:3] == ["REQUEST 1 c-1 → r0 lost", "REQUEST 1 again c-1 → all, 1 lost to r0"]
 
 
 def test_peers_that_repeat_themselves_without_a_loss_do_not_retry():
