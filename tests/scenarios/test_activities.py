@@ -100,6 +100,32 @@ def test_a_worker_has_no_past_utilization():
 
 
 @pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "seed", "seconds", "script", "agent", "words"),
+    [
+        ("scaling", 18116, 11.36, "at 5.78s freeze clients\nat 10.43s loss 50%", "w-1", "has no task"),
+        ("scaling", 18116, 11.36, "at 5.78s freeze clients", "coordinator", "has no task"),
+        ("auction", 18160, 12, "at 5s crash contractor", "m-1", "leads, but no contractor is running"),
+        ("pbft", 1, 5, "at 3s crash client", "r0", "primary of view 0"),
+        ("raft", 18135, 1.07, "at 0.6s crash leader\nat 1.06s restart *", "c-2", r"has waited 30\dms for a reply"),
+        ("pbft", 1, 3.2, "at 3s crash r0\nat 3.19s restart r0", "c-[12]", r"has waited \d+ms for a reply"),
+        ("pbft", 1, 10, "at 3s partition r3 > *", "r3", "backup in view 0, follows r0, but cannot send"),
+        ("raft", 1, 1.2, "at 1s partition s2 > *", "s2", ".*, but cannot send"),
+    ],
+)
+def test_an_agent_that_cannot_do_its_usual_work_does_not_claim_to(name, seed, seconds, script, agent, words):
+    rows = words_at(name, seed, seconds, script)
+    assert any(re.fullmatch(agent, one) and re.fullmatch(words, text) for one, (text, _) in rows.items()), rows
+
+
+@pytest.mark.integration
+def test_a_miner_on_a_fork_says_so_at_every_width():
+    (sim,) = recorded_demo("pow", 18329, "at 22.74s loss 30%")
+    sim.run(until=52)
+    assert all("fork" in text for text in activities_of(sim)[sim.ids["miner-1"]].texts)
+
+
+@pytest.mark.integration
 def test_a_calm_market_claims_no_vote_and_no_bid():
     rows = words_at("auction", 4831, 0.5, "")
     assert rows["w-1"][0] == "witness, votes only in a failover"

@@ -121,6 +121,7 @@ def check_scaling(sim, agent, text, stands_out):
             assert record.state == "suspected"
         if "serves" in text:
             assert record.state == "ready" and not record.stalled
+        assert not (agent.held and "no task" in text)
         assert number(r"task (\d+) is overdue", text) in (None, *(record.tasks if record else ()))
         assert ("cut off" in text) == (agent.manager in separated_from(sim, agent))
         if agent.status != "starting" and (record is None or record.state == "suspected"):
@@ -143,7 +144,7 @@ def check_raft(sim, agent, text, stands_out):
     if lag := number(r"(\d+) entr\w+ behind", text):
         assert lag <= max([one.commit_index for one in servers])
     if 2 * len(separated_from(sim, agent) & {one.id for one in servers}) > len(servers):
-        assert "cut off" in text
+        assert "cut off" in text or "cannot send" in text
     if "old term" in text or agent.raft_state.endswith("candidate"):
         assert stands_out
 
@@ -165,6 +166,7 @@ def check_activities(sim, activities):
         text = activity.texts[0]
         try:
             assert "cut off" not in text or sim.network.cuts
+            assert "cannot send" not in text or not any(sim.network.blocks(one, agent.id) for one in sim.present())
             assert (activity.concern is Concern.FAULTY) == (agent.mode != "honest")
             CHECKS[sim.scenario.name](sim, agent, text, activity.concern is not Concern.NONE)
         except AssertionError as error:
