@@ -266,7 +266,7 @@ def _format_branch_count(view: TimelineView, hidden_count: int, room: int) -> Li
     """Return a text such as `branch 3 of 4` that fits in `room` cells. A single branch gets none."""
     if len(view.branches) < 2:
         return []
-    short = f"{view.current} of {len(view.branches)}"
+    short = f"{view.current} of {view.branches[-1].number}"
     hidden = f"  … {hidden_count} more" if hidden_count else ""
     for text, rest in ((f"branch {short}", hidden), (f"branch {short}", ""), (short, hidden), (short, "")):
         if cells(text + rest) + 3 <= room:

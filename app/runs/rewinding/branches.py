@@ -126,6 +126,7 @@ class Branch(Struct):
     results: BranchResults | None = None  # cached by `History.final_results`
     program_states: tuple[str, ...] = ()  # at the furthest point, for real programs in virtual time
     external: frozenset[str] = frozenset()  # the scenario's `external_commands`
+    is_abandoned: bool = False  # it was only a step between two undos, and the screen does not list it
     user_indices: tuple[int, ...] = ()  # cached by `user_inputs`: positions in `given`,
     indexed: int = 0  # up to this one
 
@@ -356,7 +357,12 @@ class BranchTree:
 
     def view(self, current: int, now: int) -> TimelineView:
         """Return the tree for the timeline, with the run on the branch `current` at `now` (µs)."""
-        return TimelineView(now, current, tuple(map(self._branch_view, self.branches.values())))
+        return TimelineView(now, current, tuple(map(self._branch_view, self.listed(current))))
+
+    def listed(self, current: int) -> list[Branch]:
+        """Return the branches that the screen offers while the run is on the branch `current`, ordered by number."""
+        lineage = self.lineage(self.branches[current])
+        return [branch for branch in self.branches.values() if not branch.is_abandoned or branch.number in lineage]
 
     def _branch_view(self, branch: Branch) -> BranchView:
         own = branch.user_inputs(branch.start.given)

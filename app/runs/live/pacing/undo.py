@@ -10,10 +10,12 @@ from app.runs.live.pacing.runs import Runs
 from app.runs.rewinding.branches import Branch, ForkPoint, Position
 from engine.base.commands.vocabulary import Stop
 from engine.base.errors import CommandError
+from engine.declarations.stories import screen_time
 from engine.simulation import Simulation
 
 NOTHING_TO_UNDO = "Nothing to undo: you have given no fault or command, or have undone them all."
 CANNOT_BRANCH = "Cannot undo: real programs cannot return to an earlier moment. Repair the fault instead."
+MIN_WATCHED_S = 3  # on the screen; a branch that has run for less, and has no command, is empty
 
 
 class _Action(NamedTuple):
@@ -50,6 +52,7 @@ class UndoLog:
         self._actions: list[_Action] = []
         self._group: object = None
         self._title = ""
+        self._added = 0  # the number of the branch that the latest undo has added
 
     def __bool__(self) -> bool:
         return bool(self._actions)
@@ -111,11 +114,24 @@ class UndoLog:
         number = action.branch
         if action.input_counts != tuple([len(history.tree.branches[number].given) for history in runs.histories]):
             number = runs.add_branch(number, action.points)
+            self._abandon_if_empty()
+            self._added = number
             # An earlier action must not lead back to the old branch, which has the action that was just undone.
             self._actions = [
                 one._replace(branch=number) if one.branch == action.branch else one for one in self._actions
             ]
         return Undone(action.steps, runs.history.tree.branches[number], action.points[0].position)
+
+    def _abandon_if_empty(self) -> None:
+        """Stop listing the branch that the run is about to leave, if the previous undo added it and it is empty."""
+        history = self._runs.history
+        branch = history.branch
+        if branch.number != self._added or any(one.parent == branch.number for one in history.tree.branches.values()):
+            return
+        has_commands = any(len(one.branch.given) > one.branch.start.given for one in self._runs.histories)
+        if not has_commands and branch.now - branch.start.now < screen_time(history.sim, MIN_WATCHED_S):
+            for one in self._runs.histories:
+                one.branch.is_abandoned = True
 
     def forget_after(self, events: int) -> None:
         """Forget the actions that came after this number of events, because the run has left them behind."""

@@ -273,7 +273,7 @@ class PlaybackController:
 
     def switch_to_next_branch(self) -> None:
         history = self._driver.history
-        numbers = sorted(history.tree.branches)
+        numbers = [branch.number for branch in history.tree.listed(history.branch.number)]
         if len(numbers) < 2:
             self._host.refuse(advice=ONLY_ONE_BRANCH)
         else:
@@ -291,9 +291,9 @@ class PlaybackController:
         """
         history = self._driver.history
         choices: dict[int | None, str] = {None: f"{NO_FAULT}  this run without {fault}"} if fault else {}
-        for number, branch in sorted(history.tree.branches.items()):
+        for branch in history.tree.listed(history.branch.number):
             if branch is not history.branch:
-                choices[number] = describe_branch(branch)
+                choices[branch.number] = describe_branch(branch)
         if not choices:
             has_recovered = any(period.end is not None for period in history.sim.fault_log.periods[-1:])
             self._host.refuse(advice=RECOVERED if has_recovered else NOTHING_TO_COMPARE)

@@ -14,13 +14,14 @@ MAX_COMMAND_CELLS = 60
 
 def undo_latest_action(host: ScreenHost, run: ShownRun) -> None:
     """Undo the latest action and say so, or say why that is not possible."""
-    left = run.driver.history.branch.number
+    left = run.driver.history.branch
     try:
         first, *others = run.driver.undo()
     except CommandError as error:
         host.refuse(error.message)
         return
     more = f" and {plural(len(others), 'more command')}" if others else ""
-    kept = f" Branch {left} still has it." if left != run.driver.history.branch.number else ""
+    holder = left.parent if left.is_abandoned else left.number
+    kept = f" Branch {holder} still has it." if left is not run.driver.history.branch else ""
     host.inform(f"Undid “{clip_words(selectors_in_words(first), MAX_COMMAND_CELLS)}”{more}.{kept}", timeout=6)
     host.draw(everything=True)

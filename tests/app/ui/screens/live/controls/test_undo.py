@@ -4,6 +4,7 @@ import pytest
 from textual.events import Paste
 
 from engine.base.commands.specs import CommandSpec
+from engine.declarations.stories import screen_time
 from scenarios.registry import find
 from tests.support.app import NARROW, forward, open_live_screen, press, screen_text, settle, toasts, write
 
@@ -28,7 +29,7 @@ async def test_one_key_or_dialog_is_one_action():
             await press(pilot, "backspace")
             assert screen.sim.digest == digest
         assert not screen.driver.future_commands()
-        assert toasts(pilot.app) == ["Undid “crash a-01”. Branch 6 still has it."]
+        assert toasts(pilot.app) == ["Undid “crash a-01”. Branch 1 still has it."]
         await press(pilot, "backspace")
         assert toasts(pilot.app)[0].startswith("Nothing to undo")
 
@@ -87,3 +88,19 @@ async def test_a_scheduled_command_is_a_replay_only_if_it_has_happened():
         screen.driver.go_to_time(1_000_000)
         await press(pilot, ",")
         assert "Replay: crash a-02 again at 2.00s" in status_line(screen)
+
+
+@pytest.mark.parametrize(("watched_s", "listed"), [(0, [1, 3]), (5, [1, 2, 3])])
+async def test_two_undos_leave_no_empty_branch_in_the_timeline_or_the_comparison(watched_s, listed):
+    async with open_live_screen(find("gossip").presets["demo"], size=(120, 40)) as (screen, pilot):
+        for key in "cr":
+            forward(screen, 20)
+            await press(pilot, key)
+        await press(pilot, "backspace")
+        screen.driver.history.advance(screen.sim.now + screen_time(screen.sim, watched_s) - 1, 10**9)
+        await press(pilot, "backspace")
+        assert toasts(pilot.app) == [f"Undid “crash a-01”. Branch {listed[-2]} still has it."]
+        assert screen.panes.timeline.size.height == len(listed)
+        chosen = []
+        screen.playback.choose_other_run("", chosen.append)
+        assert chosen == ([] if watched_s else [1])  # a dialog asks if there are several
