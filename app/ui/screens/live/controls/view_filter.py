@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from engine.base.viewdata.filtering import Filtered, filter_field, row_contains
 from engine.base.viewdata.main_view import StageView
-from engine.base.viewdata.panes import NetworkView
+from engine.base.viewdata.panes import NarrationLine, NetworkView
 
 
 def filter_view(view: Any, text: str) -> Filtered[Any]:
@@ -19,8 +19,13 @@ def filter_view(view: Any, text: str) -> Filtered[Any]:
         parts = [part.filter_rows(text) for part in view.parts]
         hidden, total = next(((part.hidden, part.total) for part in parts if part.total), (0, 0))
         return Filtered(replace(view, parts=tuple([part.view for part in parts])), hidden, total)
-    rows = tuple([row for row in view if row_contains(row, text)])
+    rows = tuple([row for row in view if row_contains(row, text) or _asks_for_warning(row, text)])
     return Filtered(rows, len(view) - len(rows), len(view))
+
+
+def _asks_for_warning(row: object, text: str) -> bool:
+    """Return whether `row` is a warning in Events, and `text` continues its tone `warn` to the usual word."""
+    return isinstance(row, NarrationLine) and row.tone == "warn" and "warnings".startswith(text)
 
 
 def _filter_network(view: NetworkView, text: str) -> Filtered[NetworkView]:

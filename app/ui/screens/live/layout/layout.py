@@ -249,9 +249,11 @@ class LayoutController:
         self._host.draw(everything=True)
 
     def switch_messages_view(self) -> None:
-        """Switch the Messages pane to its next view. If the pane is hidden, go to it instead."""
+        """Switch the Messages pane to its next view. If the preset hides the pane, go to it instead."""
         if self._panes.is_shown(MESSAGES):
             self._panes.messages.action_next_view()
+        elif self.is_zoomed:
+            self._host.refuse("This pane has only one view.")
         else:
             self.go_to_pane(MESSAGES)
 
