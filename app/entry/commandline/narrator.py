@@ -92,7 +92,7 @@ class Narrator:
     def print_ending(self, reason: str) -> None:
         """Print the `reason` why the run ended, and the final metrics."""
         self._print_repeats()
-        self._print(self.sim.now, f"The run ends here: {reason}.")
+        self._print(self.sim.now, f"The run is over; {reason}.")
         try:
             metrics = [metric for metric in listed_metric_views(self.sim) if metric.value != format_metric(None)]
         except SCENARIO_ERRORS:  # The run's outcome reports this error.

@@ -65,7 +65,7 @@ def status_texts(cause: str, wait: Wait | None, brief: str = "") -> tuple[str, .
     the cause lasts.
     """
     causes = tuple(dict.fromkeys((cause, brief or cause)))
-    if wait is None:
+    if wait is None or wait.timer.remaining <= 0:
         return causes
     timer = wait.timer
     bar = remaining_bar(timer.remaining, timer.duration, _STATUS_BAR_WIDTH).ljust(_STATUS_BAR_WIDTH, ELAPSED)

@@ -52,6 +52,7 @@ def min_wait_width(wait: Wait) -> int:
 def waits_line(waits: Sequence[Wait], width: int) -> Line:
     """Return a line of at most `width` cells with the first of `waits`, and the others as far as they fit."""
     line: Line = []
+    waits = [wait for wait in waits if wait.timer.remaining > 0]  # its text needs a time, as in "times out in"
     for index, wait in enumerate(waits):
         gap = _WAIT_GAP if line else ""
         room = width - line_cells(line) - len(gap) - _WAIT_FRAME_WIDTH

@@ -32,7 +32,7 @@ def test_each_line_has_a_time_and_a_sentence(capsys: pytest.CaptureFixture[str])
     assert lines[0] == "0s  Gossip begins, with 8 agents and seed 7."
     assert lines[1].startswith("0s  a-01 publishes")
     assert any("all agents have it" in line for line in lines)
-    assert any(line.endswith("The run ends here: every live agent has every update.") for line in lines)
+    assert any(line.endswith("The run is over; every live agent has every update.") for line in lines)
     assert all(line.isprintable() and "  " in line and line.endswith(".") for line in lines)
 
 
@@ -50,7 +50,7 @@ def test_play_runs_commands_and_reports_invalid_ones(capsys: pytest.CaptureFixtu
     assert any(line.endswith("a-03 crashed and lost its volatile state.") for line in lines)
     assert [line for line in lines if line.startswith("Command failed: there is no command 'foo'")]
     assert "2s  a-03 restarted from its durable state." in lines, "the last line needs no end"
-    assert any("The run ends here: " in line for line in lines)
+    assert any("The run is over; " in line for line in lines)
 
 
 def test_play_prints_help_and_each_rejection_once(capsys: pytest.CaptureFixture[str], typing: int) -> None:

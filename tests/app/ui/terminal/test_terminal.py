@@ -357,7 +357,7 @@ def test_a_narrated_run_takes_commands_and_writes_only_plain_lines(terminal: Ope
     here.press(*"crash a-03", "\n")
     here.wait_for("a-03 crashed and lost its volatile state.")
     here.press("\x04")
-    here.wait_for("The run ends here")
+    here.wait_for("The run is over")
     assert here.status() == 0
     assert b"\x1b" not in here.written
 

@@ -30,3 +30,9 @@ def test_timers_share_a_scale_unless_they_are_too_long(remaining_ms, duration_ms
 
 def test_a_narrow_timer_has_only_its_bar():
     assert text(150, 300, width=10) == "━━━━━─────"
+
+
+def test_a_timer_that_has_expired_is_not_counted_down():
+    wait = Wait(("task 3 times out in",), Countdown(0, 180))
+    assert waits_line([wait], 80) == []
+    assert status_texts("w-1 is frozen", wait) == ("w-1 is frozen",)
