@@ -2,7 +2,8 @@
 
 import pytest
 
-from engine.base.viewdata.main_view import Countdown
+from engine.base.viewdata.main_view import Countdown, Wait
+from engine.views.parts.countdowns import status_texts
 from widgets.kit.sheet import Sheet
 from widgets.main_view.shared import countdown
 
@@ -34,5 +35,5 @@ def test_a_narrow_timer_has_only_its_bar():
 
 def test_a_timer_that_has_expired_is_not_counted_down():
     wait = Wait(("task 3 times out in",), Countdown(0, 180))
-    assert waits_line([wait], 80) == []
+    assert countdown.waits_line([wait], 80) == []
     assert status_texts("w-1 is frozen", wait) == ("w-1 is frozen",)

@@ -56,9 +56,9 @@ def test_a_filter_by_type_hides_the_other_arrows_instead_of_calling_them_idle(te
     assert text in lines[-1] and "→" in lines[-1]
 
 
-def test_a_long_name_gives_way_to_the_losses_of_other_types():
+def test_a_narrow_pane_has_room_for_a_long_name_in_the_cause():
     lines = diagram_lines(view_at("scaling", 5, "at 3s crash coordinator"), (26, 6))
-    assert lines[-1] == "coordinat… down; more lost"
+    assert lines[-1] == "coordinator is down"
 
 
 def test_the_arrows_are_there_before_the_first_message():

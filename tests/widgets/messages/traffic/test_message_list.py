@@ -55,7 +55,7 @@ def test_the_list_says_who_sent_what_to_whom_and_what_became_of_it():
     ],
 )
 def test_a_broadcast_takes_one_row(targets, lost, text):
-    sent = [message(to, 0, to, cause=1, fate="lost" if lost to in else "arrived") for to in targets]
+    sent = [message(to, 0, to, cause=1, fate="lost" if to in lost else "arrived") for to in targets]
     assert listed(network(*sent))[1:] == [f"0.0s inv {text}"]
 
 

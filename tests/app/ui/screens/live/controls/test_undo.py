@@ -103,4 +103,5 @@ async def test_two_undos_leave_no_empty_branch_in_the_timeline_or_the_comparison
         assert screen.panes.timeline.size.height == len(listed)
         chosen = []
         screen.playback.choose_other_run("", chosen.append)
+        await settle(pilot)
         assert chosen == ([] if watched_s else [1])  # a dialog asks if there are several

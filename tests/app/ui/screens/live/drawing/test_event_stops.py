@@ -7,7 +7,7 @@ import pytest
 from engine.base.duration import SECOND
 from engine.base.viewdata.story_lines import is_stop
 from scenarios.registry import find
-from tests.support.app import open_live_screen, press, screen_text, settle, until, within
+from tests.support.app import open_live_screen, press, screen_text, settle, toasts, until, within
 
 pytestmark = pytest.mark.integration
 
@@ -63,4 +63,4 @@ async def test_the_view_key_stays_in_a_zoomed_pane_that_has_one_view():
     async with open_demo("pbft") as (screen, pilot):
         await press(pilot, "2", "z", "v")
         assert screen.panes.agents.zoomed and screen.panes.messages.view_name == "network"
-        assert "This pane has only one view." in screen_text(screen.app)
+        assert toasts(pilot.app) == ["This pane has only one view."]
