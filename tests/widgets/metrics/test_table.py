@@ -38,6 +38,8 @@ async def test_the_table_says_that_a_theory_no_longer_applies_after_a_fault():
             screen.driver.history.advance(screen.sim.now + 2 * SECOND, NEVER)
             if command:
                 screen.run_command(command)
+                screen.driver.history.advance(screen.sim.now + SECOND, NEVER)
+                screen.control.finish()
             screen.draw(everything=True)
             screen.panes.metrics.shown_view = "table"
             await settle(pilot)

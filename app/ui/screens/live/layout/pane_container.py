@@ -79,19 +79,14 @@ class PaneContainer(Container):
         return lay_out(self._division, self.size.region, self.sizes, self._frame_rows).borders
 
     def move_border(self, number: int, columns: int, rows: int) -> bool:
-        """Move the border after a pane, or before the last pane of a row or column. Return True if it moved."""
+        """Move the border after a pane, or else the one before it. Return True if it moved."""
         path = path_to_pane(self._division, number)
-        for depth in reversed(range(len(path))):  # find the innermost division in the requested direction
-            part = int(path[depth])
-            adjacent = [
-                border
-                for border in self._borders()
-                if border.path == path[:depth]
-                and border.is_vertical == bool(columns)
-                and border.part_before in (part, part - 1)
-            ]
-            if adjacent:
-                return self._move(adjacent[-1], columns or rows)
+        borders = [border for border in self._borders() if border.is_vertical == bool(columns)]
+        for offset in (0, 1):
+            for depth in reversed(range(len(path))):  # find the innermost division in the requested direction
+                for border in borders:
+                    if (border.path, border.part_before) == (path[:depth], int(path[depth]) - offset):
+                        return self._move(border, columns or rows)
         return False
 
     def _move(self, border: Border, cells: int) -> bool:

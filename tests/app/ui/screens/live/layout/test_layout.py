@@ -92,12 +92,12 @@ def sizes_around_keys() -> Moved:
 
 async def test_key_border_right(sizes_around_keys: Moved) -> None:
     before, after = await sizes_around_keys("3", "L")
-    assert (after.x, after.width) == (before.x, before.width + 4)
+    assert after.right == before.right + 4 and after.width > before.width
 
 
 async def test_key_border_left(sizes_around_keys: Moved) -> None:
     before, after = await sizes_around_keys("3", "H")
-    assert (after.x, after.width) == (before.x, before.width - 4)
+    assert after.right == before.right - 4 and after.width < before.width
 
 
 async def test_key_border_left_widens_the_last_pane_of_a_row(sizes_around_keys: Moved) -> None:

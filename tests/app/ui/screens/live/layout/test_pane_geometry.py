@@ -23,6 +23,7 @@ from app.ui.screens.live.layout.layout_presets import (
     pane_numbers,
     path_to_pane,
     size_class,
+    widen_messages,
 )
 from app.ui.screens.live.layout.pane_geometry import (
     MIN_MAIN_VIEW_SIZE,
@@ -69,11 +70,17 @@ def test_the_overview_at_80x24_and_120x40() -> None:
     }
     assert lay_out(planned("overview", "medium"), AREAS["medium"].region, {}, 2).regions == {
         MAIN_VIEW: Region(0, 0, 120, 20),
-        AGENTS: Region(0, 20, 36, 11),
-        MESSAGES: Region(36, 20, 46, 11),
-        METRICS: Region(82, 20, 38, 11),
-        EVENTS: Region(0, 31, 120, 5),
+        AGENTS: Region(0, 20, 35, 11),
+        MESSAGES: Region(35, 20, 47, 11),
+        METRICS: Region(82, 20, 38, 16),
+        EVENTS: Region(0, 31, 82, 5),
     }
+
+
+def test_a_wide_messages_pane_takes_the_place_of_a_tall_metrics_pane() -> None:
+    places = lay_out(widen_messages(planned("overview", "medium")), AREAS["medium"].region, {}, 2).regions
+    assert METRICS not in places
+    assert (places[MESSAGES], places[EVENTS]) == (Region(36, 20, 84, 11), Region(0, 31, 120, 5))
 
 
 def test_events_replaces_the_small_panes_only_while_it_has_the_focus() -> None:
@@ -150,7 +157,7 @@ def test_stored_sizes_that_do_not_match_the_division_are_ignored() -> None:
     whole = Region(0, 0, 120, 36)
     assert lay_out(division, whole, {"": (1, 2, 3), "7": (5,)}, 2) == lay_out(division, whole, {}, 2)
     assert lay_out(division, whole, {"": (18, 18)}, 2).regions[MAIN_VIEW].height == 18
-    assert path_to_pane(division, METRICS) == "1002"
+    assert path_to_pane(division, METRICS) == "11"
 
 
 def test_stored_sizes_keep_the_main_view_height_but_not_the_widths_of_other_panes() -> None:
@@ -158,7 +165,7 @@ def test_stored_sizes_keep_the_main_view_height_but_not_the_widths_of_other_pane
     stored = {"": (16, 20), "1": (20, 20, 80)}
     places = lay_out(planned("overview", "medium"), AREAS["medium"].region, stored, 2).regions
     assert places[MAIN_VIEW].height == 16
-    assert [places[pane].width for pane in (AGENTS, MESSAGES, METRICS)] == [36, 46, 38]
+    assert [places[pane].width for pane in (AGENTS, MESSAGES, METRICS)] == [35, 47, 38]
 
 
 @pytest.mark.parametrize(
