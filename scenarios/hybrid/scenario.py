@@ -35,7 +35,7 @@ from scenarios.pow.scenario import ProofOfWork
 from scenarios.pow.theory import LOAD_COMMANDS, NEGLIGIBLE_DELAY
 
 
-def _mining_times(sim: Simulation, node: Node, last: BlockRecord) -> list[int]:
+def _mining_times(sim: Simulation, node: Miner, last: BlockRecord) -> list[int]:
     """Return when each block up to `last` was mined (µs), above the highest checkpoint that any node has finalized."""
     count = max(0, last.height - sim.meters.value("highest finalized"))
     return [found_at(sim, record) for record in node.tree.ancestors(last, count)]

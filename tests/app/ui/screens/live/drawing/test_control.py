@@ -17,7 +17,6 @@ from app.ui.screens.live.several_runs.compare import CompareScreen
 from app.ui.settings.settings import Settings
 from engine.base.commands.grammar import parse_script
 from engine.base.duration import SECOND
-from engine.base.plural import plural
 from engine.declarations.work import work_of
 from scenarios.launch import read_script
 from scenarios.registry import find
@@ -134,27 +133,21 @@ def answered(frame):
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE, (200, 55)])
-async def test_the_summary_and_the_status_line_give_the_gap_between_the_two_runs(size):
+async def test_the_summary_gives_the_gap_between_the_two_runs(size):
     outage = "at 2s crash r1,r2\nat 6s restart *"
     async with demo_screen("pbft", 1, size, script=script(outage)) as (screen, pilot):
         for seconds in (4, 7.5, 4):
             frame = await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
             own, normal = (committed(seconds, commands) - committed(2) for commands in (outage, ""))
             assert re.search(rf"answered +{own} +{normal}\b", "\n".join(frame.metrics))
-            assert "▒" in "".join(frame.metrics) or size == NARROW
-            status, metrics = frame.status_line[0], re.sub(r"[│\s]+", " ", " ".join(frame.metrics))
-            gap = f" {plural(normal - own, 'request')} behind"
-            worst = "No request answered for 2.0 s" if seconds == 4 else gap
-            assert worst in metrics and (gap in metrics or size != (200, 55))
-            assert worst in status or (size == NARROW and seconds == 4)  # the countdown takes its room
-            assert ("stalled" if seconds == 4 else "degraded") in frame.metrics[0]
+            assert "─ no fault" in "".join(frame.metrics) or size == NARROW
 
 
 async def test_messages_has_no_mark_once_the_run_has_recovered_from_a_fault_that_stays():
     async with demo_screen("pbft", 1, (200, 55), script=script("at 3s crash r0")) as (screen, pilot):
         for seconds, state in ((5.4, "degraded"), (6, "recovered")):
-            frame = await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
-            assert state in frame.metrics[0]
+            await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
+            assert screen.control._snapshot.state == state
             assert ("none from r0" in screen_text(pilot.app)) == (state == "degraded")
 
 
@@ -178,7 +171,7 @@ async def test_the_verdict_outlasts_the_recovery_and_returns_on_a_rewind():
     async with demo_screen("pbft", 1, WIDE, script=script("at 2s crash r0\nat 6s restart r0")) as (screen, pilot):
         for seconds, has_verdict in ((1, False), (10, True), (40, False), (10, True)):
             frame = await rewind(screen, pilot, seconds * SECOND, with_chart=True)
-            assert ("caught up" in "".join(frame.metrics)) == has_verdict
+            assert ("─ no fault" in "".join(frame.metrics)) == has_verdict
             assert "replicas up" in "".join(frame.metrics) and "0┤" in "".join(frame.metrics)
             assert seconds != 10 or " the crash: resumed" in screen_text(pilot.app)
 
@@ -190,9 +183,9 @@ async def test_a_zoomed_summary_lists_the_harms_the_waiting_work_and_the_delay()
         text = screen_text(pilot.app)
         own, normal = work_of(screen.sim), work_of(screen.control.controls.current.history.sim)
         assert re.search(r"at t=5s +this run +no fault", text)
-        assert re.search(f"tasks unfinished: {own.waiting} now, {normal.waiting} without the fault", text)
+        assert re.search(f"tasks unfinished: {own.waiting} now +─ no fault", text)
         assert re.search(r"leases lost +\d+ +\d+", text)
-        assert "wait to start" in text
+        assert "wait to start" in text and screen.control.scoreboard(()).chart.normal[-1][1] == normal.waiting
 
 
 async def test_enter_enlarges_the_chart_of_a_metric():
@@ -381,7 +374,7 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
             screen.run_command(command)
         forward(screen, 100)
         frame = await read(screen, pilot)
-        costs, chart = closing_lines(screen.control.controls), screen.control.recovery
+        costs, chart = closing_lines(screen.control.controls), screen.control.scoreboard(()).chart
         work = screen.control.scoreboard(()).rows[0]
         screen.lifecycle.recording.open_recorder(file).finish()
         link = write_link("https://example.org/", "pbft", screen.session.params, screen.driver.runs)
@@ -393,10 +386,10 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
             live(app).driver.go_to_end()
             assert (await read(live(app), pilot)).rows == frame.rows
             assert closing_lines(live(app).control.controls) == costs
-            assert live(app).control.recovery == chart
+            assert live(app).control.scoreboard(()).chart == chart
 
     for form, options in (("svg", ()), ("cast", ("--from", f"{frame.now}us"))):
         path = tmp_path / f"run.{form}"
         await asyncio.to_thread(main, ["export", file, "--to", form, "--size", "120x40", *options])
         text = re.sub(r"<[^>]*>|\\u001b\[[\d;]*\w|&#160;|\s", "", path.read_text())
-        assert f"answered{work.own[0]}{work.normal}" in text
+        assert f"answered{work.own}{work.other}" in text

@@ -37,8 +37,7 @@ async def test_a_late_summary_names_its_moment(name, seed, fault, seconds, monke
             patch.setattr(screen.driver, "paused", False)
             screen.draw(everything=True)
             late = screen.control.scoreboard(())
-        assert not [text for text in (*late.recovery.sentences, *late.periods) if PRESENT.search(text)]
-        assert all(text.endswith(f"(as of {moment})") for text in late.recovery.sentences)
+        assert not [text for text in late.periods if PRESENT.search(text)]
         assert late.periods[0].endswith(moment) and late.rows[0] == current.rows[0]
 
         await read(screen, pilot, with_chart=True)
