@@ -6,7 +6,7 @@ Most read the records of `tally.py`, which `observers.py` maintains.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import cast
 
 from engine.base.duration import SECOND
@@ -29,6 +29,12 @@ def live_agents(sim: Simulation) -> Iterator[Gossiper]:
 def live_count(sim: Simulation) -> int:
     """Return the number of live agents."""
     return len(sim.agents) - len(tally_of(sim).absent)
+
+
+def entries_of(sim: Simulation, agents: Iterable[int], key: str) -> list[Entry | None]:
+    """Return the entry that each of the `agents` has for `key`, or will have in the next round."""
+    gossipers = cast("list[Gossiper]", sim.agents)
+    return [gossipers[agent].deferred.get(key) or gossipers[agent].facts.get(key) for agent in agents]
 
 
 def published_updates(sim: Simulation) -> dict[str, Update]:

@@ -6,6 +6,8 @@ from typing import Any
 
 from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
+from engine.simulation import Simulation
+from scenarios.gossip import cluster
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import MAX_TEXT_LENGTH, Answer, Checksum, Entry, Feedback, Hello, Pull, Push, Welcome
 from scenarios.gossip.notes import Heard
@@ -55,6 +57,13 @@ class Fabricator(Misbehaviour):
 def is_false(update: Heard) -> bool:
     """Return whether `update` has the marks of a `Falsifier` or a `Fabricator`."""
     return LIE_SEPARATOR in update.text or update.key.startswith(INVENTED_KEY)
+
+
+def holders_of_false_text(sim: Simulation, key: str) -> set[int]:
+    """Return the live agents that hold a text for `key` that a `Falsifier` has altered."""
+    live = [agent.id for agent in cluster.live_agents(sim)] if sim.lifecycle.misbehaved else []
+    entries = zip(live, cluster.entries_of(sim, live, key), strict=True)
+    return {agent for agent, entry in entries if entry and LIE_SEPARATOR in entry.text}
 
 
 def _falsify(entry: Entry, lie: str) -> Entry:

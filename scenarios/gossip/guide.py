@@ -3,10 +3,14 @@
 import math
 from collections.abc import Iterator
 
+from engine.base.duration import SECOND
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.gossip import propagation
+from scenarios.gossip.stories.faults import Loss, Partition
+from scenarios.gossip.stories.lies import Lie
 
 MIN_CYCLES = 60  # that an effect may take
 MAX_AGENTS_FOR_PERIODIC_UPDATE = 32  # with more, the next version may come before one has reached a whole side
@@ -62,8 +66,8 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     )
     is_anti_entropy = params.protocol == "anti-entropy"  # a rumour can die out before it reaches every agent
     is_quick = params.topology == "mesh" and len(agents) <= MAX_AGENTS_FOR_PERIODIC_UPDATE
-    if is_anti_entropy and params.update_interval and is_quick:
-        # The main view follows the periodic update, and would leave an added one as soon as the partition stops it.
+    has_own_load = is_anti_entropy and params.update_interval and is_quick
+    if has_own_load:
         work, stops = "", ""
         causes = f"partition and rumour and coverage >= {math.floor(100 * (len(agents) // 2) / len(agents))}%"
     else:
@@ -76,25 +80,28 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         stops=stops,
         then=heal if is_anti_entropy else None,
         timeout=timeout,
+        story=Partition,
     )
     if len(agents) >= MIN_AGENTS_FOR_DELAY and params.fanout == 1 and params.interval >= 1:
         yield StoryStep(
             title="Lose most messages",
-            command=f"rumour {source} again\nloss 80%",
+            command="loss 80%" if has_own_load else f"rumour {source} again\nloss 80%",
             effect="Updates spread, but slowly. The coverage stays below 100% for 15 s.",
             causes="link and heard 5 times",
             stops="coverage = 100%",
             timeout=timeout,
+            story=Loss,
         )
     else:
         state = "informed" if is_anti_entropy else "infective"
-        yield FaultToTry(
+        yield StoryStep(
             title="Lose most messages",
             command=f"rumour {source} again\nloss 80%",
             effect="Updates still spread, although 80% of the messages are lost.",
             # A publisher also hears its own update.
             causes=f"link and heard about {source} 2 times and 2 of gossiper state:{state}",
             timeout=timeout,
+            story=Loss,
         )
     if len(agents) > 2:
         yield StoryStep(
@@ -103,4 +110,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect=f"{faulty} alters the text of updates. That violates `one-text-per-version`.",
             causes="one-text-per-version broken",
             timeout=timeout,
+            story=Lie,
+            lead_in=LeadIn(_has_new_version, params.update_interval, "a new version") if has_own_load else None,
         )
+
+
+def _has_new_version(sim: Simulation) -> bool:
+    """Return whether the latest version is less than a cycle old, so that a false text has time to spread."""
+    age = sim.now - propagation.publication_time(propagation.latest_receipts(sim))
+    return bool(age < sim.params.interval * SECOND)

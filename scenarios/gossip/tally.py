@@ -36,6 +36,11 @@ class Version(NamedTuple):
     origin: int
 
     @property
+    def name(self) -> str:
+        """A short name such as `f1 v3`."""
+        return f"{self.key} v{self.version}"
+
+    @property
     def label(self) -> str:
         """`update f1` for a first version, `version 3 of update f1` for a later one."""
         return f"update {self.key}" if self.version == 1 else f"version {self.version} of update {self.key}"

@@ -1,0 +1,77 @@
+"""The stories of a partition, a crash and message loss. Gossip detects none of them, and keeps to its one rule."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from engine.declarations.stories import Stage, Stop, stage
+from engine.simulation import Simulation
+from scenarios.gossip import cluster
+from scenarios.gossip.stories.spreading import Spreading
+from scenarios.gossip.stories.wording import brief_rule, exchange_rule, loss_rate, who
+from scenarios.gossip.tally import Tracked
+
+
+class Partition(Spreading):
+    """An update stays on its side."""
+
+    cause = "the partition"
+
+    def open(self, sim: Simulation) -> Stop:
+        sizes = [len(group) for group in sim.reachability().groups]
+        sides = f"sides of {sizes[0]} and {sizes[1]}" if len(sizes) == 2 else f"{len(sizes)} sides"
+        return Stop(
+            f"A partition splits the agents into {sides}. {exchange_rule(sim)} A peer on another side gets nothing.",
+            f"Despite the partition, agents try {brief_rule(sim)}.",
+        )
+
+
+class Crash(Spreading):
+    """An update reaches the live agents without those that are down."""
+
+    cause = "the crash"
+    lesson = "Any agent that has an update can pass it on, so no single agent is needed."
+
+    def __init__(self, sim: Simulation, update: Tracked | None, *, awaits_update: bool) -> None:
+        super().__init__(sim, update, awaits_update=awaits_update)
+        self.crashed = [agent for agent in sim.present() if not sim.lifecycle.is_alive(agent)]
+
+    def open(self, sim: Simulation) -> Stop:
+        down = f"{who(sim, self.crashed)} {'is' if len(self.crashed) == 1 else 'are'} down"
+        return Stop(
+            f"{down}. {exchange_rule(sim)} If that peer is down, the agent loses only that exchange.",
+            f"{down}. The others try {brief_rule(sim)}.",
+        )
+
+
+class Loss(Spreading):
+    """An update spreads although messages are lost."""
+
+    cause = "the fault"
+    lesson = "Later exchanges made up for the lost messages."
+
+    def __init__(self, sim: Simulation, update: Tracked | None, *, awaits_update: bool) -> None:
+        super().__init__(sim, update, awaits_update=awaits_update)
+        self.starts_below_half = update is None or 2 * len(self.holders(sim)) < cluster.live_count(sim)
+
+    def open(self, sim: Simulation) -> Stop:
+        return Stop(
+            f"The network loses {loss_rate(sim)} of the messages, and no agent resends one. {exchange_rule(sim)}",
+            f"{loss_rate(sim)} of messages are lost. Agents try {brief_rule(sim)}.",
+        )
+
+    def middle_stages(self) -> Sequence[Stage]:
+        return [Loss.half] * self.starts_below_half
+
+    @stage("Wait for half to have it", "The update did not reach half of the agents")
+    def half(self, sim: Simulation) -> Stop | None:
+        if ending := self.ending(sim):
+            return ending
+        holders, live = self.holders(sim), cluster.live_count(sim)
+        if 2 * len(holders) < live:
+            return None
+        progress = f"{len(holders)} of {live} agents had {self.name}"
+        return Stop(
+            f"{progress} {self.describe_duration(holders)}. A lost message only delays an update, because every later exchange offers it again.",
+            f"{progress}. Each exchange offers it again.",
+        )

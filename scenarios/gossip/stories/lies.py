@@ -1,0 +1,105 @@
+"""The stories of an agent that falsifies updates, which gossip does not tolerate, and of the end of that attack."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from engine.base.duration import format_span
+from engine.base.plural import plural
+from engine.declarations.stories import Stop, stage
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from scenarios.gossip import notes
+from scenarios.gossip.faults import LIE_SEPARATOR, holders_of_false_text
+from scenarios.gossip.propagation import PERIODIC_KEY
+from scenarios.gossip.stories.spreading import Spreading
+from scenarios.gossip.stories.wording import who
+from scenarios.gossip.subject import SubjectStory, copy_of, live_ids, within_reach
+from scenarios.gossip.tally import Tracked, Version, tally_of
+
+
+class Lie(SubjectStory):
+    """A false text replaces the true one, and honest agents spread it."""
+
+    hears = (notes.Heard,)
+
+    def __init__(self, sim: Simulation, liars: Sequence[int]) -> None:
+        super().__init__(sim)
+        self.liars = tuple(liars)
+
+    def open(self, sim: Simulation) -> Stop:
+        liars, verb = who(sim, self.liars), "alters" if len(self.liars) == 1 else "alter"
+        return Stop(
+            f"{liars} now {verb} the text of each update, but not its version. Updates are not signed, so a peer "
+            "cannot tell which text is true.",
+            f"{liars} {verb} the text of updates, which are not signed.",
+        )
+
+    @stage("Wait for the first lie", "The attack failed: no honest agent accepted a false text")
+    def first_lie(self, sim: Simulation) -> Stop | None:
+        tracked = {one.version: one for one in tally_of(sim).tracked}
+        note = next((one for one in self._lies(sim) if _version_of(one) in tracked), None)
+        if note is None or note.agent is None:
+            return None
+        self.update = copy_of(tracked[_version_of(note)])
+        accepted = f"{sim.names[note.agent]} accepted a false text for {self.update.version.name}"
+        return Stop(
+            f"{accepted}. Of two texts with one version, an agent keeps the one that sorts last, and that is the "
+            "false one.",
+            f"{accepted}; the text that sorts last wins.",
+            note=note,
+            tone="bad",
+        )
+
+    @stage("Let the lie spread", "The false text did not reach every honest agent")
+    def outcome(self, sim: Simulation) -> Stop | None:
+        assert self.update is not None
+        version = self.update.version
+        lies = [one for one in self._lies(sim) if _version_of(one) == version]
+        misled = {one.agent for one in lies} | holders_of_false_text(sim, version.key)
+        honest = {agent for agent in live_ids(sim) if sim.agents[agent].mode == "honest"}
+        is_replaced = self.update.is_superseded or self.rival is not None
+        if not is_replaced and not honest & within_reach(sim, self.liars) <= misled:
+            return None
+        count = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')}"
+        when = "before a higher version came" if is_replaced else f"within {format_span(lies[-1].time - self.start)}"
+        return Stop(
+            f"{count} accepted a false text for {version.name} {when}. That violates one-text-per-version: gossip "
+            "does not tolerate a Byzantine agent.",
+            f"Violated: {count} accepted a false text for {version.name}.",
+            tone="bad",
+        )
+
+    def _lies(self, sim: Simulation) -> list[Noted[notes.Heard]]:
+        """Return the false texts of the liars that honest agents have accepted."""
+        endings = tuple([LIE_SEPARATOR + sim.names[liar] for liar in self.liars])
+        return [
+            note
+            for note in self.notes(notes.Heard)
+            if note.data.text.endswith(endings) and note.agent is not None and sim.agents[note.agent].mode == "honest"
+        ]
+
+
+class LieEnded(Spreading):
+    """The false text remains until a higher version replaces it."""
+
+    cause = "the repair"
+    lesson = "It replaced the false text, but the earlier violation stands."
+
+    def __init__(self, sim: Simulation, update: Tracked | None, liars: Sequence[int], *, awaits_update: bool) -> None:
+        super().__init__(sim, update, awaits_update=awaits_update)
+        self.liars = tuple(liars)
+
+    def open(self, sim: Simulation) -> Stop:
+        misled = holders_of_false_text(sim, PERIODIC_KEY)
+        honest = f"{who(sim, self.liars)} {'is' if len(self.liars) == 1 else 'are'} honest again"
+        state = f"{honest}, but {who(sim, misled)} still {'holds' if len(misled) == 1 else 'hold'} a false text"
+        return Stop(
+            f"{state} for {PERIODIC_KEY}. Only a higher version replaces it.",
+            f"{state} for {PERIODIC_KEY}.",
+            tone="warn",
+        )
+
+
+def _version_of(note: Noted[notes.Heard]) -> Version:
+    return Version(note.data.key, note.data.version, note.data.origin)
