@@ -72,6 +72,7 @@ class Loss(Spreading):
             return None
         progress = f"{len(holders)} of {live} agents had {self.name}"
         return Stop(
-            f"{progress} {self.describe_duration(holders)}. A lost message only delays an update, because every later exchange offers it again.",
+            f"{progress} {self.describe_duration(holders)}. A lost message only delays an update, because every "
+            "later exchange offers it again.",
             f"{progress}. Each exchange offers it again.",
         )

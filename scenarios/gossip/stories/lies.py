@@ -56,7 +56,7 @@ class Lie(SubjectStory):
         assert self.update is not None
         version = self.update.version
         lies = [one for one in self._lies(sim) if _version_of(one) == version]
-        misled = {one.agent for one in lies} | holders_of_false_text(sim, version.key)
+        misled = {one.agent for one in lies} | (holders_of_false_text(sim, version.key) & self.update.receipts.keys())
         honest = {agent for agent in live_ids(sim) if sim.agents[agent].mode == "honest"}
         is_replaced = self.update.is_superseded or self.rival is not None
         if not is_replaced and not honest & within_reach(sim, self.liars) <= misled:
