@@ -11,6 +11,9 @@ from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.pow import cluster
 from scenarios.pow.scenario import ProofOfWork
+from scenarios.pow.stories.double_spend import DoubleSpend
+from scenarios.pow.stories.partition import Partition
+from scenarios.pow.stories.slow_network import SlowNetwork
 
 MAX_BLOCKS = 80  # block intervals that an effect may take
 MAJORITY, SMALL_SHARE = 0.8, 0.15  # of the hash power
@@ -54,6 +57,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         effect="Each side mines its own branch.",
         causes="partition and fork 7 times",  # each block of the shorter branch is a fork
         timeout=timeout,
+        story=Partition,
         then=StoryStep(
             title="Heal",
             command="heal",
@@ -71,6 +75,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         effect="Forks become frequent. Miners find blocks before they hear of each other's.",
         causes=f"fork 10 times and not mined {22 if is_spread else 50} times",
         timeout=timeout,
+        story=SlowNetwork,
     )
     if len(honest) > 1:
         share = honest[-1].power / total
@@ -104,5 +109,6 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
         effect=f"{attacker} mines most blocks.",
         causes=f"{attacker} mined 14 times and not mined 28 times",
         timeout=timeout,
+        story=DoubleSpend,  # a change of the hash power alone does not replace the attack
         then=spend_twice,
     )

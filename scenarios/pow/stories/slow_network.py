@@ -1,0 +1,100 @@
+"""The stories of a network that is slow compared with the block interval, and of its repair."""
+
+from __future__ import annotations
+
+from statistics import median_low
+
+from engine.base.duration import SECOND, format_span
+from engine.base.plural import plural
+from engine.declarations.stories import Stop, stage
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.topology.latency import quantiles
+from engine.simulation import Simulation
+from scenarios.pow import cluster, notes
+from scenarios.pow.forks import competing_trees
+from scenarios.pow.stories.base import MiningStory, unless_violated
+from scenarios.pow.stories.branches import name_running
+
+COUNTED_BLOCKS = 12
+
+
+class SlowNetwork(MiningStory):
+    """Miners find blocks before they hear of each other's, so much of their work is wasted."""
+
+    hears = (notes.Fork, notes.Mined)
+
+    def __init__(self, sim: Simulation, fault: FaultSpan) -> None:
+        super().__init__(sim)
+        self.delay = median_low(quantiles(fault.value))
+        self.height = max([node.tree.tip.height for node in cluster.miners(sim)])
+
+    def open(self, sim: Simulation) -> Stop:
+        delay = format_span(self.delay)
+        return Stop(
+            f"A message now takes about {delay}, and the block interval is set to "
+            f"{format_span(round(sim.params.interval * SECOND))}. Until a new block arrives, a miner keeps mining on "
+            "its old tip.",
+            f"Messages take about {delay}. Meanwhile, miners mine on their old tips.",
+        )
+
+    @stage("Wait for a fork", "The chain did not fork")
+    def forks(self, sim: Simulation) -> Stop | None:
+        fork = self.first(notes.Fork)
+        if fork is None:
+            return None
+        mined = f"{sim.names[fork.agent]} mined a"
+        height = fork.data.height
+        return Stop(
+            f"{mined} block at height {height} before the rival block {fork.data.rival} reached it, so the chain forks. "
+            "Only one of the two can stay.",
+            f"{mined} block #{height} before a rival one arrived: a fork.",
+            fork,
+        )
+
+    @stage("Count the wasted blocks", f"The miners did not find {COUNTED_BLOCKS} blocks")
+    def counts(self, sim: Simulation) -> Stop | None:
+        mined = self.notes(notes.Mined)
+        if len(mined) < COUNTED_BLOCKS:
+            return None
+        growth = max(0, max([note.data.height for note in mined]) - self.height)
+        found = f"{plural(len(mined), 'block')} lengthened the longest branch by"
+        stop = Stop(
+            f"Every miner's chain is valid, but work is wasted: {found} {growth}. "
+            "The chain keeps only one block at each height.",
+            f"Work is wasted: {found} {growth}.",
+            tone="warn",
+        )
+        return unless_violated(sim, stop)
+
+
+class RestoredNetwork(MiningStory):
+    """The miners hear of the branch with the most work, and all switch to it."""
+
+    def __init__(self, sim: Simulation, fault: FaultSpan) -> None:
+        super().__init__(sim)
+        self.slow_since = fault.start.time
+
+    def open(self, sim: Simulation) -> Stop:
+        count = len(competing_trees(sim))
+        branches = f"{count} branches" if count > 1 else "one branch"
+        return Stop(
+            f"The delay is removed while the miners follow {branches}. Each miner switches as soon as it receives a "
+            "branch with more work.",
+            f"The delay is removed at {branches}. The most work will win.",
+        )
+
+    @stage("Wait for one chain", "The miners did not reach the same tip")
+    def agrees(self, sim: Simulation) -> Stop | None:
+        if len({node.tree.tip.id for node in cluster.running_miners(sim)}) > 1:
+            return None
+        chain = cluster.canonical_chain(sim)
+        blocks = [block for block in cluster.found_blocks(sim) if block.time >= self.slow_since]
+        stale = sum([not chain.holds(block.id, block.height) for block in blocks])
+        mined = plural(len(blocks), "block")
+        stop = Stop(
+            f"{name_running(sim)} have the same tip, {format_span(sim.now - self.start)} after the repair. "
+            f"The chain left out {stale} of the {mined} mined since the network became slow.",
+            f"The miners agree on one chain, which left out {stale} of {mined}.",
+            tone="good",
+        )
+        return unless_violated(sim, stop)
