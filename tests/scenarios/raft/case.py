@@ -49,6 +49,7 @@ CASE = Case(
     faults=three_faults("leader", "s1,s2,c-1", "loss 30%", at=(6, 13, 14, 17, 17)),
     crash_runs=CRASH_RUNS,
     durable_exemptions={
+        "raft Client.arrivals": "only the summary in Metrics reads it; its tests crash a client",
         "raft Client.operation": "without it the operation stays open, which the checker allows",
     },
     progress=lambda sim: sim.meters.value("answered"),

@@ -68,6 +68,12 @@ def test_a_command_counts_from_its_arrival_at_a_busy_client(name, command):
     assert distributions[work_of(history.sim).delay].highest > 3 * served.total / served.count
 
 
+@pytest.mark.parametrize(("name", "command"), [("raft", "put c-1 k1 a"), ("pbft", "pay c-1 c-2 5")])
+def test_a_request_counts_from_its_arrival_across_a_crash_of_its_client(name, command):
+    sim = history_of(name, 1, f"at 1s {command}; at 1s crash c-1; at 4s restart c-1", 7).sim
+    assert sim.meters.distributions[work_of(sim).delay].highest > 3 and not sim.failure_count
+
+
 def test_an_operation_that_times_out_counts_towards_the_latency():
     history = history_of("quorum", 1, "at 3s loss 100%", 0)
     worst, _ = row_values(summarize(history, 6)[0])["worst latency"]
