@@ -245,7 +245,8 @@ class Story:
             return lines
         roles = {line.note: line.role for line in lines if line.note}
         stops = [self._stop_line(one, roles) for one in told if one.time >= lines[0].time]
-        stops = [stop for stop in stops if stop.role not in (*CHANGE_ROLES, "failure")]
+        failures = {line.index for line in lines if line.role == "failure"}
+        stops = [stop for stop in stops if stop.role not in CHANGE_ROLES and not (stop.note and stop.index in failures)]
         reported = {stop.note for stop in stops if stop.note}
         others = [line for line in lines if line.note not in reported]
         return tuple(merge(others, stops, key=attrgetter("time", "index")))

@@ -41,6 +41,9 @@ def test_each_stop_of_the_guide_has_one_line_and_stays_in_view(name, seed):
             continue
         checked += 1
         text, note = told.stop.brief or told.stop.text, told.stop.note
+        if note and any(line.role == "failure" and line.index == note.index for line in kept(lines)):
+            assert text not in [line.text for line in lines]  # the violation's line says it
+            continue
         [line] = [line for line in lines if line.text == text and line.time >= told.time - screen_time(sim, 0.05)]
         assert is_stop(line) and line in kept(lines, rows=4)
         assert not note or all(is_stop(other) for other in lines if other.note == note.serial)

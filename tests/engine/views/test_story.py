@@ -26,7 +26,7 @@ def story(lines):
 @pytest.mark.parametrize(
     ("name", "script", "seconds", "detection", "recovery"),
     [
-        ("pbft", "at 3s crash r0", 9, "timed out waiting for r0", "View 1 started"),
+        ("pbft", "at 3s crash r0", 9, "timed out waiting for r0", "made r1 the primary"),
         ("raft", "at 3s crash leader", 5, "becomes a candidate", "is elected leader"),
         ("scaling", "at 20s crash w-2", 28, "declares w-2 dead", ""),
         ("membership", "at 3s crash m5", 30, "m5", ""),

@@ -9,6 +9,7 @@ import pytest
 
 from engine.base.duration import NEVER
 from engine.base.tone import Health
+from engine.base.viewdata.story_lines import CHANGE_ROLES, is_stop
 from engine.runtime.observers.fault_kinds import AGENT_KINDS, LINK_COMMANDS, FaultKind
 from engine.simulation import Simulation
 from engine.views.badges import active_faults
@@ -86,7 +87,10 @@ def check_events(framer: Framer, rows: int) -> None:
     shown = [lines[position] for position in positions]
     events = {line.index for line in shown}
     assert len(shown) <= rows
-    leading = [line for line in lines if line.role == "outcome"] or [line for line in lines if line.role]
+    story = [line for line in lines if line.role]
+    if any(map(is_stop, lines)):
+        story = [line for line in lines if is_stop(line) or line.role in CHANGE_ROLES]
+    leading = [line for line in lines if line.role == "outcome"] or story
     assert all(line in shown for line in leading[-1:])
     violations = {one.index for one in sim.invariant_checker.broken.values()}
     assert not violations or violations & events
