@@ -59,7 +59,10 @@ class TutorialPane(Drawing):
 
 
 def lay_out_panel(view: TutorialView, footer_keys: tuple[KeyHint, ...], width: int, height: int) -> list[Line]:
-    """Lay out `view` as a column in a box. If it is too long, earlier results are dropped first, then later steps."""
+    """Lay out `view` as a column in a box, with the present step first and the earlier results below it, newest first.
+
+    If it is too long, earlier results are dropped first, then later steps.
+    """
     inner, rows = width - 4, height - 2
     header = _paragraph(view.title, "title!", inner)
     if view.is_step_complete:
@@ -71,12 +74,10 @@ def lay_out_panel(view: TutorialView, footer_keys: tuple[KeyHint, ...], width: i
     footer = _wrap_key_hints(footer_keys, inner + 2, FOOTER_KEY_STYLE)
 
     free_rows = rows - sum(len(block) + 1 for block in (header, *current, footer))
-    results = [_wrap_after_mark(YES, "good", text, "dim", inner) for text in view.earlier_results]
-    while results and sum(map(len, results)) + 1 > free_rows:
-        results.pop(0)
-    free_rows -= sum(map(len, results)) + bool(results)
+    results = _earlier_result_lines(view, inner, free_rows - 1)
+    free_rows -= len(results) + bool(results)
 
-    body = _join_with_blank_lines([header, _join_blocks(results), *current])
+    body = _join_with_blank_lines([header, *current, results])
     bottom = [*_later_step_lines(view, inner, free_rows), *footer]
     gap: Block = [[]] * max(0, rows - len(body) - len(bottom))
     left, right = (f"{BOX.left} ", "accent"), (f" {BOX.right}", "accent")
@@ -92,6 +93,14 @@ def _top_of_box(view: TutorialView, width: int) -> Line:
         end = []
     dashes = BOX.dash * (width - 1 - line_cells(start) - line_cells(end))
     return [*fit_line([*start, (dashes, "accent"), *end], width - 1), (BOX.top_right, "accent")]
+
+
+def _earlier_result_lines(view: TutorialView, width: int, rows: int) -> Block:
+    """List the results of the latest steps that fit into `rows` lines, newest first."""
+    results = [_wrap_after_mark(YES, "good", text, "dim", width) for text in reversed(view.earlier_results)]
+    while results and 1 + sum(map(len, results)) > rows:
+        results.pop()
+    return [[("Earlier steps", "faint")], *_join_blocks(results)] if results else []
 
 
 def _later_step_lines(view: TutorialView, width: int, rows: int) -> Block:

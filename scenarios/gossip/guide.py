@@ -24,13 +24,15 @@ GUIDE = Guide(
     ),
     main_view=(
         "By default, each agent can contact every other, and the view draws them in a ring. If `topology` limits "
-        "their links, as in a tree, the view draws that shape. Each agent changes from `○` to "
-        "`●` when the update reaches it. The chart beside the ring plots the share of agents that have the update "
+        "their links, as in a tree, the view draws that shape. When the update reaches an agent, its `○` changes to "
+        "`●` and its label is filled. The label also has the version that the agent holds. "
+        "The chart beside the ring plots the share of agents that have the update "
         "(the coverage) against the theoretical curve. Select an agent to see the path that the update took to it, "
         "or click a message to see its content.\n\n"
         "The title names the update (`f1`, `f2`, …) and its version. If a new version is published before the "
         "previous one has reached every agent, the view stays on the previous one and counts the agents that have "
         "that version or a later one. The view also stays on an update that you publish until it stops spreading. "
+        "After a fault or a repair, it follows the update that the status line names. "
         "While several updates spread, zoom the view for a matrix that shows which agent has which.\n\n"
         "Agents says which version each agent has. A `susceptible` agent lacks the update, and an `informed` "
         "one has it. With rumours, an `infective` agent is spreading it, and a `removed` one has it but no longer "
@@ -38,6 +40,8 @@ GUIDE = Guide(
     ),
     symbols={
         "● ○": "an agent has the update, or lacks it",
+        "≠": "an agent holds a false text",
+        "⠶⠶": "the exchange that first crossed a healed partition, or that brought a restarted agent up to date",
         "✕": "an agent is down, or a message is lost",
         "⠒⠒ ▶ ◀ ▲ ▼": "a message that infects: it brings the update to an agent that lacked it",
         "▷ ◁ △ ▽": "any other message, with a dotted trail",

@@ -6,6 +6,7 @@ The story has its own record of the receipts, so that the choice of a subject ch
 from __future__ import annotations
 
 from collections.abc import Collection
+from typing import ClassVar
 
 from msgspec.structs import replace
 
@@ -17,6 +18,9 @@ from scenarios.gossip.tally import Tracked, Version
 
 class SubjectStory(Story):
     """A story about one `update`. If it starts without one and `awaits_update`, it takes the next that is published."""
+
+    marked_meaning: ClassVar[str] = ""
+    """Describes the exchange that reached `marked_receiver`, for the legend."""
 
     def __init__(self, sim: Simulation, update: Tracked | None = None, *, awaits_update: bool = False) -> None:
         super().__init__(sim)

@@ -73,6 +73,11 @@ class Tracked(Struct):
         key, version, _ = self.version
         return f"version {version} or later of update {key}" if self.is_superseded else self.version.label
 
+    @property
+    def name(self) -> str:
+        """A short name such as `f1 v3`, or `f1 v3 or later` once it is superseded."""
+        return self.version.name + " or later" * self.is_superseded
+
     def includes(self, version: Version) -> bool:
         """Return whether an agent that receives `version` counts as informed."""
         if self.is_superseded:

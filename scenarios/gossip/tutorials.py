@@ -104,7 +104,7 @@ FIRST = Experiment(
         ),
         Step(
             goal="publish an update",
-            text="a-02 is selected. Publish a new update there. The command for that is “rumour”.",
+            text="a-02 is selected. Press the key below. It opens a form that already has a new update, so you only confirm it.",
             when="rumour",
             seen="{who} published the update {key}. The curve starts again from one agent.",
             command="rumour a-02 the bridge is closed",
@@ -131,7 +131,8 @@ FIRST = Experiment(
         ),
     ),
     then=(
-        "To try Undo, leave the tutorial and open the list of actions. The menu's Tutorials tab lists the whole course."
+        "Leave the tutorial, and press N in any demo: it injects a fault and explains the response, one stop for each "
+        "press. The menu's Tutorials tab lists the whole course."
     ),
 )
 

@@ -40,6 +40,7 @@ class Heal(Repair):
     """An update crosses to the side that lacked it."""
 
     cause = "the heal"
+    marked_meaning = "first across"
     lesson = "No agent had to detect the partition or the heal."
 
     def __init__(self, sim: Simulation, update: Tracked | None, cuts: Sequence[Cut]) -> None:
@@ -76,6 +77,7 @@ class Restart(Repair):
     """A restarted agent catches up."""
 
     cause = "the restart"
+    marked_meaning = "catch-up"
     lesson = "Gossip needs no separate recovery protocol."
 
     def __init__(self, sim: Simulation, update: Tracked | None, restarted: Sequence[int]) -> None:

@@ -10,7 +10,7 @@ from engine.declarations.stories import Stage, Stop, stage
 from engine.simulation import Simulation
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.faults import holders_of_false_text
-from scenarios.gossip.stories.wording import count_having, everyone, name_of, who
+from scenarios.gossip.stories.wording import count_having, everyone, who
 from scenarios.gossip.subject import SubjectStory, live_ids, within_reach
 from scenarios.gossip.tally import Tracked
 
@@ -31,7 +31,7 @@ class Spreading(SubjectStory):
 
     @property
     def name(self) -> str:
-        return name_of(self.subject)
+        return self.subject.name
 
     def stages(self) -> Sequence[Stage]:
         if self.update is None and not self.awaits_update:

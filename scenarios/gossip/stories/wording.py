@@ -9,7 +9,6 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.simulation import Simulation
 from scenarios.gossip import cluster
-from scenarios.gossip.tally import Tracked
 
 _EXCHANGES = {"push": "sends its updates to", "pull": "requests updates from", "push-pull": "exchanges updates with"}
 
@@ -33,11 +32,6 @@ def _period(sim: Simulation) -> str:
 
 def _peers(sim: Simulation) -> str:
     return "one random peer" if sim.params.fanout == 1 else f"{sim.params.fanout} random peers"
-
-
-def name_of(update: Tracked) -> str:
-    """Return a name such as `f1 v2`, or `f1 v2 or later` if a later version counts too."""
-    return update.version.name + " or later" * update.is_superseded
 
 
 def who(sim: Simulation, agents: Collection[int]) -> str:

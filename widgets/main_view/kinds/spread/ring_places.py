@@ -19,6 +19,7 @@ from widgets.messages.traffic.placement import Placement, place
 from widgets.messages.traffic.ways import Way, way_between
 
 _NAME_WIDTH_DIVISOR = 5  # the names on each side take at most a fifth of the width
+_LABEL_WIDTH_DIVISOR = 4  # with their versions, at most a quarter
 _MARK_DISTANCE = 2  # columns between two marks in one row, and between a mark and the middle
 _OUTLINE_POINTS = 360
 _MAX_UNCROWDED_AGENTS = 20
@@ -26,12 +27,16 @@ _POSITIONS_MIN_HEIGHT = 10
 
 
 class RingPlaces(NamedTuple):
-    """The cells of a ring. `marks` has the agents that share each cell, and `wall` is the column of a partition."""
+    """The cells of a ring. `marks` has the agents that share each cell, and `wall` is the column of a partition.
+
+    Each name is followed by `version_width` free cells.
+    """
 
     width: int
     marks: dict[Point, tuple[RingMember, ...]]
     placement: Placement
     wall: int | None
+    version_width: int = 0
 
     def way(self, source: int, target: int) -> Way | None:
         """Return the way between two agents, or None if they have no marks of their own."""
@@ -56,10 +61,11 @@ def is_crowded(members: Sequence[RingMember]) -> bool:
 
 
 @lru_cache(maxsize=4)
-def arrange(members: tuple[RingMember, ...], width: int, height: int) -> RingPlaces:
+def arrange(members: tuple[RingMember, ...], width: int, height: int, version_width: int = 0) -> RingPlaces:
     """Place `members` in `height` rows of `width` cells. The outermost agent of a row has its name beside it.
 
-    A crowded ring has names only if each agent has its own row.
+    A crowded ring has names only if each agent has its own row. The names leave `version_width` cells free if there
+    is room for that.
     """
     sides = partition_sides(members)
     half = (len(members) + 1) // 2
@@ -67,8 +73,10 @@ def arrange(members: tuple[RingMember, ...], width: int, height: int) -> RingPla
     name_width = min(max([cells(clean(member.name)) for member in members]), width // _NAME_WIDTH_DIVISOR)
     if is_crowded(members) and max(len(left), len(right)) > height:
         name_width = 0
+    if not name_width or name_width + version_width > width // _LABEL_WIDTH_DIVISOR:
+        version_width = 0
     middle = (width - 1) // 2
-    radius = middle - name_width - 1
+    radius = middle - name_width - version_width - 1 - bool(version_width)  # a filled label has a margin
     marks: dict[Point, tuple[RingMember, ...]] = {}
     names: dict[int, tuple[int, int, str]] = {}
     inner_sides: dict[int, int] = {}
@@ -84,10 +92,10 @@ def arrange(members: tuple[RingMember, ...], width: int, height: int) -> RingPla
                 inner_sides |= {member.agent: inwards for member in group}
             if name_width and len(slots) == len(side) and distance == outermost[y]:
                 name = clip(clean(group[0].name), name_width)
-                names[group[0].agent] = (x - 1 - cells(name) if inwards > 0 else x + 2), y, name
+                names[group[0].agent] = (x - 1 - cells(name) - version_width if inwards > 0 else x + 2), y, name
     positions = {member.agent: cell for cell, group in marks.items() for member in group}
     placement = Placement(positions, names, (), {}, False, inner_sides=inner_sides)
-    return RingPlaces(width, marks, placement, middle if len(sides) > 1 else None)
+    return RingPlaces(width, marks, placement, middle if len(sides) > 1 else None, version_width)
 
 
 @lru_cache(maxsize=4)
