@@ -98,7 +98,7 @@ def slow_network_advice(sim: Simulation) -> str:
         return ""
     candidate = max(running, key=lambda server: server.term)
     round_trips = {
-        peer.id: _typical_delay(sim, candidate.id, peer.id) + _typical_delay(sim, peer.id, candidate.id)
+        peer.id: typical_delay(sim, candidate.id, peer.id) + typical_delay(sim, peer.id, candidate.id)
         for peer in running
         if peer is not candidate
     }
@@ -109,7 +109,7 @@ def slow_network_advice(sim: Simulation) -> str:
     return timeout_advice(max(round_trips.values()))
 
 
-def _typical_delay(sim: Simulation, source: int, target: int) -> int:
+def typical_delay(sim: Simulation, source: int, target: int) -> int:
     """Return the median delay in µs from `source` to `target`."""
     latency = sim.network.link_settings(source, target).latency
     if isinstance(latency, FileLatency):

@@ -8,6 +8,9 @@ from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.raft.stories.elections import LeaderCrash, LeaderCutOff
+from scenarios.raft.stories.followers import Rejoin
+from scenarios.raft.stories.outages import SlowNetwork
 
 GUIDE = Guide(
     summary=(
@@ -42,18 +45,21 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         command="crash leader",
         effect="A follower times out, and wins the next election.",
         causes="leader_changes > {start.leader_changes}",
+        story=LeaderCrash,
     )
     heal = StoryStep(
         title="Heal",
         command="heal",
         effect="The old leader steps down. It sees the higher term.",
         causes="steps-down",
+        story=Rejoin,
     )
     yield StoryStep(
         title="Isolate the leader",
-        command="partition leader | *",
-        effect="The other servers elect a new leader.",
+        command="partition",
+        effect="The majority elects a new leader.",
         causes="leader_changes > {start.leader_changes}",
+        story=LeaderCutOff,
         then=None if params.check_quorum else heal,  # with CheckQuorum, it steps down before the heal
     )
     if not params.prevote:  # PreVote keeps the term from rising
@@ -65,4 +71,5 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect="Each election times out. The votes arrive too late.",
             causes="split_votes > {start.split_votes + 2}",
             timeout=10 * longest_timeout / SECOND,
+            story=SlowNetwork,
         )

@@ -1,7 +1,7 @@
 """The guide to the scaling scenario."""
 
 import math
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.chart_guides import LINE_CHART
@@ -9,14 +9,18 @@ from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
-from scenarios.scaling import cluster
+from scenarios.scaling import arrivals, cluster
 from scenarios.scaling.params import ScalingParams
+from scenarios.scaling.stories.load import Burst, Overload
+from scenarios.scaling.stories.workers import SlowWorker, WorkerCrash
 
 MAX_LEASES = 10  # that the detection of a crash may take
 MAX_SPIKE_FACTOR = 1000
 CALM_LEASES = 2  # without a spike, in which a crash is detected and its tasks are retried
 SPARE_WORKERS = 2  # that the pool may have left over from a spike
 MAX_AWAITED_SPIKES = 3
+BURST_FACTOR = 3
+BURST_S = 10
 
 GUIDE = Guide(
     summary=(
@@ -59,13 +63,24 @@ GUIDE = Guide(
 def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.current_params
-    timeout, calm = MAX_LEASES * params.lease, _lead_in(params)
+    timeout, calm = MAX_LEASES * params.lease, _lead_in(params, _is_calm)
+    has_rate = params.loop == "open" and params.arrival_rate  # in a closed loop, the users wait instead of adding load
+    if has_rate and params.policy != "fixed":
+        yield StoryStep(
+            title="Send a burst of tasks",
+            command=f"spike x{BURST_FACTOR} for {BURST_S}s",
+            effect="The queue grows, because new workers need time to start.",
+            causes="queue > {start.queue + 40}",
+            story=Burst,
+            lead_in=_lead_in(params, _suits_burst),
+        )
     yield StoryStep(
         title="Crash a worker",
         command="crash 1 of state:busy",
         effect="{target} is declared dead. Its tasks return to the queue.",
         causes="suspected and dead",
         timeout=timeout,
+        story=WorkerCrash,
         lead_in=calm,
     )
     if params.eject:
@@ -77,32 +92,41 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
             timeout=2 * timeout,  # a slow worker gets few tasks
+            story=SlowWorker,
             lead_in=calm,
         )
-    if params.loop == "open" and params.arrival_rate:  # in a closed loop, the users wait instead of adding load
+    if has_rate:
         yield _overload(params, len(names_of(sim, "worker")))
 
 
-def _lead_in(params: ScalingParams) -> LeadIn | None:
+def _lead_in(params: ScalingParams, is_ready: Callable[[Simulation], bool]) -> LeadIn | None:
     """Return the wait for a calm period, so that the effect of a fault is not that of a spike."""
     has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
     if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * params.lease:
         return None
-    return LeadIn(_is_calm, MAX_AWAITED_SPIKES * params.spike_every, "a steady load")
+    return LeadIn(is_ready, MAX_AWAITED_SPIKES * params.spike_every, "a steady load")
 
 
 def _is_calm(sim: Simulation) -> bool:
-    """Return whether the queue is empty, the pool has shrunk since the last spike, and the next one is not near."""
-    params, load = sim.current_params, cluster.clients(sim).load
+    """Return whether the pool is settled, and the stabilization window will keep it from shrinking for a while."""
+    params, sizer = sim.current_params, cluster.managers(sim)[0].sizer
+    return sizer.held_size < 0 and _is_settled(sim, SPARE_WORKERS, CALM_LEASES * params.lease)
+
+
+def _suits_burst(sim: Simulation) -> bool:
+    """Return whether the pool is too small for a burst, and the burst would end before the next periodic spike."""
+    return _is_settled(sim, SPARE_WORKERS - 1, BURST_S)
+
+
+def _is_settled(sim: Simulation, spare_workers: int, seconds: float) -> bool:
+    """Return whether the queue is empty, the pool has shrunk since the last spike, and none is due in `seconds`."""
+    params = sim.current_params
     needed = max(params.min_workers, math.ceil(params.arrival_rate / (params.service_rate * params.target)))
     desired = cluster.desired_size(sim)
-    has_shrunk = params.policy == "fixed" or len(cluster.ready_workers(sim)) == desired <= needed + SPARE_WORKERS
-    ahead = range(
-        sim.now, sim.now + round(CALM_LEASES * params.lease * SECOND), round(params.spike_length * SECOND / 2)
-    )
-    is_spike_near = any(load.rate(time) > params.arrival_rate for time in (*ahead, ahead.stop))
-    is_shrinking = bool(cluster.records_in_state(sim, "draining"))
-    return has_shrunk and not is_shrinking and not is_spike_near and not cluster.count_queued(sim)
+    has_shrunk = params.policy == "fixed" or len(cluster.ready_workers(sim)) == desired <= needed + spare_workers
+    if not has_shrunk or cluster.records_in_state(sim, "draining") or cluster.count_queued(sim):
+        return False
+    return not arrivals.has_periodic_spike(sim, sim.now, sim.now + round(seconds * SECOND))
 
 
 def _overload(params: ScalingParams, workers: int) -> FaultToTry:
@@ -121,4 +145,6 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
         effect=f"{effect}. The pool cannot keep up.",
         causes=causes,
         timeout=duration,
+        story=Overload,
+        lead_in=_lead_in(params, _suits_burst),
     )

@@ -66,6 +66,7 @@ class PoolSizer:
     def reset_volatile_state(self) -> None:
         """Reset the attributes that do not survive a crash of the manager."""
         self.is_capped = False  # whether the policy recommends more workers than are allowed
+        self.calculation: tuple[str, ...] = ()  # of the latest decision: the formula, and then each limit on it
         self._last_scaled_up: bool | None = None
 
     def start(self, clock: int) -> None:
@@ -80,6 +81,7 @@ class PoolSizer:
         self.scaler = Autoscaler(_scaling_behaviour(self._params))
         self.start(clock)
         self.is_capped = False
+        self.calculation = ()
         self.held_size = -1
 
     def record_arrival(self, work: int) -> None:
@@ -106,11 +108,11 @@ class PoolSizer:
         before = self.desired
         self.desired = self.scaler.decide_size(clock, before, recommendation, self.min_size, limit)
         self.is_capped = recommendation > limit
+        self.calculation = (reason, *self._describe_limits(pool, clock, recommendation, limit))
         if self.desired == before:
             return self._record_hold(recommendation, reason)
         # The rule that was applied last comes first, because a narrow pane drops the later clauses.
-        clauses = [reason, *self._describe_limits(pool, clock, recommendation, limit)]
-        return self._record_change(before, "; ".join(reversed(clauses)))
+        return self._record_change(before, "; ".join(reversed(self.calculation)))
 
     def _record_change(self, before: int, reason: str) -> notes.Scaled:
         is_up = self.desired > before

@@ -1,0 +1,81 @@
+"""What Raft's stories have in common: a subject that the main view marks, and the guarantee."""
+
+from __future__ import annotations
+
+from engine.base.duration import format_span
+from engine.base.plural import plural
+from engine.declarations.decorators import one_of
+from engine.declarations.stories import Stop
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
+from scenarios.raft import cluster, notes
+from scenarios.raft.membership import majority
+from scenarios.raft.metrics import leaders_by_term
+from scenarios.raft.server import Server
+from scenarios.raft.stores import NOBODY
+
+
+class RaftStory(PlannedStory):
+    """Follows a server and, once there is one, an entry."""
+
+    def __init__(self, sim: Simulation) -> None:
+        super().__init__(sim)
+        self.server = NOBODY
+        self.entry = 0
+        """The index of the entry that the latest stop is about, or 0."""
+        self.entry_label = ""
+        self.committed = sim.meters.value("committed")
+        """The highest index that was committed at the start."""
+
+    def mark_entry(self, index: int, label: str) -> None:
+        self.entry, self.entry_label = index, label
+
+    def take_leader_commits(self, sim: Simulation) -> list[Noted[notes.Committed]]:
+        """Return the commits by leaders since the last call."""
+        leaders = leaders_by_term(sim)
+        return [note for note in self.take(notes.Committed) if leaders.get(note.data.term) == (note.agent,)]
+
+    def conclude(self, sim: Simulation, reason: str, cost: str, brief_cost: str) -> Stop:
+        """Return the last stop: the guarantee as checked in this run, the clause `reason` for it, and the `cost`."""
+        guarantee = "No committed entry was lost"
+        return violation_stop(sim, cost) or Stop(
+            fitting_text(f"{guarantee}: {reason}. {cost}", f"{guarantee}. {cost}"),
+            fitting_brief(f"{guarantee}. {brief_cost}", f"{guarantee}."),
+            tone="good",
+            is_ending=True,
+        )
+
+
+def server_of(sim: Simulation, agent: int) -> Server:
+    return one_of(Server, sim, agent)
+
+
+def could_win(sim: Simulation, server: Server) -> bool:
+    """Return whether `server` runs, and can exchange messages with a majority."""
+    if not sim.lifecycle.is_up(server.id) or not server.can_campaign:
+        return False
+    return server.members.is_quorum({member.id for member in cluster.reachable_members(sim, server)})
+
+
+def count_reachable(sim: Simulation, server: Server) -> int:
+    """Return the number of voters with which `server` can exchange messages, including itself."""
+    return sum([member.id in server.members.voters for member in cluster.reachable_members(sim, server)])
+
+
+def describe_reach(sim: Simulation, server: Server) -> str:
+    """Return the voters on the side of `server`, as in `3 of 5 servers`."""
+    return f"{count_reachable(sim, server):,} of {plural(len(server.members.voters), 'server')}"
+
+
+def quorum_size(server: Server) -> int:
+    return majority(len(server.members.voters))
+
+
+def count_copies(sim: Simulation, leader: Server, index: int) -> int:
+    """Return the number of voters that `leader` knows to have stored the entry `index`."""
+    return sum([leader.match_index.get(voter, 0) >= index for voter in leader.members.voters])
+
+
+def describe_timeouts(server: Server) -> str:
+    return f"{format_span(server.min_election_timeout)} to {format_span(server.max_election_timeout)}"

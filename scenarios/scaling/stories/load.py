@@ -1,0 +1,264 @@
+"""The stories of a load spike: a burst that the autoscaler can meet, and an overload that it cannot."""
+
+from __future__ import annotations
+
+from engine.base.duration import SECOND, format_span
+from engine.base.plural import join_with_and, plural
+from engine.declarations.stories import Stop, stage
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from scenarios.common.planned_story import fitting_brief, fitting_text
+from scenarios.scaling import arrivals, cluster, notes
+from scenarios.scaling.arrivals import format_rate
+from scenarios.scaling.stories.pool import PoolStory, describe_pool
+
+MIN_BACKLOG = 3  # tasks; a shorter queue is common at any load
+MAX_NAMES = 3
+
+
+def largest_capacity(sim: Simulation) -> float:
+    """Return an upper bound on the tasks per second that the largest pool can finish."""
+    return float(cluster.coordinator(sim).sizer.max_size * sim.params.service_rate * sim.params.spread)
+
+
+def shedding_threshold(sim: Simulation) -> int:
+    """Return the number of queued tasks above which the largest pool sheds load."""
+    return int(sim.params.shed * cluster.coordinator(sim).sizer.max_size)
+
+
+class SpikeStory(PoolStory):
+    """Follows the tasks that arrive during a `spike` command, and the autoscaler's response."""
+
+    hears = (notes.Done, notes.Shed, notes.Grows, notes.Shrinks, notes.Degraded, notes.Relieved)
+
+    def __init__(self, sim: Simulation) -> None:
+        super().__init__(sim)
+        load = cluster.clients(sim).load
+        self.end = load.boost_until
+        self.factor = load.boost / 1000
+        self.longest_wait = 0  # µs, of the spike's finished tasks
+        self.longest_queue = 0
+        self.shed = 0  # tasks, since the start
+
+    def follow(self, sim: Simulation) -> None:
+        waits = [done.data.wait for done in self.take(notes.Done) if self.start <= done.data.since < self.end]
+        self.longest_wait = max([self.longest_wait, *waits])
+        self.longest_queue = max(self.longest_queue, cluster.count_queued(sim))
+        self.shed += len(self.take(notes.Shed))
+
+    def patience(self, sim: Simulation) -> int:
+        """Allow for the spike itself, and for the time that the autoscaler needs."""
+        return self.end - self.start + super().patience(sim) + round(sim.params.stabilisation * SECOND)
+
+    def describe_load(self, sim: Simulation) -> str:
+        """Return the start of the first stop."""
+        rate = format_rate(cluster.clients(sim).load.rate(sim.now))
+        periodic = ", on top of a periodic spike" if self.has_met_periodic_spike(sim) else ""
+        return f"The load is {self.factor:g}× for {format_span(self.end - self.start)}{periodic}: about {rate} tasks/s."
+
+    def has_finished_tasks(self, sim: Simulation) -> bool:
+        """Return whether the spike is over, and all of its tasks have ended."""
+        if sim.now < self.end:
+            return False
+        coordinator, pending = cluster.coordinator(sim), cluster.clients(sim).pending.values()
+        times = [*[task.since for task in coordinator.open.values()], *[task.arrived for task in pending]]
+        return not any(self.start <= time < self.end for time in times)
+
+    def conclude_spike(self, sim: Simulation, event: str = "") -> Stop:
+        if self.shed:
+            shed = plural(self.shed, "task")
+            return self.conclude(sim, f"The coordinator shed {shed} instead of queueing them.", f"{shed} shed.", event)
+        wait = format_span(self.longest_wait)
+        return self.conclude(sim, f"The spike's tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event)
+
+    def tell_shedding(self, sim: Simulation, saturated: Noted[notes.Degraded]) -> Stop:
+        waiting, workers = saturated.data.waiting, plural(saturated.data.workers, "worker")
+        return Stop(
+            f"The pool cannot grow beyond {workers}, and {waiting:,} tasks wait: more than {sim.params.shed:g} per "
+            "worker. So the coordinator sheds load: it rejects new tasks, lowest priority first.",
+            f"Pool at its limit, {waiting:,} queued: new low-priority tasks are shed.",
+            saturated,
+            "warn",
+        )
+
+    def tell_scale_up(self, sim: Simulation, grows: Noted[notes.Grows]) -> Stop:
+        change = f"The autoscaler scales up from {grows.data.before:,} to {grows.data.wanted:,}"
+        formula = cluster.coordinator(sim).sizer.calculation[0].partition("; ")[0]
+        return Stop(
+            fitting_text(f"{change}: {grows.data.why}.", f"{change}: {formula}.", f"{change}."),
+            fitting_brief(f"{formula[0].upper()}{formula[1:]}.", f"{change}."),
+            grows,
+        )
+
+    @stage("Check the outcome", "The spike's tasks did not end")
+    def outcome(self, sim: Simulation) -> Stop | None:
+        return self.conclude_spike(sim) if self.has_finished_tasks(sim) else None
+
+
+class Burst(SpikeStory):
+    """The queue grows until new workers are ready, and the pool shrinks after the stabilization window."""
+
+    usual_plan = ("backlog", "scale_up", "start_up", "drain", "hold", "scale_down", "outcome")
+
+    def __init__(self, sim: Simulation) -> None:
+        super().__init__(sim)
+        self.since = sim.now  # µs: the decisions of the autoscaler count from here for the next stage
+        self.has_told_shedding = False
+        if cluster.coordinator(sim).sizer.policy == "fixed":
+            self.omit("scale_up", "start_up", "hold", "scale_down")
+
+    def open(self, sim: Simulation) -> Stop:
+        ready, capacity = plural(len(cluster.ready_workers(sim)), "ready worker"), format_rate(arrivals.capacity(sim))
+        rate = format_rate(cluster.clients(sim).load.rate(sim.now))
+        return Stop(
+            f"{self.describe_load(sim)} The pool has {ready}, with a capacity of {capacity} tasks/s.",
+            f"A burst brings about {rate} tasks/s. The pool's capacity is {capacity}/s.",
+        )
+
+    @stage("Wait for the queue", "No queue formed")
+    def backlog(self, sim: Simulation) -> Stop | None:
+        (rate, window), capacity = arrivals.measured_rate(sim), arrivals.capacity(sim)
+        queued = cluster.count_queued(sim)
+        if sim.now < self.end and queued >= MIN_BACKLOG and round(rate, 1) > round(capacity, 1):
+            self.since = sim.now
+            measured, limit = format_rate(rate), format_rate(capacity)
+            return Stop(
+                f"{measured} tasks/s arrived over {format_span(window)}, but the ready workers can finish only "
+                f"about {limit}/s. The rest must wait: the queue has reached {queued:,} tasks.",
+                f"Arrivals of {measured}/s exceed the capacity of {limit}/s, so {queued:,} tasks wait.",
+            )
+        if not self.has_finished_tasks(sim):
+            return None
+        return self.conclude_spike(sim, f"The burst is over, and the queue peaked at {self.longest_queue:,}.")
+
+    @stage("Wait for the autoscaler", "The autoscaler added no worker")
+    def scale_up(self, sim: Simulation) -> Stop | None:
+        if grows := self.first(notes.Grows, lambda note: note.time > self.since):
+            self.since = grows.time
+            return self.tell_scale_up(sim, grows)
+        sizer = cluster.coordinator(sim).sizer
+        if sizer.desired >= sizer.max_size:
+            limit = f"The autoscaler already asks for the limit of {plural(sizer.max_size, 'worker')}"
+            return Stop(f"{limit}, so it cannot add any.", f"{limit}.")
+        if sim.now >= self.end and not cluster.count_queued(sim):
+            return Stop(
+                "The burst ended and the queue emptied before the autoscaler asked for another worker.",
+                "The queue emptied before the autoscaler asked for another worker.",
+            )
+        return None
+
+    @stage("Watch the workers start", "No worker started")
+    def start_up(self, sim: Simulation) -> Stop | None:
+        starting = [record.name for record in cluster.starting_workers(sim)]
+        if not starting:
+            return self.pass_on(sim)
+        startup = round(sim.params.startup * SECOND)
+        if sim.now < self.since + startup // 2:
+            return None
+        names = join_with_and(starting) if len(starting) <= MAX_NAMES else plural(len(starting), "worker")
+        who = f"{names} {'is' if len(starting) == 1 else 'are'}"
+        return Stop(
+            f"{who} still starting, and cannot help yet: a start takes {format_span(startup)}. The pool has "
+            f"{describe_pool(sim)}, and {plural(cluster.count_queued(sim), 'task')} queued.",
+            f"A new worker cannot help for {format_span(startup)}: {describe_pool(sim)}.",
+        )
+
+    @stage("Follow the queue", "The queue did not drain")
+    def drain(self, sim: Simulation) -> Stop | None:
+        saturated = self.first(notes.Degraded)
+        if saturated and not self.has_told_shedding:
+            self.has_told_shedding = True
+            self.plan.insert(self.stops, "drain")
+            return self.tell_shedding(sim, saturated)
+        if cluster.count_queued(sim) or sim.now < self.end:
+            return None
+        self.since = sim.now
+        ready = plural(len(cluster.ready_workers(sim)), "worker")
+        periodic = " A periodic spike has added to the load." if self.has_met_periodic_spike(sim) else ""
+        return Stop(
+            f"The burst is over, and with {ready} the queue has drained, from a peak of "
+            f"{plural(self.longest_queue, 'task')}.{periodic}",
+            f"The burst is over. With {ready}, the queue has drained from {self.longest_queue:,}.",
+        )
+
+    @stage("Wait for a lower load", "The autoscaler did not recommend fewer workers")
+    def hold(self, sim: Simulation) -> Stop | None:
+        if self.first(notes.Shrinks, lambda note: note.time > self.since):
+            return self.pass_on(sim)
+        sizer, window = cluster.coordinator(sim).sizer, round(sim.params.stabilisation * SECOND)
+        if sizer.held_size < 0 or arrivals.has_periodic_spike(sim, sim.now - sizer.interval, sim.now + window):
+            return None
+        _, recommended = sizer.scaler.stabiliser.recommendations[-1]
+        cause = "After the burst and a periodic spike" if self.has_met_periodic_spike(sim) else "After the burst"
+        return Stop(
+            f"{cause}, the formula gives {plural(recommended, 'worker')}. In case the load returns, the stabilization "
+            f"window keeps the highest result of the last {format_span(window)}: {sizer.desired:,}.",
+            f"The formula gives {recommended:,}, but the stabilization window keeps {sizer.desired:,} workers.",
+        )
+
+    @stage("Wait for the scale-down", "The pool did not shrink")
+    def scale_down(self, sim: Simulation) -> Stop | None:
+        shrinks = self.first(notes.Shrinks, lambda note: note.time > self.since)
+        if shrinks is None:
+            return None
+        change, window = f"from {shrinks.data.before:,} to {shrinks.data.wanted:,}", sim.params.stabilisation
+        if cluster.coordinator(sim).sizer.policy == "budget" or not window:
+            brief = f"The autoscaler scales down {change}"
+            return Stop(fitting_text(f"{brief}: {shrinks.data.why}.", f"{brief}."), f"{brief}.", shrinks)
+        return Stop(
+            f"The stabilization window has ended: for {window:g} s, the formula never gave more than "
+            f"{shrinks.data.wanted:,}. The pool shrinks {change}, and the surplus workers finish their tasks first.",
+            f"The {window:g} s stabilization window ends, and the pool shrinks {change}.",
+            shrinks,
+        )
+
+
+class Overload(SpikeStory):
+    """The pool grows to its limit, and the coordinator then sheds tasks until the queue is short again."""
+
+    usual_plan = ("growth", "shedding", "relief", "outcome")
+
+    def __init__(self, sim: Simulation) -> None:
+        super().__init__(sim)
+        coordinator = cluster.coordinator(sim)
+        if coordinator.sizer.desired >= coordinator.sizer.max_size:
+            self.omit("growth")
+        if coordinator.degraded:
+            self.omit("growth", "shedding")
+
+    def open(self, sim: Simulation) -> Stop:
+        rate, capacity = format_rate(cluster.clients(sim).load.rate(sim.now)), format_rate(largest_capacity(sim))
+        limit = f"Even the largest pool finishes at most {capacity}/s."
+        rule = f"At that size, it sheds tasks if more than {shedding_threshold(sim):,} wait."
+        return Stop(
+            fitting_text(f"{self.describe_load(sim)} {limit} {rule}", f"{self.describe_load(sim)} {limit}"),
+            f"Load {rate}/s, largest pool {capacity}/s: it will shed tasks if this lasts.",
+        )
+
+    @stage("Wait for the autoscaler", "The autoscaler added no worker")
+    def growth(self, sim: Simulation) -> Stop | None:
+        grows = self.first(notes.Grows)
+        return self.tell_scale_up(sim, grows) if grows else self._end_without_shedding(sim)
+
+    @stage("Wait for the pool's limit", "The coordinator did not shed tasks")
+    def shedding(self, sim: Simulation) -> Stop | None:
+        saturated = self.first(notes.Degraded)
+        return self.tell_shedding(sim, saturated) if saturated else self._end_without_shedding(sim)
+
+    def _end_without_shedding(self, sim: Simulation) -> Stop | None:
+        if not self.has_finished_tasks(sim):
+            return None
+        return self.conclude_spike(sim, "The spike ended before the pool was saturated.")
+
+    @stage("Wait for the spike's end", "The coordinator did not stop shedding")
+    def relief(self, sim: Simulation) -> Stop | None:
+        if sim.now < self.end or cluster.coordinator(sim).degraded:
+            return None
+        relieved = self.notes(notes.Relieved)[-1]
+        waiting = plural(relieved.data.waiting, "task")
+        return Stop(
+            f"The spike is over. The queue peaked at {self.longest_queue:,} and fell to {waiting}, so the coordinator "
+            "accepts every priority again.",
+            f"The spike is over, and shedding stopped at a queue of {waiting}.",
+            relieved,
+        )

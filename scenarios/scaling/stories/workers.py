@@ -1,0 +1,294 @@
+"""The stories of one worker: it crashes, restarts, or becomes slow."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from engine.base.duration import SECOND, format_span
+from engine.base.plural import plural
+from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.stories import Stop, Story, stage
+from engine.runtime.trace.trace import Noted
+from engine.simulation import Simulation
+from scenarios.scaling import cluster, notes
+from scenarios.scaling.faults import SLOWDOWN
+from scenarios.scaling.manager import MAX_OVERDUE_STREAK
+from scenarios.scaling.stories.pool import PoolStory, describe_pool
+from scenarios.scaling.worker import Worker
+
+NO_TASK = 0  # tasks are numbered from 1
+
+
+class Attempt(NamedTuple):
+    """The time (µs) for which a `worker` ran the story's task. `end` is None while it runs."""
+
+    worker: int
+    start: int
+    end: int | None = None
+
+
+def unfinished_task(sim: Simulation, worker: int) -> int:
+    """Return the first task that is assigned to `worker` and whose result it has not sent, or `NO_TASK`."""
+    record, finished = cluster.coordinator(sim).records.get(worker), vars(sim.agents[worker])["finished"]
+    return next((task for task in (record.tasks if record else ()) if task not in finished), NO_TASK)
+
+
+class WorkerStory(PoolStory):
+    """Follows a worker, the first task that its fault affects, and its replacement."""
+
+    hears = (
+        notes.Suspected,
+        notes.Dead,
+        notes.Ejected,
+        notes.Draining,
+        notes.Reconciled,
+        notes.Ready,
+        notes.Unwanted,
+        notes.Done,
+        notes.DeadLetter,
+    )
+
+    def __init__(self, sim: Simulation, worker: int) -> None:
+        super().__init__(sim)
+        self.worker, self.name = worker, sim.names[worker]
+        self.task = NO_TASK
+        self.attempts: list[Attempt] = []
+        self.result: Noted[notes.Done] | None = None
+        self.replacement: int | None = None
+
+    def follow(self, sim: Simulation) -> None:
+        """Record who runs the task, and its result."""
+        self.result = next((done for done in self.take(notes.Done) if done.data.task == self.task), self.result)
+        task = cluster.coordinator(sim).open.get(self.task)
+        worker = sim.agents[task.worker] if task and task.worker >= 0 else None
+        running = None
+        if isinstance(worker, Worker) and worker.task and worker.task.task == self.task:
+            running = Attempt(worker.id, worker.started_at)
+        latest = self.attempts[-1] if self.attempts else None
+        if latest and latest.end is None and latest != running:
+            self.attempts[-1] = latest._replace(end=sim.now)
+        if running and running != latest:
+            self.attempts.append(running)
+
+    def patience(self, sim: Simulation) -> int:
+        return super().patience(sim) + round((sim.params.lease + sim.params.startup) * SECOND)
+
+    def is_about_worker(
+        self, note: Noted[notes.Suspected | notes.Dead | notes.Ejected | notes.Draining | notes.Ready | notes.Unwanted]
+    ) -> bool:
+        return note.data.worker == self.name
+
+    @stage("Wait for the retry", "No worker finished task {task}")
+    def retry(self, sim: Simulation) -> Stop | None:
+        if dead_letter := self.first(notes.DeadLetter, lambda note: note.data.task == self.task):
+            brief = f"Task {self.task} has no retries left, so the coordinator dead-letters it."
+            return Stop(brief, note=dead_letter, tone="bad")
+        if self.result is None:
+            return None
+        finisher = sim.names[self.result.data.worker]
+        lost = "it lost in the crash" if self.result.data.worker == self.worker else f"{self.name} never finished"
+        return Stop(
+            f"{finisher} ran task {self.task}, which {lost}, from the start. The coordinator accepts only the first "
+            "result of a task, so a retry is safe.",
+            f"{finisher} ran task {self.task} from the start, and its result is accepted.",
+            self.result,
+        )
+
+    @stage("Wait for the replacement", "No worker replaced {name}")
+    def replace(self, sim: Simulation) -> Stop | None:
+        coordinator = cluster.coordinator(sim)
+        reconciled = self.first(notes.Reconciled, lambda note: self.name in note.data.lost)
+        is_scaled_down = self.first(notes.Draining, self.is_about_worker) and self.worker not in coordinator.ejected
+        if reconciled is None and not is_scaled_down:
+            return None
+        if reconciled and self.replacement is None:
+            joined = sim.lifecycle.joined.items()
+            self.replacement = next((agent for agent, time in joined if time == reconciled.time), None)
+        record = None if self.replacement is None else coordinator.records.get(self.replacement)
+        if record and record.state == "starting":
+            return None
+        ready = record and self.first(notes.Ready, lambda note: note.data.worker == record.name)
+        if not record or not ready:
+            self.replacement = None
+            return self._tell_no_replacement(reconciled)
+        delay = format_span(ready.time - self.start)
+        return Stop(
+            f"{record.name} replaces {self.name}, {delay} after the fault. The autoscaler found the pool below its "
+            f"desired size, and a start takes {sim.params.startup:g} s.",
+            f"{record.name} has started, and replaces {self.name}, {delay} after the fault.",
+            ready,
+        )
+
+    def _tell_no_replacement(self, reconciled: Noted[notes.Reconciled] | None) -> Stop:
+        if reconciled is None or reconciled.data.workers < reconciled.data.desired:
+            return Stop(f"No new worker replaces {self.name}: the pool no longer needed one.")
+        wanted, had = plural(reconciled.data.desired, "worker"), f"{reconciled.data.workers:,}"
+        return Stop(
+            f"No new worker replaces {self.name}. At its next decision, the autoscaler wanted {wanted}, and the pool "
+            f"had {had} without {self.name}.",
+            f"{self.name} is not replaced: the autoscaler wanted {wanted}, and had {had}.",
+        )
+
+    @stage("Check the outcome", "Task {task} did not end")
+    def outcome(self, sim: Simulation) -> Stop | None:
+        if self.task in cluster.coordinator(sim).open:
+            return None
+        if self.result is None:
+            return self.conclude(sim, f"The pool has {describe_pool(sim)}.", f"{describe_pool(sim)}.")
+        took = f"Task {self.task} took {format_span(self.result.time - self.result.data.since)}"
+        work = format_span(self.result.data.service)
+        return self.conclude(sim, f"{took} from arrival to result, for {work} of work.", f"{took}.")
+
+
+class WorkerCrash(WorkerStory):
+    """The coordinator suspects a silent worker, waits for its lease, retries its task, and replaces it."""
+
+    usual_plan = ("suspicion", "expiry", "retry", "replace", "outcome")
+
+    def __init__(self, sim: Simulation, worker: int) -> None:
+        super().__init__(sim, worker)
+        self.task = unfinished_task(sim, worker)
+        if self.task:
+            started = min(sim.now, cluster.coordinator(sim).records[worker].tasks[self.task].start)
+            self.attempts.append(Attempt(worker, started, sim.now))
+
+    def follow(self, sim: Simulation) -> None:
+        self.task = self.task or unfinished_task(sim, self.worker)
+        super().follow(sim)
+
+    def open(self, sim: Simulation) -> Stop:
+        left = "" if cluster.ready_workers(sim) else " No ready worker is left."
+        if not self.task:
+            return Stop(
+                f"{self.name} crashed while idle. The coordinator does not know yet, and may still assign it a "
+                f"task.{left}",
+                f"{self.name} crashed while idle. The coordinator may still assign it a task.",
+            )
+        return Stop(
+            f"{self.name} crashed, and lost its work on task {self.task}. The coordinator does not know yet, but it "
+            f"keeps every task until it has the result.{left}",
+            f"{self.name} crashed and lost task {self.task}. The coordinator still has a copy.",
+        )
+
+    @stage("Wait for the suspicion", "The coordinator did not suspect {name}")
+    def suspicion(self, sim: Simulation) -> Stop | None:
+        suspected = self.first(notes.Suspected, self.is_about_worker)
+        if suspected is None:
+            return self.pass_on(sim) if self.worker not in cluster.coordinator(sim).records else None
+        silence = format_span(suspected.data.silence)
+        rule = f" It could be merely slow, so task {self.task} stays assigned to it until its lease ends."
+        return Stop(
+            f"After {silence} without a heartbeat, the coordinator suspects {self.name} and assigns it no more "
+            f"tasks.{rule if self.task else ''}",
+            f"No heartbeat for {silence}: {self.name} is suspected, and gets no new tasks.",
+            suspected,
+        )
+
+    @stage("Wait for the lease's end", "The lease of {name} did not expire")
+    def expiry(self, sim: Simulation) -> Stop | None:
+        if self.worker in cluster.coordinator(sim).records:
+            return None
+        if not self.task:
+            self.omit("retry")
+        dead = self.first(notes.Dead, self.is_about_worker)
+        if dead is None:
+            return Stop(f"A scale-down removed {self.name} before its crash was detected.")
+        lease = f"{sim.params.lease:g} s lease"
+        is_reclaimed = self.task in dead.data.reclaimed
+        tasks = f"takes back task {self.task}" if is_reclaimed else f"takes back {plural(dead.data.tasks, 'task')}"
+        tasks = tasks if dead.data.tasks else "has no task to take back"
+        return Stop(
+            f"No heartbeat renewed the {lease} of {self.name}, so it has expired. The coordinator declares "
+            f"{self.name} dead, and {tasks}.",
+            f"{self.name}'s {lease} expired. The coordinator {tasks}.",
+            dead,
+        )
+
+
+class WorkerRestart(WorkerStory):
+    """A restarted worker starts up and asks to register. The story keeps a task that its crash left unfinished."""
+
+    usual_plan = ("registration", "retry", "outcome")
+
+    def __init__(self, sim: Simulation, workers: Sequence[int], previous: Story | None) -> None:
+        crash = previous if isinstance(previous, WorkerCrash) and previous.worker in workers else None
+        super().__init__(sim, crash.worker if crash else workers[0])
+        self.task = unfinished_task(sim, self.worker)
+        if crash and crash.task in cluster.coordinator(sim).open:
+            self.task, self.attempts = crash.task, list(crash.attempts)
+        if not self.task:
+            self.omit("retry")
+
+    def open(self, sim: Simulation) -> Stop:
+        brief = f"{self.name} restarts without its tasks, and needs {sim.params.startup:g} s to start."
+        return Stop(f"{brief} It must then register with the coordinator.", brief)
+
+    @stage("Wait for the start-up", "{name} did not register")
+    def registration(self, sim: Simulation) -> Stop | None:
+        if ready := self.first(notes.Ready, self.is_about_worker):
+            brief = f"{self.name} has registered: {describe_pool(sim)}."
+            is_surplus = cluster.pool_size(sim) > cluster.desired_size(sim)
+            rule = " The autoscaler removes any surplus at its next decision." if is_surplus else ""
+            return Stop(brief + rule, brief, ready)
+        if unwanted := self.first(notes.Unwanted, self.is_about_worker):
+            return Stop(f"The pool is full, so the coordinator tells {self.name} to leave.", note=unwanted)
+        if self.worker in sim.lifecycle.left:
+            return Stop(f"The coordinator had already removed {self.name}, and tells it to leave.")
+        return None
+
+
+class SlowWorker(WorkerStory):
+    """A worker sends its heartbeats on time, so only the durations of its tasks reveal the fault."""
+
+    usual_plan = ("overdue", "removal", "replace", "outcome")
+
+    def open(self, sim: Simulation) -> Stop:
+        return Stop(
+            f"{self.name} now takes {SLOWDOWN} times as long for each new task. It still sends heartbeats, so the "
+            "failure detector cannot notice.",
+            f"{self.name} runs new tasks {SLOWDOWN}× slower, but its heartbeats continue.",
+        )
+
+    @stage("Wait for a late result", "No result of {name} was late")
+    def overdue(self, sim: Simulation) -> Stop | None:
+        coordinator, worker = cluster.coordinator(sim), sim.agents[self.worker]
+        record = coordinator.records.get(self.worker)
+        if record is None or record.state not in ("ready", "suspected"):
+            return self.pass_on(sim)
+        assert isinstance(worker, Worker)
+        if worker.task is None or worker.started_at < self.start:
+            return None
+        expected = worker.task_duration(worker.task)
+        if sim.now < worker.started_at + expected + coordinator.slack:
+            return None
+        self.task = worker.task.task
+        self.attempts.append(Attempt(self.worker, worker.started_at))
+        late = f"Task {self.task} should take {format_span(expected)}, but {self.name} is still running it."
+        return Stop(
+            f"{late} The coordinator compares each result with the expected time, and ejects a worker that is "
+            f"{sim.params.eject:g}× slower.",
+            late,
+        )
+
+    @stage("Wait for the removal", "The coordinator did not remove {name}")
+    def removal(self, sim: Simulation) -> Stop | None:
+        ejected = self.first(notes.Ejected, self.is_about_worker)
+        if ejected is None:
+            draining = self.first(notes.Draining, self.is_about_worker)
+            return draining and Stop(
+                f"A scale-down removes {self.name} before the coordinator has ejected it. That is luck: a scale-down "
+                "does not consider speed.",
+                f"By luck, a scale-down removes {self.name} before it is ejected.",
+            )
+        if ejected.data.why == "slow":
+            pace = f"{format_decimal(ejected.data.pace / 1000)}×"
+            return Stop(
+                f"The coordinator ejects {self.name}: on a moving average, its tasks take {pace} the expected time, "
+                f"and the limit is {sim.params.eject:g}×. It can never register again.",
+                f"{self.name} is ejected: its tasks take {pace} the expected time (limit {sim.params.eject:g}×).",
+                ejected,
+            )
+        overdue = f"{MAX_OVERDUE_STREAK} results in a row were over a lease late"
+        reason = overdue if ejected.data.why == "hoards" else "its messages arrive too late"
+        return Stop(f"{self.name} is ejected: {reason}.", note=ejected)
