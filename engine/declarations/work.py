@@ -70,8 +70,8 @@ class Work(Struct, frozen=True):
             @liveness(work=measure_work)
             def requests_commit(self, sim): ...
 
-    `noun` and `verb` name the work in a stall ("no request committed for 24 s"). Metrics counts the completed work and
-    charts the waiting work. After a fault, it compares both with the run without the fault ("11 requests behind").
+    `noun` and `verb` name the work in a stall ("No request committed for 24 s"). Metrics counts the completed work and
+    charts the waiting work. After a fault, it compares both with the run without the fault.
 
     Without such a function, the work is the operations that clients record with `ctx.invoked`. If there are none, it is
     the metrics with `counts_operations=True`, and work waits while a liveness invariant is pending.
@@ -99,9 +99,9 @@ class Work(Struct, frozen=True):
         spread_time: For a broadcast, the name of the distribution in `sim.meters` that has the seconds that each update
             took to reach every agent. If it is given, Metrics shows its mean in place of `delay`.
         waiting_label: The words after the noun that describe the waiting units, as in "18 tasks not returned".
-        hash_power: The total hash power of the running miners, as a multiple of the initial total. It affects the
-            sentence about a fault only if a `MetricView` of the scenario has `luck`. Metrics then names its change, and
-            compares the blocks only if it differs from that of the run without the fault, or if the chain stalls.
+        hash_power: The total hash power of the running miners, as a multiple of the initial total. If it is below
+            that of the run without the fault, the verdict names it as the cause of fewer blocks. If a `MetricView` has
+            `luck`, Metrics compares the blocks only if the hash power differs, or if the chain stalls.
     """
 
     noun: str

@@ -64,7 +64,7 @@ def test_a_demo_is_stalled_only_while_it_is_stuck(name):
     stalls(runs, name, 60)
     for sim in runs:
         work = work_of(sim)
-        assert headline(sim).texts[0].startswith(f"Stalled: no {work.noun} {work.verb} for ")
+        assert headline(sim).texts[0].startswith(f"No {work.noun} {work.verb} for ")
         sim.apply("restart *" if STUCK[name] == "crash *" else "loss 0%")
     stalls(runs, name, 30)
     assert not any(map(stall_of, runs))
@@ -86,7 +86,7 @@ def test_slow_work_and_other_modes_are_not_stalls(name, params):
 @pytest.mark.parametrize("name", SINGLE)
 def test_a_run_with_the_defaults_is_never_stalled(name):
     sim = launch(find(name), {}, 1, record=True)
-    assert not [line for line in stalls([sim], name, 100) if line.startswith("Stalled")]
+    assert not [line for line in stalls([sim], name, 100) if re.match(r"Stalled|No .* for ", line)]
 
 
 @pytest.mark.parametrize(
@@ -112,27 +112,27 @@ def test_a_system_without_work_is_not_stalled(name, script, params):
             "pbft",
             "at 2s crash r0\nat 2s byzantine r1 silent",
             14,
-            r"no request answered for 1[12] s, 2 requests unfinished · No quorum: 2 of 4 replicas sending, 3 needed",
+            r"No request answered for 1[12] s · No quorum: 2 of 4 replicas sending, 3 needed",
         ),
         (
             "pbft",
             "at 2s byzantine r1,r2 liar",
             20,
-            r"no request answered for [\d.]+ s, 2 requests unfinished · 2 replicas faulty; PBFT tolerates 1",
+            r"No request answered for [\d.]+ s · 2 replicas faulty; PBFT tolerates 1",
         ),
         (
             "auction",
             "at 10s crash c-*",
             60,
-            r"no task completed for 5[01] s, 30 tasks unfinished · m-1 can reach no contractor",
+            r"No task completed for 5[01] s · m-1 can reach no contractor",
         ),
-        ("scaling", "at 25s partition coordinator | *", 43, r"no task completed for 1[78] s, \d+ tasks unfinished.*"),
+        ("scaling", "at 25s partition coordinator | *", 43, r"No task completed for 1[78] s.*"),
     ],
 )
-def test_the_status_line_gives_the_duration_the_unfinished_work_and_the_cause(name, script, until, expected):
+def test_the_status_line_gives_the_duration_and_the_cause(name, script, until, expected):
     (sim,) = recorded_demo(name, script=script)
     sim.run(until=until)
-    assert re.fullmatch(f"Stalled: {expected}", headline(sim).texts[0])
+    assert re.fullmatch(expected, headline(sim).texts[0])
 
 
 def test_a_stalled_pbft_shows_no_full_vote_and_no_countdown():

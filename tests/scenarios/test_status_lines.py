@@ -5,6 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
+from engine.declarations.work import work_of
 from engine.views.framing import Framer
 from scenarios.finality.views import pbft_ledgers
 from scenarios.voting.views import current_tally
@@ -108,7 +109,7 @@ def test_a_stall_in_finality_counts_the_queued_payments():
     _, sim, _ = recorded_demo("finality", script="at 10s crash node-1,node-2")
     sim.run(until=60)
     pending = sum(time > 10 * SECOND for time in pbft_ledgers(sim).times)
-    assert f", {pending} requests unfinished" in Framer(sim).headline().texts[0]
+    assert work_of(sim).waiting == pending
 
 
 @pytest.mark.integration

@@ -157,6 +157,6 @@ class Gauge(NamedTuple):
             case Measure.BACKLOG:
                 return Quantity(noun=work.noun, after=f"{work.waiting_label} at {end}")
             case Measure.DELAY:
-                return Quantity(before=f"the mean {'time to spread' if work.spread_time else 'delay'} {period} is")
+                return Quantity(before=f"the mean {'time to spread' if work.spread_time else 'latency'} {period} is")
             case Measure.WORK:
                 return Quantity(noun=work.noun, after=f"{work.verb} from {format_moment(self.start)} to {end}")

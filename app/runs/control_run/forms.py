@@ -193,7 +193,7 @@ class _Evidence:
         is_long = self._now.time - state.outages.start >= self._window
         has_steady_fault = bool(self._kinds.difference(INTERMITTENT_KINDS))
         is_clear = continues or is_long or has_steady_fault or not self._is_intermittent
-        return state.sign is HarmSign.STOPPED and is_clear
+        return state.sign is HarmSign.STOPPED and is_clear and not (self._is_split and self._work.is_broadcast)
 
     @property
     def _has_backlog(self) -> bool:
@@ -247,14 +247,15 @@ class _Evidence:
     def _does_less(self, *, continues: bool) -> bool:
         """Return whether the run is behind by more than luck, and has recently lost further work."""
         state, now = self._state, self._now
-        if state.gap < NOTICEABLE or not self._kinds or self._is_split or state.is_final:
+        if state.gap <= 0 or not self._kinds or self._is_split or state.is_final:
             return False
         if now.relative_hash_power < 1:
             own, normal = now.done_since(state.base)
-            return continues or (own >= 0 and is_beyond_chance(normal, own))
+            is_expected = now.relative_hash_power < 1 - NORMAL_HASH_POWER_CHANGE and state.gap > 1
+            return continues or (own >= 0 and (is_expected or is_beyond_chance(normal, own)))
         own, normal = now.done_since(self._earlier(LONG_LOOK_STEPS, self._unblocked))
         is_losing = own < normal if continues else is_beyond_chance(normal, own, WEAK_DEVIATIONS)
-        return state.is_harmed and state.sign is HarmSign.LAGGING and is_losing
+        return state.is_harmed and state.sign is HarmSign.LAGGING and state.gap >= NOTICEABLE and is_losing
 
     def _works(self, *, continues: bool) -> bool:
         """Return whether the run has completed work since the latest fault or repair, and shows no harm."""

@@ -12,7 +12,7 @@ from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.harms import ReportedHarm
-from engine.views.headline import ACTED, COMMANDED, NEWS, NOW, VERDICT, causes_in, is_warning, with_cause
+from engine.views.headline import ACTED, ATTACK, COMMANDED, NEWS, NOW, VERDICT, causes_in, is_warning, with_cause
 from engine.views.headline_hold import READING_TIME_S
 
 DISPLAY_TIME_S = 10.0  # real seconds for which the status line reports a recovery
@@ -52,17 +52,17 @@ def with_verdict(
     sentence = describe_run(snapshot)
     if sentence is None or _is_premature(sentence, snapshot):
         return headline
-    if sentence.tone != "good":
+    if snapshot.has_harmful_form:
         return _with_harm(headline, sentence, snapshot)
     age_s = (sim.now - snapshot.time) / SECOND / (speed or sim.declared.default_speed)
     if age_s > DISPLAY_TIME_S:
-        if not snapshot.faults.active_at(sim.now):
+        if sentence.tone != "good" or not snapshot.faults.active_at(sim.now):
             return headline
         sentence = describe_normal_work(snapshot)
     is_fresh = sentence.is_recovery and snapshot.is_settled and age_s <= READING_TIME_S
     if is_fresh and (headline.rank < ACTED or headline.rank == NOW or _answers_repair(headline, snapshot)):
         return VerdictHeadline(sentence.texts, sentence.tone, VERDICT, harm=sentence.harm)
-    if headline.rank >= ACTED or (is_warning(headline) and headline.time is None):  # the two would conflict
+    if headline.rank >= ACTED or headline.rank == ATTACK or (is_warning(headline) and headline.time is None):
         return headline
     return VerdictHeadline(sentence.texts, sentence.tone, VERDICT, harm=sentence.harm)
 
@@ -80,13 +80,15 @@ def _answers_repair(headline: Headline, snapshot: RecoverySnapshot) -> bool:
 def _with_harm(headline: Headline, sentence: Sentence, snapshot: RecoverySnapshot) -> Headline:
     """Return the `sentence` about a harm. If `headline` warns of a present state, it follows as the cause.
 
-    The scenario describes a fork and the sides of a broadcast better than a count does. Under an intermittent fault,
-    its warnings come and go, and the fault's badge is the cause.
+    The scenario describes a fork, an attack's gain and the sides of a broadcast better than a count does. Under an
+    intermittent fault, its warnings come and go, and the fault's badge is the cause.
     """
     kinds = {span.kind for span in snapshot.faults.active_at(snapshot.latest.reading.time)}
     is_state = headline.time is None and is_warning(headline)
     is_split = is_state and snapshot.work.is_broadcast and FaultKind.PARTITION in kinds
-    if headline.rank >= ACTED or is_split or (snapshot.form is Form.FORKED and headline.rank > NEWS):
+    is_own_form = snapshot.form is Form.FORKED and headline.rank > NEWS
+    is_own_form |= snapshot.form is Form.FAILING and headline.rank == ATTACK
+    if headline.rank >= ACTED or is_split or is_own_form:
         return headline
     is_passing = headline.tone != "bad" and snapshot.form is not Form.STOPPED and kinds.issubset(INTERMITTENT_KINDS)
     if not is_state or (kinds and is_passing):

@@ -67,7 +67,7 @@ def test_operations_are_the_default_work():
     assert stall_of(run(Store, 60)) is None
     sim = run(Store, 30.5, "at 5.5s crash server")
     assert work_of(sim).describe(work_of(sim).done) == "5 operations completed"
-    assert headline(sim).texts[0] == "Stalled: no operation completed for over 23 s, 25 operations unfinished"
+    assert headline(sim).texts[0] == "No operation completed for over 23 s"
 
 
 @pytest.mark.parametrize(("pending", "is_stalled"), [("a job is open", True), ("", False)])
@@ -90,7 +90,7 @@ def test_a_scenario_without_a_measure_is_never_stalled():
 def test_declared_work_replaces_the_operations_and_may_allow_longer_gaps():
     kind = with_work(lambda sim: Work("entry", "stored", 0, 2, longest_gap=30))
     assert stall_of(run(kind, 30)) is None
-    assert headline(run(kind, 40)).texts[0] == "Stalled: no entry stored for 39 s, 2 entries unfinished"
+    assert headline(run(kind, 40)).texts[0] == "No entry stored for 39 s"
 
 
 @pytest.mark.parametrize("measure", [lambda sim: 1 / 0, lambda sim: 7, lambda sim: Work("job", "done", "many", 0)])

@@ -52,10 +52,9 @@ def test_a_group_without_a_quorum_waits_and_a_heal_is_suggested() -> None:
 @pytest.mark.integration
 def test_a_fork_shows_the_length_of_each_branch() -> None:
     text, answer = said("pow", 200.0, "at 50s partition 4 | *")
-    assert text.startswith("Fork: 2 branches since height 7 (9 and 3 blocks)")
+    assert text.startswith("Fork: branches of 9 and 3 blocks")
     assert answer == "heal"
-    assert said("pow", 200.0, "at 50s partition 2 | 3 | *")[0].startswith("Fork: 3 branches, the first split after")
-    assert "(the longest have " in said("pow", 200.0, "at 50s partition 1 | 1 | 1 | 1 | 2 | *")[0]
+    assert said("pow", 200.0, "at 50s partition 2 | 3 | *")[0].startswith("Fork: longest branches of ")
 
 
 @pytest.mark.integration(everywhere=True)
@@ -102,7 +101,7 @@ def test_two_runs_are_described_side_by_side() -> None:
     assert compared(58.0) == "Proof of work is now up to 43 s behind PBFT"
     cut = "at 60s partition node-[1-4] | node-[5-7]"
     assert compared(61.0, cut) == "PBFT: No quorum: 4 of 7 replicas connected, 5 needed"
-    assert compared(120.0, cut).startswith("PBFT: Stalled: no request answered for ")
+    assert compared(120.0, cut).startswith("PBFT: No request answered for ")
 
 
 @pytest.mark.integration(everywhere=True)
@@ -114,7 +113,7 @@ def test_a_violation_has_the_highest_priority() -> None:
     sim.invariant_checker.broken["agreement"] = FirstViolation(3_000_000, 41, "two blocks under number 4")
     found = headline(sim)
     assert (found.texts[-1], found.answer, found.index) == ("agreement violated", "cause", 41)
-    assert dated_texts(found)[0] == "at 3.00s · agreement violated: two blocks under number 4"
+    assert dated_texts(found)[0] == "Event at 3.00s: agreement violated: two blocks under number 4"
 
 
 CUT = Headline(("the network is cut: 21 | 19 agents", "the network is cut", "cut"), "warn")
@@ -168,11 +167,11 @@ def demo_headline(name: str, seed: int, script: str, until: float) -> Headline:
 @pytest.mark.integration
 def test_an_old_violation_keeps_its_time_and_gives_way_to_a_later_fault_or_a_stall() -> None:
     dated = dated_texts(demo_headline("gossip", 2, FALSIFIED, 49))
-    assert all(text.startswith("at ") and "one-text-per-version violated" in text for text in dated)
+    assert all(text.startswith("Event at ") and "one-text-per-version violated" in text for text in dated)
     later = demo_headline("gossip", 2, FALSIFIED + "at 50s partition a-0[1-8] | *", 62)
     assert later.texts[0].startswith("Partitioned: ") and later.answer == "heal"
     stalled = demo_headline("gossip", 2, "at 7s byzantine a-05 liar\nat 13s loss 100%", 50)
-    assert stalled.texts[0].startswith("Stalled: no update received for ")
+    assert stalled.texts[0].startswith("No update received for ")
 
 
 @pytest.mark.integration

@@ -38,7 +38,7 @@ def clause_of(harm, readings=READINGS, *, starts_at_fault=False):
         (ReportedHarm(Measure.VIOLATION, invariant="agreement"), "1 violation of agreement from t=2s to t=6s"),
         (ReportedHarm(Measure.BACKLOG), "7 tasks unfinished at t=6s"),
         (ReportedHarm(Measure.BACKLOG, is_past=True), "the largest backlog from t=2s to t=6s has 9 tasks"),
-        (ReportedHarm(Measure.DELAY), "the mean delay from t=2s to t=6s is 1.5 s"),
+        (ReportedHarm(Measure.DELAY), "the mean latency from t=2s to t=6s is 1.5 s"),
         (ReportedHarm(Measure.FORK), "the longest fork from t=2s to t=6s has 4 blocks"),
         (
             ReportedHarm(Measure.OUTAGE),

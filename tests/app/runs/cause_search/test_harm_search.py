@@ -46,7 +46,7 @@ def ask(name, seed, script, until, params=None, *, has_control=True):
 @pytest.mark.parametrize(
     ("seed", "script", "until", "status"),
     [
-        (14302, "at 33s partition 50% | 50%; at 95s heal", 135, "Forked for 66.2 s"),
+        (14302, "at 33s partition 50% | 50%; at 95s heal", 135, "Recovered after a reorg of 6 blocks"),
         (14318, "at 43.6s partition 50% | 50%", 93.6, "Fork: "),
         (14311, "at 31.7s partition 50% | 50%", 81.7, "Fork: "),
     ],
@@ -63,12 +63,12 @@ def test_the_numbers_are_those_of_plain_runs_with_and_without_the_fault():
     done = []
     for commands in (script, []):
         sim = demo_with("gossip", 1, commands)
-        sim.run_to(10 * SECOND - 1)
+        sim.run_to(15 * SECOND)
         before = work_of(sim).done
         sim.run_to(25 * SECOND)
         done.append(work_of(sim).done - before)
     _, _, answer = ask("gossip", 1, script[0], 25)
-    assert f"Without it: {done[1]} updates received from t=10s to t=25s, instead of {done[0]}." in answer
+    assert f"Without it: {done[1]} updates received from t=15s to t=25s, instead of {done[0]}." in answer
 
 
 def test_a_repaired_fault_is_named_beside_an_active_one_and_an_innocent_one_is_not():
@@ -115,7 +115,7 @@ def test_a_replay_that_keeps_another_fault_says_so():
 
 @pytest.mark.parametrize(
     ("name", "script", "until", "status"),
-    [("pbft", "at 3s crash r0,r1", 9, "Stalled"), ("scaling", "at 10s spike x10 for 40s", 25, "10× load")],
+    [("pbft", "at 3s crash r0,r1", 9, "No request answered"), ("scaling", "at 10s spike x10 for 40s", 25, "10× load")],
     ids=["outage", "backlog"],
 )
 def test_a_harm_is_explained_without_a_control_run(name, script, until, status):

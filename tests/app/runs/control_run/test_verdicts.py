@@ -8,7 +8,7 @@ from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.faults import name_faults
 from app.runs.control_run.report import fault_costs
 from app.runs.control_run.verdicts import Effect, Verdict
-from app.runs.control_run.wording import describe, describe_at_several_lengths, list_faults
+from app.runs.control_run.wording import describe, list_faults
 from app.runs.live.pacing.driver import Driver
 from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
@@ -30,11 +30,11 @@ def done(name, seed, script, seconds):
 def test_an_outage_costs_its_stall_and_the_work_up_to_the_repair():
     outage = "at 2s crash r1,r2; at 6s restart *"
     missing = done("pbft", 1, "", 6) - done("pbft", 1, outage, 6)
-    cost = f"Cost of “crash r1,r2”: stalled for 4 s; {missing} requests fewer by the repair"
     so_far, at_repair, resumed = verdicts_of("pbft", 1, outage, 16)
-    assert (so_far["time"], so_far["text"].partition(":")[0]) == (5, "Cost of “crash r1,r2” so far")
-    assert (at_repair["time"], at_repair["text"]) == (6, cost)
-    assert resumed["text"] == f"{cost}; work resumed within 0.3 s of the repair"
+    assert (so_far["time"], so_far["text"]) == (5, "No request answered for 3 s")
+    assert (at_repair["time"], at_repair["text"]) == (6, "No request answered for 4 s")
+    assert at_repair["effects"][1]["text"] == f"{missing} fewer requests answered"
+    assert resumed["text"] == "Recovered after an outage of 4 s"
 
 
 @pytest.mark.integration(everywhere=True)
@@ -47,7 +47,7 @@ def test_a_violation_comes_first_and_falsified_updates_are_not_work():
 def test_a_violation_that_the_control_has_too_is_not_charged():
     script = "at 1s byzantine a-05 liar; at 8s byzantine a-05 honest; at 20s slow a-01 1.1x; at 20.1s slow a-01 1x"
     assert verdicts_of("gossip", 2, script, 21)[-1]["text"] == (
-        "Cost of “slow a-01 1.1x”: no decrease in updates received; "
+        "No effect measured; "
         "one-text-per-version is violated without this fault too"
     )
 
@@ -71,7 +71,7 @@ def test_later_luck_in_mining_is_not_charged_to_a_brief_crash(seed):
     (verdict,) = verdicts_of("pow", seed, "at 34s crash miner-3; at 35s restart miner-3", 200)
     assert (verdict["time"], verdict["text"]) == (
         35,
-        "Cost of “crash miner-3”: no decrease in blocks added to the chain",
+        "No effect measured",
     )
 
 
@@ -88,34 +88,32 @@ def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
 @pytest.mark.integration(everywhere=True)
 def test_a_lease_that_expires_after_the_repair_replaces_the_verdict():
     verdicts = verdicts_of("auction", 4, "at 14s crash c-03; at 15s restart c-03", 28)
-    assert [one["text"].partition(": ")[2] for one in verdicts] == [
-        "no decrease in tasks completed",
-        "1 lease lost so far",
+    assert [one["text"] for one in verdicts] == [
+        "No effect measured",
+        "Failing: 1 lease lost so far",
     ]
 
 
 @pytest.mark.integration(everywhere=True)
 def test_a_lasting_stall_is_measured_to_the_end_of_the_run():
     assert re.fullmatch(
-        r"Cost of “leave r1,r2”: stalled for 12 s so far; \d+ requests fewer in the first 3 s",
+        r"No request answered for 12 s so far",
         verdicts_of("pbft", 3, "at 2s leave r1,r2", 14)[-1]["text"],
     )
 
 
 @pytest.mark.integration(everywhere=True)
-def test_a_fault_that_is_over_at_once_names_the_time_of_its_count():
+def test_a_fault_that_is_over_at_once_is_compared_for_a_window():
     fault = "at 5s leave 5 of worker"
     missing = done("workflow", 1, "", 15) - done("workflow", 1, fault, 15)
-    assert f": {missing} tasks fewer in the first 10 s" in verdicts_of("workflow", 1, fault, 20)[0]["text"]
+    assert f"{missing} fewer tasks" in verdicts_of("workflow", 1, fault, 20)[0]["text"]
 
 
 @pytest.mark.integration(everywhere=True)
 def test_an_overload_costs_its_backlog():
     spike = "at 10s spike 5x for 10s"
     own, normal = (work_of(history_of("scaling", 1, script, 20).sim).waiting for script in (spike, ""))
-    assert verdicts_of("scaling", 1, spike, 21)[0]["text"].endswith(
-        f": backlog reached {own} tasks instead of {normal}"
-    )
+    assert verdicts_of("scaling", 1, spike, 21)[0]["text"] == f"Backlog: {own} tasks unfinished instead of {normal}"
 
 
 @pytest.mark.integration(everywhere=True)
@@ -141,7 +139,7 @@ def test_the_control_omits_every_edited_message():
 def test_work_that_a_hold_prevents_is_not_charged_to_a_fault():
     script = "at 2s slow r3 1.01x; at 2.1s hold request; at 4s fire c-1; at 8s slow r3 1x"
     assert done("pbft", 1, script, 8) < done("pbft", 1, "", 8) - 10
-    assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "Cost of “slow r3 1.01x”: no decrease in requests answered"
+    assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "No effect measured"
 
 
 @pytest.mark.integration(everywhere=True)
@@ -155,15 +153,12 @@ def test_the_control_is_shown_until_the_run_has_recovered(script, seconds, is_sh
     assert (controls.current is not None) == is_shown
 
 
-def test_names_are_shortened_first_and_the_worst_effect_goes_last():
-    effects = (Effect("stall", "", "stalled for 4 s"), Effect("less work", "", "11 requests fewer"))
+def test_the_text_has_only_the_worst_effect_that_luck_does_not_explain():
+    effects = (Effect("less work", "", "11 fewer blocks mined"), Effect("delay", "", "mean latency 2 s instead of 1 s"))
     verdict = Verdict(0, 0, ("crash r1", "loss 5%", "crash r1"), True, effects)
-    assert describe(verdict).startswith("Cost of “crash r1” (2 times) and “loss 5%”: stalled for 4 s; 11 requests")
-    assert describe_at_several_lengths(verdict, "the faults") == (
-        "Cost of the faults: stalled for 4 s; 11 requests fewer by the repair",
-        "Cost of the faults: stalled for 4 s",
-        "Cost: stalled for 4 s",
-    )
+    assert describe(verdict) == "Slower: 11 fewer blocks mined"
+    assert describe(verdict._replace(has_luck=True)) == "Slower: mean latency 2 s instead of 1 s"
+    assert list_faults(verdict.faults) == "“crash r1” (2 times) and “loss 5%”"
 
 
 @pytest.mark.parametrize(
@@ -197,7 +192,7 @@ def test_the_screen_names_faults_in_words(faults, name):
 def test_gossip_is_charged_the_updates_that_were_not_received():
     script = "at 8s crash a-0[1-8]; at 20s restart *"
     missing = done("gossip", 811, "", 20) - done("gossip", 811, script, 20)
-    assert f" {missing} fewer updates received" in verdicts_of("gossip", 811, script, 20)[-1]["text"]
+    assert f"{missing} fewer updates received" in [one["text"] for one in verdicts_of("gossip", 811, script, 20)[-1]["effects"]]
 
 
 @pytest.mark.integration
@@ -209,8 +204,8 @@ def test_reverted_blocks_within_chance_are_not_charged():
 
 @pytest.mark.integration
 def test_a_hold_by_number_is_charged_itself():
-    verdict = verdicts_of("pbft", 7, "at 1s crash r3; at 3060ms hold m399; at 6s restart r3", 6.01)[-1]
-    assert verdict["text"].startswith("Cost of “crash r3” and “hold m399”")
+    (period,) = fault_costs(history_of("pbft", 7, "at 1s crash r3; at 3060ms hold m399; at 6s restart r3", 6.01))
+    assert period["faults"] == ["crash r3", "hold m399"]
 
 
 @pytest.mark.integration(everywhere=True)

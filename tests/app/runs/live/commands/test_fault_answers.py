@@ -181,9 +181,9 @@ def statuses(name, seed, script, seconds, step=1):
 @pytest.mark.parametrize(("seed", "outcome"), [(658908, "failed, and the payment stands"), (11, "succeeded")])
 def test_a_double_spend_ends_with_its_outcome(seed, outcome):
     lines = statuses("pow", seed, [(31.5, "double-spend miner-1 miner-2 2")], 35)
-    about_the_attack = [line for line in lines if re.match("Double spend|Cost of", line)]
+    about_the_attack = [line for line in lines if re.match("Double spend", line)]
     assert outcome in about_the_attack[-1]
-    assert not [line for line in lines if "no decrease in" in line or "repair" in line]
+    assert not [line for line in lines if "Working normally" in line or "repair" in line]
 
 
 @pytest.mark.integration
@@ -196,7 +196,7 @@ def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks():
     assert demo.status() == f"miner-1 is eclipsed, and {behind} blocks behind the chain"
     demo.give("release miner-1")
     demo.play(3.5)
-    assert demo.status().startswith(f"Earlier, {behind} blocks missed by an eclipsed node")
+    assert demo.status().startswith(f"Recovered after “eclipse”, with {behind} blocks missed")
 
 
 @pytest.mark.integration(everywhere=True)
@@ -204,7 +204,7 @@ def test_a_shill_is_reported_with_what_the_contractors_have_lost():
     lines = statuses("auction", 12, [(6.3, "byzantine m-1 shill")], 16)
     losses = list(map(float, re.findall(r"Fake bids have cost the contractors ([\d.]+)", "\n".join(lines))))
     assert 0 < losses[0] < losses[-1]
-    assert not [line for line in lines if "no decrease in" in line]
+    assert not [line for line in lines if "Working normally" in line]
 
 
 @pytest.mark.integration
@@ -214,20 +214,9 @@ def test_no_gap_is_claimed_in_mining():
 
 
 @pytest.mark.integration(everywhere=True)
-def test_a_second_fault_ends_the_verdict_on_the_first():
-    demo = Demo("pbft", 1)
-    demo.go_to(2)
-    demo.give("byzantine r0,r1 colluder")
-    demo.go_to(5.1)
-    assert demo.verdicts()
-    demo.give("crash r3")
-    assert not demo.verdicts()
-
-
-@pytest.mark.integration(everywhere=True)
 def test_the_effect_of_a_fault_precedes_the_warning_of_the_scenario():
     (line,) = statuses("pbft", 5, [(3, "crash r0")], 6, step=6)
-    assert re.match(r"No request answered for [\d.]+ s; \d+ requests behind · .*r0", line)
+    assert re.match(r"No request answered for [\d.]+ s · .*r0", line)
 
 
 @pytest.mark.integration
@@ -240,7 +229,7 @@ def test_a_finished_view_change_raises_no_alarm():
 @pytest.mark.integration(everywhere=True)
 def test_a_frozen_leader_is_not_blamed_once_it_has_been_replaced():
     (line,) = statuses("raft", 1, [(1, "freeze leader"), (2, "crash leader"), (2, "loss 100%")], 30, step=30)
-    assert line.startswith("Stalled") and "frozen" not in line
+    assert line.startswith("No request answered") and "frozen" not in line
 
 
 def test_the_line_of_a_partition_stays_true_when_other_faults_end():

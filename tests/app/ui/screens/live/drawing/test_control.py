@@ -204,7 +204,7 @@ async def test_events_gives_the_recovery_from_a_period_that_max_speed_has_skippe
         assert "no fault" not in screen_text(pilot.app)
         await press(pilot, "d")
         assert "rewind into the fault period" in toasts(screen.app)[-1]
-        assert any(line.text.startswith("After the crash: resumed") for line in closing_lines(screen.control.controls))
+        assert any(line.text.startswith("Recovered after an outage") for line in closing_lines(screen.control.controls))
 
 
 @pytest.mark.parametrize("name", ["gossip", "auction", "pow", "pbft", "scaling"])
@@ -267,7 +267,7 @@ async def test_d_keeps_the_stall_and_the_columns_of_the_live_screen():
         for side in ("fault", "no fault"):
             frame = await read(pilot.app.screen, pilot)
             assert [row[:2] for row in frame.rows.values()] == live_values and f"Agents: {side}" in frame.agents[0]
-            assert "Stalled" in frame.status_line[0]
+            assert "No request answered" in frame.status_line[0]
             await press(pilot, "x")
 
 

@@ -25,7 +25,7 @@ def play(screen, seconds):
         ("scaling", 16156, "", 23, "82 tasks completed so far, 9 unfinished"),
         ("membership", 16500, "", 14, "The views of 8 running members agree"),
         ("workflow", 16500, "", 15.5, "31 tasks completed so far, 6 unfinished"),
-        ("scaling", 16501, "at 22s byzantine w-1 slow", 25.5, "at 24.8s · The coordinator ejects w-1"),
+        ("scaling", 16501, "at 22s byzantine w-1 slow", 25.5, "Event at 24.8s: The coordinator ejects w-1"),
     ],
     ids=["shedding has stopped", "the suspect is alive", "the retry has begun", "the attacker is ejected"],
 )
@@ -39,7 +39,7 @@ async def test_a_warning_has_its_time_from_its_first_moment_at_80_columns():
         [saturated] = [note for note in screen.sim.trace.notes if note.kind == "degraded"]
         screen.driver.go_to(saturated.index)
         screen.draw(everything=True)
-        assert status_line(screen).startswith("at 20.0s · coordinator is saturated")
+        assert status_line(screen).startswith("Event at 20.0s: coordinator is saturated")
 
 
 async def test_why_explains_the_event_on_the_screen_although_a_later_one_has_happened():
@@ -62,7 +62,7 @@ async def test_why_returns_to_the_frame_of_a_state_that_has_ended_since():
         screen.draw(everything=True)
         shown = screen.renderer.headline.texts[0]
         play(screen, 0.2)
-        assert shown == "no leader for 0.10 s" and any(note.kind == "elected" for note in screen.sim.trace.notes)
+        assert shown == "no leader" and any(note.kind == "elected" for note in screen.sim.trace.notes)
         screen.action_explain_status_line()
         await press(pilot, "down")
         assert f"Why: {shown}" in dialog_text(pilot) and "s4 has no recent message" in dialog_text(pilot)

@@ -143,7 +143,7 @@ async def test_w_in_the_list_explains_that_line_and_escape_returns_to_the_list()
 async def test_a_fork_in_the_status_line_is_explained_instead_of_an_earlier_attack():
     script = "at 30s hashpower miner-1 0.51; at 30s double-spend miner-1 miner-2 2"
     async with demo_at("pow", 31, script, 120) as (screen, pilot):
-        assert screen.renderer.headline.texts[0].startswith("Fork: 2 branches since height 23")
+        assert screen.renderer.headline.texts[0].startswith("Fork: branches of 2 and 1 blocks")
         await press(pilot, "W", "down")
         assert "at height 24, competing with" in dialog_text(pilot)
         assert pilot.app.screen.events[-1].time > 110 * SECOND
@@ -177,7 +177,7 @@ async def test_the_story_is_that_of_the_side_that_the_status_line_names():
     async with demo_at("finality", 1, "at 10s crash node-1,node-2", 60) as (_, pilot):
         await press(pilot, "W")
         text = dialog_text(pilot)
-        assert "Main events since the fault · PBFT: Stalled" in text and REPLAYING not in text
+        assert "Main events since the fault · PBFT: No request" in text and REPLAYING not in text
         assert "timed out" in text and "mines" not in text
 
 
