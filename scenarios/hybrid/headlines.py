@@ -7,7 +7,7 @@ from engine.base.viewdata.panes import Headline
 from engine.protocols.embedding import GuestTimer
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
-from engine.views.headline import BROKEN
+from engine.views.headline import BROKEN, CauseHeadline
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from scenarios.common.silence import is_silent
 from scenarios.hybrid.cluster import canonical_node, conflicting_checkpoints, proven_offences, slashable_share
@@ -32,7 +32,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     unfinalized = node.tree.tip.height - node.final.height
     if unfinalized > sim.params.min_finality_lag + sim.params.checkpoint_every and not stall_of(sim):
         brief = f"Finality lags at height {node.final.height}"
-        yield Headline((f"{brief}: {unfinalized} blocks are not finalized", brief), "warn", LAG_RANK)
+        texts = f"{brief}: {unfinalized} blocks are not finalized", brief
+        yield CauseHeadline(texts, "warn", LAG_RANK, causes=(brief,))
     if isinstance(node, CommitteeNode):
         yield from _view_change_headline(sim, node)
 

@@ -17,6 +17,7 @@ from app.runs.control_run.recovery import NOTICEABLE, WEAK_DEVIATIONS, HarmSign,
 from app.runs.control_run.verdicts import MIN_DELAY_RATIO, is_beyond_chance
 from engine.declarations.work import Work
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.work_trail import HarmKind
 
 HOLD_STEPS = 3  # at least two seconds at the default speed of a demo
 LONG_LOOK_STEPS = 3 * WINDOW  # over which an intermittent fault is judged
@@ -146,7 +147,7 @@ class _Evidence:
             case Form.SLOWER:
                 return bool(self._kinds) and not state.is_final and now.latency_ratio(state.base) > VISIBLE_RATIO
             case Form.FAILING:
-                return any(now.harms_since(state.base, kind)[0] for kind in state.failures)
+                return bool(self._failures)
             case Form.LESS_WORK:
                 return state.gap > 0
             case Form.WORKING:
@@ -172,7 +173,7 @@ class _Evidence:
             case Form.FAILING:
                 state, earlier = self._state, self._earlier(LONG_LOOK_STEPS if self._is_intermittent else WINDOW)
                 is_open = state.is_harmed or (self._is_intermittent and not state.is_final)
-                return is_open and any(self._now.harms_since(earlier, kind)[0] for kind in state.failures)
+                return is_open and any(self._now.harms_since(earlier, kind)[0] for kind in self._failures)
             case Form.LESS_WORK:
                 return self._does_less(continues=continues)
             case Form.WORKING:
@@ -204,9 +205,13 @@ class _Evidence:
             return self._state.is_harmed and not self._is_intermittent and (follows or now.backlog > 0)
         if follows:
             return now.backlog >= (1 if self._state.is_harmed else NOTICEABLE)
-        if self._state.is_harmed:
-            return now.backlog >= (MIN_BACKLOG if self._is_intermittent else NOTICEABLE)
-        return now.backlog >= MIN_BACKLOG and is_beyond_chance(now.own.waiting, max(0, now.normal.waiting))
+        is_clear = self._state.is_harmed or is_beyond_chance(now.own.waiting, max(0, now.normal.waiting))
+        return now.backlog >= MIN_BACKLOG and is_clear
+
+    @property
+    def _failures(self) -> list[HarmKind]:
+        """The kinds of failed work of which the run has clearly more than the control."""
+        return [kind for kind in self._state.failures if self._state.exceeds_control(kind)]
 
     @property
     def _peak(self) -> int:

@@ -1,11 +1,16 @@
 """Runs a script, and returns the verdicts on its faults."""
 
+from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.lines import with_verdict
 from app.runs.control_run.report import fault_costs
+from app.runs.control_run.sentences import summarize
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
+from engine.views.headline import headline
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
+from tests.support.scoreboard import summary_of
 
 
 def history_of(name, seed, script, seconds, params=None):
@@ -19,3 +24,28 @@ def history_of(name, seed, script, seconds, params=None):
 def verdicts_of(*run, **options):
     """Return the JSON form of all verdicts on the run that `history_of` describes."""
     return [verdict for period in fault_costs(history_of(*run, **options)) for verdict in period["verdicts"]]
+
+
+class Run:
+    """A demo with a script, and its control runs."""
+
+    def __init__(self, name, seed, script, params=None):
+        self.history = history_of(name, seed, script, 0, params)
+        self.sim, self.controls = self.history.sim, ControlRuns(self.history)
+
+    def snapshot(self, seconds):
+        self.history.go_to_time(round(seconds * SECOND))
+        while self.controls.has_work:
+            self.controls.work(1)
+        return self.controls.snapshot(self.controls.compared[-1])
+
+    def summary(self, seconds):
+        return summary_of(self.sim, self.snapshot(seconds), self.controls)
+
+    def sentence(self, seconds):
+        return summarize(self.snapshot(seconds))
+
+    def line(self, seconds):
+        """Return the status line of the playing run, as if it told no story and answered no command."""
+        snapshot = self.snapshot(seconds)
+        return with_verdict(headline(self.sim, is_playing=True), self.sim, snapshot, None)

@@ -1,4 +1,4 @@
-"""The summary in Metrics and its sentence under random sequences of faults, compared with two plain runs."""
+"""The verdict under random sequences of faults, compared with two plain runs and with Metrics."""
 
 import re
 from itertools import pairwise
@@ -7,10 +7,10 @@ from random import Random
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.sentences import recovery_view
+from app.runs.control_run.sentences import describe_run
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.base.plural import plural, plural_noun
+from engine.base.plural import plural
 from engine.declarations.work import work_of
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
@@ -19,14 +19,14 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.fault_answers import Demo
 from tests.support.fault_sequences import DEMOS, Step, fault_sequence, play_sequence
-from tests.support.scoreboard import summary_of
-from tests.support.traffic import texts
+from tests.support.scoreboard import row_values, summary_of
 from widgets.main_view.kinds.chain.forks import find_fork
-from widgets.metrics.scoreboard import draw_scoreboard
 
 SIDE_BY_SIDE = ("delegation", "finality")
 ALL_DEMOS = [item.name for item in CATALOG if item.name not in SIDE_BY_SIDE]
-CHART_SIZES = [(18, 4), (22, 5), (22, 6), (22, 8), (30, 6), (41, 9), (70, 14)]
+FORMS = re.compile(
+    r"No .+ for .+ s|(Backlog|Catching up|Slower|Failing|Fork): .+|Working normally.*|Recovered after .+|.+ violated .+"
+)
 LATE_WINDOWS = 8  # after the last command
 
 
@@ -49,32 +49,27 @@ def plain_works(name, seed, steps, times):
 
 
 def check_counts(snapshot, own, normal):
-    """Compare the sentence with the works of the two plain runs, by time."""
-    view, end = recovery_view(snapshot), snapshot.time
-    own_done, normal_done = (works[end].done - works[view.start].done for works in (own, normal))
-    for text in view.sentences:
-        for count in re.findall(r"(?:^|; |now |[Ww]as )([\d,]+) (?:\w+ )?(?:behind|fewer)", text):
-            assert count == f"{normal_done - own_done:,}", text
-        assert own_done > normal_done or not re.search("[Nn]o fewer", text)
-        assert own_done == normal_done or not re.search("[Nn]o (gap|difference)", text)
-        for count in re.findall(r"([\d,]+) (?:\w+ )?unfinished", text):
-            assert count == f"{own[end].waiting or 0:,}", text
-        for before, harm in zip(own[view.start].harms, own[end].harms, strict=True):
-            if harm.origins is None and re.search(rf"\d {harm.noun[:-1]}\w+ {harm.verb}", text):
-                assert f"{plural(harm.count - before.count, harm.noun)} {harm.verb}" in text
+    """Compare the verdict with the works of the two plain runs, by time."""
+    sentence, start, end = describe_run(snapshot), snapshot.recovery.base.time, snapshot.latest.reading.time
+    text = sentence.texts[0] if sentence else ""
+    assert not text or FORMS.fullmatch(text), text
+    if counts := re.fullmatch(r"Slower: ([\d,]+) \D+ instead of ([\d,]+)", text):
+        assert counts.groups() == tuple(f"{max(0, works[end].done - works[start].done):,}" for works in (own, normal))
+    if count := re.match(r"(?:Backlog|Catching up): ([\d,]+)", text):
+        assert count[1] == f"{own[end].waiting:,}", text
+    if text.startswith("Failing"):
+        harms = zip(own[start].harms, own[end].harms, strict=True)
+        assert text in [f"Failing: {plural(now.count - then.count, now.noun)} {now.verb}" for then, now in harms]
 
 
-def check_nouns(snapshot, summary):
-    """Check that each count has its noun in every form of the sentence, and that every size draws a whole form."""
-    view, work = summary.recovery, snapshot.work
-    nouns = [work.noun, *[harm.noun for harm in work.harms], "s", "agent", "invariant"]
-    any_noun = "|".join([*nouns, *map(plural_noun, nouns)])
-    for text in view.sentences:
-        for count in re.finditer(r"(?<!instead of )(?<!and )(?<!\S)[\d,]+(?![\w.,%])", text):
-            assert re.match(rf" (new |fewer |more )?({any_noun})\b", text[count.end() :]), text
-    for size in CHART_SIZES:
-        drawn = "".join(texts(draw_scoreboard(summary, *size))).replace(" ", "")
-        assert any(drawn.startswith(text.replace(" ", "")) for text in view.sentences), (size, drawn)
+def check_metrics(snapshot, summary):
+    """Check that Metrics has the figures of a present harm, under the same names."""
+    sentence = describe_run(snapshot)
+    text, rows = sentence.texts[0] if sentence else "", row_values(summary)
+    if latency := re.fullmatch(r"Slower: (mean \D+) (>?[\d.,]+ m?s) instead of (.+)", text):
+        assert rows[latency[1]] == (latency[2], latency[3]), text
+    if level := re.fullmatch(r"(?:Backlog|Catching up): ([\d,]+) (.+)", text):
+        assert (f"{summary.chart.own[-1][1]:,}", summary.chart.names[0]) == level.groups(), text
 
 
 def check_tree(demo):
@@ -90,7 +85,7 @@ def check_late_warning(snapshot):
     keeps_pace = max(gaps) - min(gaps) <= 2 and readings[-1].own.done > readings[-5].own.done
     has_failed = readings[0].own.harms != readings[-1].own.harms or snapshot.violations
     if keeps_pace and not has_failed and snapshot.recovery.outages.end < readings[0].time:
-        assert snapshot.tone == "plain"
+        assert not snapshot.is_harmed
 
 
 def play(name, seed, steps=None):
@@ -110,7 +105,7 @@ def play(name, seed, steps=None):
         demo.go_to(max(demo.sim.seconds, steps[-1].seconds + LATE_WINDOWS * demo.sim.meters.window / SECOND))
         check_late_warning(demo.snapshot())
 
-    times = {time for snapshot in seen.values() for time in (snapshot.recovery.base.time, snapshot.time)}
+    times = {time for snapshot in seen.values() for time in (snapshot.recovery.base.time, snapshot.latest.reading.time)}
     own, normal = plain_works(name, seed, steps, times), {}
     for time, snapshot in seen.items():
         start = snapshot.faults.first.start.time
@@ -119,25 +114,25 @@ def play(name, seed, steps=None):
                 name, seed, [one for one in steps if round(one.seconds * SECOND) < start], times
             )
         check_counts(snapshot, own, normal[start])
-        check_nouns(snapshot, summaries[time])
+        check_metrics(snapshot, summaries[time])
 
     time, snapshot = random.choice(list(seen.items()))
     demo.go_to(time / SECOND)
-    assert recovery_view(demo.snapshot()) == recovery_view(snapshot), "a rewind shows the same"
+    assert describe_run(demo.snapshot()) == describe_run(snapshot), "a rewind shows the same"
     demo.controls = ControlRuns(demo.driver.history)
-    assert recovery_view(demo.snapshot()) == recovery_view(snapshot), "a jump shows the same"
+    assert describe_run(demo.snapshot()) == describe_run(snapshot), "a jump shows the same"
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("seed", [1, 2])
 @pytest.mark.parametrize("name", DEMOS)
-def test_the_chart_stays_true_through_random_faults(name, seed):
+def test_the_verdict_stays_true_through_random_faults(name, seed):
     play(name, seed)
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("name", [name for name in ALL_DEMOS if name not in DEMOS])
-def test_the_chart_of_any_demo_agrees_with_the_two_runs(name):
+def test_the_verdict_in_any_demo_agrees_with_the_two_runs(name):
     speed = find(name).default_speed
     play(name, 23, [Step(round(5.13 * speed, 4), "loss 40%"), Step(round(14.13 * speed, 4), "loss 0%")])
 
@@ -145,7 +140,7 @@ def test_the_chart_of_any_demo_agrees_with_the_two_runs(name):
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3, 7))
 @pytest.mark.parametrize("name", ALL_DEMOS)
-def test_the_chart_of_any_demo_stays_true_through_random_faults(name, seed):
+def test_the_verdict_in_any_demo_stays_true_through_random_faults(name, seed):
     play(name, seed)
 
 

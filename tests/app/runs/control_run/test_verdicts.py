@@ -47,8 +47,7 @@ def test_a_violation_comes_first_and_falsified_updates_are_not_work():
 def test_a_violation_that_the_control_has_too_is_not_charged():
     script = "at 1s byzantine a-05 liar; at 8s byzantine a-05 honest; at 20s slow a-01 1.1x; at 20.1s slow a-01 1x"
     assert verdicts_of("gossip", 2, script, 21)[-1]["text"] == (
-        "No effect measured; "
-        "one-text-per-version is violated without this fault too"
+        "No effect measured; one-text-per-version is violated without this fault too"
     )
 
 
@@ -192,7 +191,9 @@ def test_the_screen_names_faults_in_words(faults, name):
 def test_gossip_is_charged_the_updates_that_were_not_received():
     script = "at 8s crash a-0[1-8]; at 20s restart *"
     missing = done("gossip", 811, "", 20) - done("gossip", 811, script, 20)
-    assert f"{missing} fewer updates received" in [one["text"] for one in verdicts_of("gossip", 811, script, 20)[-1]["effects"]]
+    assert f"{missing} fewer updates received" in [
+        one["text"] for one in verdicts_of("gossip", 811, script, 20)[-1]["effects"]
+    ]
 
 
 @pytest.mark.integration

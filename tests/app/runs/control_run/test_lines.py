@@ -1,0 +1,153 @@
+"""The verdict in the status line: its forms, its cause, how long a form stays, and what `W` says about it."""
+
+import re
+from itertools import groupby, pairwise
+
+import pytest
+
+from app.runs.control_run.lines import VerdictHeadline, closing_lines, with_verdict
+from app.runs.questions.reasons import questions_about
+from app.runs.questions.searches import search_for_harm
+from engine.base.duration import SECOND
+from engine.base.viewdata.headline_text import dated_texts
+from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import StoryHeadline
+from engine.declarations.work import work_of
+from engine.views.headline import COMMANDED, NOW, headline
+from tests.app.runs.control_run.support import Run, history_of
+
+pytestmark = pytest.mark.integration
+
+
+def form_of(line):
+    return re.match(r"No|\w+(?: up)?", line.texts[0])[0] if isinstance(line, VerdictHeadline) else ""
+
+
+def answer(run, line):
+    return " ".join(point.text for point in questions_about(run.history, run.controls).about_status(line).points)
+
+
+def test_an_outage_passes_through_its_forms():
+    run = Run("pbft", 1, "at 3s leave primary")
+    assert run.line(4.6).texts[0] == "No request answered for 1.4 s · Primary r0 is down"
+    assert run.line(5.5).texts[0].startswith(f"Catching up: {work_of(run.sim).waiting} requests waiting")
+    assert run.line(8).texts[0] == "Recovered after an outage of 2.3 s"
+    assert run.line(20).texts[0] == "Working normally without r0"
+    assert [line.text for line in closing_lines(run.controls)] == ["Recovered after an outage of 2.3 s."]
+
+
+def test_a_run_with_added_latency_is_only_slower():
+    run = Run("pbft", 18803, "at 2s latency 200ms")
+    assert form_of(run.line(5)) == "Slower"
+    assert "No" not in [form_of(run.line(step / 20)) for step in range(100, 200)]
+
+
+def test_a_partition_in_gossip_keeps_the_count_of_each_side():
+    run = Run("gossip", 18810, "at 5s partition a-0[1-5] | *")
+    for seconds in (10, 15, 17):
+        assert re.fullmatch(r"Partitioned: \d+/11 have .* on one side, \d/5 on the other", run.line(seconds).texts[0])
+
+
+def test_the_cause_of_a_backlog_has_no_second_count_of_tasks():
+    run = Run("scaling", 18808, "at 6s crash w-1,w-2")
+    line = run.line(17)
+    backlog = f"Backlog: {work_of(run.sim).waiting} tasks unfinished"
+    assert re.fullmatch(rf"{backlog} · \d of \d desired workers ready(, \d starting)?", line.texts[0])
+
+
+def test_raft_has_no_outage_while_one_client_waits_for_the_old_leader():
+    run = Run("raft", 17613, "at 1s partition leader | *")
+    lines = {step: run.line(step / 100) for step in range(125, 300)}
+    assert lines[180].texts[0].endswith("s2 leads, but c-2 sent its request to s3, which is cut off")
+    assert not [line for line in lines.values() if re.match("No request|.*outage", line.texts[0])]
+
+
+def test_pbft_has_no_quorum_if_its_backups_cannot_reach_each_other():
+    line = Run("pbft", 1, "at 3s crash r1; at 4s partition r2 | r3").line(12)
+    assert line.texts[0].endswith(" s · No quorum: 2 of 4 replicas connected, 3 needed")
+    assert "No quorum" not in Run("pbft", 1, "at 4s partition r2 | r3").line(12).texts[0]
+
+
+def test_a_late_reply_is_not_joined_to_the_timer_of_another_request():
+    sim = history_of("pbft", 18115, "at 1.69s latency 150ms", 3.89).sim
+    assert headline(sim, is_playing=True).texts[0].startswith("No reply to c-1 · c-1 resends its request")
+
+
+def test_the_time_of_a_past_event_cannot_be_read_as_that_of_the_fault():
+    line = Headline(("s-1 takes over",), time=9_990_000)
+    assert dated_texts(line) == ("Event at 9.99s: s-1 takes over",)
+
+
+@pytest.mark.parametrize(
+    ("name", "seed", "loss"),
+    [
+        ("auction", 18806, 30),
+        ("auction", 2, 50),
+        ("pbft", 1, 10),
+        ("pbft", 2, 30),
+        ("raft", 1, 30),
+        ("gossip", 1, 50),
+        ("scaling", 1, 30),
+        *[
+            pytest.param(name, seed, loss, marks=pytest.mark.slow)
+            for name in ("auction", "pbft", "raft", "gossip", "scaling")
+            for seed, loss in ((3, 5), (4, 15), (5, 30), (6, 45))
+        ],
+    ],
+)
+def test_under_loss_a_warning_stays_for_two_seconds_unless_it_becomes_false(name, seed, loss):
+    """Times are in real seconds. An outage ends with the first work, and may follow any form."""
+    speed = Run(name, seed, "").sim.declared.default_speed
+    run = Run(name, seed, f"at {10 * speed:g}s loss {loss}%")
+    forms = [form_of(run.line((10 + step / 4) * speed)) for step in range(1, 160)]
+    stays = [(form, len(list(same)) / 4) for form, same in groupby(forms)]
+    warnings = {"Backlog", "Catching up", "Slower", "Failing"}
+    brief = [
+        form
+        for (form, seconds), (following, _) in pairwise(stays)
+        if form in warnings and seconds < 2 and following not in ("No", "")
+    ]
+    assert not brief, stays
+    assert sum(form in warnings for form, _ in stays) <= 5, stays
+    assert warnings & set(forms) or loss < 30
+
+
+@pytest.mark.parametrize("rank", [NOW, COMMANDED])
+def test_a_recovery_is_shown_at_the_moment_at_which_the_run_settles(rank):
+    run = Run("pbft", 1, "at 2s freeze r1,r2; at 4s thaw *")
+    snapshot = next(one for step in range(80, 200) if (one := run.snapshot(step / 20)).is_settled)
+    event = Headline(("r1 is thawed",), rank=rank, index=snapshot.spans[0].end.event, time=4 * SECOND)
+    assert with_verdict(event, run.sim, snapshot, None).texts[0].startswith("Recovered after an outage of")
+
+
+@pytest.mark.parametrize(
+    ("script", "seconds", "form", "reason", "cause"),
+    [
+        ("at 3s freeze primary", 4.6, "No", "r0", "the longest pause"),
+        ("at 3s freeze primary", 8, "Recovered", "asks for a new view", "the longest pause"),
+        ("at 2s latency 100ms", 8, "Slower", "100ms", "the mean latency"),
+        ("at 2s latency 300ms", 8, "Backlog", "request", "unfinished"),
+    ],
+)
+def test_w_explains_the_measure_of_the_verdict(script, seconds, form, reason, cause):
+    run = Run("pbft", 1, script)
+    line = run.line(seconds)
+    assert form_of(line) == form and reason in answer(run, line)
+    search = search_for_harm(run.history, line, run.controls)
+    for _ in search.steps():
+        pass
+    assert cause in " ".join(search.answer)
+
+
+def test_w_gives_the_rule_by_which_a_run_works_normally():
+    run = Run("pbft", 1, "at 3s leave primary")
+    line = run.line(20)
+    assert "quorum" in answer(run, line) and search_for_harm(run.history, line, run.controls) is None
+
+
+def test_w_explains_the_event_of_a_stop_or_else_the_present():
+    run = Run("pbft", 1, "at 3s freeze primary; at 7s crash r2")
+    run.snapshot(9)
+    timeout = next(note for note in run.sim.trace.notes if type(note.data).__name__ == "WantsView")
+    assert "asks for a new view" in answer(run, StoryHeadline(("2/6 r1 times out.",), index=timeout.index))
+    assert "A view change cannot help" in answer(run, StoryHeadline(("Only 2 of 4 replicas run.",)))
