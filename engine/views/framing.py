@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
+from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import (
@@ -39,6 +40,7 @@ from engine.declarations.durable import durable_attributes
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.declarations.scenario import Scenario
+from engine.declarations.work import work_of
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.liveness.stalls import unsettled_invariant
 from engine.runtime.observers.fault_spans import FaultSpan
@@ -193,6 +195,7 @@ class Framer:
         return {
             "holding": sum(one["holds"] is True for one in report),
             "broken": tuple(one["name"] for one in report if one["holds"] is False and one["kind"] == "safety"),
+            "fraud": _describe_fraud(self.sim),
             "waiting": tuple(
                 one["name"] for one in report if not one["holds"] and (one["kind"] != "safety" or one["holds"] is None)
             ),
@@ -488,3 +491,10 @@ def _moving_message(event: Event, formatter: ValueFormatter) -> MovingMessage:
         due=due,
         lost=kind in (Kind.LOST, Kind.CUT),
     )
+
+
+def _describe_fraud(sim: Simulation) -> str:
+    """Return the worst of the recorded frauds, as in "1 double spend succeeded"; empty if there is none."""
+    work = work_of(sim)
+    frauds = [harm for harm in work.harms if harm.is_fraud and harm.count] if work else []
+    return f"{plural(frauds[0].count, frauds[0].noun)} {frauds[0].verb}" if frauds else ""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
 from tests.support import views as make
 from widgets.kit.text import cells
@@ -73,3 +74,11 @@ def test_the_header_names_or_counts_every_change(width, changes, text):
     state = HeaderState(make.status(), "4×", True, (), preset="demo", changes=changes)
     line = "".join(text for text, _ in compose_header(state, width))
     assert text in line and cells(line) < width
+
+
+@pytest.mark.parametrize("width", [80, 120])
+def test_a_successful_attack_replaces_the_mark_of_no_violation(width):
+    view = replace(make.status(), fraud="1 double spend succeeded")
+    line = compose_header(HeaderState(view, "4×", False, ()), width)
+    assert line[-1] == ("✗ 1 double spend succeeded", "bad!")
+    assert "no violation" not in "".join(text for text, _ in line)
