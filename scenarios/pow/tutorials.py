@@ -102,7 +102,7 @@ PARTITION = Experiment(
         ),
         Step(
             goal="two branches grow",
-            text="Both sides keep mining. Watch the tip of the chain.",
+            text="Both sides keep mining. Each side has its own row in the block tree.",
             when="miner-1 adopted 4 times and miner-8 adopted 4 times",
             seen=(
                 "Two branches grow from one block. Mining needs no quorum, so each side treats its own branch as the "
@@ -171,7 +171,7 @@ MAJORITY = Experiment(
             goal="start a double spend",
             text="Make miner-8 double-spend a payment to miner-1, which waits for 3 confirmations.",
             when="double-spend",
-            seen="{who} has paid. It is also mining a private branch ▒, in which it pays the same money to itself.",
+            seen="{who} has paid. In a private branch, which is dashed, it also pays the same money to itself.",
             command="double-spend miner-8 miner-1 3",
         ),
         Step(

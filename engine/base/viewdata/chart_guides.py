@@ -43,6 +43,8 @@ BLOCK_TREE = ChartGuide(
         "■": "a block of the main chain, when the tree is zoomed out",
         "░": "a stale block, which is not on the main chain",
         "▒ ┅": "a block that its miner keeps private, and its link",
+        "┌ ╌ ┐ ╎ └ ┘": "in a double spend: a block of the attacker's secret branch",
+        "$ ▼": "a payment that the status line follows, and the block that has it",
         "✕": "an invalid block",
         "◌": "an orphan block, whose holders lack its parent",
         "⋯": "a number of folded blocks in a row, or a link to a parent that is out of view",

@@ -59,8 +59,8 @@ class DoubleSpend(MiningStory):
         attacker, merchant = self.attacker_name, self.merchant_name
         start = "It mines a secret block before it pays." if sim.params.premined else "It mines in secret from now on."
         return Stop(
-            f"{attacker}, with {self.share:.0%} of the hash power, will pay {AMOUNT} to the merchant {merchant} and try "
-            f"to revert the payment. {start}",
+            f"{attacker}, with {self.share:.0%} of the hash power, will pay {AMOUNT} to the merchant {merchant} and "
+            f"try to revert the payment. {start}",
             f"{attacker} will pay {merchant}, and mine in secret to revert that.",
         )
 
@@ -249,7 +249,8 @@ class DoubleSpend(MiningStory):
         if self.refund:
             texts = f"the same {AMOUNT} back to {self.attacker_name}", f"{AMOUNT} back"
             refund = (MarkedPayment(self.refund.id.hex(), AMOUNT, texts, "plain"),)
-        upper = FollowedBranch(public.keys, others, "followed" if others else "reverted", self._marked(sim, branches))
+        honest = tuple([node.id for node in public.followers(sim) if node.id in others]) or others
+        upper = FollowedBranch(public.keys, honest, "followed" if others else "reverted", self._marked(sim, branches))
         return FollowedFork(public.base.id.hex(), (upper, FollowedBranch(own.keys, followers, state, refund)))
 
     def _marked(self, sim: Simulation, branches: Branches) -> tuple[MarkedPayment, ...]:
@@ -257,13 +258,15 @@ class DoubleSpend(MiningStory):
         block, merchant = branches[0].block_with(self.payment), cluster.miner(sim, self.merchant)
         if block is None:
             return ()
-        is_reverted, is_shipped = self._has_merchant_switched(sim), self._about_payment(notes.Shipped)
+        is_reverted, is_shipped = self._has_merchant_switched(sim), bool(self._about_payment(notes.Shipped))
         if is_reverted:
-            state = "REVERTED, but the goods are gone" if is_shipped else "REVERTED"
+            state, brief = "REVERTED" + ", but the goods are gone" * is_shipped, "REVERTED"
         else:
             count = merchant.tree.tip.height - block.height + 1 if merchant.tree.is_active(block) else 0
-            state = f"it sees {plural(count, 'confirmation')}" + (", GOODS SHIPPED" if is_shipped else "")
-        texts = f"{AMOUNT} to the merchant {merchant.name}: {state}", f"{AMOUNT} to {merchant.name}: {state}"
+            seen = plural(count, "confirmation")
+            state, brief = f"it sees {seen}" + ", GOODS SHIPPED" * is_shipped, "GOODS SHIPPED" if is_shipped else seen
+        paid = f"{AMOUNT} to the merchant"
+        texts = f"{paid} {merchant.name}: {state}", f"{paid}: {state}", f"{paid}: {brief}", f"{AMOUNT}: {brief}"
         return (MarkedPayment(block.id.hex(), AMOUNT, texts, "bad" if is_reverted else "good"),)
 
 

@@ -45,8 +45,8 @@ class SlowNetwork(MiningStory):
         mined = f"{sim.names[fork.agent]} mined a"
         height = fork.data.height
         return Stop(
-            f"{mined} block at height {height} before the rival block {fork.data.rival} reached it, so the chain forks. "
-            "Only one of the two can stay.",
+            f"{mined} block at height {height} before the rival block {fork.data.rival} reached it, so the chain "
+            "forks. Only one of the two can stay.",
             f"{mined} block #{height} before a rival one arrived: a fork.",
             fork,
         )

@@ -14,7 +14,7 @@ BranchState = Literal["followed", "reverted", "secret", "abandoned"]
 
 
 class MarkedPayment(Struct, frozen=True):
-    """A payment in the block with the id `block`. `badge` goes on the tile, and one of `texts`, longest first, beside."""
+    """A payment in the block with the id `block`. Its tile has the `badge`, and the first of `texts` that fits."""
 
     block: str
     badge: str
