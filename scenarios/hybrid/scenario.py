@@ -113,7 +113,7 @@ class Hybrid(ProofOfWork):
         "finalised_height": "finalized",
         "justified_height": "justified height",
         "finality_delay": "mean lag",
-        "height": "chain height",
+        "height": "height",
         "conflicting": "conflicts",
         "slashable": "slashable stake",
         "reorgs": "reorgs",

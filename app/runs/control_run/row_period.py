@@ -75,7 +75,8 @@ def period_of(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None) ->
     recovery = snapshot.recovery
     if snapshot.state != "recovered":
         return _recent_period(sim, work, start) if recovery.is_final else _compared_period(snapshot)
-    end = min(recovery.ended, snapshot.time if recovery.is_final else NEVER)
+    fork = snapshot.resolved_fork
+    end = recovery.ended if recovery.ended != NEVER else max(recovery.disturbed, (fork and fork.end) or 0)
     start = max(start, (end // step + 1) * step)
     return _recent_period(sim, work, start) if sim.now - start >= step else _compared_period(snapshot)
 

@@ -90,6 +90,12 @@ def test_after_the_recovery_the_latency_is_normal_and_nothing_has_the_warning_co
     assert summary.rows[0].other == f"{work_of(history.sim).done}"
 
 
+def test_after_a_fork_has_ended_the_first_column_has_the_normal_propagation_time():
+    summary = summary_at("pow", 71, POW_PARTITION, 112)
+    present, whole = [float(text.strip("> s")) for text in row_values(summary)["worst propagation time"]]
+    assert summary.columns[1] == "whole run" and present < 5 and whole > 30
+
+
 @pytest.mark.parametrize(
     ("name", "script", "label", "value"),
     [
