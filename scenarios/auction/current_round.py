@@ -68,7 +68,11 @@ def round_notes(sim: Simulation, round: Round) -> dict[int, RowNote]:
         notes = dict.fromkeys([one.id for one in cluster.workers(sim)], RowNote("out of this round"))
     notes |= dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply"))
     for contractor, refusal in record.refusals.items():
-        notes[contractor] = RowNote(_refusal_text(sim.agents[contractor], record.task, refusal))
+        is_outdated = refusal.busy and manager.ctx.steady - record.announced_at > SHOWN_US
+        text = (
+            "refused, had no free slot" if is_outdated else _refusal_text(sim.agents[contractor], record.task, refusal)
+        )
+        notes[contractor] = RowNote(text)
     reasons = RoundReasons(record, sim.params, sim.name_of)
     decisive = [*reasons.ranking[:2], *reasons.passed_over()] if reasons.has_winner else []
     for contractor in record.bids:
@@ -77,7 +81,18 @@ def round_notes(sim: Simulation, round: Round) -> dict[int, RowNote]:
         return notes | {manager.id: RowNote(f"announces {record.task.id}", "accent")}
     outcome = f"wins, {'pays' if sim.params.is_sale else 'gets'} {_amount_text(sim, record.price)}"
     notes[record.winner] = RowNote(f"{notes[record.winner].text} {outcome}", "good", is_decisive=True)
-    return notes | {manager.id: RowNote(f"price = {reasons.price_source()}", "accent")}
+    if _has_dropped_task(sim.agents[record.winner], record):
+        notes[record.winner] = RowNote("won, but stopped the work", "warn", is_decisive=True)
+    prefix = "no rival, so" if reasons.is_lone_bid_at_limit and not sim.params.is_sale else "price ="
+    return notes | {manager.id: RowNote(f"{prefix} {reasons.price_source()}", "accent")}
+
+
+def _has_dropped_task(winner: Agent, record: TaskRecord) -> bool:
+    """Return whether `winner` began the task and no longer has it, as after a restart or a cancellation."""
+    name = record.task.id
+    return (
+        record.accepted and isinstance(winner, Contractor) and name not in winner.jobs and name not in winner.delivered
+    )
 
 
 def _bid_text(sim: Simulation, record: TaskRecord, reasons: RoundReasons, contractor: int) -> str:

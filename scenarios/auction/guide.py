@@ -35,6 +35,8 @@ GUIDE = Guide(
         "from. Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
         "below the rows shows the time until the manager or its standby acts. Zoom the view for the board, which "
         "lists tasks with their bids, progress and remaining lease.\n\n"
+        "After a crash or a cheat, the timeline follows the task that the status line speaks of. That task has its "
+        "own colour, and the bids on the right are those of its latest round.\n\n"
         f"Each failed award multiplies the manager's trust in the contractor by {FAILURE_TRUST_FACTOR:g}. The manager "
         f"divides each bid by that trust, so at 50% a bid of 1.27 counts as 2.54. Below {MIN_TRUST:.0%}, the "
         f"contractor is `barred`: the manager ignores its bids for {BAR_LEASES} lease periods. Under second price, a "
@@ -42,7 +44,11 @@ GUIDE = Guide(
     ),
     symbols={
         "◇ ↻": "a task is announced, or re-announced",
-        "▅ ▁": "a contractor is working, or idle",
+        "▅ ▃ ▁": "a task in progress, a task that has ended, and an idle contractor",
+        "█ ◆": "the task that the status line speaks of, and its announcements",
+        "•": "a progress report has renewed the lease on that task",
+        "▶": "that task goes to its next holder",
+        "╱ ▞": "a cheat only pretends to work: on that task, or on another",
         "✓": "a task is completed",
         "▇": "on the board: the size of a bid, or the time left on a lease",
         "↯": "a lease expired",
@@ -54,7 +60,7 @@ GUIDE = Guide(
         "━ ╸ ─": "below the rows: the countdown to a takeover or to a lease's expiry. `━` is the time left",
         "▸ ·": "on the board: a task that is open for bids, and any other open task",
         "!": "the lease expired before the result arrived. On the board: a lease is about to expire",
-        "▓ ░": "on the board: finished and remaining work",
+        "▓ ░": "on the board: finished and remaining work. On the timeline, `░` is a lease whose holder does not work",
     },
     selected_agent="c-01",
 )

@@ -54,7 +54,7 @@ class Cheat(TaskStory):
     @stage("Wait for its first award", "No task went to {name}")
     def award(self, sim: Simulation) -> Stop | None:
         record = next(filter(None, [unfinished_award(sim, cheat) for cheat in self.cheats]), None)
-        if record is None or record.overdue:
+        if record is None or record.overdue or not cluster.running_task(sim, record.winner, record.task.id):
             return None
         self.adopt(FollowedTask(sim, record))
         self.cheat, self.name = record.winner, sim.names[record.winner]

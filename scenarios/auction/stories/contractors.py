@@ -41,10 +41,12 @@ class LostTask(TaskStory):
 
     @stage("Wait for the new auction", "No contractor won {task}")
     def new_award(self, sim: Simulation) -> Stop | None:
-        award, record = self.subject.first(notes.Awarded), self.subject.record(sim)
+        award, record = self.subject.latest(notes.Awarded), self.subject.record(sim)
         if award is None or record is None:
             return sentences.failed_task(sim, self.subject)
-        manager, winner = sim.names[award.agent], sim.names[award.data.to]
+        if record.state not in ("awarded", "done") or self.subject.is_award_pending(sim):
+            return sentences.failed_task(sim, self.subject)
+        manager, winner = sim.names[award.agent], sim.names[record.winner]
         return Stop(
             f"{manager} auctions {self.task} again, and the work starts over. {sentences.how_won(sim, record)}",
             f"{manager} auctions {self.task} again. {winner} wins, and starts it over.",

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from copy import copy
 from typing import Any
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from engine.base.duration import NEVER
 from engine.declarations.stories import NoteT, Story
@@ -15,8 +17,8 @@ from scenarios.auction import cluster, messages, notes
 from scenarios.auction.manager import Manager
 from scenarios.auction.records import TaskRecord
 
-_LEASE_ENDINGS = (notes.LeaseLost, notes.GivenBack, notes.Ended)
-_KEPT_NOTES = (notes.Awarded, notes.TrustLowered, notes.Delivered, notes.Paid, *_LEASE_ENDINGS)
+_LEASE_ENDINGS = (notes.Awarded, notes.GivenBack, notes.Paid)
+_KEPT_NOTES = (notes.Delivered, notes.LeaseLost, notes.TrustLowered, *_LEASE_ENDINGS)
 
 
 class HeldLease(Struct):
@@ -27,7 +29,7 @@ class HeldLease(Struct):
     start: int
     end: int = NEVER
     has_expired: bool = False
-    renewals: list[int] = []
+    renewals: tuple[int, ...] = ()
 
 
 class FollowedTask:
@@ -54,9 +56,28 @@ class FollowedTask:
         """Return the manager's record of the task, or None if it has none, as for a task that ended long ago."""
         return self.manager(sim).tasks.get(self.name)
 
+    def is_award_pending(self, sim: Simulation) -> bool:
+        """Return whether the latest award is still on its way, so that the timeline has no bar for it yet."""
+        lease = self.leases[-1]
+        is_running = cluster.running_task(sim, lease.holder, self.name) is not None
+        return lease.end == NEVER and not is_running and not lease.renewals
+
+    def current_leases(self, sim: Simulation) -> list[HeldLease]:
+        """Return the leases up to the present without changing the history, which a finished story does not update."""
+        if self.first(notes.Paid):
+            return self.leases
+        present = copy(self)
+        present.leases, present._notes = [replace(lease) for lease in self.leases], []
+        present.update(sim)
+        return present.leases
+
     def first(self, kind: type[NoteT]) -> Noted[NoteT] | None:
         """Return the first note of this class about the task, or None."""
         return next((note for note in self._notes if isinstance(note.data, kind)), None)
+
+    def latest(self, kind: type[NoteT]) -> Noted[NoteT] | None:
+        """Return the latest note of this class about the task, or None."""
+        return next((note for note in reversed(self._notes) if isinstance(note.data, kind)), None)
 
     def update(self, sim: Simulation) -> None:
         """Read the notes and the renewals since the last call."""
@@ -67,14 +88,17 @@ class FollowedTask:
             if isinstance(renewal := event[MESSAGE], messages.Renewed) and renewal.task == self.name:
                 for lease in self.leases:
                     if lease.round == renewal.round:
-                        lease.renewals.append(event[SENT])
+                        lease.renewals += (event[SENT],)
         self._serial, self._event = sim.trace.notes.total, sim.trace.ring.total
 
     def _add_note(self, note: Noted[Any]) -> None:
         self._notes.append(note)
         latest = self.leases[-1]
-        if isinstance(note.data, (notes.Awarded, *_LEASE_ENDINGS)) and latest.end == NEVER:
-            latest.end, latest.has_expired = note.time, isinstance(note.data, notes.LeaseLost)
+        has_result = isinstance(note.data, notes.Delivered) and note.agent == latest.holder
+        if isinstance(note.data, notes.LeaseLost):  # also after a result that did not arrive
+            latest.end, latest.has_expired = note.time, True
+        elif has_result or isinstance(note.data, _LEASE_ENDINGS):
+            latest.end = min(latest.end, note.time)
         if isinstance(note.data, notes.Awarded):
             self.leases.append(HeldLease(note.data.to, note.data.round, note.time))
 

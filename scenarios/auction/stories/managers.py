@@ -99,8 +99,10 @@ class Failover(TaskStory):
             return None
         record = one_of(Manager, sim, award.agent).tasks[award.data.task]
         task = record.task.id
-        if record.state == "awarded":
+        if self.followed is None and record.state == "awarded":
             self.adopt(FollowedTask(sim, record))
+        if self.followed and self.followed.is_award_pending(sim):
+            return None
         is_new = record.task.released >= takeover.time
         reason = "arrived after the takeover, so it has no old lease" if is_new else "can have no old lease any more"
         first = f"{self.leader} makes its first award, to {sim.names[award.data.to]}."
@@ -130,7 +132,7 @@ class Failover(TaskStory):
 class VoterCrash(Story):
     """The standby or the witness crashes, and the `leader` still has a majority."""
 
-    hears = (notes.Ended, notes.Paid)
+    hears = (notes.Delivered, notes.Paid)
 
     def __init__(self, sim: Simulation, leader: Manager, voter: int) -> None:
         super().__init__(sim)
@@ -157,13 +159,12 @@ class VoterCrash(Story):
         if paid is None:
             return None
         leader, task, standby = one_of(Manager, sim, self.leader), paid.data.task, sim.names[self.voter]
-        ended = self.first(notes.Ended, lambda note: note.data.task == task)
-        wait = paid.time - (ended.time if ended else self.start)
+        result = self.first(notes.Delivered, lambda note: note.data.task == task)
         silence = format_span(partner_timeout(leader))
-        cost = f"The payment waited {format_span(wait)}." if wait else "The payment did not have to wait."
+        since, cause = (result.time, "the work ended") if result else (self.start, "the crash")
         return Stop(
             f"{leader.name} pays only once its standby has a copy of the result, or has been silent for {silence}. "
-            f"So it now pays for {task} without {standby}. {cost}",
+            f"So it now pays for {task} without {standby}, {format_span(paid.time - since)} after {cause}.",
             f"{standby} has been silent for {silence}, so {leader.name} pays for {task} without its copy.",
             paid,
         )

@@ -8,12 +8,14 @@ from math import ceil
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Curve, Lifeline, Lifelines
+from engine.base.viewdata.main_view.leased_lifelines import LeasedLifelines
 from widgets.kit.glyphs import BAR_FILLED, OMITTED, TONE
 from widgets.kit.legend import LegendEntry, put_legend
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, clip_clauses, format_count, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view.kinds.lifelines import chart
+from widgets.main_view.kinds.lifelines.leases import draw_leases
 from widgets.main_view.kinds.lifelines.row import badge_width, draw_labels, draw_overlapping, draw_states
 from widgets.main_view.shared import countdown
 from widgets.main_view.shared.meter import bar
@@ -70,8 +72,11 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
         chart.draw(sheet, part.curves, values, others, left_margin, axis_width, chart_rows, part.unit, part.step_unit)
     label_periods(sheet, part, axis, chart_rows, axis_row)
     items = _draw_lines(sheet, part, shown, rows, axis, viewport)
+    marks = []
+    if isinstance(part, LeasedLifelines):
+        marks = draw_leases(sheet, part, list(zip(rows, shown, strict=True)), axis)
     drawn = {glyph for row in sheet.cells[axis_row + 1 : end_row] for glyph in row[left_margin:]}
-    overflow = _draw_title(sheet, part, width, drawn)
+    overflow = _draw_title(sheet, part, width, drawn, marks)
     if right_margin:
         notes_x = width - right_margin + 2
         sheet.put(notes_x, axis_row, clip(clean(part.head), right_margin - 2), "title!")
@@ -211,10 +216,12 @@ def _visible_lines(part: Lifelines, limit: int, viewport: Viewport, since: int) 
     return list(lines), footer
 
 
-def _draw_title(sheet: Sheet, part: Lifelines, width: int, drawn: set[str]) -> list[LegendEntry]:
-    """Draw the title and the legend of the `drawn` glyphs, and return the entries that do not fit.
+def _draw_title(
+    sheet: Sheet, part: Lifelines, width: int, drawn: set[str], marks: list[LegendEntry]
+) -> list[LegendEntry]:
+    """Draw the title and the legend of the `drawn` glyphs and the `marks`, and return the entries that do not fit.
 
-    Warnings and errors are dropped last.
+    Warnings, errors and a task whose leases are drawn are dropped last.
     """
     title = clean(part.title)
     title = clip_clauses(title if cells(title) + _MIN_LEGEND_WIDTH <= width else title.partition("; ")[0], width)
@@ -224,9 +231,12 @@ def _draw_title(sheet: Sheet, part: Lifelines, width: int, drawn: set[str]) -> l
     used |= {index for index, state in enumerate(part.legend) if state.glyph in outcomes}
     states = [part.legend[index] for index in sorted(used)]
     entries = [LegendEntry(state.glyph, state.tone, state.meaning) for state in states if state.glyph in drawn]
+    entries[1:1] = marks  # after the task that they belong to
+    subject = entries[:1] if isinstance(part, LeasedLifelines) else []
     fitting = entries.copy()
     while fitting and cells(title) + sum([entry.width for entry in fitting]) > width:
-        fitting.remove(min(reversed(fitting), key=lambda entry: (entry.ink in ("warn", "bad"), entry.ink != "dim")))
+        ranks = {entry: (entry in subject, entry.ink in ("warn", "bad"), entry.ink != "dim") for entry in fitting}
+        fitting.remove(min(reversed(fitting), key=ranks.__getitem__))
     put_legend(sheet, fitting, 0, cells(title), width)
     return [entry for entry in entries if entry not in fitting]
 
