@@ -95,4 +95,4 @@ def _cut_from(sim: Simulation, leader: Server, cuts: Sequence[FaultSpan]) -> lis
 
 
 def _names(servers: Sequence[Server]) -> str:
-    return abbreviate_list([server.name for server in servers], 2)
+    return abbreviate_list([server.name for server in servers])

@@ -80,7 +80,8 @@ class Rejoin(RaftStory):
         lacks = f"lacks {plural(self.missing, 'committed entry')}" if self.missing else "has every committed entry"
         if self.has_restarted:
             return Stop(
-                f"{self.name} restarts as a follower, with the term and the log from its disk. It {lacks}.",
+                f"{self.name} restarts as a follower, with the term and the log from its disk. It {lacks}. The "
+                f"leader {leader.name} has {describe_reach(sim, leader)}, a majority.",
                 f"{self.name} restarts with the log from its disk, and {lacks}.",
             )
         if server.raft_state == "leader":
@@ -124,9 +125,10 @@ class Rejoin(RaftStory):
                 f"{self.name} deletes {conflicts}, and {copied}.",
                 deleted,
             )
-        if server is leader or not self.missing:
+        if not self.missing:
             role = "leads" if server is leader else f"follows {leader.name} in"
-            return Stop(f"{self.name} {role} term {server.term:,}, and its log needs no repair.")
+            brief = "No repair was needed."
+            return self.conclude(sim, f"{self.name} {role} term {server.term:,}, and had them all", brief, brief)
         return Stop(
             f"{self.name} {copied}. The leader finds the last entry on which their logs agree, and sends the rest.",
             f"{self.name} {copied}, the leader of term {leader.term:,}.",

@@ -68,6 +68,8 @@ class SpikeStory(PoolStory):
         if self.shed:
             shed = plural(self.shed, "task")
             return self.conclude(sim, f"The coordinator shed {shed} instead of queueing them.", f"{shed} shed.", event)
+        if not self.longest_wait:
+            return self.conclude(sim, "No task of the spike had to wait.", "No task had to wait.", event)
         wait = format_span(self.longest_wait)
         return self.conclude(sim, f"The spike's tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event)
 
@@ -129,7 +131,7 @@ class Burst(SpikeStory):
             )
         if not self.has_finished_tasks(sim):
             return None
-        return self.conclude_spike(sim, f"The burst is over, and the queue peaked at {self.longest_queue:,}.")
+        return self.conclude_spike(sim, "The burst is over.")
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")
     def scale_up(self, sim: Simulation) -> Stop | None:

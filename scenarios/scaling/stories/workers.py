@@ -9,6 +9,7 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.stories import Stop, Story, stage
+from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.scaling import cluster, notes
@@ -158,7 +159,8 @@ class WorkerCrash(WorkerStory):
         super().follow(sim)
 
     def open(self, sim: Simulation) -> Stop:
-        left = "" if cluster.ready_workers(sim) else " No ready worker is left."
+        ready = plural(len(cluster.ready_workers(sim)), "worker")
+        left = f" That leaves {ready} ready." if len(sim.fault_log.spans.active(*DOWN_KINDS)) > 1 else ""
         if not self.task:
             return Stop(
                 f"{self.name} crashed while idle. The coordinator does not know yet, and may still assign it a "
@@ -177,9 +179,9 @@ class WorkerCrash(WorkerStory):
         if suspected is None:
             return self.pass_on(sim) if self.worker not in cluster.coordinator(sim).records else None
         silence = format_span(suspected.data.silence)
-        rule = f" It could be merely slow, so task {self.task} stays assigned to it until its lease ends."
+        rule = f" It could be merely slow, so it keeps task {self.task} until its lease ends."
         return Stop(
-            f"After {silence} without a heartbeat, the coordinator suspects {self.name} and assigns it no more "
+            f"After {silence} without a heartbeat, the coordinator suspects {self.name} and gives it no new "
             f"tasks.{rule if self.task else ''}",
             f"No heartbeat for {silence}: {self.name} is suspected, and gets no new tasks.",
             suspected,
