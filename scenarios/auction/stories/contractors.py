@@ -32,7 +32,7 @@ class LostTask(TaskStory):
         if self.subject.leases[0].has_expired:
             return Stop(
                 f"No report has renewed the lease, so it expires, and {manager} takes {self.task} back. {fall}",
-                f"No report renews the lease, so it expires. {self.name}'s trust falls to {trust}.",
+                f"With no report, the lease on {self.task} expires. {self.name}'s trust falls to {trust}.",
                 self.subject.first(notes.LeaseLost),
             )
         returned = f"{self.name} returns {self.task}, for which it has no valid bid."
@@ -135,7 +135,7 @@ class IdleCrash(Story):
 
     def open(self, sim: Simulation) -> Stop:
         return Stop(
-            f"{self.name} crashes while it holds no unfinished task, so no lease must expire. "
+            f"{self.name} crashes while it holds no unfinished task. "
             "The manager is not told, and still asks it for bids.",
             f"{self.name} crashes with no unfinished task. The manager is not told.",
         )
@@ -153,7 +153,7 @@ class IdleCrash(Story):
                 return Stop(
                     f"{manager} awards {task} to {sim.names[award.data.to]} without a reply from {self.name}. "
                     f"A round with a missing reply lasts until the time for bids is over, so this one took {wait}.",
-                    f"{manager} waits {wait} for {self.name}'s bid, and awards {task} without it.",
+                    f"{manager} gets no reply from {self.name}, so awarding {task} takes {wait}.",
                     award,
                 )
         return None

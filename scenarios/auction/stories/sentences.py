@@ -40,7 +40,7 @@ def trust_effect(sim: Simulation, manager: Manager, contractor: int) -> tuple[st
         text = f"Its trust fell to {percent}, below {MIN_TRUST:.0%}, so {name} ignores its bids until the bar ends."
         return text, f"{name} ignores its bids: its trust is {percent}."
     if trust >= 1:
-        return f"{name} trusts it fully, so its bids count as any others.", "Its bids count in full."
+        return f"{name} trusts it fully, so its bids count in full.", "Its bids count in full."
     if sim.current_params.rule == "english":
         return f"Its trust is {percent}, but an English auction does not weight bids.", f"Its trust is {percent}."
     counted = f"a bid of 1.00 counts as {1 / trust:.2f}"

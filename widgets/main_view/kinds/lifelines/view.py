@@ -41,6 +41,7 @@ _MIN_CHART_FRACTION = 0.42  # of the height
 _MAX_CHART_FRACTION = 0.65
 _PREFERRED_CHART_ROWS = 12  # no lifeline is hidden to make the chart higher than this
 _MIN_CHART_ROWS = 3  # with fewer, there is no chart
+_MAX_UNSPACED_LINES = 2
 _FOOTER_GAP = "   "
 _MIN_TIMER_WIDTH = 4
 _MAX_TIMER_WIDTH = 10
@@ -99,12 +100,12 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
 def _line_rows(part: Lifelines, count: int, top: int, room: int) -> Sequence[int]:
     """Return the rows of `count` lines in `room` rows from `top` on. Spaced lines leave the last row to the waits.
 
-    If one row is missing for that, the first two lines have no blank row between them.
+    If a row or two are missing for that, the first lines have no blank rows between them.
     """
     missing = max(0, 2 * max(part.spaced_lines, count) - room)
-    if not part.spaced_lines or missing > 1:
+    if not part.spaced_lines or missing > _MAX_UNSPACED_LINES:
         return range(top, top + count)
-    return [top + max(0, 2 * index - missing) for index in range(count)]
+    return [top + max(index, 2 * index - missing) for index in range(count)]
 
 
 def _draw_note(sheet: Sheet, line: Lifeline, x: int, y: int) -> None:
