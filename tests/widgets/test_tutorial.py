@@ -45,6 +45,16 @@ def test_the_panel_joins_the_steps_and_ends_with_its_keys() -> None:
     assert lines[-3:] == ["○ heal it", "", " ⌫  back   T  on"]
 
 
+def test_earlier_steps_follow_the_instruction_and_do_not_move_it() -> None:
+    first, late = (
+        text(lay_out_panel(replace(ASKING, earlier_results=results), KEYS, PANEL_WIDTH, 30))
+        for results in ((), tuple(f"Result {number}." for number in range(40)))
+    )
+    assert "It spreads where it can." in first[3] and late[3] == first[3]
+    shown = " ".join(late)
+    assert shown.index("near half") < shown.index("Result 39.") < shown.index("Result 38.")
+
+
 def test_progress_appears_only_after_the_question_is_answered() -> None:
     assert not any("3 of 18" in line for line in text(lay_out_panel(ASKING, KEYS, PANEL_WIDTH, 30)))
     answered = TutorialView(

@@ -142,6 +142,18 @@ def test_a_version_from_the_other_side_does_not_hide_the_partition():
     assert propagation.count_informed(driver.sim) == 8
 
 
+def test_the_picture_has_each_agents_version_and_marks_the_exchange_that_crossed():
+    driver = start_demo("gossip", 18131, f"at 10s {HALVES}; at 14s heal")
+    sim = driver.sim
+    told = next(told for told, _, _ in play_through(driver, 18) if "across" in told.stop.text)
+    part = views.spread_view(sim)
+    assert (
+        f"carried {part.subject} across, from {sim.names[part.marked.teller]} to {part.marked.name}" in told.stop.text
+    )
+    assert part.versions == tuple(f"v{agent.facts['f1'].version}" for agent in sim.agents)
+    assert set(part.versions) == {"v2", "v3"}
+
+
 @pytest.mark.parametrize("params", [{"protocol": "rumour"}, {"topology": "ring"}, {"agents": 200}], ids=str)
 def test_a_run_that_the_stories_do_not_describe_has_none(params):
     assert not list(play_through(start_demo("gossip", 1, "at 0.5s crash a-*1; at 1s restart *", **params), 1.5))

@@ -76,8 +76,8 @@ def test_after_a_heal_the_update_waits_for_the_next_exchanges():
     moment = moment_when(run_of(1, [*PARTITION, "at 13s heal"]), commanded("heal"))
     partition, progress = moment.status().points
     assert partition.startswith("A heal sends nothing") and partition.endswith("from t=3s to t=13s.")
-    assert "published version 3 of update f1" in progress
-    assert progress.endswith(f"it has yet to reach {16 - count_holders(moment, 'f1', 3)} agents.")
+    assert "published update f2" in progress  # the story's update
+    assert progress.endswith(f"it has yet to reach {16 - count_holders(moment, 'f2', 1)} agents.")
 
 
 def test_loss_counts_only_the_messages_that_would_have_informed_the_agent():

@@ -7,10 +7,11 @@ from collections.abc import Container
 from itertools import pairwise, product
 
 import pytest
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from engine.base.viewdata.main_view import Curve, Hearing, RingMember, Spread
 from engine.base.viewdata.passages import Passage
+from engine.base.viewdata.version_spread import VersionSpread
 from widgets.kit.text import Line
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Picture, Viewport
 from widgets.main_view.kinds.spread.view import draw
@@ -109,7 +110,7 @@ def test_every_recent_infection_has_a_trail_even_without_its_message() -> None:
 def test_the_path_to_the_selected_agent_is_numbered_and_keeps_the_ring_in_a_narrow_picture() -> None:
     picture = draw(doubling(16, 16, members=ring(16)), 60, 19, Viewport(selected="a-16"))
     highlighted = [part for line in picture.lines for part, ink in line if ink == "chosen!/reverse"]
-    assert sorted(highlighted) == ["1", "2", "3", "4", "5", "●"]
+    assert sorted(highlighted) == ["1", "2", "3", "4", "5", "● a-16 "]
 
 
 def test_agents_of_a_large_ring_share_marks() -> None:
@@ -187,3 +188,23 @@ def test_three_sides_are_not_drawn_as_two() -> None:
     members = tuple([replace(member, group=member.agent % 3) for member in ring(16)])
     drawn = full_text(draw(doubling(8, 16, 9, members=members), 76, 12, DEFAULT_VIEWPORT))
     assert "╱" not in drawn and re.findall(r"\d+ of \d+", drawn) == ["8 of 16"]
+
+
+@pytest.mark.parametrize("size", [(78, 12), (116, 16), (196, 30)])
+def test_only_informed_agents_have_filled_labels_and_each_label_has_its_version(size) -> None:
+    plain = doubling(6, 16, 60, members=ring(16))
+    part = VersionSpread(
+        **asdict(plain),
+        subject="f1 v3",
+        versions=("v3",) * 6 + ("v2",) * 10,
+        misled=frozenset([2]),
+        marked=plain.hearings[5],
+        marked_meaning="first across",
+    )
+    picture = draw(part, *size, DEFAULT_VIEWPORT)
+    filled = {span.strip() for line in picture.lines for span, ink in line if ink.endswith("/reverse")}
+    assert filled == {f"a-{agent} v3" for agent in range(1, 7)}
+    assert all(f"a-{agent} v2" in full_text(picture) for agent in range(7, 17))
+    marks = {item.key: lines(picture)[item.y][item.x] for item in picture.items}
+    assert "".join(marks[f"a-{agent}"] for agent in range(1, 17)) == "●●≠●●●" + "○" * 10
+    assert lines(picture)[0].startswith("● has f1 v3  ○ not yet  ≠ false text  ⠶▶ first across, a-2 to a-6")
