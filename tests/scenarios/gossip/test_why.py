@@ -90,8 +90,10 @@ def test_loss_counts_only_the_messages_that_would_have_informed_the_agent():
     assert re.fullmatch(r"(All 3|3 of \d+) push.* to a-04 with update f2 were lost\.", answer.points[1])
 
 
-@pytest.mark.parametrize(("fault", "words"), [("latency 2s", "each hop takes"), ("loss 80%", "is not sent again")])
-def test_a_new_fault_has_its_rule_and_nothing_about_an_older_one(fault, words):
+@pytest.mark.parametrize(
+    ("fault", "words"), [("latency 2s", "each hop takes"), ("loss 80% a-0* > *", "is not sent again")]
+)
+def test_a_new_fault_without_a_story_has_its_rule_and_nothing_about_an_older_one(fault, words):
     run = run_of(4, [*PARTITION, f"at 9s {fault}"])
     status = moment_when(run, commanded(fault)).status()
     assert words in status.points[0]
