@@ -26,14 +26,16 @@ def story(lines):
 @pytest.mark.parametrize(
     ("name", "script", "seconds", "detection", "recovery"),
     [
-        ("pbft", "at 3s crash r0", 9, "timed out waiting for r0", "made r1 the primary"),
+        ("pbft", "at 3s crash r0", 9, "timed out waiting for r0", "View 1 started"),
         ("raft", "at 3s crash leader", 5, "becomes a candidate", "is elected leader"),
         ("scaling", "at 20s crash w-2", 28, "declares w-2 dead", ""),
         ("membership", "at 3s crash m5", 30, "m5", ""),
     ],
 )
 def test_a_crash_has_a_detection_and_a_recovery(name, script, seconds, detection, recovery, seed):
-    roles = story(lines_at(framer_of(name, script, seed), seconds))
+    framer = framer_of(name, script, seed)
+    framer.sim.run(until=seconds)
+    roles = story(framer.story_since(1))  # in Events, a stop replaces the text of its note
     assert "crashed" in roles["fault"]
     assert detection in roles["detection"]
     assert recovery in roles.get("recovery", "")
@@ -119,17 +121,17 @@ DOUBLE_SPEND = "at 30s hashpower miner-1 51%\nat 30s double-spend miner-1 miner-
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
-    ("name", "seed", "script", "seconds", "kind", "words"),
+    ("name", "seed", "script", "seconds", "kind"),
     [
-        ("pow", 31, DOUBLE_SPEND, 120, "defrauded", "Double spend succeeded"),
-        ("auction", 21, "at 4s byzantine c-01 defaulter", 30, "barred", "m-1 bars c-01"),
+        ("pow", 31, DOUBLE_SPEND, 120, "defrauded"),
+        ("auction", 21, "at 4s byzantine c-01 defaulter", 30, "barred"),
     ],
 )
-def test_three_rows_keep_the_outcome_of_an_attack_until_the_next_fault(name, seed, script, seconds, kind, words):
+def test_three_rows_keep_the_outcome_of_an_attack_until_the_next_fault(name, seed, script, seconds, kind):
     framer = framer_of(name, script, seed)
     lines = lines_at(framer, seconds)
     [note] = [note for note in framer.sim.trace.notes if note.kind == kind]
     kept = [lines[position] for position in fold(lines, 3, 100)]
-    assert [line.time for line in kept if words in line.text] == [note.time]
+    assert [line.role for line in kept if line.note == note.serial] == ["outcome"]
     framer.sim.apply("loss 1%")
     assert "outcome" not in story(lines_at(framer, seconds + 1))
