@@ -31,7 +31,7 @@ def test_an_outage_costs_its_stall_and_the_work_up_to_the_repair():
     outage = "at 2s crash r1,r2; at 6s restart *"
     missing = done("pbft", 1, "", 6) - done("pbft", 1, outage, 6)
     so_far, at_repair, resumed = verdicts_of("pbft", 1, outage, 16)
-    assert (so_far["time"], so_far["text"]) == (5, "No request answered for 3 s")
+    assert (so_far["time"], so_far["text"]) == (5, "Slower: 9 fewer requests answered")
     assert (at_repair["time"], at_repair["text"]) == (6, "No request answered for 4 s")
     assert at_repair["effects"][1]["text"] == f"{missing} fewer requests answered"
     assert resumed["text"] == "Recovered after an outage of 4 s"
