@@ -63,12 +63,12 @@ def test_the_numbers_are_those_of_plain_runs_with_and_without_the_fault():
     done = []
     for commands in (script, []):
         sim = demo_with("gossip", 1, commands)
-        sim.run_to(15 * SECOND)
+        sim.run_to(10 * SECOND - 1)
         before = work_of(sim).done
         sim.run_to(25 * SECOND)
         done.append(work_of(sim).done - before)
     _, _, answer = ask("gossip", 1, script[0], 25)
-    assert f"Without it: {done[1]} updates received from t=15s to t=25s, instead of {done[0]}." in answer
+    assert f"Without it: {done[1]} updates received from t=10s to t=25s, instead of {done[0]}." in answer
 
 
 def test_a_repaired_fault_is_named_beside_an_active_one_and_an_innocent_one_is_not():

@@ -142,7 +142,7 @@ def test_w_explains_the_measure_of_the_verdict(script, seconds, form, reason, ca
 def test_w_gives_the_rule_by_which_a_run_works_normally():
     run = Run("pbft", 1, "at 3s leave primary")
     line = run.line(20)
-    assert "quorum" in answer(run, line) and search_for_harm(run.history, line, run.controls) is None
+    assert "can still get 3" in answer(run, line) and search_for_harm(run.history, line, run.controls) is None
 
 
 def test_w_explains_the_event_of_a_stop_or_else_the_present():
