@@ -96,7 +96,7 @@ async def test_the_key_of_the_status_line_acts_even_while_a_prompt_is_open():
 
 
 @pytest.mark.integration
-async def test_the_hints_of_the_timeline_and_a_caption():
+async def test_the_hints_of_the_timeline_and_the_offer():
     async with open_live_screen(size=(200, 40)) as (screen, pilot):
         forward(screen, 50)
         await press(pilot, "t")
@@ -104,9 +104,7 @@ async def test_the_hints_of_the_timeline_and_a_caption():
         assert 0 < screen.sim.events < 50
         await press(pilot, "escape")
         await click(pilot, r"(?<= )N \w")
-        assert "q Quit" not in screen_text(pilot.app)
-        await click(pilot, r"(?<=^ )\S")
-        assert "q Quit" in screen_text(pilot.app)
+        assert screen.sim.network.cuts and "q Quit" in screen_text(pilot.app)
 
 
 @pytest.mark.integration

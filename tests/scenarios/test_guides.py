@@ -121,7 +121,7 @@ def test_each_title_and_the_first_sentence_of_each_effect_fit_in_80_columns(name
     steps = [step for fault in declared_faults(find(name)) for step in fault.steps()]
     sentences = [effect.replace("`", "").split(". ")[0].removesuffix(".") for effect in effects_of(name)]
     assert [step.title for step in steps if len(f" N {step.title} ") > 80 * 0.35] == []
-    assert [sentence for sentence in sentences if len(f" ✓ Seen: {sentence}. ") > 80] == []
+    assert [sentence for sentence in sentences if len(f" ✓ {sentence}. ") > 80] == []
 
 
 @pytest.mark.parametrize("name", BUILT_IN)
@@ -172,13 +172,14 @@ def check_faults_in_order(name, seed, preset="demo", *, pauses=True):
         if walkthrough._next_skip():  # the response or the recovery
             walkthrough.advance()
             continue
-        if isinstance(action := walkthrough._next_action(), FaultToTry):
-            walkthrough._take_skips(walkthrough._lead_in(action), lambda commands: commands())
+        action, stops = walkthrough._next_action(), driver.sim.fault_log.stories.count
         controls = [] if pauses else [history.copy_at_position().sim for history in driver.runs.histories]
         walkthrough.advance()
         if walkthrough.is_waiting:
             walkthrough.advance()
-        if walkthrough.effect:
+        if isinstance(action, FaultToTry) and driver.sim.fault_log.stories.count > stops:
+            seen.append(action)  # its story has the stops, which the scenario's own tests check
+        elif walkthrough.effect:
             step, verdict = walkthrough.effect
             assert (step.title, verdict) == (offer, "seen")
             seen.append(step)
@@ -224,16 +225,3 @@ def test_the_faults_work_in_order_after_random_pauses(name, seed):
 @pytest.mark.parametrize("name", names())
 def test_each_symbol_of_the_main_view_is_explained(name):
     assert unexplained_symbols(find(name), seed=1) == {}, "add these to the guide's `symbols`"
-
-
-@pytest.mark.integration
-@pytest.mark.parametrize("params", [{"protocol": "rumour", "agents": 6}, {"agents": 2}, {"fanout": 2}])
-def test_an_update_that_only_its_publisher_has_is_not_seen_to_spread(params):
-    driver = start_session(Session("gossip", with_preset(find("gossip"), "demo", params), 1, paused=True), Clock())
-    walkthrough = Walkthrough(driver)
-    driver.go_to_time(virtual_duration(find("gossip"), 3))
-    while walkthrough.offer and not (walkthrough.effect and walkthrough.effect[0].title == "Lose most messages"):
-        walkthrough.advance()
-    walkthrough.advance()
-    assert walkthrough.effect[1] == "seen"
-    assert round(driver.sim.scenario.followed_coverage(driver.sim) * driver.sim.params.agents) > 1

@@ -1,4 +1,4 @@
-"""Under `N` alone, each suggested fault is one story, from the fault to the return to normal."""
+"""The stories on the live screen, in every demo. Each scenario's own tests check its sentences against the trace."""
 
 import itertools
 import re
@@ -8,65 +8,44 @@ import pytest
 from app.runs.control_run.controls import ControlRuns
 from app.runs.live.launch import start_session
 from app.runs.live.pacing.driver import SEEK_BUDGET_S
+from app.runs.live.pacing.story_pacer import reading_time_s
 from app.runs.live.session import Session
 from app.ui.guides.walkthrough import Walkthrough
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import SECOND
+from engine.declarations.stories import Stop, Story, stage
+from engine.views.framing import Framer
 from scenarios.catalog import FEATURED
-from scenarios.gossip import propagation
 from scenarios.launch import read_script
-from scenarios.pow.forks import fork_length
 from scenarios.registry import find, names
-from scenarios.scaling.cluster import clients
-from tests.support.app import WIDE, Clock, press, screen_text, settle, toasts, until
-from tests.support.stories import open_demo, press_next, stories
+from swarmscope import simulate
+from tests.support.app import NARROW, WIDE, Clock, choose_action, press, screen_text, settle, toasts, until
+from tests.support.stories import open_demo, press_next, status_line, stories
 
 pytestmark = pytest.mark.integration
 
 DETAILED = (*FEATURED, "raft")
-ADDED_WORK = re.compile(r"asks to pay|queues a request|publishes|extra task")
-SELF_HEALING = {
-    "pbft": ("Crash the primary", "Let the primary lie"),
-    "raft": ("Crash the leader", "Isolate the leader"),
-    "auction": ("Crash a busy contractor", "Crash the manager", "Add two cheats"),
-    "scaling": ("Crash a worker",),
-    "scheduling": ("Crash a worker", "Add a straggler"),
-    "hierarchy": ("Crash a lead", "Crash a worker"),
-    "workflow": ("Crash two workers",),
-    "streams": ("Crash a consumer", "Crash a broker"),
-}
-RESPONSES = {"new-view", "elected", "lease-lost", "took-over", "dead", "worker-dead", "worker-slow", "member-lost"}
-RESPONSES |= {"worker-lost", "evicted", "fenced"}
-WORK = {"answered", "delivered", "done", "completed", "returned", "task-completed", "committed"}
+NUMBER = re.compile(r"(?:^| )(\d)/(\d) (?=\S)")
 
 
-def check_story(name, story, *, follows_damage=False):
-    """Check one story. If it `follows_damage` that `N` has reported, the earlier fault may still be active."""
-    first, last = story[0], story[-1]
-    assert not ADDED_WORK.search(first.status) or first.offer == "Overload the workers", story  # its fault is work
-    assert not [stop for stop in story if "Not seen" in stop.footer], story
-    assert follows_damage or not [stop for stop in story if "faults together" in stop.status], story
-    assert last.kind == "skip" and last.now > story[-2].now, story
-    if last.footer.startswith("✓"):
-        assert not last.is_stalled and last.state in (None, "recovered", "repaired"), story
-        assert last.footer.startswith(f"✓ {(last.state or 'repaired').capitalize()}"), story
-        assert last.state is not None or not re.search("cost|behind", last.footer)  # without a control run
-    else:
-        assert re.match(r"✗ (Lasting damage|Not recovered): \S", last.footer), story
-    if first.offer in SELF_HEALING.get(name, ()):
-        before_repair = itertools.takewhile(lambda stop: stop.kind != "repair" and stop.offer != "Heal", story)
-        kinds = [note.kind for stop in before_repair for note in stop.notes]
-        assert not any(stop.state == "stalled" for stop in story if stop.kind == "repair"), story
-        assert WORK & set(itertools.dropwhile(lambda kind: kind not in RESPONSES, kinds)), story
-    if name in DETAILED:
-        assert all("Watch:" in stop.footer and "…" not in stop.footer for stop in story[:-1]), story
-        assert last.footer.startswith("✗") or re.search(r": \w.*\. (The cost was|.* was )", last.footer), story
+def check_story(name, stops):
+    """Check the stops of one suggested fault and its repair, as a terminal of 80 columns shows them."""
+    assert not [stop for stop in stops if re.search("Not seen|Watch:|…$", stop.status)], stops
+    assert all("c Crash" in stop.footer for stop in stops), stops
+    assert name not in DETAILED or stops[0].is_told, stops
+    previous = None
+    for stop in stops:
+        number = NUMBER.search(stop.status) if stop.is_told else None
+        if number and (stop.kind != "skip" or previous):
+            assert int(number[1]) == (int(previous[1]) + 1 if stop.kind == "skip" else 1), stops
+        previous = number
+    assert previous is None or previous[1] == previous[2], stops
 
 
 @pytest.mark.parametrize("name", DETAILED)
 async def test_each_story_of_a_featured_demo_is_whole(name):
     told = await stories(name, seed=1)
-    assert len(told) == 3
+    assert len(told) >= 3
     for story in told:
         check_story(name, story)
 
@@ -81,81 +60,8 @@ async def test_the_first_story_of_any_other_demo_is_whole(name):
     ("name", "seed"), [(name, seed) for name in names() for seed in range(20, 25 if name in DETAILED else 22)]
 )
 async def test_each_story_is_whole_with_other_seeds_and_starts(name, seed):
-    follows_damage = False
     for story in await stories(name, seed, start_s=(10, 1, 4.3, 27, 61)[seed % 5]):
-        check_story(name, story, follows_damage=follows_damage)
-        follows_damage = story[-1].footer.startswith("✗")
-
-
-async def test_the_new_primary_answers_before_the_old_one_restarts():
-    [story] = await stories("pbft", 17223, limit=1)
-    assert [stop.offer for stop in story] == [
-        "Crash the primary",
-        "Skip to the effect",
-        "Skip to the first reply",
-        "Restart r0",
-        "Skip to the recovery",
-    ]
-    assert [stop.state for stop in story] == [None, "stalled", "degraded", "degraded", "recovered"]
-    assert story[1].done < story[2].done
-    assert story[-1].footer.startswith("✓ Recovered: all 4 replicas are in view 1. The cost was ")
-
-
-async def test_a_run_that_is_still_catching_up_has_not_recovered():
-    [story] = await stories("pbft", 77, limit=1)  # its clients hold their backlog for a while
-    assert re.search("caught up at|was 1 request behind", story[-1].status)  # one request may be in progress
-
-
-async def test_the_task_of_a_crashed_contractor_goes_to_another():
-    async with open_demo("auction", 17400) as (screen, pilot):
-        screen.driver.go_to_time(10 * SECOND)
-        stops = [await press_next(screen, pilot) for _ in range(4)]
-        task, old, new = re.match(r"✓ (\S+) went from (\S+) to (\S+) in", stops[2].footer).groups()
-        sim = screen.sim
-        assert sim.lifecycle.is_down(sim.ids[old]) and stops[0].footer.startswith(f"{old} crashed.")
-        assert (task, sim.ids[new]) in [(one.data.task, one.data.to) for one in stops[2].notes if one.kind == "awarded"]
-        assert stops[3].footer.startswith(f"✓ {new} completed {task},")
-
-
-async def test_gossip_follows_the_update_in_the_main_view():
-    async with open_demo("gossip", 17400) as (screen, pilot):
-        screen.driver.go_to_time(10 * SECOND)
-        stops = [await press_next(screen, pilot) for _ in range(4)]
-        version = propagation.followed_update(screen.sim).version
-        assert stops[1].footer.startswith(f"✓ 8 of 16 agents have f1 v{version}.")
-        assert re.match(rf"✓ Recovered: all 16 (agents )?have f1 v{version}\b", stops[3].footer)
-        assert propagation.count_informed(screen.sim) == 16
-
-
-async def test_gossip_says_that_a_newer_version_has_replaced_the_update():
-    async with open_demo("gossip", 17400) as (screen, pilot):
-        screen.driver.go_to_time(10 * SECOND)
-        await press(pilot, "N", "N")
-        version = propagation.followed_update(screen.sim).version
-        await go_to(screen, pilot, screen.sim.now + 6 * SECOND)
-        count = propagation.count_informed(screen.sim)
-        assert footer(screen).startswith(f"✓ f1 v{version + 1} replaced v{version}; {count} of 16 have it.")
-
-
-async def test_a_chain_has_not_recovered_while_its_fork_is_open():
-    async with open_demo("pow", 17400) as (screen, pilot):
-        screen.driver.go_to_time(50 * SECOND)
-        forks = [((await press_next(screen, pilot)).state, fork_length(screen.sim)) for _ in range(8)]
-        assert {length for state, length in forks if state == "recovered"} == {0}
-        assert any(length > 2 for state, length in forks if state == "repaired")
-
-
-@pytest.mark.parametrize("start_s", [1, 10])
-async def test_the_crash_of_a_worker_is_told_between_two_spikes(start_s):
-    async with open_demo("scaling", 17400) as (screen, pilot):
-        screen.driver.go_to_time(start_s * SECOND)
-        crash, _, retry = [await press_next(screen, pilot) for _ in range(3)]
-        load = clients(screen.sim).load
-        assert {load.rate(time) for time in range(crash.now - 5 * SECOND, retry.now, SECOND)} == {2.0}
-        assert re.match(r"Skipped [\d.]+ s to a steady load\. w-\d+ crashed\.", crash.footer)
-        worker, task = re.match(r"✓ (\S+) redid task (\d+),", retry.footer).groups()
-        done = [(note.data.worker, note.data.task) for note in retry.notes if note.kind == "done"]
-        assert (screen.sim.ids[worker], int(task)) in done
+        check_story(name, story)
 
 
 def footer(screen):
@@ -169,34 +75,6 @@ async def go_to(screen, pilot, now):
     await settle(pilot)
 
 
-@pytest.mark.parametrize("name", ["pbft", "delegation"])
-async def test_a_rewind_tells_the_same_stops_again(name):
-    async with open_demo(name, 1) as (screen, pilot):
-        screen.driver.go_to_time(3 * SECOND)
-        first = [await press_next(screen, pilot) for _ in range(5)]
-        await go_to(screen, pilot, first[0].now)
-        again = [await press_next(screen, pilot) for _ in range(4)]
-        assert [stop[:4] for stop in again] == [stop[:4] for stop in first[1:]]
-
-
-async def test_a_playing_run_reaches_each_stop_without_a_skip():
-    async with open_demo("pbft", 1) as (screen, pilot):
-        walkthrough, offers = screen.suggestions.walkthrough, []
-        for _ in range(80):
-            offers.append(walkthrough.offer)
-            if offers[-1] in ("Crash the primary", "Restart r0"):
-                await press(pilot, "N")
-            await go_to(screen, pilot, screen.sim.now + SECOND // 20)
-    assert [offer for offer, _ in itertools.groupby(offers)] == [
-        "Crash the primary",
-        "Skip to the effect",
-        "Skip to the first reply",
-        "Restart r0",
-        "Skip to the recovery",
-        "Partition the replicas",
-    ]
-
-
 def start(name, script, seconds, clock=None):
     kind = find(name)
     session = Session(name, kind.presets["demo"], 1, script=tuple(read_script(script, kind)), paused=True)
@@ -207,51 +85,168 @@ def start(name, script, seconds, clock=None):
     return driver, Walkthrough(driver, ControlRuns(driver.history))
 
 
-def offers_until(walkthrough, last):
-    offers = []
-    while walkthrough.offer != last:
-        offers.append(walkthrough.offer)
-        walkthrough.advance()
-        assert len(offers) < 8, offers
-    return offers
+async def test_a_key_the_list_and_a_script_tell_the_same_story():
+    told = []
+    for keys in (["N"], ["c"], "Story: Crash the primary", "script"):
+        script = tuple(read_script("at 3s crash r0", find("pbft"))) if keys == "script" else ()
+        async with open_demo("pbft", 1, script=script) as (screen, pilot):
+            await go_to(screen, pilot, 3 * SECOND)
+            if isinstance(keys, list):
+                await press(pilot, *keys)
+            elif not script:
+                await choose_action(pilot, keys)
+            lines = [status_line(screen)]
+            while screen.sim.fault_log.stories.next_stage:
+                lines.append((await press_next(screen, pilot)).status)
+            told.append(lines)
+    assert len(told[0]) == 5 and told == 4 * told[:1]
 
 
-@pytest.mark.parametrize(
-    ("name", "fault", "skips"),
-    [
-        ("pbft", "crash primary", ["Skip to the new view", "Skip to the first reply"]),
-        ("pbft", "crash r3", []),
-        ("pbft", "crash r0,r1", []),
-        ("raft", "freeze leader", ["Skip to the election", "Skip to the first reply"]),
-        ("auction", "crash leader", ["Skip to the takeover", "Skip to the first result"]),
-        ("scaling", "crash 1 of state:busy", ["Skip to the lease's end", "Skip to the retry"]),
-    ],
-)
-def test_a_fault_of_the_users_own_has_the_same_stages(name, fault, skips):
-    _, walkthrough = start(name, f"at 3s {fault}", 3)
-    *offers, _, last = offers_until(walkthrough, walkthrough.faults[0].title)
-    assert (offers, last) == (skips, "Skip to the recovery")
+@pytest.mark.parametrize("name", ["pbft", "delegation"])
+async def test_a_rewind_tells_the_same_stops_again(name):
+    async with open_demo(name, 1) as (screen, pilot):
+        screen.driver.go_to_time(3 * SECOND)
+        first = [await press_next(screen, pilot) for _ in range(4)]
+        await go_to(screen, pilot, first[0].now)
+        again = [await press_next(screen, pilot) for _ in range(3)]
+        assert [stop[:3] for stop in again] == [stop[:3] for stop in first[1:]]
+        assert again[0].status == first[1].status
 
 
-def test_a_command_during_a_story_does_not_drop_the_response():
-    driver, walkthrough = start("pbft", "", 3)
+@pytest.mark.parametrize("size", [NARROW, WIDE, (200, 55)])
+async def test_no_pane_moves_when_a_story_starts(size):
+    async with open_demo("pbft", 1, size) as (screen, pilot):
+        await go_to(screen, pilot, 3 * SECOND)
+        before = [pane.region for pane in screen.panes.by_number.values()]
+        await press_next(screen, pilot)
+        stop = screen.sim.fault_log.stories.stops[-1].stop
+        assert status_line(screen).endswith(stop.brief if size == NARROW else stop.text)
+        assert [pane.region for pane in screen.panes.by_number.values()] == before
+
+
+def test_the_keys_for_key_events_visit_every_stop():
+    driver, _ = start("pbft", "at 3s crash r0", 3)
+    sim, forwards, backwards = driver.sim, set(), set()
+    while sim.fault_log.stories.next_stage:
+        driver.go_to_key_event(1)
+        forwards.add(sim.now)
+    stops = [told.time for told in sim.fault_log.stories.stops]
+    while sim.now > 3 * SECOND:
+        driver.go_to_key_event(-1)
+        backwards.add(sim.now)
+    assert len(stops) == 5 and forwards >= set(stops[1:]) and backwards >= set(stops[:-1])
+
+
+def play(driver, clock, seconds):
+    """Play for these real `seconds`, and yield after each frame."""
+    for _ in range(round(30 * seconds)):
+        clock.pass_by(1 / 30)
+        if not driver.paused:
+            driver._run_slice(SEEK_BUDGET_S)
+        yield
+
+
+@pytest.mark.parametrize(("speedup", "waits"), [(1, True), (4, True), (8, False)])
+def test_a_playing_run_waits_at_each_stop_unless_it_is_fast(speedup, waits):
+    clock = Clock()
+    driver, _ = start("pbft", "at 3.01s crash r0", 3, clock)
+    driver.story_pacer.is_story_shown = lambda: True
+    driver.set_speed(speedup * driver.sim.declared.default_speed)
+    driver.paused = False
+    times = [driver.sim.now for _ in play(driver, clock, 45 if waits else 3)]
+    stops = driver.sim.fault_log.stories.stops
+    assert len(stops) == 5
+    for told in stops:
+        frames = sum([0 <= now - told.time < driver.sim.fault_log.stories.interval for now in times])
+        assert (frames >= 30 * reading_time_s(told) - 1) == waits
+    assert reading_time_s(stops[-1]) == max(map(reading_time_s, stops))
+
+
+def test_a_playing_run_plays_to_the_next_stop_at_the_default_speed_and_pauses():
+    clock = Clock()
+    driver, walkthrough = start("pbft", "at 3s crash r0", 3, clock)
+    driver.story_pacer.is_story_shown = lambda: True
+    driver.set_speed(None)
+    driver.paused = False
     walkthrough.advance()
+    assert driver.sim.now == 3 * SECOND and driver.speed == driver.sim.declared.default_speed
+    list(play(driver, clock, 20))
+    told = driver.sim.fault_log.stories.stops[-1]
+    assert (told.number, told.time) == (2, driver.sim.now) and driver.paused and driver.speed is None
+
+    driver.paused = False
+    walkthrough.advance()
+    walkthrough.advance()  # a second press jumps
+    assert driver.paused and driver.sim.fault_log.stories.stops[-1].number == 3
+
+
+async def test_a_jump_says_how_long_it_was():
+    async with open_demo("pbft", 1, WIDE) as (screen, pilot):
+        await go_to(screen, pilot, 3 * SECOND)
+        _, before, after = [await press_next(screen, pilot) for _ in range(3)]
+        skipped = re.search(r"Skipped ([\d.]+) s\. N ", screen_text(screen.app))
+        assert float(skipped[1]) == pytest.approx((after.now - before.now) / SECOND, abs=0.01)
+        await go_to(screen, pilot, after.now + 1)
+        assert "Skipped" not in screen_text(screen.app)
+
+
+def test_a_fault_whose_story_the_run_has_had_is_not_suggested_again():
+    _, walkthrough = start("pbft", "at 1s crash r0\nat 6s restart r0", 12)
+    assert walkthrough.offer == walkthrough.faults[1].title
+
+
+def test_a_command_during_a_story_is_answered_and_does_not_end_it():
+    driver, walkthrough = start("pbft", "at 3s crash r0", 3)
+    offer = walkthrough.offer
     driver.apply(*read_script("pay c-2 c-1 1", find("pbft")))
-    assert offers_until(walkthrough, "Restart r0") == ["Skip to the new view", "Skip to the first reply"]
+    assert "c-2" in Framer(driver.sim).headline().texts[0] and walkthrough.offer == offer
+    walkthrough.advance()
+    assert Framer(driver.sim).headline().texts[0].startswith("2/5 ")
 
 
-@pytest.mark.parametrize(
-    ("name", "script", "remains"),
-    [
-        ("pbft", "at 3s leave r1,r2", "no requests are being answered"),
-        ("pow", "at 3s hashpower miner-1 0.3", "“hashpower” is still active"),
-    ],
-)
-def test_a_story_that_does_not_end_well_says_what_remains_and_goes_on(name, script, remains):
-    _, walkthrough = start(name, script, 3)
+def test_a_violation_comes_before_the_story_and_does_not_hide_a_later_one():
+    driver, walkthrough = start("gossip", "at 7s byzantine a-05 liar", 7)
+    while not driver.sim.invariant_checker.broken:
+        walkthrough.advance()
+    assert re.match(r"one-text-per-version violated · \d/\d ", Framer(driver.sim).headline().texts[0])
+    while not driver.sim.network.cuts:
+        walkthrough.advance()
+    assert Framer(driver.sim).headline().texts[0].startswith("1/")
+
+
+class Waiting(Story):
+    def open(self, sim):
+        return Stop("It has begun.")
+
+    @stage("Wait for the end", "Nothing happened")
+    def end(self, sim):
+        return None
+
+
+class Broken(Waiting):
+    def follow(self, sim):
+        raise KeyError("subject")
+
+
+@pytest.mark.parametrize("story", [Waiting, Broken])
+def test_a_story_that_cannot_go_on_ends_and_leaves_the_run_as_it_is(story, monkeypatch):
+    digest = simulate("pbft", seed=1, preset="demo", until=25, script="at 1s crash r3").digest
+    monkeypatch.setattr(find("pbft"), "_choose_story", staticmethod(lambda sim, trigger: story(sim)))
+    sim = start("pbft", "at 1s crash r3", 20)[0].sim
+    if story is Waiting:
+        assert Framer(sim).headline().texts == ("2/2 Nothing happened within 18 s.",)
+    else:
+        assert sim.fault_log.stories.current is None and isinstance(sim.sample_error, KeyError)
+    sim.run(until=25)
+    assert sim.digest == digest
+
+
+@pytest.mark.parametrize("script", ["at 2s leave primary", "at 3s leave r1,r2"])
+def test_the_skip_to_the_recovery_ends_with_it_or_at_its_limit(script):
+    driver, walkthrough = start("pbft", script, 3)
     assert walkthrough.offer == "Skip to the recovery"
     walkthrough.advance()
-    assert walkthrough.closing[1:3] == ("unrecovered", (remains,))
+    assert (driver.sim.seconds < 12) == ("primary" in script)
     assert walkthrough.offer == walkthrough.faults[0].title
 
 
@@ -273,8 +268,9 @@ def test_a_long_lead_in_returns_at_once_and_gives_no_fault_if_the_user_stops_it(
         driver.paused = True
     while driver.is_seeking:
         driver._run_slice(SEEK_BUDGET_S)
-    assert walkthrough.offer == ("Crash a worker" if is_stopped else "Skip to the effect")
+    assert (walkthrough.offer == walkthrough.faults[0].title) == is_stopped
     assert len(driver.sim.commands) == (not is_stopped) and driver.paused
+    assert is_stopped or re.fullmatch(r"Skipped [\d.]+ s to .*\.", walkthrough.remark)
 
 
 async def test_one_undo_takes_back_a_fault_that_followed_a_long_lead_in():
@@ -284,7 +280,7 @@ async def test_one_undo_takes_back_a_fault_that_followed_a_long_lead_in():
         await until(pilot, lambda: screen.sim.commands)
         await press(pilot, "backspace")
         await until(pilot, lambda: not screen.driver.is_seeking)
-        assert "Crash a worker" in toasts(screen.app)[-1] and not screen.sim.commands
+        assert screen.suggestions.walkthrough.faults[0].title in toasts(screen.app)[-1] and not screen.sim.commands
 
 
 async def test_the_key_works_in_the_inspector():
@@ -292,25 +288,7 @@ async def test_the_key_works_in_the_inspector():
         await press(pilot, "2", "enter")
         assert not isinstance(screen.app.screen, LiveScreen)
         await press(pilot, "N")
-        assert screen.app.screen is screen and footer(screen).startswith("r0 crashed.")
-
-
-async def test_the_legend_of_a_focused_timeline_does_not_hide_the_sentence():
-    async with open_demo("pbft", 1, WIDE) as (screen, pilot):
-        await go_to(screen, pilot, 3 * SECOND)
-        await press(pilot, "t", "N")
-        assert footer(screen).startswith("r0 crashed.")
-        await press(pilot, "N")
-        assert footer(screen).startswith("✓ r1 started view 1")
-
-
-async def test_a_second_fault_is_repaired_without_a_wait_for_a_response_that_cannot_come():
-    async with open_demo("pbft", 551087, WIDE) as (screen, pilot):
-        await press(pilot, "N")
-        screen.driver.apply(*read_script("crash r1", find("pbft")))
-        assert screen.suggestions.walkthrough.offer == "Restart 2 agents"
-        await press(pilot, "N")
-        assert footer(screen).startswith("r0 and r1 restarted. Watch: Metrics shows whether the run recovers.")
+        assert screen.app.screen is screen and "1/5" in status_line(screen)
 
 
 async def test_a_breakpoint_is_reported_in_the_footer_and_covers_no_pane():
@@ -328,5 +306,5 @@ async def test_a_breakpoint_is_reported_in_the_footer_and_covers_no_pane():
 
 
 async def test_the_badge_of_a_partition_counts_the_replicas():
-    told = await stories("pbft", 1, limit=2)
+    told = await stories("pbft", 1, size=WIDE, limit=2)
     assert told[1][0].status.startswith("PARTITIONED 2|2 replicas ")

@@ -82,13 +82,18 @@ def start_walkthrough(name, change, script="", seed=SEED):
 
 
 def take_every_offer(walkthrough):
-    """Return the verdict on each step by its effect."""
-    verdicts = {}
+    """Return the verdict on each step by its effect. That of a story is `seen`, unless a stop did not come in time."""
+    verdicts, sim = {}, walkthrough._driver.sim
     while walkthrough.offer:
+        awaited = sim.fault_log.stories.next_stage
         walkthrough.advance()
+        assert sim.sample_error is None
         if walkthrough.effect:
             step, verdict = walkthrough.effect
             verdicts[step.effect] = verdict
+        elif walkthrough.turn and walkthrough.turn.step:
+            is_missed = awaited and sim.fault_log.stories.stops[-1].is_missed
+            verdicts[walkthrough.turn.step.effect] = "missed" if is_missed else "seen"
     return verdicts
 
 

@@ -72,7 +72,11 @@ class Demo:
 
     def headline(self):
         own, snapshot = self.framer.frame(("headline",), self.inputs).headline, self.snapshot()
-        return with_verdict(own, self.controls.sim, snapshot, None) if self.controls and self.sim.fault_log.periods else own
+        return (
+            with_verdict(own, self.controls.sim, snapshot, None)
+            if self.controls and self.sim.fault_log.periods
+            else own
+        )
 
     def status(self):
         return self.headline().texts[0]

@@ -5,12 +5,11 @@ from typing import NamedTuple
 from app.ui.guides.effects import virtual_duration
 from app.ui.guides.repairs import Repair
 from engine.base.viewdata.guide import FaultToTry
-from engine.declarations.work import work_of
 from engine.runtime.liveness.stalls import stall_of
 from scenarios.registry import find
 from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, until
 
-MAX_PRESSES = 60
+MAX_PRESSES = 80
 
 
 class Stop(NamedTuple):
@@ -19,12 +18,17 @@ class Stop(NamedTuple):
     kind: str
     offer: str
     now: int
-    footer: str
     status: str
+    footer: str
     state: str | None
     is_stalled: bool
-    done: int
-    notes: list
+    is_told: bool  # whether the run tells a story of its own
+
+
+def status_line(screen):
+    """Return the words in the rows of the status line."""
+    region = screen.panes.status_line.region
+    return " ".join(" ".join(screen_text(screen.app).splitlines()[region.y : region.bottom]).split())
 
 
 def _kind_of_offer(walkthrough):
@@ -40,25 +44,24 @@ def _kind_of_offer(walkthrough):
 async def press_next(screen, pilot):
     """Press `N`, wait for its skip and the control run, and return the stop."""
     walkthrough, sim = screen.suggestions.walkthrough, screen.driver.sim
-    kind, offer, serial = _kind_of_offer(walkthrough), walkthrough.offer, sim.trace.notes.total
+    kind, offer = _kind_of_offer(walkthrough), walkthrough.offer
     screen.driver.history.take_checkpoint()  # the manual clock never makes one due, and control runs start from one
     await press(pilot, "N")
     await until(pilot, lambda: not screen.driver.is_seeking)
     screen.control.finish()
     screen.draw(everything=True)
     await settle(pilot)
-    lines, controls, work = screen_text(screen.app).splitlines(), screen.control.controls, work_of(sim)
+    lines, controls = screen_text(screen.app).splitlines(), screen.control.controls
     snapshot = controls.snapshot(controls.compared[-1]) if controls and sim.fault_log.periods else None
     return Stop(
         kind,
         offer,
         sim.now,
-        lines[-1].strip().split("  ")[0],
-        " ".join(lines[1].split()),
+        status_line(screen),
+        lines[-1].strip(),
         snapshot and snapshot.state,
         any(stall_of(history.sim) for history in screen.driver.runs.histories),
-        work.done if work else 0,
-        list(sim.trace.notes.after_serial(serial, unless=lambda _: False)),
+        sim.fault_log.stories.current is not None,
     )
 
 

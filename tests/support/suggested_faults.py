@@ -142,8 +142,8 @@ def follow_suggestions(name, seed, score, *, with_innocent):
                 number += 1
                 demo.add_innocent(INNOCENT[number % len(INNOCENT)])
                 demo.wait(1)
-            guide._take_skips(guide._run_step(action, ""), lambda commands: commands())
-            while guide.is_waiting:
+            guide.advance()
+            while guide.is_waiting or demo.sim.fault_log.stories.next_stage:
                 guide.advance()
         demo.ask(score)
 

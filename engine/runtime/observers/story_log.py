@@ -30,6 +30,7 @@ class ToldStop(NamedTuple):
     event: int
     number: int
     total: int
+    is_missed: bool = False  # whether it only says that the awaited stop did not come in time
 
     @property
     def is_last(self) -> bool:
@@ -133,11 +134,11 @@ class StoryLog:
         story.follow(sim)
         self._schedule(intervals=1)
         stop, waited = stage.find(story, sim), sim.now + 1 - self.stops[-1].time
-        if stop is None and waited >= story.patience(sim):
-            missed = stage.missed.format_map(vars(story))
-            stop = Stop(f"{missed} within {format_span(waited)}.", tone="warn", is_ending=True)
         if stop is not None:
             self._tell(story, stop, sim.now + 1)
+        elif waited >= story.patience(sim):
+            missed = f"{stage.missed.format_map(vars(story))} within {format_span(waited)}."
+            self._tell(story, Stop(missed, tone="warn", is_ending=True), sim.now + 1, is_missed=True)
 
     def _schedule(self, intervals: int) -> None:
         """Set the next test to 1 µs before the time of its stop.
@@ -154,10 +155,10 @@ class StoryLog:
                 heard.append(note)
         self._serial = notes.total
 
-    def _tell(self, story: Story, stop: Stop, time: int) -> None:
+    def _tell(self, story: Story, stop: Stop, time: int, *, is_missed: bool = False) -> None:
         story.stops += 1
         total = story.stops if stop.is_ending else max(story.stops, 1 + len(story.stages()))
-        self.stops = [*self.stops, ToldStop(stop, time, self._sim.events, story.stops, total)][-MAX_STOPS:]
+        self.stops = [*self.stops, ToldStop(stop, time, self._sim.events, story.stops, total, is_missed)][-MAX_STOPS:]
         self.count += 1
         if story.stops == total:
             story.is_over, self.next_time = True, NEVER
