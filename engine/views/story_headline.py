@@ -26,7 +26,8 @@ def story_headline(sim: Simulation) -> StoryHeadline | None:
     stop = story.restate(sim) or told.stop
     label = f"{told.number}/{told.total}" if told.total > 1 else ""
     texts = [f"{label} {text}".lstrip() for text in (stop.text, stop.brief) if text]
-    return StoryHeadline(tuple(texts), stop.tone, TOLD, index=stop.note.index if stop.note else 0, label=label)
+    index = stop.note.index if stop.note else 0
+    return StoryHeadline(tuple(texts), stop.tone, TOLD, index=index, label=label, is_numbered=told.total > 1)
 
 
 def with_story(sim: Simulation, headline: Headline) -> Headline:

@@ -86,15 +86,16 @@ def start(name, script, seconds, clock=None):
 
 
 async def test_a_key_the_list_and_a_script_tell_the_same_story():
-    told = []
+    told, time = [], 3 * SECOND
     for keys in (["N"], ["c"], "Story: Crash the primary", "script"):
-        script = tuple(read_script("at 3s crash r0", find("pbft"))) if keys == "script" else ()
+        script = tuple(read_script(f"at {time}us crash r0", find("pbft"))) if keys == "script" else ()
         async with open_demo("pbft", 1, script=script) as (screen, pilot):
-            await go_to(screen, pilot, 3 * SECOND)
+            await go_to(screen, pilot, time)
             if isinstance(keys, list):
                 await press(pilot, *keys)
             elif not script:
                 await choose_action(pilot, keys)
+            time = screen.sim.now  # `N` waits for a moment between two requests
             lines = [status_line(screen)]
             while screen.sim.fault_log.stories.next_stage:
                 lines.append((await press_next(screen, pilot)).status)
@@ -242,7 +243,8 @@ def test_a_story_that_cannot_go_on_ends_and_leaves_the_run_as_it_is(story, monke
 
 
 @pytest.mark.parametrize("script", ["at 2s leave primary", "at 3s leave r1,r2"])
-def test_the_skip_to_the_recovery_ends_with_it_or_at_its_limit(script):
+def test_the_skip_to_the_recovery_ends_with_it_or_at_its_limit(script, monkeypatch):
+    monkeypatch.delattr(find("pbft"), "_choose_story")
     driver, walkthrough = start("pbft", script, 3)
     assert walkthrough.offer == "Skip to the recovery"
     walkthrough.advance()

@@ -9,6 +9,7 @@ from engine.base.viewdata.story_lines import StoryHeadline
 from widgets.kit.text import Line, cells, clean, clip_lines, line_cells, wrap
 from widgets.status.faults import badges_with_countdown, fault_badges
 
+MIN_CELLS_FOR_BADGES = 100
 GAP = 1  # cells before the number, and after the sentence
 
 
@@ -23,6 +24,8 @@ def compose_story(
     texts = [clean(text).removeprefix(label) for text in stop.texts]
     timed, named = badges_with_countdown(faults, width // 3), fault_badges(faults, width // 3, with_names=True)
     forms = [(text, badges) for text in texts for badges in (timed or named, fault_badges(faults, width // 5))]
+    if stop.is_numbered and rows * width < MIN_CELLS_FOR_BADGES:  # or they would come and go from stop to stop
+        forms = [(text, []) for text in texts]
     for text, badges in (*forms, (texts[-1], [])):
         indent = line_cells(badges) + GAP + cells(label)
         wrapped = wrap(text, width - indent - GAP)

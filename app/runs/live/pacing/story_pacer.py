@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from app.runs.rewinding.history import History
+from engine.base.duration import NEVER
 from engine.runtime.observers.story_log import ToldStop
 
 CHARACTERS_PER_S = 40
@@ -54,9 +55,11 @@ class StoryPacer:
 
     def _start_waiting(self) -> None:
         """Wait at the latest stop, if the run has only just reached it."""
-        stories = self._stories
+        stories, sim = self._stories, self._history.sim
         self.stop_waiting()
-        if stories.latest is not None and self._history.sim.now - stories.stops[-1].time <= stories.interval:
+        if stories.latest is not None and sim.now - stories.stops[-1].time <= stories.interval:
+            if sim.now < stories.stops[-1].time:  # a stop is found 1 µs before its time
+                self._advance(stories.stops[-1].time, NEVER)
             self._waits_until = self._history.clock() + reading_time_s(stories.stops[-1])
 
 
