@@ -244,7 +244,7 @@ class Scaled(Note):
 
 
 class Grows(Scaled):
-    event_text = "{before} → {wanted} workers: {why}. {who} scales up."
+    event_text = "{before} → {wanted}: {why}. {who} scales up."
     key_event = "↑ {who} scales up: {before} → {wanted}"
     tone = "accent"
 
@@ -252,7 +252,7 @@ class Grows(Scaled):
 
 
 class Shrinks(Scaled):
-    event_text = "{before} → {wanted} workers: {why}. {who} scales down."
+    event_text = "{before} → {wanted}: {why}. {who} scales down."
     key_event = "↓ {who} scales down: {before} → {wanted}"
 
     display = NoteDisplay(label="scale-down")

@@ -1,5 +1,7 @@
 """The stops of a story in Events, and the lines for a group of agents."""
 
+import re
+
 import pytest
 
 from engine.base.viewdata.story_lines import CHANGE_ROLES, brief_text, folded_text, is_stop
@@ -8,6 +10,7 @@ from engine.views.framing import Framer
 from tests.support.demos import recorded_demo
 from tests.support.told_stories import press_through, start_demo
 from widgets.event_folding import fold
+from widgets.kit.text import clip_lines, wrap
 
 WIDTH = 105  # of a sentence in a terminal of 120 columns
 FEATURED = ("gossip", "auction", "pow", "pbft", "scaling", "raft")
@@ -92,3 +95,11 @@ def test_the_status_line_names_the_agents_of_a_command(name, commands, answer):
     for command in commands:
         framer.sim.apply(command)
     assert framer.command_headline().texts[0].startswith(answer)
+
+
+@pytest.mark.integration
+def test_one_row_of_a_narrow_pane_has_the_autoscalers_arithmetic():
+    framer = framer_of("scaling", seed=18808)
+    decision = next(line for line in lines_at(framer, 5) if "scales up" in line.text)
+    [row] = clip_lines(wrap(decision.text, 59), 1, 59)  # beside Metrics in a terminal of 120 columns
+    assert re.match(r"3 → 4: reported utilization \d+% × 3 workers ÷ target 70%", row)

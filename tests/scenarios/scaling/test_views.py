@@ -357,7 +357,7 @@ def test_events_give_the_reason() -> None:
     sim = run(40, "at 5s kill 1\nat 20s spike x2 for 5s\nat 22s policy queue-length\nat 25s join 1 worker")
     text = event_text(sim)
     for words in (
-        "3 → 4 workers: reported utilization",
+        "3 → 4: reported utilization",
         "The coordinator suspects w-",
         "dead: its lease expired",
         "The clients send 2 times as many tasks for 5s",
