@@ -38,6 +38,11 @@ def slow_delay(params: PbftParams) -> int:
     return int(params.timeout_us * SLOW_TIMEOUT_SHARE)
 
 
+def report_conflict(agent: Agent, to: int, message: Any) -> None:
+    """Tell the engine that `message` is a second version. Its signatures are genuine, so it is not a forgery."""
+    world_of(agent).lifecycle.record_lie(agent.id, to, message, "altered")
+
+
 def is_current_pre_prepare(replica: Replica, message: Any) -> bool:
     """Return whether `message` is a valid pre-prepare for the replica's view."""
     return (
@@ -137,7 +142,7 @@ class Equivocator(Misbehaviour):
             if colluder != agent.id:
                 for version in versions:
                     self.send(agent, version, colluder)
-        report_forgery(agent, agent.others[-1], versions[-1])
+        report_conflict(agent, agent.others[-1], versions[-1])
         agent.ctx.note(notes.Equivocates(message.seq, message.view, self.seen < message.view))
         self.seen = message.view
         return versions
@@ -297,7 +302,7 @@ class TwoFaced(Misbehaviour):
         for replica in range(agent.n):
             self.say(agent, replica, conflicting if replica % 2 else message)
             if replica % 2:
-                report_forgery(agent, replica, conflicting)
+                report_conflict(agent, replica, conflicting)
         return None
 
 

@@ -25,7 +25,7 @@ CRASH = Experiment(
             goal="the normal case",
             text=(
                 "The primary r0 ♛ gives each request a sequence number (seq). The replicas vote ■ twice, prepare and "
-                "commit, then execute it ✓."
+                "commit, then execute it."
             ),
             when="answered 4 times",
             seen=(
@@ -357,7 +357,7 @@ SLOW_PRIMARY = Experiment(
         ),
         Step(
             goal="five more replies",
-            text="Watch the latency. Each ! marks a client that has waited for one second.",
+            text="Watch the latency. The time below REQUEST is how long r0 holds the request.",
             when="answered 5 times",
             seen=(
                 "Replies take about {commit_latency_p95}, and r0 is still primary. It is never late enough to cause a "

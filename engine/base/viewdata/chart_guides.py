@@ -58,6 +58,23 @@ BLOCK_TREE = ChartGuide(
         "╮ │ ╯": "the rows of one side, with its letter",
     },
 )
+PHASE_DIAGRAM = ChartGuide(
+    "Phase diagram",
+    "Each agent has a lane, and each phase has a column with the messages of one request. Below its name is the rule "
+    "that completes the phase. Its time runs from its first message to the first message of the next phase.",
+    {
+        "●": "a message is sent",
+        "▶ ▷ ✕": "it is delivered, is still in flight, or is lost",
+        "■ □": "a vote or a reply that the agent has, or still needs",
+        "A B": "one of two requests that were given the same sequence number, or a vote for it",
+        "✗": "a false message",
+        "━ ╸ ─": "in a bar: the time left on a timer, and the time that has passed",
+        "═": "a partition separates the lanes above from those below",
+        "[#7]": "the sequence number of the request in the diagram",
+        "+#7 ?": "a batch that a replica has copied from others, or still lacks",
+        "♛": "the primary",
+    },
+)
 VOTE_MATRIX = ChartGuide(
     "Vote matrix",
     "Each replica has a row, with the votes that it holds in each phase. The matrix stays on the oldest sequence "

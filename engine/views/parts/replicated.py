@@ -185,7 +185,7 @@ def batch_lines(sim: Simulation, batch: Batch) -> Lines:
     lines: Lines = [
         (
             f"{sim.names[request.client]} request {request.timestamp}: "
-            f"transfer {request.transfer.amount} to {_payee(sim, request)}",
+            f"transfer {request.transfer.amount} to {payee_of(sim, request)}",
             "plain",
         )
         for request in batch[:SHOWN_TRANSFERS]
@@ -201,10 +201,10 @@ def summarize_requests(sim: Simulation, requests: Sequence[Request]) -> str:
     if len(requests) > 1:
         return plural(len(requests), "request")
     [request] = requests
-    return f"transfer {request.transfer.amount} from {sim.names[request.client]} to {_payee(sim, request)}"
+    return f"transfer {request.transfer.amount} from {sim.names[request.client]} to {payee_of(sim, request)}"
 
 
-def _payee(sim: Simulation, request: Request) -> str:
+def payee_of(sim: Simulation, request: Request) -> str:
     """Return the name of the agent that a request pays, or the start of the address if no agent owns it."""
     address = request.transfer.to
     return next((name for name in sim.names if account_of(sim.seed, name) == address), address[:8])

@@ -89,6 +89,10 @@ class CatchUp(RequestStory):
             f"{self.cause}. {self.name} is at seq {self.had}, and the others at seq {self.goal}.",
         )
 
+    def describe_missed(self) -> str:
+        """Return the sequence numbers that it missed, as in `seq 5 to 9`."""
+        return f"seq {self.goal}" if self.goal == self.had + 1 else f"seq {self.had + 1} to {self.goal}"
+
     def follow(self, sim: Simulation) -> None:
         for event in sim.trace.ring.after(self._read_events):
             message = event[MESSAGE] if event and event[KIND] == Kind.DELIVER else None
@@ -105,7 +109,7 @@ class CatchUp(RequestStory):
         transfers = [note for note in self.notes(notes.CatchesUp) if note.agent == self.replica]
         if transfers:
             return self._describe_transfer(sim, transfers[-1])
-        missed = f"seq {self.goal}" if self.goal == self.had + 1 else f"seq {self.had + 1} to {self.goal}"
+        missed = self.describe_missed()
         if all(entry.by_votes for entry in replica.chain if self.had < entry.block.seq <= self.goal):
             executed = f"{self.name} executed {missed} when the delayed votes arrived."
             return Stop(f"{executed} Each batch had its {sim.params.quorum} commits, as usual.", executed)

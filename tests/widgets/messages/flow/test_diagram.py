@@ -243,7 +243,7 @@ def test_a_lying_primary_is_named_only_if_messages_have_stopped():
     ("name", "script", "lies"),
     [
         ("pbft", "at 2s byzantine r3 liar", dict.fromkeys(["PREPARE", "COMMIT", "REPLY"], "altered by r3")),
-        ("pbft", "at 2s byzantine r0 equivocator", {"PRE-PREPARE from r0": "forged by r0"}),
+        ("pbft", "at 2s byzantine r0 equivocator", {"PRE-PREPARE from r0": "altered by r0"}),
         ("pbft", "at 2s byzantine r3 replayer", {}),
         ("pbft", "at 2s byzantine r3 silent", {}),
         ("pbft", "at 2s byzantine r3 liar; at 2.9s byzantine r3 honest", {}),

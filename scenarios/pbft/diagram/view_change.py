@@ -1,0 +1,111 @@
+"""The way from a request without a result to a new view: the resend, the timers, the votes and the new-view."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from engine.base.duration import NEVER, format_span
+from engine.base.viewdata.main_view.phase_diagram import LaneState, Phase
+from engine.protocols.replicated import Request
+from engine.simulation import Simulation
+from scenarios.pbft import cluster, notes, waiting
+from scenarios.pbft import messages as m
+from scenarios.pbft.client import request_timeout
+from scenarios.pbft.diagram.following import Followed
+from scenarios.pbft.diagram.traffic import Traffic, arrows, own
+from scenarios.pbft.replica import Replica
+
+TIMER_CELLS = 13  # a bar and the remaining time
+
+
+def target_view(sim: Simulation, started: int | None) -> int:
+    """Return the view that replicas are changing to. `started` is the latest one that the story has seen start."""
+    current = cluster.current_view(sim)
+    changing = [replica for replica in waiting.changing_replicas(sim) if replica.view > current]
+    if started is not None and len(changing) <= sim.params.f:
+        return started
+    return waiting.most_wanted_view(changing) if changing else current + 1
+
+
+def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> tuple[Phase, ...]:
+    """Return the columns of the change to `view`."""
+    params, heir = sim.params, cluster.primary_of(sim, view)
+    everyone = tuple(range(params.replicas))
+    honest = [one for one in cluster.replicas(sim) if one.mode == "honest" and sim.lifecycle.is_up(one.id)]
+    votes = own(traffic.of(m.ViewChange, lambda message: message.view == view))
+    new_views = own(traffic.of(m.NewView, lambda message: message.view == view))
+    end = new_views[0].time if new_views else NEVER
+    copies = traffic.of(Request, lambda message: (message.client, message.timestamp) == request.id)
+    copies = [one for one in copies if one.time < end]
+    resent = [one for one in copies if one.source == request.id.client and one.time > request.sent]
+    forwarded = [one for one in copies if one.source != request.id.client]
+    timeout = format_span(request_timeout(params))
+    return (
+        Phase(("REQUEST", "REQ"), arrows=arrows([one for one in copies if one.time == request.sent])),
+        Phase(("RESEND", "ALL"), rules=(f"after {timeout}", timeout), arrows=arrows(resent)),
+        Phase(("FORWARD",), rules=("to the primary", "to primary"), senders=everyone, arrows=arrows(forwarded)),
+        Phase(
+            ("TIMER",),
+            "warn",
+            ("until executed", ""),
+            states=tuple(_timers(sim, honest, view, votes[0].time if votes else sim.now)),
+            word_width=TIMER_CELLS,
+            is_wait=True,
+        ),
+        Phase(
+            ("VIEW-CHANGE",),
+            "warn",
+            (f"needs 2f+1 = {params.quorum} of {params.replicas}", f"needs {params.quorum}"),
+            everyone,
+            arrows(votes),
+            tuple(_votes(honest, view, heir)),
+            params.quorum,
+            len("quorum"),
+            end - votes[0].time if votes and votes[0].time <= end < NEVER else None,
+        ),
+        Phase(
+            ("NEW-VIEW", "NEW"),
+            "accent",
+            (f"{view} mod {params.replicas} → {sim.names[heir]}", f"from {sim.names[heir]}"),
+            arrows=arrows(new_views),
+            states=tuple(_new_view_states(honest, view, heir)),
+            word_width=TIMER_CELLS,
+        ),
+    )
+
+
+def _timers(sim: Simulation, replicas: list[Replica], view: int, first_vote: int) -> Iterator[LaneState]:
+    """Yield each replica's timer, or the reason for which it voted for `view`."""
+    reasons: dict[int, bool] = {}
+    for note in reversed(sim.trace.notes):
+        if note.time < first_vote:
+            break
+        if type(note.data) is notes.WantsView and note.data.view == view:
+            reasons[note.agent] = note.data.joins
+    for replica in replicas:
+        if reasons.get(replica.id):
+            yield LaneState(replica.id, "joined f+1", "→", "warn")
+        elif replica.id in reasons:
+            yield LaneState(replica.id, "timed out", "!", "warn")
+        elif replica.view < view and (timer := waiting.view_change_timer(replica)):
+            yield LaneState(replica.id, timer=timer)
+
+
+def _votes(replicas: list[Replica], view: int, heir: int) -> Iterator[LaneState]:
+    """Yield the view-changes that each replica holds. A replica discards them when it enters the view."""
+    for replica in replicas:
+        quorum = replica.params.quorum
+        has_started = replica.id == heir and cluster.last_active_view(replica) == view
+        held = quorum if has_started else min(quorum, cluster.held_view_changes(replica, view))
+        if held:
+            yield LaneState(replica.id, *(("quorum", "✓") if held == quorum else ("", "")), have=held)
+
+
+def _new_view_states(replicas: list[Replica], view: int, heir: int) -> Iterator[LaneState]:
+    for replica in replicas:
+        if cluster.last_active_view(replica) == view and replica.id == heir:
+            yield LaneState(replica.id, "new primary", "♛", "accent")
+        elif cluster.last_active_view(replica) == view:
+            yield LaneState(replica.id, f"in view {view}", "✓", "accent")
+        elif replica.view == view and (timer := waiting.view_change_timer(replica)):
+            yield LaneState(replica.id, timer=timer)

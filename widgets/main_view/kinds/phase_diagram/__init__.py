@@ -1,0 +1,1 @@
+"""A diagram that follows one request through the phases of a protocol."""
