@@ -47,8 +47,8 @@ def _is_known(span: FaultSpan) -> bool:
 
 
 def _choose_for_fault(sim: Simulation, trigger: Trigger) -> Story | None:
-    if liars := trigger.started_of(FaultKind.BYZANTINE):
-        return Lie(sim, [span.target for span in liars])
+    if attackers := trigger.started_of(FaultKind.BYZANTINE):
+        return Lie(sim, [span.target for span in attackers])
     kind: type[Partition | Crash | Loss]
     if trigger.started_of(FaultKind.PARTITION):
         kind, update = Partition, _find_update(sim, _is_confined)
@@ -61,8 +61,8 @@ def _choose_for_fault(sim: Simulation, trigger: Trigger) -> Story | None:
 
 def _choose_for_repair(sim: Simulation, trigger: Trigger) -> Story | None:
     live = live_ids(sim)
-    if liars := [span.target for span in trigger.ended_of(FaultKind.BYZANTINE) if span.target in live]:
-        return _choose_after_lies(sim, liars)
+    if attackers := [span.target for span in trigger.ended_of(FaultKind.BYZANTINE) if span.target in live]:
+        return _choose_after_lies(sim, attackers)
     update = _find_update(sim, _can_spread)
     if update is None and not _is_in_agreement(sim):
         return None
@@ -74,7 +74,7 @@ def _choose_for_repair(sim: Simulation, trigger: Trigger) -> Story | None:
     return LossEnded(sim, update) if is_for_all_links else None
 
 
-def _choose_after_lies(sim: Simulation, liars: list[int]) -> Story | None:
+def _choose_after_lies(sim: Simulation, attackers: list[int]) -> Story | None:
     """Follow the first version of f1 that has no false copy."""
     misled = holders_of_false_text(sim, PERIODIC_KEY)
     if not misled or sim.fault_log.spans.active(FaultKind.BYZANTINE):
@@ -84,7 +84,7 @@ def _choose_after_lies(sim: Simulation, liars: list[int]) -> Story | None:
         return update.version.key == PERIODIC_KEY and misled.isdisjoint(update.receipts) and _can_spread(sim, update)
 
     update = _find_update(sim, is_true)
-    return LieEnded(sim, update, liars, awaits_update=update is None and bool(sim.params.update_interval))
+    return LieEnded(sim, update, attackers, awaits_update=update is None and bool(sim.params.update_interval))
 
 
 def _find_update(sim: Simulation, accepts: Callable[[Simulation, Tracked], bool]) -> Tracked | None:

@@ -30,7 +30,7 @@ class Crash(Spreading):
     """An update reaches the live agents without those that are down."""
 
     cause = "the crash"
-    lesson = "Any agent that has an update can pass it on, so no single agent is needed."
+    conclusion = "Any agent that has an update can pass it on, so no single agent is needed."
 
     def __init__(self, sim: Simulation, update: Tracked | None, *, awaits_update: bool) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)
@@ -48,7 +48,7 @@ class Loss(Spreading):
     """An update spreads although messages are lost."""
 
     cause = "the fault"
-    lesson = "Later exchanges made up for the lost messages."
+    conclusion = "Later exchanges made up for the lost messages."
 
     def __init__(self, sim: Simulation, update: Tracked | None, *, awaits_update: bool) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)

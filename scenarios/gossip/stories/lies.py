@@ -23,16 +23,16 @@ class Lie(SubjectStory):
 
     hears = (notes.Heard,)
 
-    def __init__(self, sim: Simulation, liars: Sequence[int]) -> None:
+    def __init__(self, sim: Simulation, attackers: Sequence[int]) -> None:
         super().__init__(sim)
-        self.liars = tuple(liars)
+        self.attackers = tuple(attackers)
 
     def open(self, sim: Simulation) -> Stop:
-        liars, verb = who(sim, self.liars), "alters" if len(self.liars) == 1 else "alter"
+        attackers, verb = who(sim, self.attackers), "alters" if len(self.attackers) == 1 else "alter"
         return Stop(
-            f"{liars} now {verb} the text of each update, but not its version. Updates are not signed, so a peer "
+            f"{attackers} now {verb} the text of each update, but not its version. Updates are not signed, so a peer "
             "cannot tell which text is true.",
-            f"{liars} {verb} the text of updates, which are not signed.",
+            f"{attackers} {verb} the text of updates, which are not signed.",
         )
 
     @stage("Wait for the first lie", "The attack failed: no honest agent accepted a false text")
@@ -59,7 +59,7 @@ class Lie(SubjectStory):
         misled = {one.agent for one in lies} | (holders_of_false_text(sim, version.key) & self.update.receipts.keys())
         honest = {agent for agent in live_ids(sim) if sim.agents[agent].mode == "honest"}
         is_replaced = self.update.is_superseded or self.rival is not None
-        if not is_replaced and not honest & within_reach(sim, self.liars) <= misled:
+        if not is_replaced and not honest & within_reach(sim, self.attackers) <= misled:
             return None
         count = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')}"
         when = "before a higher version came" if is_replaced else f"within {format_span(lies[-1].time - self.start)}"
@@ -71,8 +71,8 @@ class Lie(SubjectStory):
         )
 
     def _lies(self, sim: Simulation) -> list[Noted[notes.Heard]]:
-        """Return the false texts of the liars that honest agents have accepted."""
-        endings = tuple([LIE_SEPARATOR + sim.names[liar] for liar in self.liars])
+        """Return the false texts of the attackers that honest agents have accepted."""
+        endings = tuple([LIE_SEPARATOR + sim.names[attacker] for attacker in self.attackers])
         return [
             note
             for note in self.notes(notes.Heard)
@@ -84,15 +84,17 @@ class LieEnded(Spreading):
     """The false text remains until a higher version replaces it."""
 
     cause = "the repair"
-    lesson = "It replaced the false text, but the earlier violation stands."
+    conclusion = "It replaced the false text, but the earlier violation stands."
 
-    def __init__(self, sim: Simulation, update: Tracked | None, liars: Sequence[int], *, awaits_update: bool) -> None:
+    def __init__(
+        self, sim: Simulation, update: Tracked | None, attackers: Sequence[int], *, awaits_update: bool
+    ) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)
-        self.liars = tuple(liars)
+        self.attackers = tuple(attackers)
 
     def open(self, sim: Simulation) -> Stop:
         misled = holders_of_false_text(sim, PERIODIC_KEY)
-        honest = f"{who(sim, self.liars)} {'is' if len(self.liars) == 1 else 'are'} honest again"
+        honest = f"{who(sim, self.attackers)} {'is' if len(self.attackers) == 1 else 'are'} honest again"
         state = f"{honest}, but {who(sim, misled)} still {'holds' if len(misled) == 1 else 'hold'} a false text"
         return Stop(
             f"{state} for {PERIODIC_KEY}. Only a higher version replaces it.",

@@ -41,7 +41,7 @@ class Heal(Repair):
 
     cause = "the heal"
     marked_meaning = "first across"
-    lesson = "No agent had to detect the partition or the heal."
+    conclusion = "No agent had to detect the partition or the heal."
 
     def __init__(self, sim: Simulation, update: Tracked | None, cuts: Sequence[Cut]) -> None:
         super().__init__(sim, update)
@@ -78,7 +78,7 @@ class Restart(Repair):
 
     cause = "the restart"
     marked_meaning = "catch-up"
-    lesson = "Gossip needs no separate recovery protocol."
+    conclusion = "Gossip needs no separate recovery protocol."
 
     def __init__(self, sim: Simulation, update: Tracked | None, restarted: Sequence[int]) -> None:
         super().__init__(sim, update)
@@ -124,7 +124,7 @@ class LossEnded(Repair):
     """The newest update reaches the agents that the loss has held back."""
 
     cause = "the repair"
-    lesson = "No lost message had to be resent."
+    conclusion = "No lost message had to be resent."
 
     def open(self, sim: Simulation) -> Stop:
         repaired = f"The loss is back to {loss_rate(sim)}"

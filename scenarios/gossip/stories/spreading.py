@@ -20,7 +20,7 @@ class Spreading(SubjectStory):
 
     cause: ClassVar[str]
     """The fault or the repair, as in `the heal`. An update that is older than the story is timed from that."""
-    lesson: ClassVar[str] = ""
+    conclusion: ClassVar[str] = ""
     """The sentence that follows the result, if the update has reached all agents."""
 
     @property
@@ -86,10 +86,10 @@ class Spreading(SubjectStory):
             text = f"{result}, but {who(sim, misled)} held a false text. That violates one-text-per-version."
             brief = f"{self.name} reached all, but {who(sim, misled)} held a false text."
             return Stop(text, brief, tone="bad", is_ending=True)
-        lesson = self.lesson
+        conclusion = self.conclusion
         if skipped := [agent for agent in holders if update.receipts[agent].later_version]:
-            lesson = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
-        return Stop(f"{result}. {lesson}".rstrip(), f"All {len(holders)} {outcome}.", tone="good", is_ending=True)
+            conclusion = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
+        return Stop(f"{result}. {conclusion}".rstrip(), f"All {len(holders)} {outcome}.", tone="good", is_ending=True)
 
     def _confinement(self, sim: Simulation, holders: set[int]) -> Stop:
         version, others = self.subject.version, live_ids(sim) - holders
