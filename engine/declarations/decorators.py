@@ -172,7 +172,7 @@ class Experiment(Struct, frozen=True):
         steps: The steps of the tutorial.
         seed: The seed of the tutorial.
         speed: Its virtual seconds per second on the screen. With 0, it has the scenario's default.
-        then: What the tutorial suggests trying next, when it ends.
+        then: What the tutorial suggests trying next, when it ends. It can name keys as `keys` does.
         strict: Whether a step fails when the user gives a command that it does not ask for, even a step without a
             command. The user can then retry the step. Otherwise the user may give further commands once the step's own
             are done.

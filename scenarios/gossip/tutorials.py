@@ -104,7 +104,7 @@ FIRST = Experiment(
         ),
         Step(
             goal="publish an update",
-            text="a-02 is selected. Press the key below. It opens a form that already has a new update, so you only confirm it.",
+            text="a-02 is selected. The key below opens a form that is filled in with a new update. Just confirm it.",
             when="rumour",
             seen="{who} published the update {key}. The curve starts again from one agent.",
             command="rumour a-02 the bridge is closed",
@@ -131,8 +131,8 @@ FIRST = Experiment(
         ),
     ),
     then=(
-        "Leave the tutorial, and press N in any demo: it injects a fault and explains the response, one stop for each "
-        "press. The menu's Tutorials tab lists the whole course."
+        "Leave the tutorial, and press {next-fault}. It injects a fault, and then leads you from stop to stop through "
+        "the protocol's response. The menu's Tutorials tab lists the whole course."
     ),
 )
 

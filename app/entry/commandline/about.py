@@ -139,14 +139,12 @@ def describe(scenario: str, as_json: bool) -> None:
 
 
 def _with_default_keys(experiment: Experiment) -> Experiment:
-    """Return `experiment` with the default key in place of each action id in its `keys`."""
+    """Return `experiment` with the default key in place of each action id in its texts."""
     from msgspec.structs import replace
 
-    from app.ui.bindings.actions import BY_ID
-    from widgets.kit.clickable import with_keys
+    from app.entry.commandline.default_keys import with_default_keys
 
-    keys = with_keys(experiment.keys, lambda action: BY_ID[action].default_key if action in BY_ID else "")
-    return replace(experiment, keys=keys)
+    return replace(experiment, keys=with_default_keys(experiment.keys), then=with_default_keys(experiment.then))
 
 
 @click.command(name="commands", short_help="Show the syntax of script commands.")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from app.base.reports.plaintext import print_text
+from app.entry.commandline.default_keys import with_default_keys
 from app.runs.live.pacing.runs import Runs
 from app.runs.live.tutorials.attempt import Attempt
 from app.runs.live.tutorials.runner import TutorialRunner
@@ -62,7 +63,7 @@ class NarratedTutorial:
     def _print_step(self, attempt: Attempt | None) -> None:
         tutorial = self._runner.tutorial
         if attempt is None:
-            print_text(f"Tutorial complete. {tutorial.then}".rstrip())
+            print_text(f"Tutorial complete. {with_default_keys(tutorial.then)}".rstrip())
         else:
             step = attempt.step
             print_text(f"Step {self._runner.number + 1} of {len(tutorial.steps)}, {step.goal}: {step.text}")

@@ -12,6 +12,7 @@ from app.base.reports.markdown import code_span, escape_markdown
 from app.base.reports.plaintext import print_text
 from app.base.storage.files import shell_quote
 from app.base.system.platforms import program_command
+from app.entry.commandline.default_keys import with_default_keys
 from app.runs.exercises.names import is_exercise_file
 from engine.base.errors import ScenarioError
 
@@ -130,7 +131,7 @@ def _solution_sheet_lines(kind: type[Scenario], tutorial: Experiment) -> Iterato
     for index, step in enumerate(tutorial.steps):
         yield from _step_solution_lines(index + 1, step, results[index])
     if tutorial.then:
-        yield from ("", f"What to try next: {escape_markdown(tutorial.then)}")
+        yield from ("", f"What to try next: {escape_markdown(with_default_keys(tutorial.then))}")
 
 
 def _step_solution_lines(number: int, step: Step, result: StepResult) -> Iterator[str]:

@@ -9,8 +9,8 @@ import pytest
 
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.main_view import Curve, Matrix, StageView
-from engine.base.viewdata.version_spread import VersionSpread
 from engine.base.viewdata.panes import MetricView
+from engine.base.viewdata.version_spread import VersionSpread
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.gossip import theory, views

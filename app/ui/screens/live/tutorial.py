@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from functools import cached_property
 
+from msgspec.structs import replace
 from textual.geometry import Size
 
 from app.runs.exercises.lookup import load_experiment
@@ -113,7 +114,8 @@ class TutorialController:
             self.reveal_step_pane()
             self._select_target()
         view = tutorial_view(self.runner, self._step_keys(), self._notice)
-        self.pane.show(view, self._tutorial_keys())
+        suggestion = with_keys(view.next_suggestion, lambda action: self._key_of(action) if action in BY_ID else "")
+        self.pane.show(replace(view, next_suggestion=suggestion), self._tutorial_keys())
         self._highlight(view.pane)
 
     def reveal_step_pane(self) -> None:
