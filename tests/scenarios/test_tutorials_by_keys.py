@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from textual.pilot import Pilot
 
+from app.entry.commandline.default_keys import with_default_keys
 from app.runs.live.tutorials.presenter import tutorial_view
 from app.runs.live.tutorials.runner import TutorialRunner
 from app.ui.bindings.actions import BY_ID
@@ -43,7 +44,7 @@ def assert_visible(screen: LiveScreen, runner: TutorialRunner) -> None:
     view, whole, place = tutorial_view(runner), screen_text(screen.app), screen.query_one("#tutorial").region
     panel_words = " ".join(line[place.x :] for line in whole.splitlines()[place.y :]).split()
     asked = [view.question, *(one.text for one in view.choices)] if runner.is_asking else []
-    words = " ".join([view.text, view.next_suggestion, *asked]).split()
+    words = " ".join([view.text, with_default_keys(view.next_suggestion), *asked]).split()
     assert not [word for word in words if word not in panel_words], whole
     panes = "".join(line[: place.x or None] for line in whole.splitlines()[: place.y if not place.x else None])
     assert named_symbols(runner) <= set(panes), whole
