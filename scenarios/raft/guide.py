@@ -27,6 +27,7 @@ GUIDE = Guide(
         "♛": "the leader with the highest term; in the sequence diagram: its election",
         "● ○ ✕": "a candidate's votes: granted, still needed for a quorum, and rejected",
         "▴": "the leader's `matchIndex` for this server",
+        "[ ]": "the server and the entry that the status line is about",
         "⇄": "a configuration entry",
         "◂": "the log ends further left, or a snapshot has replaced those entries",
         "▽ ↥": "in the sequence diagram: a leader steps down, a server installs a snapshot",

@@ -31,7 +31,8 @@ GUIDE = Guide(
         "expires."
     ),
     main_view=(
-        "The first line compares the arrival rate with the capacity of the ready workers. The chart shows the queued "
+        "The first line compares the measured arrival rate with the capacity of the ready workers. If there is room, "
+        "the second has the calculation of the autoscaler's latest decision. The chart shows the queued "
         "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
         "workers. The vertical axis counts tasks. The labels on the two curves count workers.\n\n"
         "Below the chart, each worker has a timeline. If `spread` makes some workers faster, each worker's row gives "
@@ -49,6 +50,7 @@ GUIDE = Guide(
         "┊ ×": "the start and end of a partition, or of a load spike with its factor",
         "◌": "a worker is starting",
         "▁ ▅": "it is idle, or busy",
+        "█": "in a row: it runs the task that the status line follows",
         "▒": "it is draining before it is terminated",
         "?": "it is suspected",
         "✕ ◐": "it is down, or frozen; dots continue its row",

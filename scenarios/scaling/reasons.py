@@ -9,7 +9,14 @@ from math import ceil, floor
 
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
-from scenarios.scaling.policies import affordable_size, assumed_metric, size_for_queue, size_for_rate, spare_budget
+from scenarios.scaling.policies import (
+    TOLERANCE,
+    affordable_size,
+    assumed_metric,
+    size_for_queue,
+    size_for_rate,
+    spare_budget,
+)
 
 MAX_PLACES = 9
 
@@ -48,16 +55,18 @@ def utilization_reason(
     def size_for(mean: Fraction) -> int:
         return ceil((mean * reports + assumed * missing) / target)
 
+    unreported = ""
+    if unknown := missing if assumed else missing + starting:
+        verb = "counts" if unknown == 1 else "count"
+        unreported = f"; {plural(unknown, 'worker')} without a report {verb} as {'busy' if assumed else 'idle'}"
     if size_for(utilization) != size:  # the tolerance, or the workers without a report, cancelled the change
-        return "the reported utilization requires no change"
+        is_close = abs(utilization / target - 1) <= TOLERANCE
+        verdict = f"is within the tolerance of target {_percent(target)}" if is_close else "requires no change"
+        return f"reported utilization {_percent(round(utilization, 2))} {verdict}{unreported}"
     load = f"reported utilization {_percent(_rounded(utilization, 2, size_for))} × {plural(reports, 'worker')}"
     if assumed and missing:
         load = f"({load} + {_percent(assumed)} × {missing:,})"
-    text = f"{load} ÷ target {_percent(target)} rounds up to {size}"
-    if unknown := missing if assumed else missing + starting:
-        verb = "counts" if unknown == 1 else "count"
-        text += f"; {plural(unknown, 'worker')} without a report {verb} as {'busy' if assumed else 'idle'}"
-    return text
+    return f"{load} ÷ target {_percent(target)} rounds up to {size}{unreported}"
 
 
 def queue_reason(tasks: int, target: Fraction) -> str:

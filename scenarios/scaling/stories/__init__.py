@@ -8,7 +8,7 @@ from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
 from scenarios.scaling import cluster
 from scenarios.scaling.messages import COORDINATOR
-from scenarios.scaling.stories.load import Burst, Overload, largest_capacity
+from scenarios.scaling.stories.load import Burst, Overload, can_shed, largest_capacity
 from scenarios.scaling.stories.workers import SlowWorker, WorkerCrash, WorkerRestart, unfinished_task
 from scenarios.scaling.worker import Worker
 
@@ -45,8 +45,7 @@ def _story_of_spike(sim: Simulation) -> Story | None:
         return None
     if clients.load.boost <= 1000 or clients.load.boost_until <= sim.now:
         return None
-    can_shed = params.shed and cluster.coordinator(sim).sizer.policy not in ("fixed", "budget")
-    return Overload(sim) if can_shed and clients.load.rate(sim.now) > largest_capacity(sim) else Burst(sim)
+    return Overload(sim) if can_shed(sim) and clients.load.rate(sim.now) > largest_capacity(sim) else Burst(sim)
 
 
 def _ends_by_itself(sim: Simulation, span: FaultSpan) -> bool:

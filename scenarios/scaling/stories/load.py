@@ -21,6 +21,11 @@ def largest_capacity(sim: Simulation) -> float:
     return float(cluster.coordinator(sim).sizer.max_size * sim.params.service_rate * sim.params.spread)
 
 
+def can_shed(sim: Simulation) -> bool:
+    """Return whether the pool sheds load at `max_workers`. A budget can limit it to fewer."""
+    return bool(sim.params.shed) and cluster.coordinator(sim).sizer.policy not in ("fixed", "budget")
+
+
 def shedding_threshold(sim: Simulation) -> int:
     """Return the number of queued tasks above which the largest pool sheds load."""
     return int(sim.params.shed * cluster.coordinator(sim).sizer.max_size)
@@ -76,9 +81,9 @@ class SpikeStory(PoolStory):
     def tell_shedding(self, sim: Simulation, saturated: Noted[notes.Degraded]) -> Stop:
         waiting, workers = saturated.data.waiting, plural(saturated.data.workers, "worker")
         return Stop(
-            f"The pool cannot grow beyond {workers}, and {waiting:,} tasks wait: more than {sim.params.shed:g} per "
-            "worker. So the coordinator sheds load: it rejects new tasks, lowest priority first.",
-            f"Pool at its limit, {waiting:,} queued: new low-priority tasks are shed.",
+            f"The pool cannot grow beyond {workers}, and the queue reached {waiting:,}: more than {sim.params.shed:g} "
+            "per worker. So the coordinator sheds load: it rejects new tasks, lowest priority first.",
+            f"The full pool's queue reached {waiting:,}, so low-priority tasks are shed.",
             saturated,
             "warn",
         )
@@ -127,7 +132,7 @@ class Burst(SpikeStory):
             return Stop(
                 f"{measured} tasks/s arrived over {format_span(window)}, but the ready workers can finish only "
                 f"about {limit}/s. The rest must wait: the queue has reached {queued:,} tasks.",
-                f"Arrivals of {measured}/s exceed the capacity of {limit}/s, so {queued:,} tasks wait.",
+                f"Arrivals of {measured}/s exceed the capacity of {limit}/s, so the queue grows.",
             )
         if not self.has_finished_tasks(sim):
             return None
@@ -151,19 +156,24 @@ class Burst(SpikeStory):
 
     @stage("Watch the workers start", "No worker started")
     def start_up(self, sim: Simulation) -> Stop | None:
-        starting = [record.name for record in cluster.starting_workers(sim)]
-        if not starting:
+        if not cluster.starting_workers(sim):
             return self.pass_on(sim)
-        startup = round(sim.params.startup * SECOND)
-        if sim.now < self.since + startup // 2:
-            return None
+        return self._tell_start_up(sim) if sim.now >= self.since + round(sim.params.startup * SECOND / 2) else None
+
+    def _tell_start_up(self, sim: Simulation) -> Stop:
+        starting, startup = [record.name for record in cluster.starting_workers(sim)], f"{sim.params.startup:g} s"
+        state = f"The pool has {describe_pool(sim)}, and {plural(cluster.count_queued(sim), 'task')} queued."
+        brief = f"A new worker cannot help for {startup}: {describe_pool(sim)}."
+        if not starting:
+            return Stop(f"A new worker cannot help until it has started, which takes {startup}. {state}", brief)
         names = join_with_and(starting) if len(starting) <= MAX_NAMES else plural(len(starting), "worker")
-        who = f"{names} {'is' if len(starting) == 1 else 'are'}"
-        return Stop(
-            f"{who} still starting, and cannot help yet: a start takes {format_span(startup)}. The pool has "
-            f"{describe_pool(sim)}, and {plural(cluster.count_queued(sim), 'task')} queued.",
-            f"A new worker cannot help for {format_span(startup)}: {describe_pool(sim)}.",
-        )
+        verb = "is" if len(starting) == 1 else "are"
+        return Stop(f"{names} {verb} still starting, and cannot help yet: a start takes {startup}. {state}", brief)
+
+    def restate(self, sim: Simulation) -> Stop | None:
+        """Keep the numbers of the stop about starting workers current, since the queue may need long to drain."""
+        is_latest = not self.is_over and self.stops > 1 and self.plan[self.stops - 2] == "start_up"
+        return self._tell_start_up(sim) if is_latest else None
 
     @stage("Follow the queue", "The queue did not drain")
     def drain(self, sim: Simulation) -> Stop | None:
@@ -193,9 +203,9 @@ class Burst(SpikeStory):
         _, recommended = sizer.scaler.stabiliser.recommendations[-1]
         cause = "After the burst and a periodic spike" if self.has_met_periodic_spike(sim) else "After the burst"
         return Stop(
-            f"{cause}, the formula gives {plural(recommended, 'worker')}. In case the load returns, the stabilization "
+            f"{cause}, the formula gave {plural(recommended, 'worker')}. In case the load returns, the stabilization "
             f"window keeps the highest result of the last {format_span(window)}: {sizer.desired:,}.",
-            f"The formula gives {recommended:,}, but the stabilization window keeps {sizer.desired:,} workers.",
+            f"The formula gave {recommended:,}, but the stabilization window keeps {sizer.desired:,} workers.",
         )
 
     @stage("Wait for the scale-down", "The pool did not shrink")

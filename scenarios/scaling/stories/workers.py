@@ -57,12 +57,17 @@ class WorkerStory(PoolStory):
         self.attempts: list[Attempt] = []
         self.result: Noted[notes.Done] | None = None
         self.replacement: int | None = None
+        self.cost = ""
+        """The sentence for the last stop, if the fault has affected no task."""
 
     def follow(self, sim: Simulation) -> None:
-        """Record who runs the task, and its result."""
+        """Record who runs the task, its result, and the worker that the autoscaler starts after the loss."""
+        if self.replacement is None and "replace" in self.plan and (reconciled := self.reconciliation()):
+            started = [agent for agent, time in sim.lifecycle.joined.items() if time == reconciled.time]
+            self.replacement = next((agent for agent in started if agent not in sim.lifecycle.left), None)
         self.result = next((done for done in self.take(notes.Done) if done.data.task == self.task), self.result)
         task = cluster.coordinator(sim).open.get(self.task)
-        worker = sim.agents[task.worker] if task and task.worker >= 0 else None
+        worker = sim.agents[task.worker] if task and task.worker >= 0 and sim.lifecycle.is_alive(task.worker) else None
         running = None
         if isinstance(worker, Worker) and worker.task and worker.task.task == self.task:
             running = Attempt(worker.id, worker.started_at)
@@ -71,6 +76,10 @@ class WorkerStory(PoolStory):
             self.attempts[-1] = latest._replace(end=sim.now)
         if running and running != latest:
             self.attempts.append(running)
+
+    def reconciliation(self) -> Noted[notes.Reconciled] | None:
+        """Return the decision at which the autoscaler found that the pool had lost the worker."""
+        return self.first(notes.Reconciled, lambda note: self.name in note.data.lost)
 
     def patience(self, sim: Simulation) -> int:
         return super().patience(sim) + round((sim.params.lease + sim.params.startup) * SECOND)
@@ -99,13 +108,10 @@ class WorkerStory(PoolStory):
     @stage("Wait for the replacement", "No worker replaced {name}")
     def replace(self, sim: Simulation) -> Stop | None:
         coordinator = cluster.coordinator(sim)
-        reconciled = self.first(notes.Reconciled, lambda note: self.name in note.data.lost)
+        reconciled = self.reconciliation()
         is_scaled_down = self.first(notes.Draining, self.is_about_worker) and self.worker not in coordinator.ejected
         if reconciled is None and not is_scaled_down:
             return None
-        if reconciled and self.replacement is None:
-            joined = sim.lifecycle.joined.items()
-            self.replacement = next((agent for agent, time in joined if time == reconciled.time), None)
         record = None if self.replacement is None else coordinator.records.get(self.replacement)
         if record and record.state == "starting":
             return None
@@ -136,7 +142,7 @@ class WorkerStory(PoolStory):
         if self.task in cluster.coordinator(sim).open:
             return None
         if self.result is None:
-            return self.conclude(sim, f"The pool has {describe_pool(sim)}.", f"{describe_pool(sim)}.")
+            return self.conclude(sim, self.cost, self.cost)
         took = f"Task {self.task} took {format_span(self.result.time - self.result.data.since)}"
         work = format_span(self.result.data.service)
         return self.conclude(sim, f"{took} from arrival to result, for {work} of work.", f"{took}.")
@@ -193,6 +199,7 @@ class WorkerCrash(WorkerStory):
             return None
         if not self.task:
             self.omit("retry")
+        self.cost = f"Removing {self.name} took {format_span(sim.now - self.start)}."
         dead = self.first(notes.Dead, self.is_about_worker)
         if dead is None:
             return Stop(f"A scale-down removed {self.name} before its crash was detected.")
@@ -228,8 +235,9 @@ class WorkerRestart(WorkerStory):
 
     @stage("Wait for the start-up", "{name} did not register")
     def registration(self, sim: Simulation) -> Stop | None:
+        self.cost = f"The restart took {format_span(sim.now - self.start)}."
         if ready := self.first(notes.Ready, self.is_about_worker):
-            brief = f"{self.name} has registered: {describe_pool(sim)}."
+            brief = f"{self.name} has registered, which makes {describe_pool(sim)}."
             is_surplus = cluster.pool_size(sim) > cluster.desired_size(sim)
             rule = " The autoscaler removes any surplus at its next decision." if is_surplus else ""
             return Stop(brief + rule, brief, ready)
@@ -275,6 +283,7 @@ class SlowWorker(WorkerStory):
 
     @stage("Wait for the removal", "The coordinator did not remove {name}")
     def removal(self, sim: Simulation) -> Stop | None:
+        self.cost = f"Removing {self.name} took {format_span(sim.now - self.start)}."
         ejected = self.first(notes.Ejected, self.is_about_worker)
         if ejected is None:
             draining = self.first(notes.Draining, self.is_about_worker)

@@ -32,4 +32,4 @@ def test_workers_without_a_report_count_as_busy_for_scaling_down() -> None:
 
 def test_a_utilization_within_the_tolerance_has_no_calculation() -> None:
     reason = utilization_reason(Fraction(75, 100), TARGET, 4, reports=4, missing=0, starting=0)
-    assert reason == "the reported utilization requires no change"
+    assert reason == "reported utilization 75% is within the tolerance of target 70%"

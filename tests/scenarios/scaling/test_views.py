@@ -12,13 +12,14 @@ from app.ui.screens.live.why.why import narrate_event
 from engine.base.errors import ParameterError
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import Lifelines, Plot, Pool, Words
+from engine.base.viewdata.main_view.captioned_lifelines import CaptionedLifelines
 from engine.runtime.events import MESSAGE
 from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.summaries import Summary
 from scenarios.launch import launch
-from scenarios.scaling import cluster, views
+from scenarios.scaling import arrivals, cluster, views
 from scenarios.scaling.messages import Submit
 from scenarios.scaling.scenario import Scaling
 from tests.support.demos import recorded_demo
@@ -238,14 +239,16 @@ def test_new_workers_become_ready_after_the_spike() -> None:
     part = sim.scenario.stage(sim).parts[0]  # type: ignore[union-attr]
     assert isinstance(part, Lifelines)
     [rush] = part.periods
-    assert (rush.words, round(rush.start / 1e6), round(rush.end / 1e6)) == ("4× load", 20, 28)
+    assert (rush.words, round(rush.start / 1e6), round(rush.end / 1e6)) == ("injected 4×", 20, 28)
     newcomer = next(line for line in part.lines if line.stretches[0].start > rush.start)
     starting = newcomer.stretches[0]
     assert [part.legend[one.state].meaning for one in newcomer.stretches][:3] == ["starting", "idle", "busy"]
     assert rush.start < starting.start < rush.end < starting.end
     waiting, ready, wanted = part.curves
     assert max(waiting.ys) > 30 and wanted.ys[-1] >= ready.ys[-1] > 5
-    assert part.title == "Arrivals 3 tasks/s, capacity 8/s"
+    assert (
+        part.title == f"Arrivals {arrivals.format_rate(arrivals.measured_rate(sim)[0])} tasks/s over 4 s, capacity 8/s"
+    )
 
 
 @pytest.mark.integration
@@ -266,9 +269,9 @@ def test_the_pool_is_shown_if_tasks_queue_at_the_workers() -> None:
         sim = run(30, **params)
         return [type(part) for part in sim.scenario.stage(sim).parts]  # type: ignore[union-attr]
 
-    assert kinds() == [Lifelines]
-    assert kinds(routing="two-choices") == kinds(teams=2) == [Lifelines, Pool]
-    assert kinds(policy="predictive") == [Lifelines, Plot]
+    assert kinds() == [CaptionedLifelines]
+    assert kinds(routing="two-choices") == kinds(teams=2) == [CaptionedLifelines, Pool]
+    assert kinds(policy="predictive") == [CaptionedLifelines, Plot]
 
 
 def test_the_pool_as_it_starts() -> None:

@@ -7,7 +7,10 @@ before the logs. Where the rows touch, every other one is darker, so that the so
 
 from __future__ import annotations
 
+import re
+
 from engine.base.viewdata.main_view import LogRow, Logs
+from engine.base.viewdata.main_view.marked_logs import MarkedLogs
 from widgets.agents.summary import side_badge
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE, OMITTED
 from widgets.kit.sheet import Sheet
@@ -30,6 +33,7 @@ INLINE_NOTES_MIN_WIDTH = 56  # a narrower view omits the notes of single-line ro
 EDGE = "░"
 CROWN = "♛"
 MATCH_INDEX = "▴"
+MARK_INK = "violet!"
 WIDE_TILE_WIDTHS = (6, 4)  # used while all entries fit
 LEGEND = (
     (" 1 ", "plain/reverse", ("committed entry of term 1", "committed")),
@@ -39,6 +43,7 @@ MATCH_LEGEND = (MATCH_INDEX, "accent!", ("matchIndex", "matchIndex"))
 TIMER_LEGEND = (countdown.SAMPLE, countdown.INK, ("election timer", "election timer"))
 MEMBERSHIP_LEGEND = ("⇄", "plain", ("membership change", "members"))
 TIMER_WIDTHS = ((100, 28), (70, 19), (50, 10))  # the least width of the view, and the width of a timer in it
+TICK = re.compile(r"┴[\d,]+")
 TICK_INTERVAL = 5  # entries between labels on the axis
 
 
@@ -70,10 +75,13 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
     shown = (width - left) // pitch
     first = max(oldest, last - shown + 1 - viewport.back, 1)
     leaders = dict(part.leaders)
+    server, entry, label = (part.server, part.entry, part.label) if isinstance(part, MarkedLogs) else (-1, 0, "")
     _draw_legend(sheet, part, has_timers=bool(timer_width), has_match=any(row.matched >= first for row in rows))
     for position, row in enumerate(rows):
         y = 1 + row_height * position
         is_darker = row_height == 1 and position % 2 == 1
+        if row.id == server:
+            _draw_brackets(sheet, 2, y, min(len(row.name), name_width))
         _draw_name(sheet, row, y, viewport)
         _draw_note(sheet, row, indent, y + row_height - 1, note_width)
         items.append(Hotspot(y, 2, min(len(row.name), name_width), row.name))
@@ -88,6 +96,8 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
                 sheet, row, index, x, y, pitch, leaders, is_selected=key == viewport.selected, is_darker=is_darker
             )
             items.append(Hotspot(y, x, pitch - 1, key))
+        if first <= entry < min(first + shown, row.first + len(row.terms)) and entry >= row.first:
+            _draw_brackets(sheet, left + pitch * (entry - first), y, pitch - 1)
         if first > 1 and row.first + len(row.terms) <= first:
             sheet.put(
                 left,
@@ -99,6 +109,10 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
             x = left + pitch * (row.matched - first)
             sheet.put(x if row_height > 1 else x + pitch - 1, y + row_height - 1, MATCH_INDEX, "accent!")
     _draw_axis(sheet, first, last, left, pitch, 1 + row_height * len(rows), len(part.rows) - len(rows) + part.others)
+    if first <= entry <= min(last, first + shown - 1):
+        _draw_entry_label(
+            sheet, f"entry {entry:,}: {label}", left + pitch * (entry - first), 1 + row_height * len(rows)
+        )
     for number, cause in viewport.numbered:
         for position, row in enumerate(rows):
             if row.id == cause.way[0]:
@@ -112,10 +126,13 @@ def _timer_width(part: Logs, width: int) -> int:
 
 
 def _visible_rows(part: Logs, room: int, selected: str) -> list[LogRow]:
-    """Return at most `room` rows in their usual order, preferring leaders, candidates and the selected server."""
+    """Return at most `room` rows in order, preferring leaders, candidates, and a marked or selected server."""
     if len(part.rows) <= room:
         return list(part.rows)
-    ranked = sorted(part.rows, key=lambda row: not (row.leads or row.votes[2] or row.name == selected))
+    marked = part.server if isinstance(part, MarkedLogs) else -1
+    ranked = sorted(
+        part.rows, key=lambda row: not (row.leads or row.votes[2] or row.name == selected or row.id == marked)
+    )
     visible = {row.id for row in ranked[:room]}
     return [row for row in part.rows if row.id in visible]
 
@@ -192,6 +209,26 @@ def _draw_entry(
     else:
         text = f"{EDGE}{text}" if tile_width <= len(text) + 1 else f"{EDGE}{text.center(tile_width - 2)}{EDGE}"
         sheet.put(x, y, text[:tile_width], "chosen!" if is_selected else colour)
+
+
+def _draw_brackets(sheet: Sheet, x: int, y: int, width: int) -> None:
+    """Mark the `width` cells from `x` on as the subject of the status line."""
+    sheet.put(x - 1, y, "[", MARK_INK)
+    sheet.put(x + width, y, "]", MARK_INK)
+
+
+def _draw_entry_label(sheet: Sheet, label: str, x: int, y: int) -> None:
+    """Point at the entry in column `x` from the axis, with the `label` on the side that has room.
+
+    The label replaces the ticks that it touches.
+    """
+    after, before = f"▲ {clean(label)} ", f" {clean(label)} ▲"
+    text = after if x + cells(after) <= sheet.width or cells(before) > x else before
+    start = x if text is after else x + 1 - cells(before)
+    for tick in TICK.finditer("".join(sheet.cells[y])):
+        if tick.start() < start + cells(text) and tick.end() > start:
+            sheet.put(tick.start(), y, "─" * len(tick[0]), "faint")
+    sheet.put(start, y, clip(text, sheet.width - start), MARK_INK)
 
 
 def _draw_axis(sheet: Sheet, first: int, last: int, left: int, pitch: int, y: int, others: int) -> None:
