@@ -17,7 +17,7 @@ from scenarios.launch import launch
 pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
 DEMO = {"continuous": True, "arrival_rate": 2, "spike_factor": 3, "max_workers": 8}
-TURNING_POINT = re.compile(r"scales \w+ from \d+ to \d+|declares \S+ dead|suspects \S+,|is saturated|stops shedding")
+TURNING_POINT = re.compile(r"^\d+ → \d+|declares \S+ dead|suspects \S+,|is saturated|stops shedding")
 END_S = 45
 
 
@@ -39,7 +39,7 @@ def state_of(sim: Simulation) -> State:
 
 def changes(before: State, after: State) -> Iterator[str]:
     if before.desired != after.desired:
-        yield f"scales {'up' if after.desired > before.desired else 'down'} from {before.desired} to {after.desired}"
+        yield f"{before.desired} → {after.desired}"
     if before.is_shedding != after.is_shedding:
         yield "is saturated" if after.is_shedding else "stops shedding"
     for name, state in before.workers.items():
@@ -70,7 +70,7 @@ def recommended_size(text: str, state: State) -> int:
         return ceil(100 * rate * service / target) + ceil(backlog * service / period)
     if "needs 1 worker" in text:
         return 1
-    assert "requires no change" in text or "no utilization" in text
+    assert re.search("requires no change|within the tolerance|no utilization", text)
     return state.desired
 
 
