@@ -22,7 +22,7 @@ from engine.runtime.observers.work_trail import HarmKind
 HOLD_STEPS = 3  # at least two seconds at the default speed of a demo
 LONG_LOOK_STEPS = 3 * WINDOW  # over which an intermittent fault is judged
 SLOWER_RATIO = 2  # of the mean latencies, unless a fault delays messages
-VISIBLE_RATIO = 1.1  # below which two rounded latencies may look alike
+VISIBLE_SHARE = 0.4  # of the excess latency that starts a warning, below which the warning is false
 NORMAL_RATIO = 1.5  # from which a latency is not called normal
 NORMAL_HASH_POWER_CHANGE = 0.2
 
@@ -145,7 +145,8 @@ class _Evidence:
             case Form.BACKLOG:
                 return now.own.waiting > 1 and not self._is_draining
             case Form.SLOWER:
-                return bool(self._kinds) and not state.is_final and now.latency_ratio(state.base) > VISIBLE_RATIO
+                ratio = 1 + VISIBLE_SHARE * (slower_ratio(self._work, self._kinds) - 1)
+                return bool(self._kinds) and not state.is_final and now.latency_ratio(state.base) > ratio
             case Form.FAILING:
                 return bool(self._failures)
             case Form.LESS_WORK:
@@ -161,7 +162,8 @@ class _Evidence:
             case Form.STOPPED:
                 return self._has_stopped(continues=continues)
             case Form.FORKED:
-                is_explained = continues or not self._kinds.isdisjoint(FORKING_KINDS)
+                recent = self._faults.between(self._earlier(1).time, self._now.time)
+                is_explained = continues or any(span.kind in FORKING_KINDS for span in recent)
                 is_long = self._state.is_harmed and self._state.sign is HarmSign.FORKED
                 return self._work.fork_length is not None and self._now.own.fork > 0 and (is_explained or is_long)
             case Form.CATCHING_UP:
@@ -265,7 +267,9 @@ class _Evidence:
     def _works(self, *, continues: bool) -> bool:
         """Return whether the run has completed work since the latest fault or repair, and shows no harm."""
         state, now = self._state, self._now
-        has_caught_up = state.is_level and not (self._is_intermittent or self._has_luck or self._work.is_broadcast)
+        has_drained = self._last.blocked_until > state.base_index and now.backlog <= 1
+        is_comparable = not (self._is_intermittent or self._has_luck or self._work.is_broadcast)
+        has_caught_up = is_comparable and (state.is_level or has_drained)
         has_caught_up |= continues and state.disturbed <= self._states[self._last.since].reading.time
         if (state.is_harmed and not has_caught_up) or self._is_split:
             return False

@@ -8,6 +8,7 @@ from engine.base.duration import MILLISECOND, brief_duration, format_moment
 from engine.runtime.events import SENT
 from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.evidence import RunEvidence
+from engine.views.headline import headline
 from scenarios.pbft import notes, waiting
 from scenarios.pbft.faults import MISBEHAVIOURS
 from scenarios.pbft.why import requests
@@ -40,7 +41,7 @@ def assert_names_both_timeouts(moment, client, backup):
 
 @pytest.mark.parametrize(("seed", "timeout"), [(16230, 1.0), (2, 0.6)])
 def test_the_delays_after_a_crash_of_the_primary_add_up(seed, timeout):
-    moment = moment_of(seed, CRASH, After(notes.NewView, plus=2), timeout=timeout)
+    moment = moment_of(seed, CRASH, After(notes.NewView, plus=3), timeout=timeout)
     start = format_moment(notes_of(moment.sim, notes.NewView)[0].time)
     assert "outage" in moment.status().question
     client, backup, new_view = moment.status().points
@@ -73,8 +74,8 @@ def test_a_liar_outside_the_group_cannot_return_a_result():
 
 
 def test_a_running_timer_has_the_figure_of_the_status_line():
-    answer = moment_of(16230, CRASH, After(notes.AsksAll, plus=0.5555)).status()
-    assert f"its timer has {answer.question.split()[-1]} left." in answer.text
+    moment = moment_of(16230, CRASH, After(notes.AsksAll, plus=0.5555))
+    assert f"its timer has {headline(moment.sim).texts[0].split()[-1]} left." in moment.status().text
 
 
 def test_an_answer_that_names_the_crash_needs_no_line_about_its_cause():

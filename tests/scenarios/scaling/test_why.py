@@ -177,10 +177,10 @@ def test_loss_does_its_harm_by_blocking_workers_until_a_resend(seed, until, scri
 def test_an_overload_is_explained_by_the_threshold_of_shedding_and_the_limit_of_the_pool():
     moment = moment_at(After(notes.Degraded, plus=4), "at 2s spike x10 for 15s")
     [saturated] = notes_of(moment.sim, notes.Degraded)
-    answer = moment.status()
-    assert "above 2 queued tasks per worker" in answer.points[0] and saturated.data.waiting > 2 * saturated.data.workers
-    assert answer.points[0].endswith(f"limit of 8 workers, with {saturated.data.waiting} queued.")
-    assert "The pool never grows beyond its maximum of 8 workers" in answer.text
+    rule = moment.line("is saturated").points[0]
+    assert "above 2 queued tasks per worker" in rule and saturated.data.waiting > 2 * saturated.data.workers
+    assert rule.endswith(f"limit of 8 workers, with {saturated.data.waiting} queued.")
+    assert "The pool never grows beyond its maximum of 8 workers" in moment.status().points[0]
 
 
 def test_a_stopped_coordinator_is_explained_while_it_is_down_and_afterwards():
