@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import groupby
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -13,6 +14,8 @@ from engine.views.memoize import memoize
 from scenarios.pow import cluster
 from scenarios.pow.chain import BlockRecord
 from scenarios.pow.miner import Miner
+
+MAX_LIST_CELLS = 12  # of the numbers of a side's miners
 
 
 class Branch(NamedTuple):
@@ -98,17 +101,20 @@ def best_tip(sim: Simulation, records: Iterable[BlockRecord]) -> BlockRecord:
 
 
 def name_miners(sim: Simulation, agents: Sequence[int]) -> str:
-    """Name `agents`, which are in ascending order: `miner-3`, `miners 1–4`, `miners 1,3,5` or `12 miners`."""
+    """Name `agents`, which are in ascending order: `miner-3`, `miners 1,2,4–8`, or `12 miners` if that is too long."""
     if len(agents) == 1:
         return sim.names[agents[0]]
-    numbers = [sim.names[agent].rpartition("-")[2] for agent in agents]
-    if agents[-1] - agents[0] + 1 == len(agents):
-        return f"miners {numbers[0]}–{numbers[-1]}"
-    listed = f"miners {','.join(numbers)}"
-    return listed if len(listed) <= len("miners 1,3,5,7") else plural(len(agents), "miner")
+    spans = []
+    for _, run in groupby(enumerate(agents), lambda pair: pair[1] - pair[0]):
+        numbers = [sim.names[agent].rpartition("-")[2] for _, agent in run]
+        spans += [f"{numbers[0]}–{numbers[-1]}"] if len(numbers) > 2 else numbers
+    listed = ",".join(spans)
+    return f"miners {listed}" if len(listed) <= MAX_LIST_CELLS else plural(len(agents), "miner")
 
 
 def name_running(sim: Simulation) -> str:
     """Name the running miners as the subject of a sentence, as in `All 8 miners`."""
     count = len(cluster.running_miners(sim))
-    return f"All {count:,} miners" if count == len(sim.present()) else "All running miners"
+    if count < len(sim.present()):
+        return "All running miners"
+    return "Both miners" if count == 2 else f"All {count:,} miners"

@@ -224,7 +224,7 @@ class DoubleSpend(MiningStory):
             chance = _format_chance(double_spend_probability(self.share, self.confirmations, sim.params.premined))
             rule = (
                 f"With {share} of the hash power, its chance in theory was {chance} at "
-                f"{plural(self.confirmations, 'confirmation')}, and each further one lowers it."
+                f"{plural(self.confirmations, 'confirmation')}; more would lower it."
             )
             brief = f"{share} of the hash power had a chance of {chance}"
         stop = Stop(f"The double spend {outcome}. {rule} {cost}", f"The attack {outcome}: {brief}.")
