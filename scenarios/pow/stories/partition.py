@@ -111,6 +111,8 @@ class Partition(_TwoSides):
         return stop
 
     def restate(self, sim: Simulation) -> Stop | None:
+        if self.stops == 1:  # a crash changes the shares
+            return self.open(sim)
         return self._describe_payments(sim, 1) if self.has_confirmed else None
 
     def _describe_payments(self, sim: Simulation, needed: int) -> Stop | None:

@@ -177,7 +177,11 @@ def test_tiles_name_their_miner_while_the_fork_fits_and_the_legend_explains_no_o
     (sim,) = recorded_demo("pow", 91, "at 20s partition miner-[1-4] | *\nat 100s heal")
     for seconds in range(20, 200, 20):
         sim.run(until=seconds)
-        drawn = DrawnTree(compose(Framer(sim).main_view().parts, 118, 14), real_blocks(sim))
+        picture = compose(Framer(sim).main_view().parts, 118, 14)
+        drawn = DrawnTree(picture, real_blocks(sim))
         tip = cluster.canonical_chain(sim).tip
-        assert drawn.text(tip.id.hex()).strip() == sim.names[tip.body.miner], drawn
+        tile = [
+            drawn.rows[one.y][one.x : one.x + one.width].strip() for one in picture.items if one.key == tip.id.hex()
+        ]
+        assert sim.names[tip.body.miner] in tile, drawn
         assert "made by" not in drawn.rows[0], drawn

@@ -153,7 +153,8 @@ class _Painter:
             rows = [_in_border(text, border, width) for text, border in zip(rows, ("┌╌┐", "╎ ╎", "└╌┘"), strict=True)]
         else:
             ink = "bad/bad~4" if state == "reverted" else f"{colour}/reverse"
-        if block.id == self.viewport.selected:
+        step_number = self.step_numbers.get(block.id)
+        if block.id == self.viewport.selected and not step_number:
             ink = "chosen!/reverse"
             self.sheet.put(x - 1, y, "▐", "chosen!")
         for row, text in enumerate(rows, y):
@@ -162,7 +163,7 @@ class _Painter:
         if payment:
             badge = fit(payment.badge, inner, "center")
             self.sheet.put(x + (width - inner) // 2, y + 2, badge, f"{payment.tone}!/reverse")
-        if step_number := self.step_numbers.get(block.id):
+        if step_number:
             self.sheet.put(x - 1, y, str(step_number), CAUSE_INK)
         self.x_of[block.id] = x
 
