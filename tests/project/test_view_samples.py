@@ -4,11 +4,11 @@ import re
 
 import pytest
 
-from engine.base.viewdata.main_view import SpaceTime
+from engine.base.viewdata.main_view import MainViewPart, SpaceTime
 from tests.support.paths import ROOT
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
-from widgets.main_view.registry import RENDERERS, draw
+from widgets.main_view.registry import draw
 
 WIDTH = 72
 HEIGHTS = range(2, 13)
@@ -33,4 +33,4 @@ def test_a_sample_draws_its_picture_at_some_height(kind):
 
 def test_every_kind_of_part_has_a_sample():
     """The sample of `SpaceTime` needs a run, so it is part of a scenario, which test_docs.py runs."""
-    assert set(SAMPLES) == {kind.__name__ for kind in RENDERERS if kind is not SpaceTime}
+    assert set(SAMPLES) == {kind.__name__ for kind in MainViewPart.__subclasses__() if kind is not SpaceTime}

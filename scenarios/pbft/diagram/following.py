@@ -10,7 +10,7 @@ from engine.simulation import Simulation
 from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft.stories.group import RequestId
 
-HOLD_S = 0.6  # on the screen, from the result of one request to the choice of the next
+HOLD_S = 0.25  # on the screen, from the result of one request to the choice of the next
 PERIOD_S = 10  # on the screen; the choices are repeated from the start of the previous period
 
 

@@ -80,9 +80,9 @@ class NormalCase:
                 ("PRE-PREPARE", "PRE-PREP", "PRE"),
                 "violet",
                 ("assigns a seq", "sets seq"),
-                arrows=arrows(proposals, self._tag),
+                arrows=arrows(proposals),
                 states=accepted,
-                word_width=len("has A"),
+                word_width=len("A"),
                 duration=durations[1],
             ),
             Phase(
@@ -150,7 +150,7 @@ class NormalCase:
             return LaneState(replica.id, *words, have=min(votes, quorum), version=letter)
 
         return (
-            LaneState(replica.id, f"has {letter}", letter, version=letter) if letter else None,
+            LaneState(replica.id, letter, letter, version=letter) if letter else None,
             tally(prepares, "prepared", is_prepared),
             tally(commits, "committed", is_committed) if commits else None,
         )

@@ -85,7 +85,7 @@ class LostPrimary(RequestStory):
         rule = f"The client resends it if it lacks f+1 = {sim.params.f + 1} matching replies after {_timeout(sim)}."
         was_resent = sim.now - sender.sent_at >= request_timeout(sim.params)
         if was_resent or any(self._knows(sim, replica, request) for replica in self.side):
-            stuck = f"Request {request.timestamp} of {client} is unfinished, and no message of it is in flight."
+            stuck = f"Request {request.timestamp} of {client} is held up without the primary."
             return Stop(f"{stuck} {rule}", stuck)
         target = cluster.primary_of(sim, sender.view)
         addressee, fate = sim.names[target], "it is lost" if sim.lifecycle.is_down(target) else "no backup has it"
@@ -118,7 +118,7 @@ class LostPrimary(RequestStory):
         return Stop(
             f"After {_timeout(sim)} without a result, {client} resent the request to all replicas. A backup forwards "
             f"it to {primary}, and votes for a new view if it is not executed in {format_span(timers[0].duration)}.",
-            f"{client} resent it to all. The backups wait for {primary} while their timers run.",
+            f"{client} resent request {self.request.timestamp} to all replicas, so the backups started timers.",
             self.resend,
         )
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, stage
 from engine.simulation import Simulation
@@ -109,9 +108,9 @@ class Split(NoQuorum):
 
     def open(self, sim: Simulation) -> Stop:
         params = sim.params
-        brief = f"The network is split. {self.describe_shortage(sim)}. A quorum needs {params.quorum}."
+        brief = f"The network is split. No side has a quorum: {params.quorum} of the {params.replicas} replicas."
         rule = "Any two quorums share a replica, so two sides can never commit different requests."
         return Stop(f"{brief} {rule}", brief, tone="warn")
 
     def describe_shortage(self, sim: Simulation) -> str:
-        return f"No side has over {plural(len(self.side), 'replica')}"
+        return f"No side has {sim.params.quorum} replicas"

@@ -45,13 +45,9 @@ class Recovery(RequestStory):
         if self.new_view or not (self.execution or self.answer):
             return self.find_new_view(sim)
         assert self.request is not None
-        resent = f", after {sim.names[self.request.client]} had resent it" if self.resend else ""
-        executed = f"{self.request.describe(sim).capitalize()} was executed"
-        return Stop(
-            f"{executed} without a further view change{resent}. Clients and replicas repeat their messages until "
-            "they have an answer, so a lost message only delays a request.",
-            f"{executed} without a further view change.",
-        )
+        executed = f"{self.request.describe(sim).capitalize()} was executed without a further view change."
+        rule = "Clients and replicas resend their messages, so a lost one only delays a request."
+        return Stop(f"{executed} {rule}", executed)
 
     @stage("Follow the request", "The request was not answered")
     def commit(self, sim: Simulation) -> Stop | None:
@@ -136,8 +132,8 @@ class CatchUp(RequestStory):
         if replica.view < cluster.current_view(sim):
             return None
         role = "the primary" if replica.is_primary else "a backup"
-        state = f"is {role} in view {replica.view}"
+        state = f"and is {role} in view {replica.view}"
         if replica.view_pending:
-            state = f"waits for view {replica.view} and does not vote"
+            state = f"but waits for view {replica.view}, so it does not vote"
         caught_up = f"{self.name} caught up in {format_span(self.duration)}"
-        return group.with_guarantee(sim, f"{caught_up}, and {state}.", f"{caught_up}.")
+        return group.with_guarantee(sim, f"{caught_up}, {state}.", f"{caught_up}.")

@@ -1,4 +1,4 @@
-"""The drawn cells of PBFT's main view, compared with the replicas' logs and timers."""
+"""The drawn cells of PBFT's vote matrix, compared with the replicas' logs and timers."""
 
 import random
 import re
@@ -9,19 +9,18 @@ import pytest
 from engine.runtime.events import SENT, TIME
 from engine.views.headline import headline
 from scenarios.launch import launch
-from scenarios.pbft import cluster
+from scenarios.pbft import cluster, views
 from scenarios.pbft.faults import wrong_digest
 from scenarios.pbft.headlines import headlines
 from scenarios.pbft.tutorials import EQUIVOCATION
 from tests.support.countdowns import (
     MAIN_VIEW_SIZES,
-    drawn_lines,
-    drawn_picture,
     random_states,
     time_of_next,
     timers_in,
 )
 from tests.support.demos import demo
+from widgets.main_view.layout import compose
 
 NARROW, WIDE = MAIN_VIEW_SIZES.values()
 QUORUM = 3
@@ -33,6 +32,15 @@ COMMANDS = (
     *["thaw *", "loss 0%", "byzantine r* honest"],
 )
 CELL = re.compile(r"(?P<own>[■A-Z]*)(?P<missing>□*)(?P<kept>◆?)(?:\+(?P<others>[A-Z\d]+))?(?:✗(?P<false>\d*))?")
+
+
+def drawn_picture(sim, size):
+    """Draw the matrix, the chain and the sequence diagram, which replace the phase diagram in manual mode."""
+    return compose(views.main_view(sim).zoomed_parts[:3], *size)
+
+
+def drawn_lines(sim, size):
+    return ["".join(text for text, _ in line) for line in drawn_picture(sim, size).lines]
 
 
 def read_grid(lines):

@@ -15,12 +15,12 @@ from widgets.main_view.layout import compose
 
 @pytest.mark.integration
 @pytest.mark.parametrize(("f", "clients"), [(2, 2), (3, 2), (1, 3), (1, 7)])
-async def test_a_larger_run_keeps_all_votes_and_a_lane_for_each_agent(f, clients):
+async def test_a_larger_run_has_a_lane_for_each_replica_and_one_client(f, clients):
     async with open_live_screen({"f": f, "clients": clients}, scenario="pbft", size=(120, 40)) as (screen, pilot):
         await play_to(screen, pilot, 6, everything=True)
         text = screen_text(pilot.app)
-    assert len(re.findall(r"^│ r\d+ [♛ ]+[■□·]", text, re.MULTILINE)) == 3 * f + 1
-    assert len(re.findall(r"(?<!from) (?:r|c-)\d+ +[┈─●▶✓]", text)) == 3 * f + 1 + clients
+    lanes = re.findall(r"^│ (r\d+|c)(?:-\d+)? [♛ a-z]+[─●╰]", text, re.MULTILINE)
+    assert lanes == ["c", *[f"r{replica}" for replica in range(3 * f + 1)]]
 
 
 def test_the_rows_of_one_side_of_a_comparison_keep_the_quorum_and_the_phases():

@@ -4,8 +4,9 @@ import re
 
 import pytest
 
-from engine.base.duration import format_span
+from engine.base.duration import SECOND, format_span
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
+from engine.views.framing import Framer
 from scenarios.pbft import cluster, notes
 from scenarios.pbft import messages as m
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
@@ -232,3 +233,16 @@ def test_other_faults_keep_the_ordinary_status_line(fault):
 @pytest.mark.parametrize("seed", [1, 2, 3, *[pytest.param(seed, marks=pytest.mark.slow) for seed in range(4, 25)]])
 def test_rewinds_and_replays_tell_the_same_story(seed):
     check_rewinds_and_replay("pbft", seed, FAULTS_AND_REPAIRS)
+
+
+def test_a_departure_ends_with_the_first_result_of_the_new_view():
+    driver = start_demo("pbft", 18153, "at 2s leave primary")
+    told = next(told for told, _, _ in press_through(driver, start_s=8) if told.is_last)
+    assert told.time < 6 * SECOND and "in view 1 without r0" in told.stop.text
+
+
+def test_events_has_each_view_that_starts_under_loss():
+    driver = start_demo("pbft", 18202, "at 2s loss 30%")
+    driver.go_to_time(6 * SECOND)
+    text = "\n".join(line.text for line in Framer(driver.sim).event_lines())
+    assert "View 2 started with primary r2" in text and "answer of view 1" not in text

@@ -100,7 +100,7 @@ def test_the_primary_is_crowned_and_a_view_change_is_seen() -> None:
     assert row(sim, "r0").note == "down"
     while not (banner := pbft_views.vote_matrix(sim).banner):
         assert sim.step()
-    assert banner == "view 0 → 1: 0 of 3 votes for r1"  # The first view-change is still in flight.
+    assert banner == "view 0 → 1: its primary r1 needs 3 votes"
     assert any(one.note.startswith("→ view 1, ") for one in pbft_views.vote_matrix(sim).rows)
     sim.run(until=6)
     grid, _ = parts(sim)
@@ -111,10 +111,12 @@ def test_the_primary_is_crowned_and_a_view_change_is_seen() -> None:
 
 @pytest.mark.parametrize(("size", "has_diagram"), [((78, 12), False), ((118, 18), True), ((198, 30), True)])
 @pytest.mark.parametrize("script", ["", "at 1s crash r0", "at 1s partition r0,r1 | *"])
-def test_a_wide_or_zoomed_view_has_the_committed_chain(script: str, size: tuple[int, int], has_diagram: bool) -> None:
+def test_the_view_and_its_zoomed_form_have_the_committed_chain(
+    script: str, size: tuple[int, int], has_diagram: bool
+) -> None:
     view = Framer(play(2.2, script=script)).main_view()
     unzoomed = "".join(text for line in compose(view.parts, *size).lines for text, _ in line)
-    assert ("Committed chain" in unzoomed, "Sequence diagram" in unzoomed) == (has_diagram, has_diagram)
+    assert "committed" in unzoomed and "REQUEST" in unzoomed and "Sequence diagram" not in unzoomed
     picture = compose(view.zoomed().parts, *size)
     lines = ["".join(text for text, _ in line) for line in picture.lines]
     assert "Committed chain" in lines[0].partition(" │ ")[2]
@@ -542,8 +544,9 @@ def test_only_the_view_changes_that_reach_the_new_primary_count(fault: str) -> N
         sim.step()
         held = cluster.held_view_changes(primary, 1)
         assert held < 3
-        texts = [pbft_views.vote_matrix(sim).banner, *(one.texts[0] for one in sim.scenario.headlines(sim))]
-        assert all(f"{held} of 3 votes" in text for text in texts if re.match(r"view 0 → 1|View change to 1", text))
+        texts = [one.texts[0] for one in sim.scenario.headlines(sim)]
+        assert all(f"{held} of 3 votes" in text for text in texts if text.startswith("View change to 1"))
+        assert "of 3" not in pbft_views.vote_matrix(sim).banner  # each row has its own count
     assert sim.meters.value("view-changes for 1") >= 2
     assert not [line for line in event_lines(sim) if "view 1: a quorum" in line]
 

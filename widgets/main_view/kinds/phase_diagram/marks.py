@@ -27,7 +27,7 @@ def state_line(state: LaneState, need: int, width: int, *, has_words: bool) -> L
         return _timer_line(state.timer, width)
     ink = f"{tag_ink(state.version) if state.version else state.tone}!"
     if state.have is None:
-        return [(f" {state.word} " if has_words else state.sign, ink)]
+        return [(f" {state.word} " if has_words else state.sign, f"{ink}/reverse" if state.version else ink)]
     vote_ink = ink if state.word or state.version else "warn!"
     if need > MAX_SQUARES:
         votes = [(f"{state.have}/{need}", vote_ink)]
