@@ -1,7 +1,6 @@
 """The guide to the auction scenario."""
 
 from collections.abc import Iterator
-from functools import partial
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.guide import FaultToTry, Guide
@@ -106,18 +105,18 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
         causes=f"lease-lost about {cheat}",
         timeout=timeout,
         story=Cheat,
-        lead_in=LeadIn(partial(_is_idle, name=cheat), timeout, f"an idle {cheat}") if params.continuous else None,
+        lead_in=LeadIn(_is_first_idle, timeout, f"an idle {cheat}") if params.continuous else None,
     )
 
 
-def _is_idle(sim: Simulation, name: str) -> bool:
-    """Return whether the contractor `name` has no task and no open bid, so that its next bid is a cheat's."""
-    contractor = one_of(Contractor, sim, sim.ids[name])
+def _is_first_idle(sim: Simulation) -> bool:
+    """Return whether the first contractor has no task and no open bid, so that its next bid is a cheat's."""
+    contractor = one_of(Contractor, sim, sim.ids[names_of(sim, "contractor")[0]])
     return not contractor.jobs and not contractor.valid_bids()
 
 
 def _has_long_job(sim: Simulation) -> bool:
-    """Return whether every job has lasted a while, so that a crash interrupts some work, and there is such a job."""
+    """Return whether there are jobs and each has lasted a while, so that a crash interrupts some work."""
     jobs = [job for contractor in running(sim, Contractor) for job in contractor.jobs.values()]
     return bool(jobs) and all(sim.now - job.started >= MIN_WORK_US for job in jobs)
 
