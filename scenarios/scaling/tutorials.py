@@ -23,7 +23,7 @@ STARTUP = Experiment(
     steps=(
         Step(
             goal="steady load",
-            text="On average, 3 tasks arrive per second. Five workers each complete about one per second. Watch the queue.",
+            text="About 3 tasks arrive per second. Five workers each complete about one per second. Watch the queue.",
             when="time > 8s",
             seen="Done: {done}. Queued: {queue}. The workers keep up.",
         ),
