@@ -19,6 +19,7 @@ MAX_SPIKE_FACTOR = 1000
 CALM_LEASES = 2  # without a spike, in which a crash is detected and its tasks are retried
 SPARE_WORKERS = 2  # that the pool may have left over from a spike
 MAX_AWAITED_SPIKES = 3
+MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
 BURST_FACTOR = 3
 BURST_S = 10
 
@@ -106,7 +107,10 @@ def _lead_in(params: ScalingParams, is_ready: Callable[[Simulation], bool]) -> L
     has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
     if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * params.lease:
         return None
-    return LeadIn(is_ready, MAX_AWAITED_SPIKES * params.spike_every, "a steady load")
+    timeout = MAX_AWAITED_SPIKES * params.spike_every
+    if not params.continuous:
+        timeout = min(timeout, MAX_SKIPPED_SHARE * params.horizon)
+    return LeadIn(is_ready, timeout, "a steady load")
 
 
 def _is_calm(sim: Simulation) -> bool:
