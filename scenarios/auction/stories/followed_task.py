@@ -22,7 +22,7 @@ _KEPT_NOTES = (notes.Delivered, notes.LeaseLost, notes.TrustLowered, *_LEASE_END
 
 
 class HeldLease(Struct):
-    """One award of the task, from `start` to `end` (µs). `renewals` has the times at which a report renewed it."""
+    """The lease of one award, from `start` to `end` (µs). `renewals` has the times at which a report renewed it."""
 
     holder: int
     round: int
@@ -57,7 +57,7 @@ class FollowedTask:
         return self.manager(sim).tasks.get(self.name)
 
     def is_award_pending(self, sim: Simulation) -> bool:
-        """Return whether the latest award is still on its way, so that the timeline has no bar for it yet."""
+        """Return whether the latest award is still in flight, so that the timeline has no bar for it yet."""
         lease = self.leases[-1]
         is_running = cluster.running_task(sim, lease.holder, self.name) is not None
         return lease.end == NEVER and not is_running and not lease.renewals

@@ -63,7 +63,7 @@ class Failover(TaskStory):
     @stage("Wait for the election", "No standby won an election")
     def vote(self, sim: Simulation) -> Stop | None:
         takeover = self._takeover()
-        grant = takeover and sim.trace.raw_event(takeover.index)
+        grant = sim.trace.raw_event(takeover.index) if takeover else None
         if takeover is None or grant is None:
             return None
         self.leader, voter = sim.names[takeover.agent], one_of(Witness, sim, grant[SOURCE])
@@ -126,7 +126,9 @@ class Failover(TaskStory):
 
     def _first_award(self) -> Noted[notes.Awarded] | None:
         won = self._takeover()
-        return won and self.first(notes.Awarded, lambda note: note.agent == won.agent and note.index > won.index)
+        if won is None:
+            return None
+        return self.first(notes.Awarded, lambda note: note.agent == won.agent and note.index > won.index)
 
 
 class VoterCrash(Story):

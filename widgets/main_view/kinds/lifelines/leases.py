@@ -58,7 +58,7 @@ def _draw_lease(sheet: Sheet, task: str, lease: LeaseSpan, row: int, axis: Linea
     end = min(axis.now, axis.column(lease.end))
     if lease.has_expired:
         _put_behind(sheet, axis, end, row, _EXPIRY, "bad")
-    start = max(0, axis.column(lease.start) + 1)  # the award is still on its way in the first column
+    start = max(0, axis.column(lease.start) + 1)  # the award is still in flight in the first column
     shaded = [column for column in range(start, end + 1) if _put_behind(sheet, axis, column, row, *UNRENEWED[:2])]
     label = f"{task} lease"
     if len(shaded) > len(label) + 1 and shaded[-1] - shaded[0] < len(shaded):
