@@ -94,10 +94,13 @@ def descendants(sim: Simulation, root: BlockRecord) -> dict[bytes, BlockRecord]:
 
 def best_tip(sim: Simulation, records: Iterable[BlockRecord]) -> BlockRecord:
     """Return the one of `records` with the most work. In a tie, that is the tip of most running miners."""
-    tips = [node.tree.tip.id for node in cluster.running_miners(sim)]
     candidates = list(records)
     most = max([record.work for record in candidates])
-    return max([record for record in candidates if record.work == most], key=lambda record: tips.count(record.id))
+    best = list({record.id: record for record in candidates if record.work == most}.values())
+    if len(best) == 1:
+        return best[0]
+    tips = [node.tree.tip.id for node in cluster.running_miners(sim)]
+    return max(best, key=lambda record: tips.count(record.id))
 
 
 def name_miners(sim: Simulation, agents: Sequence[int]) -> str:

@@ -155,7 +155,7 @@ class _Painter:
             ink = "bad/bad~4" if state == "reverted" else f"{colour}/reverse"
         step_number = self.step_numbers.get(block.id)
         if block.id == self.viewport.selected and not step_number:
-            ink = "chosen!/reverse"
+            ink = "plain!/chosen~1"
             self.sheet.put(x - 1, y, "▐", "chosen!")
         for row, text in enumerate(rows, y):
             self.sheet.put(x, row, fit(text, width, "center"), ink)
