@@ -234,7 +234,7 @@ def test_the_cost_is_unknown_if_the_control_refuses_a_shared_command():
 
 WORST_EFFECTS = {
     "gossip": [{"less work"}, {"less work"}, {"violation"}],
-    "auction": [{"failed work"}, {"less work", "delay"}, {"failed work"}],
+    "auction": [{"failed work"}, {"failed work"}, {"failed work"}],  # this failover outlasts two leases
     "pow": [{"failed work"}, {"failed work"}, {"fraud"}],
     "pbft": [{"less work", "delay"}, {"stall"}, {"less work", "delay"}],
     "scaling": [{"less work", "delay"}, {"delay", "less work", None}, {"failed work"}],
