@@ -35,7 +35,7 @@ def _attackers(sim: Simulation) -> set[int]:
 
 
 def _leaves_attack(sim: Simulation, trigger: Trigger, attack: DoubleSpend) -> bool:
-    """Return whether the story of `attack` goes on. An attacker turns honest by itself when its one attempt ends."""
+    """Return whether the story of `attack` continues. An attacker turns honest by itself when its one attempt ends."""
     if attack.is_over:
         return not trigger.started and trigger.ended == trigger.ended_of(FaultKind.BYZANTINE)
     return attack.can_continue(sim) and not trigger.started_of(FaultKind.BYZANTINE)
@@ -56,7 +56,7 @@ def _among_honest_miners(sim: Simulation, trigger: Trigger) -> Story | None:
     previous, spans = trigger.previous, sim.fault_log.spans
     if healed := trigger.ended_of(FaultKind.PARTITION):
         sides = sides_of(sim, [span.target for span in healed])
-        return sides and Heal(sim, sides, previous)
+        return Heal(sim, sides, previous) if sides else None
     if any(span.noun == "hashpower" for span in (*trigger.started, *trigger.ended)):
         return HashPower(sim)
     delays = spans.active(FaultKind.LATENCY)

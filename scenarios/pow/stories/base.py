@@ -1,4 +1,4 @@
-"""What the stories of proof of work have in common."""
+"""The base class of the stories of proof of work, and the check of their endings."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ class MiningStory(Story):
     """A story that advances with the blocks, and so at the pace of the block interval."""
 
     def patience(self, sim: Simulation) -> int:
-        return max(super().patience(sim), round(MAX_STAGE_INTERVALS * sim.params.interval * SECOND))
+        interval: float = sim.params.interval
+        return max(super().patience(sim), round(MAX_STAGE_INTERVALS * interval * SECOND))
 
     def followed_fork(self, sim: Simulation) -> FollowedFork | None:
         """Return the fork that the block tree draws large, or None for the whole tree. This must change nothing."""

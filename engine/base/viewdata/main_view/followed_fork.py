@@ -23,7 +23,7 @@ class MarkedPayment(Struct, frozen=True):
 
 
 class FollowedBranch(Struct, frozen=True):
-    """One branch of a fork.
+    """A branch of a fork.
 
     Attributes:
         blocks: The ids of its blocks since the fork, oldest first. It may have none yet.

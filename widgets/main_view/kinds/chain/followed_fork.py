@@ -217,5 +217,5 @@ class _Painter:
 
 def _in_border(text: str, border: str, width: int) -> str:
     """Centre `text` in one row of an outline, whose left, middle and right glyphs are `border`."""
-    left, middle, right = border
+    left, middle, right = tuple(border)
     return left + text.center(width - 2, middle) + right if cells(text) <= width - 2 else text
