@@ -1,4 +1,4 @@
-"""What Raft's stories have in common: a subject that the main view marks, and the guarantee."""
+"""The base of Raft's stories: a subject that the main view marks, and the guarantee."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the stories of a worker pool have in common: the guarantee, and the scenario's own load."""
+"""The base of the stories of a worker pool: the guarantee, and the scenario's own load."""
 
 from __future__ import annotations
 

@@ -94,7 +94,7 @@ def finished_stories(seed):
         claims += check_claims(driver.sim, told.stop.text)
         if told.is_last and told.stop.tone == "good" and told.total > 2:
             finished.append(type(story))
-    assert claims > 15
+    assert claims >= 2 * len(finished)
     return finished
 
 
