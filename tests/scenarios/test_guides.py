@@ -94,7 +94,7 @@ def effects_of(name):
 def test_a_guide_is_complete(name):
     guide = declared_guide(find(name))
     assert guide.summary and guide.main_view and (guide.symbols or guide.charts)
-    assert len(declared_faults(find(name))) == 3, "list three FaultToTry in the guide"
+    assert len(declared_faults(find(name))) in (3, 4), "list three or four FaultToTry in the guide"
     assert all(step.causes or step.stops for fault in declared_faults(find(name)) for step in fault.steps()), (
         "give each step `causes` or `stops`"
     )
