@@ -39,3 +39,8 @@ def abbreviate_list(names: Sequence[str], limit: int = 3) -> str:
 def join_with_and(texts: Sequence[str]) -> str:
     """List all `texts` as a sentence does: `r0, r1 and r2`."""
     return " and ".join(filter(None, [", ".join(texts[:-1]), *texts[-1:]]))
+
+
+def list_names(names: Sequence[str], limit: int = 3) -> str:
+    """List up to `limit` names as a sentence does, or else abbreviate them: `r0 and r1`, `r0, r1 and 4 more`."""
+    return join_with_and(names) if len(names) <= limit else abbreviate_list(names, limit - 1)
