@@ -4,8 +4,12 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
-from scenarios.common.agent_names import names_of, nth_name
+from scenarios.common.agent_names import names_of
+from scenarios.paxos.stories import MissedChoice, is_first_proposer_preparing
+
+LEAD_IN_TIMEOUT_S = 30
 
 GUIDE = Guide(
     summary=(
@@ -26,6 +30,7 @@ GUIDE = Guide(
         "★": "accepted as part of a quorum",
         "○": "accepted another value",
         "✗": "a false reply: a faulty acceptor broke a promise or hid an accepted value",
+        "✕": "after a name: the acceptor or proposer is down",
         "✓ ♛ !": "in the sequence diagram: a value is decided, a proposer becomes the leader, values collide",
     },
     charts=(SEQUENCE_DIAGRAM,),
@@ -36,12 +41,22 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, acceptors = sim.params, names_of(sim, "acceptor")
     quorum = max(params.phase1_quorum, params.phase2_quorum)
+    if len(proposers := names_of(sim, "proposer")) > 1 and params.variant == "basic":
+        victim = proposers[0]
+        yield StoryStep(
+            title="Crash a proposer",
+            command=f"crash {victim}",
+            effect=f"Values are still chosen without {victim}. After a restart, it adopts the value that it missed.",
+            causes=f"{victim} crashed and decided 3 times",
+            story=MissedChoice,
+            lead_in=LeadIn(is_first_proposer_preparing, LEAD_IN_TIMEOUT_S, f"a ballot of {victim}"),
+        )
     if (spare := len(acceptors) - quorum) > 0:
         yield FaultToTry(
             title="Crash a minority",
             command=f"crash {','.join(acceptors[:spare])}",
             effect=f"{quorum} of {len(acceptors)} acceptors are a quorum, so values are still chosen.",
-            causes=f"{acceptors[0]} crashed and learnt 3 times",
+            causes=f"{acceptors[0]} crashed and decided 3 times",
         )
     if spare >= 0:
         crashed = acceptors[: len(acceptors) - params.phase2_quorum + 1]
@@ -57,17 +72,4 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             effect="No ballot reaches a quorum, so nothing is chosen.",
             stops="decided",
             then=restart if quorum == params.phase2_quorum else None,
-        )
-    if learner := nth_name(sim, "learner", 1):
-        yield FaultToTry(
-            title="Isolate the learner",
-            command=f"partition {learner} | *",
-            effect=f"Values are still chosen, but {learner} does not find out.",
-            causes=f"decided 3 times and not {learner} learnt 2 times",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect=f"{learner} fetches values that it missed.",
-                causes=f"{learner} learnt 5 times",
-            ),
         )

@@ -34,6 +34,7 @@ from scenarios.paxos.learner import Learner
 from scenarios.paxos.lies import false_replies
 from scenarios.paxos.messages import NO_BALLOT, Accepted, Ballot, Promise
 from scenarios.paxos.proposer import IDLE, LEADING, PREPARING, PROPOSING, Proposer
+from scenarios.paxos.stories import Adoption
 
 MAIN_VIEW_HEIGHT = at_least(12)  # ten ballots
 MAX_SHOWN_BALLOTS = 48  # enough to fill a tall pane
@@ -110,7 +111,32 @@ def ballot_table(sim: Simulation) -> Polls:
         rows.append(row)
     last_cell = max([OTHER_VALUE if sim.params.variant == "fast" else CHOSEN, *[max(row.votes) for row in rows]])
     legend = LEGEND[: last_cell + 1]
-    return Polls("", tuple([acceptor.name for acceptor in acceptors]), tuple(rows), legend, ("", "ballot"))
+    names = tuple([acceptor.name + _down_mark(sim, acceptor.id) for acceptor in acceptors])
+    return Polls("", names, tuple(_with_subject(sim, rows)), legend, ("", "ballot"))
+
+
+def _down_mark(sim: Simulation, agent: int) -> str:
+    return "✕" if sim.lifecycle.is_down(agent) else ""
+
+
+def _with_subject(sim: Simulation, rows: list[Poll]) -> list[Poll]:
+    """Return `rows` with the slot of a story's adoption at the end, where it stays in view."""
+    story = sim.fault_log.stories.current
+    if not isinstance(story, Adoption):
+        return rows
+    slot, ballot = _slot_key(story.slot), _ballot_name(sim, Ballot(story.round, story.proposer))
+    subject = []
+    for row in [row for row in rows if row.group == slot]:
+        if row.name == ballot and row.tone == "good":
+            row = replace(row, words=f"“{story.chosen}” chosen again")
+        elif row.name == ballot and row.tone == "plain":
+            row = replace(row, words=f"adopts “{story.chosen}”", tone="accent")
+        subject.append(row)
+    return [*[row for row in rows if row.group != slot], *subject]
+
+
+def _slot_key(slot: int) -> str:
+    return f"slot {slot}"
 
 
 def _recent_replies(
@@ -175,10 +201,10 @@ def _ballot_row(
         outcome = f"{counts[PROMISED]} promises"
     else:
         outcome = f"{counts[PROMISED]} of {params.phase1_quorum} promises"
-    name = "fast" if owner == NOBODY else _ballot_name(sim, Ballot(round, owner))
+    name = "fast" if owner == NOBODY else _ballot_name(sim, Ballot(round, owner)) + _down_mark(sim, owner)
     false = false_replies(sim)
     votes = bytes([FALSE_REPLY if (one.id, *key) in false else cells.get(one.id, NO_REPLY) for one in acceptors])
-    return Poll(f"slot {slot}", name, votes, outcome, tone, -1 if owner == NOBODY else owner)
+    return Poll(_slot_key(slot), name, votes, outcome, tone, -1 if owner == NOBODY else owner)
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
