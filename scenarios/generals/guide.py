@@ -5,8 +5,10 @@ from collections.abc import Iterator
 from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, TREE
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.generals.stories import SplitOrders, is_order_due
 
 GUIDE = Guide(
     summary=(
@@ -37,21 +39,16 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     lieutenants = len(names_of(sim, "general")) - 1
     if lieutenants >= 2 and sim.params.m:
-        split = FaultToTry(
+        removal = "byzantine * honest\n" if sim.params.traitors else ""  # a further traitor could exceed m
+        yield StoryStep(
             title="Split the orders",
-            command="byzantine commander split",
+            command=f"{removal}byzantine commander split",
             effect="The commander sends different orders, yet the lieutenants agree. "
             "They relay the orders and take the majority.",
             causes="commander byzantine and verdict 2 times and agreed = 1",
+            story=SplitOrders,
+            lead_in=LeadIn(is_order_due, 2 * sim.params.order_interval, "the next order"),
         )
-        removal = FaultToTry(
-            title="Remove the traitor" if sim.params.traitors == 1 else "Remove the traitors",
-            command="byzantine * honest",
-            effect="No traitor is left for the next order.",
-            causes="not any * byzantine",
-            then=split,
-        )
-        yield removal if sim.params.traitors else split
     yield FaultToTry(
         title="Crash the commander",
         command="crash commander",

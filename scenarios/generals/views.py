@@ -60,7 +60,8 @@ def main_view(sim: Simulation) -> StageView:
     """Return the message tree. With room, the view also has the sequence diagram."""
     params = sim.params
     legend = " · ? = omission fault" if participating_generals(sim, "omission") else ""
-    title = f"Message tree of {params.algorithm.upper()}({params.m}), {params.generals} generals{legend}"
+    order = f", order {sim.meters.value('campaigns')}" if params.order_interval else ""
+    title = f"Message tree of {params.algorithm.upper()}({params.m}), {params.generals} generals{order}{legend}"
     height = SMALL_TREE_ROWS if _is_small_tree(sim) else at_least(SMALL_TREE_ROWS)
     tree = message_tree(sim)
     full = tree, sequence_diagram(sim)
