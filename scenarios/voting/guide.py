@@ -4,8 +4,12 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BAR_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.voting.stories import NoQuorum, has_poll_just_opened
+
+LEAD_IN_POLLS = 10
 
 GUIDE = Guide(
     summary=(
@@ -39,12 +43,15 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         return
     survivors = min(params.quorum_of(len(voters)) - 1, (len(voters) - 1) // 2)
     if survivors >= 0 and not params.weights:
-        yield FaultToTry(
+        timeout = LEAD_IN_POLLS * (params.deadline + params.poll_gap) if params.poll_gap else 0
+        yield StoryStep(
             title="Crash most voters",
             command=f"crash {','.join(voters[: len(voters) - survivors])}",
             effect="The next polls miss their quorum, and decide nothing.",
             causes="lapsed 2 times",
             stops="winner != none",
+            story=NoQuorum,
+            lead_in=LeadIn(has_poll_just_opened, timeout, "a new poll"),
         )
     yield FaultToTry(
         title="Crash the chair",

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from string import ascii_uppercase
 
 from msgspec.structs import replace
 
+from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import BarRow, Bars, Election, MatrixCell, RuleRow, Words
 from scenarios.voting.choice.profiles import format_ranking
@@ -56,10 +57,16 @@ def election_view(
 
 def brief_view(election: Election, binding_rule: str) -> Election:
     """Return `election` with the binding rule and two others. The pairwise matrix stays only if that rule uses it."""
-    rows = [row for row in election.rules if row.is_binding or row.name in COMPARED_RULES]
-    rows.sort(key=lambda row: not row.is_binding)
+    rows = {row.name: row for row in election.rules}
     support = election.support if binding_rule in PAIRWISE_RULES else ()
-    return replace(election, rules=tuple(rows[: MAX_PANELS - bool(support)]), support=support, has_panels=True)
+    shown = tuple([rows[name] for name in shown_rules(rows, binding_rule)])
+    return replace(election, rules=shown, support=support, has_panels=True)
+
+
+def shown_rules(rules: Iterable[str], binding_rule: str) -> list[str]:
+    """Return those of `rules` that the main view draws before the user zooms in, the binding one first."""
+    others = [rule for rule in rules if rule != binding_rule and rule in COMPARED_RULES]
+    return [binding_rule, *others][: MAX_PANELS - (binding_rule in PAIRWISE_RULES)]
 
 
 def ranking_bars(tally: PollVotes) -> Bars:
@@ -89,10 +96,11 @@ def rule_details(tally: PollVotes, rule: str) -> Words | None:
     return Words(rule, ((RULE_SUMMARIES[rule], "dim"), (scores, "plain"), (outcome, "accent")))
 
 
-def outcome_texts(tally: PollVotes, verb: str) -> tuple[str, ...]:
+def outcome_texts(tally: PollVotes, verb: str, named: Collection[str]) -> tuple[str, ...]:
     """Describe the outcome, as in `M wins by plurality; N would by borda`, followed by ever shorter versions.
 
-    `verb` is "wins" or "leads". A win that needed a tie-break is never reported as a clear one.
+    `verb` is "wins" or "leads". A win that needed a tie-break is never reported as a clear one. Rules that are
+    not among the `named` ones are only counted.
     """
     official = tally.result
     brief = f"{_quoted_winner(official.winner)} {verb} by {'the rule ' if tally.rule in MAJORITIES else ''}{tally.rule}"
@@ -102,15 +110,24 @@ def outcome_texts(tally: PollVotes, verb: str) -> tuple[str, ...]:
     rules_by_winner: dict[str, list[str]] = {}
     for rule, count in tally.results_by_rule.items():
         if count.winner != official.winner:
-            rules_by_winner.setdefault(_quoted_winner(count.winner), []).append(
-                f"{rule} (tie)" if _is_final_tie(count) else rule
-            )
+            rules_by_winner.setdefault(_quoted_winner(count.winner), []).append(rule)
+    tied = [rule for rule, count in tally.results_by_rule.items() if _is_final_tie(count)]
     if rules_by_winner:
-        others = "; ".join([f"{winner} would by {', '.join(rules)}" for winner, rules in rules_by_winner.items()])
+        others = "; ".join(
+            [f"{winner} would by {_list_rules(rules, named, tied)}" for winner, rules in rules_by_winner.items()]
+        )
         return f"{brief}; {others}", f"{brief}; {' or '.join(rules_by_winner)} would by other rules", brief
-    if tied := [rule for rule, count in tally.results_by_rule.items() if _is_final_tie(count) and count.winner]:
-        return f"{brief}; tie under {', '.join(tied)}", brief
+    if tied and official.winner:
+        return f"{brief}; tie under {_list_rules(tied, named)}", brief
     return f"{brief}, and by every other rule", brief
+
+
+def _list_rules(rules: Sequence[str], named: Collection[str], tied: Collection[str] = ()) -> str:
+    """List those of `rules` that are `named`, with a remark on the `tied` ones, and count the others."""
+    names = [f"{rule} (tie)" if rule in tied else rule for rule in rules if rule in named]
+    others = len(rules) - len(names)
+    counted = plural(others, "other rule") if others else ""
+    return " and ".join(filter(None, [", ".join(names), counted]))
 
 
 def describe_tie_break(rule: str, count: RuleResult) -> str:

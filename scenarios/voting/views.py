@@ -7,6 +7,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from engine.base.plural import plural
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
@@ -72,7 +73,18 @@ def main_view(sim: Simulation) -> StageView:
         (tally_views.brief_view(election, tally.rule),),
         height=MAIN_VIEW_HEIGHT,
         zoomed_parts=(election, *rankings, spacetime(sim, sim.present()[:MAX_LIFELINES])),
+        warning=_down_warning(sim),
     )
+
+
+def _down_warning(sim: Simulation) -> tuple[str, ...]:
+    """Return a warning if voters are down, or else (). The ballots that they have cast still count, and hide that."""
+    poll = chair_of(sim).poll
+    down = [voter for voter in poll.roll if sim.lifecycle.is_down(voter)]
+    brief = f"{len(down):,} of {plural(len(poll.roll), 'voter')} down"
+    if any(voter in poll.box for voter in down):
+        return f"{brief}; ballots already cast count", brief
+    return (brief,) if down else ()
 
 
 def _poll_status(sim: Simulation) -> str:
@@ -116,7 +128,7 @@ def describe_outcome(sim: Simulation) -> str:
     winner = chair_of(sim).poll.winner
     tally = current_tally(sim)
     if winner == tally.result.winner:
-        return tally_views.outcome_texts(tally, "wins")[-2]
+        return tally_views.outcome_texts(tally, "wins", tally.results_by_rule)[-2]
     return f"the chair declared “{winner}” the winner" if winner else "the poll closed without a decision"
 
 
@@ -136,7 +148,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         else:
             yield Headline((f"waiting for a quorum: {votes}", votes), "dim", rank)
     elif poll.winner or not poll.counted:
-        yield Headline(tally_views.outcome_texts(tally, "wins" if poll.winner else "leads"), "accent", rank)
+        shown = tally_views.shown_rules(tally.results_by_rule, tally.rule)
+        yield Headline(tally_views.outcome_texts(tally, "wins" if poll.winner else "leads", shown), "accent", rank)
 
 
 def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
