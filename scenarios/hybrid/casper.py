@@ -68,6 +68,11 @@ class Vote(Statement):
         return CheckpointLink(self.source_epoch, self.source, self.epoch, self.target)
 
 
+def is_supermajority(stake: int, total: int) -> bool:
+    """Return whether `stake` is at least two thirds of the `total`."""
+    return 3 * stake >= 2 * total
+
+
 def slashing_offence(first: CheckpointLink, second: CheckpointLink, epoch_length: int = 1) -> str:
     """Describe the slashing condition (figure 2) that voting for both links violates, or return "".
 
@@ -124,7 +129,8 @@ class FinalityTally(Struct):
         total = sum(stakes.values())
         before = self.backing.get(link, 0)
         self.backing[link] = after = before + stakes[vote.signer]
-        if 3 * before < 2 * total <= 3 * after and link.source_epoch < link.epoch:
+        is_new = is_supermajority(after, total) and not is_supermajority(before, total)
+        if is_new and link.source_epoch < link.epoch:
             self.waiting.append(link)
 
     def justify_targets(self, is_in_tree: Callable[[CheckpointLink], bool]) -> Iterator[CheckpointLink]:

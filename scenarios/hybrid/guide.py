@@ -4,8 +4,12 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, SIGNATURES
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.hybrid.stories import Stall, is_finality_current
+
+LEAD_IN_EPOCHS = 20
 
 GUIDE = Guide(
     summary=(
@@ -18,6 +22,7 @@ GUIDE = Guide(
         "compares the mined, justified and finalized heights; it is replaced by the list of slashable validators "
         "when there are any."
     ),
+    symbols={"✕ ☠": "after a validator's name: it is down, or Byzantine"},
     charts=(BLOCK_TREE, SIGNATURES, LINE_CHART),
 )
 
@@ -27,12 +32,15 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     validators = names_of(sim, "validator")
     if len(validators) > 1:
         half = validators[: (len(validators) + 1) // 2]
-        yield FaultToTry(
+        timeout = LEAD_IN_EPOCHS * sim.params.checkpoint_every * sim.params.interval
+        yield StoryStep(
             title="Silence half the stake",
             command=f"byzantine {','.join(half)} silent",
             effect="Finality stalls while the chain grows.",
             causes=f"{half[0]} byzantine and mined 10 times",
             stops="finalised",
+            story=Stall,
+            lead_in=LeadIn(is_finality_current, timeout, "a finalized block"),
         )
         yield FaultToTry(
             title="Vote twice",

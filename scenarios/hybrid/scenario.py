@@ -14,7 +14,7 @@ from engine.declarations.work import LONGEST_EXPONENTIAL, Work
 from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from scenarios.hybrid import cluster, headlines, notes, views
+from scenarios.hybrid import cluster, headlines, notes, stories, views
 from scenarios.hybrid.cluster import canonical_node, nodes
 from scenarios.hybrid.committee import CommitteeNode
 from scenarios.hybrid.faults import MISBEHAVIOURS
@@ -103,6 +103,7 @@ class Hybrid(ProofOfWork):
     message_kinds = (MessageKind("vote", "●", "good"), MessageKind("entry", "●", "good"), *ProofOfWork.message_kinds)
     stage = staticmethod(views.main_view)
     headlines = staticmethod(headlines.headlines)
+    _choose_story = staticmethod(stories.choose)
     key_event_labels: ClassVar[Mapping[str, str]] = {
         **ProofOfWork.key_event_labels,
         "finalised": "finalized",

@@ -7,6 +7,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.main_view import Curve, MatrixCell, Plot, Poll, Polls, StageView, Words, at_least
 from engine.simulation import Simulation
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
+from scenarios.hybrid.casper import is_supermajority
 from scenarios.hybrid.cluster import canonical_node, nodes, proven_offences
 from scenarios.hybrid.committee import CommitteeNode
 from scenarios.hybrid.gadget import GadgetNode
@@ -63,6 +64,13 @@ def _voter_marks(sim: Simulation, voters: tuple[int, ...], signers: list[int]) -
     return bytes([marks.get(voter, UNSIGNED) for voter in voters])
 
 
+def _marked_name(sim: Simulation, voter: int) -> str:
+    """Return the name of a validator, followed by a glyph if it is down or Byzantine."""
+    if sim.lifecycle.is_down(voter):
+        return f"{sim.names[voter]}✕"
+    return sim.names[voter] + ("☠" if byzantine_agents(sim, [sim.agents[voter]]) else "")
+
+
 def _checkpoint_votes(sim: Simulation, node: GadgetNode) -> Polls:
     votes = node.statements.from_epoch(node.epoch_of(node.tree.tip) - SHOWN_ROUNDS)
     voters = tuple(node.weights)
@@ -70,7 +78,7 @@ def _checkpoint_votes(sim: Simulation, node: GadgetNode) -> Polls:
     for link in dict.fromkeys([vote.link for vote in votes if vote.target in node.tree.records]):
         signers = [vote.signer for vote in votes if vote.link == link]
         target = node.tree.records[link.target]
-        has_quorum = 3 * len(signers) >= 2 * len(voters) and link not in node.tally.waiting
+        has_quorum = is_supermajority(len(signers), len(voters)) and link not in node.tally.waiting
         status = "◆ finalized" if node.tree.descends_from(node.final, target) else "◈ justified"
         span = link.format_heights(sim.params.checkpoint_every)
         summary = f"{len(signers)}/{len(voters)} {status if has_quorum else 'no quorum'}"
@@ -80,7 +88,8 @@ def _checkpoint_votes(sim: Simulation, node: GadgetNode) -> Polls:
             )
         )
     title = f"Checkpoint votes at {node.name}" if sim.network.cuts else "Checkpoint votes"
-    return Polls(title, tuple(map(sim.name_of, voters)), tuple(polls), LEGEND, ("block", "heights"))
+    names = tuple([_marked_name(sim, voter) for voter in voters])
+    return Polls(title, names, tuple(polls), LEGEND, ("block", "heights"))
 
 
 def _committee_log(sim: Simulation, node: CommitteeNode) -> Polls:
