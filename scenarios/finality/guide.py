@@ -51,13 +51,13 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     yield FaultToTry(
         title="Split the nodes in half",
         command="partition",
-        effect="PBFT and finality stall. Proof of work mines a branch on each side.",
+        effect="Proof of work goes on, while PBFT waits for a quorum. Each half mines its own branch.",
         causes="PoW: fork 4 times",
         stops="PBFT: executed; Hybrid: finalised",
         then=FaultToTry(
             title="Heal",
             command="heal",
-            effect="Proof of work reverts one branch. PBFT and finality resume.",
+            effect="Proof of work reverts one branch, with its settled payments. PBFT and finality resume.",
             causes="PoW: reorg and max_reorg_depth >= 3; PBFT: executed; Hybrid: finalised",
         ),
     )

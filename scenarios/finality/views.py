@@ -46,6 +46,12 @@ def chain_ledgers(sim: Simulation) -> Ledgers:
     return _ledgers_view(sim, payments, rows, len(ever_reverted), in_blocks=True)
 
 
+def count_reverted_since(sim: Simulation, since: int) -> int:
+    """Return the number of settled payments that proof of work has reverted on any node from `since` (µs) on."""
+    nodes = [agent for agent in sim.agents if isinstance(agent, PayingMiner)]
+    return len({one for node in nodes for one in _reverted_transfers(node, sim.params.confirmations, since)})
+
+
 def _payment_state(depth: int, required: int, was_reverted: bool) -> int:
     """Return the index into `LEGEND` for a sent payment that has `depth` of the `required` confirmations."""
     if depth >= max(1, required):
@@ -86,10 +92,13 @@ def _confirmation_depths(node: Miner, since: int) -> dict[str, int]:
     return depths
 
 
-def _reverted_transfers(node: Miner, confirmations: int) -> set[str]:
-    """Return the ids of the transfers that had at least `confirmations` when a recent reorg reverted their block."""
+def _reverted_transfers(node: Miner, confirmations: int, since: int = 0) -> set[str]:
+    """Return the ids of the transfers that had at least `confirmations` when a recent reorg reverted their block.
+
+    Reorgs before the time `since` (µs) are left out.
+    """
     transfer_ids = set()
-    for reorg in node.reorgs:
+    for reorg in [reorg for reorg in node.reorgs if reorg.time >= since]:
         block_id = reorg.left
         for depth in range(1, reorg.depth + 1):
             record = node.tree.records.get(block_id)
