@@ -141,7 +141,7 @@ class _Evidence:
             case Form.FORKED:
                 return now.own.fork > 0
             case Form.CATCHING_UP:
-                return now.own.waiting > 1 and now.own.waiting < self._peak
+                return now.own.waiting > 1 and (now.own.waiting < self._peak or self._is_draining)
             case Form.BACKLOG:
                 return now.own.waiting > 1 and not self._is_draining
             case Form.SLOWER:
@@ -225,6 +225,8 @@ class _Evidence:
         """Whether the backlog has shrunk by more than chance. After an outage or a repair, any fall counts."""
         if self._is_intermittent or self._is_split or self._state.sign is HarmSign.STOPPED:
             return False
+        if self._work.is_broadcast:  # each new update raises the count for a while
+            return not self._kinds
         is_expected = self._last.form in (Form.STOPPED, Form.CATCHING_UP) or not self._kinds
         peak = max(0, self._peak)
         return peak - self._now.own.waiting >= (1 if is_expected else max(NOTICEABLE, math.sqrt(peak)))

@@ -87,7 +87,8 @@ def _with_harm(headline: Headline, sentence: Sentence, snapshot: RecoverySnapsho
     is_state = headline.time is None and is_warning(headline)
     is_split = is_state and snapshot.work.is_broadcast and FaultKind.PARTITION in kinds
     is_own_form = snapshot.form is Form.FORKED and headline.rank > NEWS
-    is_own_form |= snapshot.form is Form.FAILING and headline.rank == ATTACK
+    is_attack = headline.rank == ATTACK or (is_state and FaultKind.SCENARIO in kinds)
+    is_own_form |= snapshot.form is Form.FAILING and is_attack
     if headline.rank >= ACTED or is_split or is_own_form:
         return headline
     is_passing = headline.tone != "bad" and snapshot.form is not Form.STOPPED and kinds.issubset(INTERMITTENT_KINDS)

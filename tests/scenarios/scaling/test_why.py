@@ -6,6 +6,7 @@ import pytest
 
 from engine.base.duration import SECOND, format_moment
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
+from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.scaling import cluster, messages, notes
 from scenarios.scaling.headlines import headlines
 from tests.support.guilty_faults import history_of
@@ -62,8 +63,10 @@ def test_a_queue_after_the_coordinators_restart_is_traced_to_the_scale_down():
 
 
 def test_a_harm_before_the_lease_expires_says_why_no_replacement_started():
-    moment = moment_at(After(notes.Dead, plus=4), "at 12s crash w-3", seed=9)
-    assert "A suspected worker still counts towards the size" in moment.status().text
+    moment = moment_at(After(notes.Dead, plus=1), "at 12s crash w-3", seed=9)
+    period = HarmPeriod(ReportedHarm(Measure.WORK), 12 * SECOND, 17 * SECOND, moment.sim.fault_log.spans.active(), True)
+    answer = moment.questions._answer([moment.questions._harm_in(period)])
+    assert any("A suspected worker still counts towards the size" in point.text for point in answer.points)
 
 
 def test_the_harm_of_a_crash_passes_through_the_lease_and_the_start_of_a_replacement():

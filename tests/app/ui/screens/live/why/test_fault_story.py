@@ -11,6 +11,7 @@ from app.runs.cause_search.harm_search import HarmSearch
 from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import INTERNAL_ERROR, REPLAYING, StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND
+from engine.base.viewdata.story_lines import StoryHeadline
 from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, toasts, until
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
 
@@ -214,7 +215,7 @@ async def test_the_dialog_shows_the_control_runs_result_and_the_progress_until_t
     async with demo_at("streams", 3, "at 3s crash b-1", 12, NARROW) as (_, pilot):
         await press(pilot, "W")
         await until(pilot, lambda: "(replay 3)" in dialog_text(pilot))
-        assert "During the crash: 8 commands behind; earlier outage of 2.8 s" in dialog_text(pilot)
+        assert "Catching up: 11 commands unfinished" in dialog_text(pilot)
 
 
 async def test_just_after_a_repair_the_answer_is_about_the_repaired_agent_and_needs_no_cause():
@@ -247,3 +248,14 @@ async def test_a_failed_replay_is_named_below_the_reason(monkeypatch):
         text = await answer(pilot)
         assert text.index("A replica asks for a new view") < text.index("a replay failed: AttributeError: planted")
         assert not screen.app.errors.reports
+
+
+@pytest.mark.parametrize("seconds", [3.2, 4.6, 5.15, 5.3, 5.6])
+async def test_w_stays_with_the_stop_of_a_story(seconds):
+    async with demo_at("pbft", 1, "at 3s crash r0", seconds) as (screen, pilot):
+        stop = screen.renderer.headline
+        assert isinstance(stop, StoryHeadline)
+        await press(pilot, "W")
+        dialog = pilot.app.screen
+        assert stop.texts[0][:30] in dialog_text(pilot) and "Latest event" not in dialog_text(pilot)
+        assert dialog.events[-1].index == stop.index if stop.index else dialog.reason.points

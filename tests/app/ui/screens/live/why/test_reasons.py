@@ -98,7 +98,7 @@ async def test_a_routine_warning_after_a_harmless_fault_gets_only_the_list():
     async with demo_at("paxos", 15168, "at 1.4s crash a-1,a-2", 4) as (_, pilot):
         await press(pilot, "W")
         text = await answer(pilot)
-        assert "No difference in values learned" in text
+        assert "Working normally without a-1, a-2" in text
         assert "unknown" not in text and "Warning at" not in text
 
 
