@@ -92,7 +92,7 @@ class FormTracker:
 
 
 class _Evidence:
-    """What the `states` up to `index` show, given the form of the one before, which is `last`."""
+    """The evidence for each form in the `states` up to `index`. `last` is the form of the state before."""
 
     def __init__(
         self,
