@@ -74,6 +74,9 @@ class Partition(_TwoSides):
         super().__init__(sim, sides)
         self.has_payments = bool(sim.params.transactions)
         self.has_confirmed = False
+        self.tips: list[bytes] = []
+        self.branches: Branches | None = None
+        """The branches that end in the `tips` of the running miners, as of the latest test of a stage."""
 
     def open(self, sim: Simulation) -> Stop:
         first, second = self.names
@@ -89,12 +92,15 @@ class Partition(_TwoSides):
         return (Partition.forks, Partition.confirms) if self.has_payments else (Partition.forks,)
 
     def follow(self, sim: Simulation) -> None:
-        if None in self.payments and (branches := self._branches_of_sides(sim)):
-            self._choose_payments(sim, branches)
+        tips = [node.tree.tip.id for node in cluster.running_miners(sim)]
+        if tips != self.tips:
+            self.tips, self.branches = tips, self._branches_of_sides(sim)
+            if self.branches:
+                self._choose_payments(sim, self.branches)
 
     @stage("Wait for the fork", "The two sides did not both mine a block")
     def forks(self, sim: Simulation) -> Stop | None:
-        branches = self._branches_of_sides(sim)
+        branches = self.branches
         if not branches or not all(one.blocks and found_at(sim, one.tip) >= self.start for one in branches):
             return None
         height = branches[0].base.height
@@ -106,18 +112,18 @@ class Partition(_TwoSides):
 
     @stage("Wait for two payments", "The two sides did not both confirm a payment")
     def confirms(self, sim: Simulation) -> Stop | None:
-        stop = self._describe_payments(sim, min(MIN_CONFIRMATIONS, sim.params.confirmations))
+        stop = self._describe_payments(self.branches, min(MIN_CONFIRMATIONS, sim.params.confirmations))
         self.has_confirmed = stop is not None
         return stop
 
     def restate(self, sim: Simulation) -> Stop | None:
         if self.stops == 1:  # a crash changes the shares
             return self.open(sim)
-        return self._describe_payments(sim, 1) if self.has_confirmed else None
+        return self._describe_payments(self._branches_of_sides(sim), 1) if self.has_confirmed else None
 
-    def _describe_payments(self, sim: Simulation, needed: int) -> Stop | None:
+    def _describe_payments(self, branches: Branches | None, needed: int) -> Stop | None:
         """Return the last stop, if each side's payment has the `needed` confirmations."""
-        branches, (first, second) = self._branches_of_sides(sim), self.payments
+        first, second = self.payments
         if not (branches and first and second):
             return None
         counts = branches[0].confirmations(first.id), branches[1].confirmations(second.id)
