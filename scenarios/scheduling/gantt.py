@@ -22,6 +22,7 @@ from scenarios.scheduling.messages import SCHEDULER
 from scenarios.scheduling.metrics import CHARTED_WORKERS, Outcome, scheduler_of
 from scenarios.scheduling.params import SchedulingParams, parse_periodic
 from scenarios.scheduling.records import TaskRecord
+from scenarios.scheduling.stories import LostTask
 from scenarios.scheduling.worker import RUN, Worker
 
 POLICY_TITLES = {"edf": "earliest deadline first", "fifo": "first in, first out", "heft": "earliest finish time (HEFT)"}
@@ -61,6 +62,8 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
         title += ", preferring cheap workers"
     if late := _count_late_results(sim, start, now):
         title += f"; {plural(late, 'result')} not received in time"
+    if story := _lost_task(sim):
+        title = f"following {story.task}; {title}"
     if sim.params.source == "periodic" and len(sim.agents) == 2:
         return Gantt(title, _periodic_rows(sim, bars[1], now), start, start + window, now, scheduler=SCHEDULER)
     rows = []
@@ -79,6 +82,11 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
         note = f"{unfinished:,} waiting"
     rows.append(GanttRow("queue", (), _deadlines(waiting[:MAX_QUEUED], now), note=note, has_bars=False))
     return Gantt(title, tuple(rows), start, start + window, now, len(sim.agents) - 1 - len(workers), SCHEDULER)
+
+
+def _lost_task(sim: Simulation) -> LostTask | None:
+    story = sim.fault_log.stories.current
+    return story if isinstance(story, LostTask) else None
 
 
 def _count_late_results(sim: Simulation, since: int, now: int) -> int:
@@ -155,7 +163,9 @@ def _bars(sim: Simulation, workers: list[Worker], since: int) -> dict[int, list[
 
 
 def _tone(sim: Simulation, record: TaskRecord) -> Tone:
-    """Return a task's colour. The jobs of a periodic task share one."""
+    """Return a task's colour. The jobs of a periodic task share one, and the subject of a story has its own."""
+    if (story := _lost_task(sim)) and story.task_id == record.task.id:
+        return "warn"
     return TONES[(record.task.priority if sim.params.source == "periodic" else record.number) % len(TONES)]
 
 

@@ -1,14 +1,17 @@
 """The guide to the scheduling scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.viewdata.chart_guides import BAR_CHART, GANTT_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.scheduling.stories import LostTask, is_half_done
 
 MAX_EXTRA_TASKS = 1000
+LEAD_IN_TASKS = 20  # the mean task sizes for which `N` waits for the worker to be busy
 
 GUIDE = Guide(
     summary=(
@@ -31,13 +34,17 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     workers = names_of(sim, "worker")
     if len(workers) > 1:
+        is_ready = partial(is_half_done, agent=sim.ids[workers[1]])
+        lead_in = LeadIn(is_ready, LEAD_IN_TASKS * sim.params.size, f"the middle of a task on {workers[1]}")
         yield StoryStep(
             title="Crash a worker",
             command=f"crash {workers[1]}",
             effect=f"The scheduler declares {workers[1]} dead, and reassigns any task that it had.",
             causes=f"worker-dead about {workers[1]}",
+            story=LostTask,
+            lead_in=lead_in if sim.scenario.is_endless else None,
         )
-        yield StoryStep(
+        yield FaultToTry(
             title="Add a straggler",
             command=f"byzantine {workers[1]} straggler",
             effect=f"The scheduler suspends {workers[1]} for being slow.",

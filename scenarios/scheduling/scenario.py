@@ -22,7 +22,7 @@ from engine.simulation import Simulation
 from engine.views.main_metrics import without_makespan
 from scenarios.common import busy_time
 from scenarios.common.tasks import Task, read_tasks
-from scenarios.scheduling import details, gantt, metrics, notes, theory, views
+from scenarios.scheduling import details, gantt, metrics, notes, stories, theory, views
 from scenarios.scheduling.faults import Straggler
 from scenarios.scheduling.fleet import read_fleet
 from scenarios.scheduling.invariants import SchedulingInvariants
@@ -299,3 +299,4 @@ class Scheduling(SchedulingInvariants):
     node_style = staticmethod(views.node_style)
     headlines = staticmethod(views.headlines)
     detail = staticmethod(details.detail)
+    _choose_story = staticmethod(stories.choose)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
 from widgets.kit.glyphs import NO, OMITTED
@@ -105,7 +107,10 @@ def _draw_row(sheet: Sheet, row: GanttRow, top: int, height: int, axis: LinearAx
     if not row.has_bars:
         return items + _draw_deadlines(sheet, row.deadlines, top, axis, selected, has_labels=True)
     thickness = 2 if height == _MAX_ROW_HEIGHT else 1
-    for bar in row.bars:
+    bars = list(row.bars)
+    if bars and bars[-1].state == "lost" and _name_lost_bar(sheet, bars[-1], top, axis):
+        bars[-1] = replace(bars[-1], label="")
+    for bar in bars:
         items += _draw_bar(sheet, bar, top, thickness, axis, selected)
     if height > 1:
         _draw_deadlines(sheet, row.deadlines, top + thickness, axis, selected, has_labels=True)
@@ -139,6 +144,16 @@ def _draw_bar(sheet: Sheet, bar: GanttBar, top: int, thickness: int, axis: Linea
     if len(label) < length:
         sheet.put(x, top, label, f"{ink if on_time else 'bad'}!/reverse" if bar.state == "run" else ink)
     return [Hotspot(top, x, length, bar.key)] if length else []
+
+
+def _name_lost_bar(sheet: Sheet, bar: GanttBar, top: int, axis: LinearAxis) -> bool:
+    """Name a lost task after its bar, which is often too short for a label. Return False if there is no room."""
+    end = max(axis.column(bar.start) + 1, axis.column(bar.end))
+    text = f" {_narrow(bar.label)} lost"
+    if not bar.label or not 0 < end <= axis.width - len(text):
+        return False
+    sheet.put(axis.left + end, top, text, bar.tone)
+    return True
 
 
 def _draw_deadlines(
