@@ -1,13 +1,18 @@
 """The guide to the hierarchy scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.viewdata.chart_guides import DELEGATION_TREE, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import nth_name
 from scenarios.hierarchy.layout import Layout
+from scenarios.hierarchy.stories import LeadReplaced, has_first_results
+from scenarios.hierarchy.theory import job_time
+
+LEAD_IN_JOBS = 2  # the durations of a job for which `N` waits for the team to be at work
 
 GUIDE = Guide(
     summary=(
@@ -32,21 +37,25 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     team = [1, *layout.members(1)[:2]]  # the first lead and its two successors
     if len(team) == 3 and present.issuperset(team):
         lead, successor, next_successor = map(sim.name_of, team)
+        is_ready = partial(has_first_results, agent=team[0])
+        lead_in = LeadIn(is_ready, LEAD_IN_JOBS * job_time(sim.params), f"work in the team of {lead}")
         yield StoryStep(
             title="Crash a lead",
             command=f"crash {lead}",
             effect=f"{successor} takes over as the lead of its team.",
             causes=f"{successor} took-over",
-            then=StoryStep(
+            story=LeadReplaced,
+            lead_in=lead_in if sim.scenario.is_endless else None,
+            then=FaultToTry(
                 title="Crash its successor",
                 command="crash acting-lead",
-                effect="The next member moves up.",
+                effect=f"{next_successor} is next in line, and takes over as the lead.",
                 causes=f"{next_successor} took-over",
             ),
         )
     if layout.span > 1 and (worker := nth_name(sim, "worker", 8)):
         superior = sim.names[layout.home(sim.ids[worker])]
-        yield StoryStep(
+        yield FaultToTry(
             title="Crash a worker",
             command=f"crash {worker}",
             effect=f"{superior} detects the crash, and gives any tasks of {worker} to its siblings.",

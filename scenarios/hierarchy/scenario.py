@@ -20,7 +20,7 @@ from engine.simulation import Simulation
 from engine.views.main_metrics import without_makespan
 from scenarios.common import busy_time
 from scenarios.common.tasks import read_tasks
-from scenarios.hierarchy import notes, theory, views
+from scenarios.hierarchy import notes, stories, theory, views
 from scenarios.hierarchy.faults import SlowLead, WrongResults
 from scenarios.hierarchy.invariants import HierarchyInvariants
 from scenarios.hierarchy.jobs import JobSource
@@ -277,3 +277,4 @@ class Hierarchy(HierarchyInvariants):
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)
     headlines = staticmethod(views.headlines)
+    _choose_story = staticmethod(stories.choose)

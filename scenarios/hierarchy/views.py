@@ -24,6 +24,7 @@ from scenarios.hierarchy.layout import ROOT, Layout
 from scenarios.hierarchy.member import Member
 from scenarios.hierarchy.messages import Order, Result
 from scenarios.hierarchy.root import SERIAL_PART, Root
+from scenarios.hierarchy.stories import LeadReplaced
 from scenarios.hierarchy.worker import RUN, Worker
 
 MAIN_VIEW_HEIGHT = (11, 14, 16, 22)  # each adds a row to every level, and the last adds the sequence diagram
@@ -103,7 +104,7 @@ def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]
         if agent.job is not None and not agent.job.is_decomposed:
             return 1 - agent.ctx.remaining_work(SERIAL_PART) / max(1, agent.job.serial_work), "serial part", "violet"
         total = len(agent.job.tasks) if agent.job else done
-    if not total:
+    if not total or (done == total and _has_only_earlier_tasks(sim, agent)):
         return None, "idle", "dim"
     progress = float(done)
     if isinstance(agent, Worker) and agent.running:
@@ -111,6 +112,12 @@ def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]
     if sim.lifecycle.misbehaved and any(value != value_of(task_id) for task_id, value in agent.values.items()):
         return progress / total, f"{WRONG_VALUE.glyph} {done}/{total}", "bad"
     return progress / total, f"{done}/{total}", "good" if done == total else "blue"
+
+
+def _has_only_earlier_tasks(sim: Simulation, agent: Delegator) -> bool:
+    """Return whether a member's tasks belong to a job that is over. It keeps them until its next order."""
+    job = root_of(sim).job
+    return agent.id != ROOT and job is not None and job.tasks.keys().isdisjoint(agent.tasks)
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
@@ -149,10 +156,17 @@ def org_chart(sim: Simulation) -> OrgChart:
     left = sim.lifecycle.left - {ROOT}
     agents = sorted(sim.agents[:shown], key=lambda agent: layout.path(agent.id))  # an acting lead stays near its team
     nodes = [_node(sim, agent, layout) for agent in agents if agent.id not in left]
-    job = root_of(sim).jobs.started
     legend = LEGEND + (ACTING_LEAD,) * any(node.badge for node in nodes)
     legend += (WRONG_VALUE,) * any(node.text.startswith(WRONG_VALUE.glyph) for node in nodes)
-    return OrgChart(f"job {job}", tuple(nodes), _messages(sim), legend, len(sim.agents) - len(left) - len(nodes))
+    return OrgChart(_title(sim), tuple(nodes), _messages(sim), legend, len(sim.agents) - len(left) - len(nodes))
+
+
+def _title(sim: Simulation) -> str:
+    """Return the number of the job, and that of a story's job once the next one has replaced it."""
+    job, story = root_of(sim).jobs.started, sim.fault_log.stories.current
+    if isinstance(story, LeadReplaced) and story.job != job:
+        return f"job {job} (job {story.job} is done)"
+    return f"job {job}"
 
 
 def _node(sim: Simulation, agent: Agent, layout: Layout) -> OrgNode:
