@@ -3,8 +3,11 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
+from scenarios.negotiation.stories import ExpiringLease, is_worker_awaited
+
+LEAD_IN_JOBS = 40  # the mean durations of a job for which `N` waits for a holder that blocks another process
 
 GUIDE = Guide(
     summary=(
@@ -35,11 +38,15 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     if sim.params.mode == "bargaining":  # it has no leases
         return
     if sim.params.mode == "resources" and sim.params.policy != "first-come":  # in a deadlock, no process works
+        lead_in = LeadIn(is_worker_awaited, LEAD_IN_JOBS * sim.params.hold, "a job that waits for a holder")
+        has_story = sim.params.policy == "detect" and not sim.params.has_demands
         yield StoryStep(
-            title="Crash working processes",
-            command="crash state:working",
-            effect="A crashed holder blocks its resource until its lease expires.",
+            title="Crash a holder",
+            command="crash 1 of state:working",
+            effect="The resources of {target} stayed reserved until its lease expired.",
             causes="lease-expired",
+            story=ExpiringLease,
+            lead_in=lead_in if has_story and sim.scenario.is_endless else None,
         )
     yield FaultToTry(
         title="Cut off the holders",

@@ -101,7 +101,7 @@ class QueueBlocked(Quiet):
 class LeaseExpired(Recurring):
     process: AgentId
     freed: str
-    event_text = "The lease of {process} expires, so {who} frees {freed}."
+    event_text = "The lease of {process} expires, which frees {freed}."
     key_event = "◷ the lease of {process} expires"
     tone = "warn"
 

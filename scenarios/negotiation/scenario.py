@@ -18,7 +18,7 @@ from engine.declarations.decorators import Title, arg, command
 from engine.declarations.partitions import ProposedPartition, first_half, running
 from engine.declarations.theory import Theory
 from engine.simulation import Simulation
-from scenarios.negotiation import bargaining_views, theory, views
+from scenarios.negotiation import bargaining_views, stories, theory, views
 from scenarios.negotiation.amounts import parse_vector
 from scenarios.negotiation.bargaining import Bargainer
 from scenarios.negotiation.configuration import Configuration
@@ -234,6 +234,8 @@ class Negotiation(NegotiationInvariants):
 
     def headlines(self, sim: Simulation) -> Iterable[Headline]:
         return () if self.params.mode == "bargaining" else views.headlines(sim, self.configuration)
+
+    _choose_story = staticmethod(stories.choose)
 
 
 def _running_process(sim: Simulation, agent: int) -> Process:

@@ -34,6 +34,7 @@ from scenarios.negotiation.metrics import current_deadlocks
 from scenarios.negotiation.notes import CounterOffered
 from scenarios.negotiation.owner import Owner
 from scenarios.negotiation.process import Process
+from scenarios.negotiation.stories import ExpiringLease
 from scenarios.negotiation.table import Session
 from scenarios.negotiation.wait_for import awaited, blocked_by, strong_components
 
@@ -138,7 +139,9 @@ def wait_graph(sim: Simulation) -> WaitGraph:
             if holder.process in ids:
                 labels.setdefault((process.id, holder.process), []).append(resource)
     edges = [WaitEdge(*ends, ",".join(resources), status(*ends)) for ends, resources in labels.items()]
-    return WaitGraph("Wait-for graph", tuple(nodes), tuple(edges), len(processes) - len(shown))
+    story = sim.fault_log.stories.current
+    title = f"Wait-for graph: following {story.waiter_name}" if isinstance(story, ExpiringLease) else "Wait-for graph"
+    return WaitGraph(title, tuple(nodes), tuple(edges), len(processes) - len(shown))
 
 
 def allocations(sim: Simulation, configuration: Configuration) -> Allocations:
