@@ -81,12 +81,17 @@ def _running_line(sim: Simulation, execution: Execution) -> _Line:
     return f"● {execution.name}  {', '.join(parts)}{more}{older}", tone
 
 
+def status_text(summary: Summary) -> str:
+    """Return how an execution has ended, as in `timed out`."""
+    return summary.status.lower().replace("_", " ")
+
+
 def _ended_line(summary: Summary, duration: int) -> _Line:
     took = long_duration(duration)
     if summary.status == SUCCEEDED:
         return f"✓ {summary.name}  succeeded after {took}", "good"
     error = f": {summary.error}" if summary.error else ""
-    return f"✗ {summary.name}  {summary.status.lower().replace('_', ' ')} after {took}{error}", "bad"
+    return f"✗ {summary.name}  {status_text(summary)} after {took}{error}", "bad"
 
 
 def history_list(sim: Simulation) -> Words:

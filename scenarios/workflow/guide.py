@@ -1,11 +1,15 @@
 """The guide to the workflow scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.workflow.stories import LostStep, runs_later_step
+
+LEAD_IN_TASKS = 90  # the task times for which `N` waits for the worker to run a suitable step
 
 GUIDE = Guide(
     summary=(
@@ -42,12 +46,16 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     workers = names_of(sim, "worker")
     if len(workers) > 1:
-        first, second = workers[:2]
+        first = workers[0]
+        is_ready = partial(runs_later_step, agent=sim.ids[first])
+        lead_in = LeadIn(is_ready, LEAD_IN_TASKS * sim.params.task_time, f"a later step on {first}")
         yield StoryStep(
-            title="Crash two workers",
-            command=f"crash {first},{second}",
-            effect="After three missed heartbeats, a dead worker's task is queued again.",
-            causes=f"worker-lost about {first} or worker-lost about {second}",
+            title="Crash a worker",
+            command=f"crash {first}",
+            effect=f"The orchestrator declares {first} dead, and queues its task again.",
+            causes=f"worker-lost about {first}",
+            story=LostStep,
+            lead_in=lead_in if sim.scenario.is_endless else None,
         )
     if names_of(sim, "orchestrator"):
         yield FaultToTry(

@@ -16,7 +16,7 @@ from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.views.main_metrics import without_makespan
 from scenarios.common.outcomes import list_outcomes
-from scenarios.workflow import coverage, details, notes, report, theory, views
+from scenarios.workflow import coverage, details, notes, report, stories, theory, views
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.commands import WorkflowCommands
 from scenarios.workflow.faults import MISBEHAVIOURS
@@ -216,3 +216,4 @@ class Workflow(WorkflowCommands):
     node_style = staticmethod(views.node_style)
     headlines = staticmethod(views.headlines)
     theories = staticmethod(theory.theories)
+    _choose_story = staticmethod(stories.choose)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from engine.base.plural import abbreviate_list, noun_for, plural
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import Countdown, StageView, Wait, at_least
+from engine.base.viewdata.main_view import Countdown, StageView, StateGraph, Wait, at_least
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
@@ -18,6 +20,7 @@ from scenarios.workflow import details
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.graph import state_graph
 from scenarios.workflow.messages import ORCHESTRATOR, SERVICE
+from scenarios.workflow.stories import LostStep
 from scenarios.workflow.worker import Worker
 
 MAIN_VIEW_HEIGHT = at_least(13)  # three rows of states
@@ -30,9 +33,29 @@ def main_view(sim: Simulation) -> StageView:
     """Return the state graph, with the executions and one history below it."""
     return StageView(
         "State machine",
-        (state_graph(sim), details.execution_list(sim), details.history_list(sim)),
+        (_with_subject(sim, state_graph(sim)), details.execution_list(sim), details.history_list(sim)),
         height=MAIN_VIEW_HEIGHT,
     )
+
+
+def _with_subject(sim: Simulation, graph: StateGraph) -> StateGraph:
+    """Return `graph` with the step that a story follows in its title, in a colour of its own, and in view."""
+    story = sim.fault_log.stories.current
+    if not isinstance(story, LostStep):
+        return graph
+    orchestrator = orchestrator_of(sim)
+    if summary := orchestrator.ended.get(story.execution):
+        return replace(graph, title=f"{graph.title}: {summary.name} {details.status_text(summary)}")
+    if (task := orchestrator.find_task(story.token)) is None:
+        return replace(graph, title=f"{graph.title}: following e-{story.execution}")
+    execution = orchestrator.running[story.execution]
+    thread = execution.threads[task.thread]
+    title = f"{graph.title}: {story.step} {details.activity(sim, execution, thread)}"
+    if orchestrator.holders.get(story.token) == story.worker:
+        title += ", which is down"
+    focus = next((index for index, node in enumerate(graph.nodes) if node.label == story.state), graph.focus)
+    nodes = [replace(node, tone="warn") if node.label == story.state else node for node in graph.nodes]
+    return replace(graph, title=title, nodes=tuple(nodes), focus=focus)
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
@@ -43,7 +66,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         return row_of(sim, agent, f"{len(orchestrator.running):,} running", tone="accent", category="running")
     if not isinstance(agent, Worker):
         effects = sim.meters.value("effect-applied")
-        return row_of(sim, agent, plural(effects, "effect"), tone="accent", category=noun_for(effects, "effect"))
+        return row_of(sim, agent, f"ran {plural(effects, 'task')}", tone="accent", category=noun_for(effects, "effect"))
     if orchestrator.is_declared_dead(agent.id) and sim.events:
         return row_of(sim, agent, "declared dead", {"done": done}, tone="warn")
     if agent.assignment is None:
