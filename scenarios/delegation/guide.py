@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BAR_CHART, DELEGATION_TREE, GANTT_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
 
@@ -35,21 +34,22 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     if len(names_of(sim, "worker")) < 2:
         return
-    yield StoryStep(
-        title="Crash a worker",
-        command=f"crash {nth_name(sim, 'worker', 2)}",
-        effect="The scheduler reassigns one task. The lead reassigns the worker's whole share.",
-        causes="Central: reassigned > {start.reassigned}; Hierarchy: reassigned > {start.reassigned}",
-    )
     yield FaultToTry(
         title="Crash the top",
         command="crash scheduler,root",
-        effect="The central side stops after the running tasks. The teams continue with their orders.",
+        effect="Central workers stop after one task; the teams work through their orders.",
         causes="Central: scheduler crashed; Hierarchy: root crashed and returned",
         stops="Central: started",
     )
+    worker = nth_name(sim, "worker", 2)
+    yield FaultToTry(
+        title="Crash a worker",
+        command=f"crash {worker}",
+        effect="The scheduler reassigns at most one task, and the lead a whole share.",
+        causes=f"Central: worker-dead about {worker}; Hierarchy: member-lost about {worker}",
+    )
     if lead := nth_name(sim, "lead", 1):
-        yield StoryStep(
+        yield FaultToTry(
             title="Crash a lead",
             command=f"crash {lead}",
             effect=f"The team of {lead} replaces it. The central side has no leads.",

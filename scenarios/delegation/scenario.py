@@ -10,17 +10,18 @@ from engine.base.streams import Stream
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import Headline
-from engine.declarations.decorators import counter, metric, sees
+from engine.declarations.decorators import counter, hears, metric, sees
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import param
 from engine.declarations.partitions import ProposedPartition, first_half, running
 from engine.declarations.scenario import ComparedSide
 from engine.declarations.theory import Theory
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.common.side_by_side import SideBySide
 from scenarios.common.tasks import Task
 from scenarios.common.work_params import WorkParams
-from scenarios.delegation import views
+from scenarios.delegation import outages, views
 from scenarios.delegation.tutorials import EXPERIMENTS
 from scenarios.hierarchy.jobs import JobSource
 from scenarios.hierarchy.layout import ROOT
@@ -39,6 +40,7 @@ METRICS = ("done", "makespan", "missed_deadlines", "utilisation", "reassigned", 
 TOP_MESSAGES_HELP = "work messages that the scheduler or the root sends or is sent"
 DEADLINE_RANGE = (0.5, 1.5)  # times the duration of a perfectly balanced batch, plus one mean task
 COMPARISON_RANK = 28  # among the candidates for the status line
+RECOVERED_RANK = 61  # above the key events that follow a restart, such as missed deadlines
 FINAL_RANK = 62  # above the announcement that one side is over
 
 BatchSize = Annotated[int, param("number of tasks in a batch", low=1, high=20_000)]
@@ -132,6 +134,11 @@ class CentralSide(Scheduling):
         """tasks moved to another worker, after a failure or to share work"""
         return self.rebalanced(sim) + self.stolen(sim)
 
+    @hears("crash", "restart")
+    def record_outage(self, sim: Simulation, noted: Noted) -> None:
+        reading = outages.Reading(sim.now, views.central_finished(sim), self.reassigned(sim))
+        outages.record(sim, reading, is_crash=noted.kind == "crash")
+
     top_messages = counter("work messages", TOP_MESSAGES_HELP, unit="messages")
 
     def stage(self, sim: Simulation) -> StageView:
@@ -159,6 +166,11 @@ class HierarchySide(Hierarchy):
         agent = sim.agents[sender]
         if not isinstance(agent, Member) or (isinstance(message, Result) and agent.lead == ROOT):
             sim.meters.count("top messages")
+
+    @hears("crash", "restart")
+    def record_outage(self, sim: Simulation, noted: Noted) -> None:
+        reading = outages.Reading(sim.now, views.hierarchy_finished(sim), self.reassigned(sim))
+        outages.record(sim, reading, is_crash=noted.kind == "crash")
 
     top_messages = counter("top messages", TOP_MESSAGES_HELP, unit="messages")
 
@@ -224,14 +236,14 @@ class Delegation(SideBySide):
             full = f"{brief}; messages at the top: {first['top_messages']:,} and {second['top_messages']:,}"
             yield Headline((full, brief), "good", FINAL_RANK)
         else:
-            done = (
-                central.meters.value("done") + views.central_unreported(central),
-                hierarchy.meters.value("done") + views.hierarchy_unreported(hierarchy),
-            )
+            done = views.central_finished(central), views.hierarchy_finished(hierarchy)
             at_top = central.meters.value("work messages"), hierarchy.meters.value("top messages")
             brief = "Tasks done: central {:,}, hierarchy {:,}".format(*done)
             full = "{}; messages at the top: {:,} and {:,}".format(brief, *at_top)
-            yield Headline((full, brief), "dim", COMPARISON_RANK)
+            if outages.has_just_recovered(runs):
+                yield Headline(outages.comparison(runs) or (full, brief), "accent", RECOVERED_RANK)
+            else:
+                yield Headline((full, brief), "dim", COMPARISON_RANK)
 
     def default_partition(self, sim: Simulation) -> ProposedPartition:
         return ProposedPartition(first_half(running(sim, "worker")), "half of the workers are cut off")

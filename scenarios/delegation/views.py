@@ -43,6 +43,16 @@ def hierarchy_unreported(sim: Simulation) -> int:
     return len({task for member in sim.alive(Member) for task in member.values} & root_of(sim).tasks.keys())
 
 
+def central_finished(sim: Simulation) -> int:
+    """Count the tasks that the workers have finished, whether or not the scheduler has their results."""
+    return sim.meters.value("done") + central_unreported(sim)
+
+
+def hierarchy_finished(sim: Simulation) -> int:
+    """Count the tasks that the workers have finished, whether or not the root has their results."""
+    return sim.meters.value("done") + hierarchy_unreported(sim)
+
+
 def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> StageView:
     """Return the tasks of the scheduler and of its workers. `chart` is shown when the pane is zoomed."""
     scheduler = scheduler_of(sim)
