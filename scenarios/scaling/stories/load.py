@@ -53,7 +53,7 @@ class SpikeStory(PoolStory):
 
     def patience(self, sim: Simulation) -> int:
         """Allow for the spike itself, and for the time that the autoscaler needs."""
-        return self.end - self.start + super().patience(sim) + round(sim.params.stabilisation * SECOND)
+        return self.end - self.start + super().patience(sim) + int(sim.params.stabilisation * SECOND)
 
     def describe_load(self, sim: Simulation) -> str:
         """Return the start of the first stop."""

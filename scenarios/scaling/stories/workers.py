@@ -82,7 +82,7 @@ class WorkerStory(PoolStory):
         return self.first(notes.Reconciled, lambda note: self.name in note.data.lost)
 
     def patience(self, sim: Simulation) -> int:
-        return super().patience(sim) + round((sim.params.lease + sim.params.startup) * SECOND)
+        return super().patience(sim) + int((sim.params.lease + sim.params.startup) * SECOND)
 
     def is_about_worker(
         self, note: Noted[notes.Suspected | notes.Dead | notes.Ejected | notes.Draining | notes.Ready | notes.Unwanted]
@@ -286,8 +286,9 @@ class SlowWorker(WorkerStory):
         self.cost = f"Removing {self.name} took {format_span(sim.now - self.start)}."
         ejected = self.first(notes.Ejected, self.is_about_worker)
         if ejected is None:
-            draining = self.first(notes.Draining, self.is_about_worker)
-            return draining and Stop(
+            if not self.first(notes.Draining, self.is_about_worker):
+                return None
+            return Stop(
                 f"A scale-down removes {self.name} before the coordinator has ejected it. That is luck: a scale-down "
                 "does not consider speed.",
                 f"By luck, a scale-down removes {self.name} before it is ejected.",
