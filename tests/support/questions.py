@@ -6,6 +6,7 @@ from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import closing_lines, with_verdict
 from app.runs.questions.reasons import questions_about
 from engine.tools.explanation.violations.symptom import violated
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from engine.views.headline import BROKEN
 
@@ -25,13 +26,13 @@ class Asked(NamedTuple):
 
 
 class Moment:
-    """The present of `history`, as the paused screen shows it."""
+    """The present of `history`, as the paused screen shows it when no story is being told."""
 
     def __init__(self, history):
         self.sim = sim = history.sim
         self.framer = Framer(sim)
         self.controls = controls = ControlRuns(history)
-        self.headline = self.framer.headline()
+        self.headline = self.framer.headline(FrameInputs(has_tutorial=True))  # which tells no story
         self.lines = list(self.framer.event_lines())
         if sim.fault_log.periods:
             for _ in range(10):

@@ -183,7 +183,7 @@ def test_an_overload_is_explained_by_the_threshold_of_shedding_and_the_limit_of_
     rule = moment.line("is saturated").points[0]
     assert "above 2 queued tasks per worker" in rule and saturated.data.waiting > 2 * saturated.data.workers
     assert rule.endswith(f"limit of 8 workers, with {saturated.data.waiting} queued.")
-    assert "The pool never grows beyond its maximum of 8 workers" in moment.status().points[0]
+    assert "The pool never grows beyond its maximum of 8 workers" in moment.status().text
 
 
 def test_a_stopped_coordinator_is_explained_while_it_is_down_and_afterwards():

@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from msgspec.structs import replace
 
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
@@ -167,6 +168,7 @@ def test_a_search_sees_no_note_of_a_first_action():
 def statuses(name, seed, script, seconds, step=1):
     """Return the status line at every `step` real seconds, for `seconds` after the last (time, command) of `script`."""
     demo = Demo(name, seed)
+    demo.inputs = replace(demo.inputs, has_tutorial=True)  # which tells no story
     for time, command in script:
         demo.go_to(time)
         demo.give(command)
