@@ -4,9 +4,12 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BAR_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
+from scenarios.blackboard.stories import WrongGuess, can_mislead
 from scenarios.common.agent_names import names_of
+
+LEAD_IN_TIMEOUT_S = 180
 
 GUIDE = Guide(
     summary=(
@@ -25,6 +28,7 @@ GUIDE = Guide(
     symbols={
         "·": "an empty cell",
         "= ≠": "an entry that places a digit in a cell, or excludes it",
+        "[ ]": "the wrong guess that the status line follows; the list has the entries that rest on it",
         "?": "a guess",
         "!": "the entries of a contradiction",
         "✗": "entries that were just retracted",
@@ -39,15 +43,17 @@ GUIDE = Guide(
 def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     sources = names_of(sim, "source")
-    if "boxes" in sources and "checker" in sources:
+    if "guesser" in sources and "checker" in sources:
         yield StoryStep(
-            title="Post wrong digits",
-            command="byzantine boxes wrong",
-            effect="The controller demotes boxes after the checker has refuted it {params.strikes} times.",
-            causes="demoted about boxes",
+            title="Post a wrong guess",
+            command="byzantine guesser wrong",
+            effect="A wrong guess is retracted, with all the entries that rest on it.",
+            causes="guessed and retracted about guesser",
+            story=WrongGuess,
+            lead_in=LeadIn(can_mislead, LEAD_IN_TIMEOUT_S, "a guess with many consequences"),
         )
     if "guesser" in sources:
-        yield StoryStep(
+        yield FaultToTry(
             title="Flood the board",
             command="byzantine guesser flood",
             effect="The guesser claims every turn, until the controller demotes it.",

@@ -15,7 +15,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command
 from engine.declarations.partitions import ProposedPartition
 from engine.simulation import Simulation
-from scenarios.blackboard import views
+from scenarios.blackboard import stories, views
 from scenarios.blackboard.board import MAX_CHANGES, PAUSE_S, Board
 from scenarios.blackboard.cluster import board_of
 from scenarios.blackboard.controller import Controller
@@ -54,6 +54,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
     )
     Params = BlackboardParams
     protocol_spec = PROTOCOL
+    _choose_story = staticmethod(stories.choose)
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"puzzle": HARD, "problems": 0},
         "naked-singles": {"sources": "naked", "batch": 81},

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import asdict
+
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import BarRow, Bars, Blackboard, BlackboardEntry, EntryStatus, StageView, Words
+from engine.base.viewdata.main_view.marked_items import MarkedBlackboard
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
@@ -21,6 +24,7 @@ from scenarios.blackboard.entries import FILLS_CELL, Entry, Kind, hypothesis_nam
 from scenarios.blackboard.identification import latest_posterior
 from scenarios.blackboard.messages import BOARD, CONTROLLER, Change
 from scenarios.blackboard.source import MAX_RATING, Source
+from scenarios.blackboard.stories import WrongGuess
 from scenarios.blackboard.sudoku.grid import grid_of
 from scenarios.blackboard.sudoku.puzzles import CELLS
 
@@ -36,13 +40,17 @@ _STATUS_BY_KIND: dict[Kind, EntryStatus] = {"clue": "given", "guess": "assumed"}
 def main_view(sim: Simulation) -> StageView:
     """Return the main view: the board with its agenda, and the sequence diagram."""
     is_sudoku = sim.params.problem == "sudoku"
+    title, problem = "Sudoku" if is_sudoku else "Identification", board_of(sim).topic.epoch
     board = Blackboard(
-        "Sudoku" if is_sudoku else "Identification",
+        f"{title} {problem:,}" if problem > 1 else title,
         _entry_views(sim),
         _agenda(sim),
         beliefs=None if is_sudoku else _beliefs(sim),
         host=BOARD,
     )
+    story = sim.fault_log.stories.current
+    if isinstance(story, WrongGuess) and story.entry and board.find(f"entry {story.entry.number}"):
+        board = MarkedBlackboard(**asdict(board), subject=story.entry.number, dependents=story.dependents)
     return StageView("Blackboard", (board, spacetime(sim, sim.present()[:MAX_LANES])))
 
 

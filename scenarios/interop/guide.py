@@ -4,10 +4,12 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
 from scenarios.interop.messages.mcp import WITH_SESSION
 from scenarios.interop.profiles import profile_of
+from scenarios.interop.stories import LostResult
 
 GUIDE = Guide(
     summary=(
@@ -24,6 +26,7 @@ GUIDE = Guide(
     ),
     symbols={
         "─▶ ━▶": "a link, and one with an open request",
+        "[ ]": "the order that the status line follows",
         "◆": "in the sequence diagram: a tool execution or an ACP run",
         "!": "a repeated execution",
         "=": "a retry that the server recognized",
@@ -40,11 +43,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     if not agents or not names_of(sim, "tool-server"):
         return
     if params.deduplicate:
-        yield FaultToTry(
+        yield StoryStep(
             title="Lose tool results",
-            command="byzantine tools drops-results",
-            effect="Agents retry their calls. The server recognizes each retry, and does not run the tool again.",
+            command="loss 50% tools > *",
+            effect="Agents retry their calls. The server recognizes a retry by its key, and runs the tool once.",
             causes="call-retried and call-deduplicated and repeated_executions = 0",
+            story=LostResult,
         )
     with_session = [
         name for name in agents if profile_of(name, params.discovery, params.mcp).mcp_version == WITH_SESSION

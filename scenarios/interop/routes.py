@@ -18,6 +18,7 @@ from scenarios.interop.invariants import client_of
 from scenarios.interop.legacy_agent import LegacyAgent
 from scenarios.interop.profiles import TOOLS
 from scenarios.interop.remote_agent import RemoteAgent
+from scenarios.interop.stories import followed_task
 from scenarios.interop.tool_server import ToolServer
 
 MAX_ROUTES = 16  # of remote agents
@@ -85,7 +86,7 @@ def _discovery(sim: Simulation, client: Client, server: A2aServer) -> TableCell:
 def _status(sim: Simulation, client: Client, server: A2aServer, backend: Agent, order: Delegation | None) -> Status:
     """Describe the oldest task of `server`, or else the oldest `order` for which the client waits."""
     if server.store.active and sim.lifecycle.is_up(server.id):
-        return _task_status(server)
+        return _task_status(sim, server)
     if order is not None:
         remark = _attempt(client, ("retry", order.message.message_id), order.attempts)
         awaited = "result" if order.task_id else "reply"
@@ -96,14 +97,18 @@ def _status(sim: Simulation, client: Client, server: A2aServer, backend: Agent, 
     return "idle", "", "dim"
 
 
-def _task_status(server: A2aServer) -> Status:
-    task = next(iter(server.store.active.values()))
+def _task_status(sim: Simulation, server: A2aServer) -> Status:
+    """Describe the task of `server` that a story follows, or else its oldest one."""
+    followed = server.store.active.get(followed_task(sim, server.id))
+    task = followed or next(iter(server.store.active.values()))
     if isinstance(server, RemoteAgent) and server.tool_server is None:
         return f"order {task.order.number:,}: connecting", _attempt(server, "connect", 0), "warn"
     work = "ACP run" if isinstance(server, Adapter) else TOOLS[task.order.skill]
     more = f" +{len(server.store.active) - 1:,}" if len(server.store.active) > 1 else ""
     remark = _attempt(server, ("retry", task.id), task.attempts)
-    return f"order {task.order.number:,}: {work}{more}", remark, "warn" if task.attempts > 1 else "plain"
+    order = f"order {task.order.number:,}"
+    status = f"[{order}] call {len(task.outputs) + 1}" if followed else f"{order}: {work}"
+    return f"{status}{more}", remark, "warn" if task.attempts > 1 else "plain"
 
 
 def _attempt(caller: Agent, timer_name: Hashable, attempts: int) -> str:

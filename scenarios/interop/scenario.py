@@ -14,7 +14,7 @@ from engine.declarations.partitions import ProposedPartition
 from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from scenarios.interop import theory, views
+from scenarios.interop import stories, theory, views
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client
@@ -48,6 +48,7 @@ class Interop(InteropInvariants):
     )
     Params = InteropParams
     protocol_spec = PROTOCOL
+    _choose_story = staticmethod(stories.choose)
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"tasks": 0},
         "lossy": {"tasks": 0, "loss": 0.2, "deduplicate": False},
@@ -92,12 +93,12 @@ class Interop(InteropInvariants):
     }
     metric_labels: ClassVar[Mapping[str, str]] = {
         "completed": "tasks done",
-        "tool_calls": "tool calls",
+        "retries": "retries",
         "tool_executions": "executions",
+        "tool_calls": "tool calls",
         "executions_per_call": "executions/call",
         "tasks": "tasks",
         "repeated_executions": "repeated",
-        "retries": "retries",
         "deduplicated": "deduplicated",
         "latency_p95": "latency p95",
         "a2a_tasks": "A2A tasks",

@@ -146,6 +146,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield the status lines for repeated executions, for tasks that cannot be delegated, and for the usual state."""
     value = sim.meters.value
     tools = f"{plural(value('called'), 'tool call')}, {plural(value('executions'), 'execution')}"
+    if retries := value("call-retried"):
+        tools += f" · {plural(retries, 'call retry')}"
     if repeated := value("repeats"):
         brief = plural(repeated, "repeated execution")
         yield Headline((f"{tools} · {brief}", brief), "bad", REPEATED_RANK)

@@ -4,8 +4,12 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import LINE_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.market.stories import MakerCrash, has_busy_book
+
+LEAD_IN_TIMEOUT_S = 60
 
 GUIDE = Guide(
     summary=(
@@ -22,6 +26,7 @@ GUIDE = Guide(
     ),
     symbols={
         "×": "the quantity of an order or a trade",
+        "*": "an order that was in the book when the market maker crashed",
         "→": "a trade, from the seller to the buyer",
         "⠤⠤ ⠄⠄": "the supply and demand curves, and their equilibrium",
         "◆": "the price of a trade in this period",
@@ -36,15 +41,17 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     buyers, sellers = names_of(sim, "buyer"), names_of(sim, "seller")
     if not (buyers and sellers and names_of(sim, "maker")):
         return
-    yield FaultToTry(
+    yield StoryStep(
         title="Crash the market maker",
         command="crash maker",
         effect="Trading halts.",
         stops="placed",
+        story=MakerCrash,
+        lead_in=LeadIn(has_busy_book, LEAD_IN_TIMEOUT_S, "a busy order book"),
         then=FaultToTry(
             title="Restart the maker",
             command="restart maker",
-            effect="Trading resumes from the durable book.",
+            effect="The book and the accounts are intact, and trading resumes.",
             causes="traded",
         ),
     )

@@ -55,7 +55,7 @@ class Order(Request, frozen=True):
 
     display = MessageDisplay(
         "Order",
-        Field("limitPrice", "the worst price at which the trader will trade", "price"),
+        Field("price", "the worst price at which the trader will trade", "price"),
         Field("quantity", "the number of units"),
         Field("side", "bid (buy) or ask (sell)", summary=False),
         PERIOD,

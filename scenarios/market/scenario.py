@@ -16,7 +16,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
 from engine.simulation import Simulation
-from scenarios.market import maker, solver_views, solvers, views
+from scenarios.market import maker, solver_views, solvers, stories, views
 from scenarios.market.cluster import aggregator_of, maker_of
 from scenarios.market.faults import MISBEHAVIOURS
 from scenarios.market.invariants import MarketInvariants
@@ -57,6 +57,7 @@ class Market(MarketMetrics, MarketInvariants):
     )
     Params = MarketParams
     protocol_spec = PROTOCOL
+    _choose_story = staticmethod(stories.choose)
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"buyers": 7, "sellers": 7, "quotes": 150, "periods": 0},
         "gode-sunder": {"book": "best", "quotes": 1000, "periods": 1},

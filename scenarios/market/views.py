@@ -8,11 +8,13 @@ from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
+from engine.base.viewdata.main_view.marked_items import MarkedOrder
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.rows import row_of
-from scenarios.market import history
+from engine.views.stopped import stopped_label
+from scenarios.market import history, stories
 from scenarios.market.book import BookSide, RestingOrder
 from scenarios.market.cluster import maker_of
 from scenarios.market.messages import HOST, Trade
@@ -32,10 +34,11 @@ def main_view(sim: Simulation) -> StageView:
     maker = maker_of(sim)
     demand, supply, equilibrium = schedules_of(sim)
     trades = history.recent_trades(sim)
+    stopped, marked = stopped_label(sim, HOST), {order.number for order in stories.stored_orders(sim)}
     book = OrderBook(
-        "Order book",
-        bids=_book_orders(sim, maker.period.book.bids),
-        asks=_book_orders(sim, maker.period.book.asks),
+        f"Order book: {maker.name} is {stopped.text}" if stopped else "Order book",
+        bids=_book_orders(sim, maker.period.book.bids, marked),
+        asks=_book_orders(sim, maker.period.book.asks, marked),
         trades=tuple([_tape_trade(sim, trade, maker.period.number) for trade in reversed(trades)]),
         demand=demand,
         supply=supply,
@@ -43,12 +46,16 @@ def main_view(sim: Simulation) -> StageView:
         prices=tuple([record.price for record in maker.trades.records if isinstance(record, Trade)]),
     )
     title = "Call market" if sim.params.mode == "call" else "Double auction"
+    if any(isinstance(order, MarkedOrder) for order in (*book.bids, *book.asks)):
+        title += " (* order from before the crash)"
     return StageView(title, (book, _price_plot(sim, trades, equilibrium)), height=MAIN_VIEW_HEIGHT)
 
 
-def _book_orders(sim: Simulation, side: BookSide) -> tuple[BookOrder, ...]:
+def _book_orders(sim: Simulation, side: BookSide, marked: set[int]) -> tuple[BookOrder, ...]:
     return tuple(
-        BookOrder(f"order {order.number}", sim.names[order.trader], order.trader, order.price, order.quantity)
+        (MarkedOrder if order.number in marked else BookOrder)(
+            f"order {order.number}", sim.names[order.trader], order.trader, order.price, order.quantity
+        )
         for order in side.orders[:MAX_BOOK_ROWS]
     )
 

@@ -3,8 +3,10 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.messaging.stories import LostAck
 
 GUIDE = Guide(
     summary=(
@@ -27,6 +29,7 @@ GUIDE = Guide(
         "▷": "still in flight",
         "┈": "the sender waits for the ack",
         "✕": "a message or an ack is lost",
+        "[ ]": "the message that the status line follows",
         "╱": "a partition",
         "▄ ░": "in a queue: a worker has the task, or it waits",
         "✎ ·": "among the receivers: the sender, and an agent that is not addressed",
@@ -42,11 +45,12 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         return
     first, second = endpoints[:2]
     if params.pattern != "queue":
-        yield FaultToTry(
+        yield StoryStep(
             title="Lose messages",
             command="loss 50%",
             effect="Senders retry. A lost ack makes the receiver see a message twice, so duplicates increase.",
             causes="retried and duplicate 8 times",
+            story=LostAck,
         )
     yield FaultToTry(
         title="Isolate an endpoint",

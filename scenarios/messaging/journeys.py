@@ -5,16 +5,18 @@ from __future__ import annotations
 import math
 from typing import TYPE_CHECKING
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.portable_math import power
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import Journeys, Share, Stay, Words
+from engine.base.viewdata.main_view import Journey, Journeys, Share, Stay, Words
 from engine.base.viewdata.passages import DROPPED
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TIME
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.views.partitions import partition_periods
-from scenarios.messaging import messages
+from scenarios.messaging import messages, stories
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.endpoint import Endpoint
@@ -59,13 +61,23 @@ def journeys_view(sim: Simulation, traffic: Traffic) -> Journeys:
     """Return the view of the messages in `traffic`."""
     window, since = _display_window(sim.params), traffic.since
     sample = _HopSample(sim, traffic, _recent_since(sim), visible_since=max(since, sim.now - window))
-    rows = tuple([hop_row(sim, hop, traffic) for hop in sample.in_display_order()[:MAX_ROWS]])
+    rows = _rows(sim, sample.in_display_order()[:MAX_ROWS], traffic)
     longest = max([row.passages[-1].due - row.begun for row in rows], default=0)
     while 0 < window < longest:
         window = round(window * WINDOW_GROWTH)
     return Journeys(
         "Message delivery", rows, _outcome_totals(sim), sim.now, window, _outages(sim, since), sample.longest
     )
+
+
+def _rows(sim: Simulation, hops: list[Hop], traffic: Traffic) -> tuple[Journey, ...]:
+    """Return the rows of `hops`. The message that a story follows comes first, and has its id in brackets."""
+    story = stories.followed(sim)
+    if story is None or story.hop is None or story.hop not in traffic.messages:
+        return tuple([hop_row(sim, hop, traffic) for hop in hops])
+    row = hop_row(sim, story.hop, traffic)
+    others = [hop_row(sim, hop, traffic) for hop in hops if hop != story.hop]
+    return replace(row, outcome=f"[{story.label}]", why=row.outcome), *others
 
 
 class _HopSample:

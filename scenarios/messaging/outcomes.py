@@ -124,7 +124,8 @@ def _hop_outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Tr
     last_fate = attempts[-1].fate
     if any(attempt.fate == "held" for attempt in attempts):
         stopped = stopped_label(sim, target)
-        label = "lost" if sim.lifecycle.is_down(target) else "held"
+        missing = "lost" if sim.params.delivery == "at-most-once" else "pending"
+        label = missing if sim.lifecycle.is_down(target) else "held"
         return label, f"{sim.names[target]} is {stopped.text}" if stopped else "", "warn"
     if last_fate not in DROPPED:
         return "in flight", f"try {len(attempts)}" if len(attempts) > 1 else "", "plain"
@@ -134,7 +135,9 @@ def _hop_outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Tr
     if sim.params.delivery == "at-most-once":
         return label, "not retried", "bad"
     if stopped := stopped_label(sim, source):
-        return label, f"{sim.names[source]} is {stopped.text}: no retry", "warn"
+        return "pending" if label == "lost" else label, f"{sim.names[source]} is {stopped.text}: no retry", "warn"
+    if label == "lost":  # only the attempt is, since the sender still has the message
+        return "pending", f"try {len(attempts)} lost", "warn"
     return label, f"no ack: try {len(attempts)}", "warn"
 
 

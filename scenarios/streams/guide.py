@@ -1,11 +1,15 @@
 """The guide to the streams scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.streams.stories import ConsumerCrash, has_lag
+
+LEAD_IN_TIMEOUT_S = 10
 
 GUIDE = Guide(
     summary=(
@@ -25,6 +29,7 @@ GUIDE = Guide(
         "■": "a record that is not committed; when zoomed, one that waits for the consumer",
         "•": "when zoomed: processed, but not committed; it is processed again if the consumer fails",
         "□": "when zoomed: above the high watermark, so consumers cannot read it yet",
+        "[ ]": "the partition that the status line follows",
         "→": "the partition has just moved to another consumer",
         "♛ ✗": "when zoomed: the leader, and a replica outside the in-sync replicas (ISR)",
         "✕": "acknowledged records that the partition has lost; after a leader's name, it is down",
@@ -44,12 +49,14 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             command=f"crash {consumer}",
             effect=(
                 f"After {{params.session_timeout}} s without {consumer}, the group rebalances. "
-                "Others take over its partitions."
+                "Others resume its partitions at the committed offsets."
             ),
             causes=f"evicted about {consumer} and rebalanced and partitions_moved > {{start.partitions_moved}}",
+            story=ConsumerCrash,
+            lead_in=LeadIn(partial(has_lag, consumer), LEAD_IN_TIMEOUT_S, f"uncommitted records at {consumer}"),
         )
     if len(brokers) > 1 and sim.params.replication > 1:
-        yield StoryStep(
+        yield FaultToTry(
             title="Crash a broker",
             command=f"crash {brokers[0]}",
             effect=f"The partitions of {brokers[0]} get new leaders. "

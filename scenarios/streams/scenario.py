@@ -24,7 +24,7 @@ from engine.declarations.decorators import Role, Title, arg, command
 from engine.declarations.partitions import ProposedPartition
 from engine.simulation import Simulation
 from scenarios.common.outcomes import with_failures
-from scenarios.streams import cluster, headlines, notes, views
+from scenarios.streams import cluster, headlines, notes, stories, views
 from scenarios.streams.avro import SchemaError
 from scenarios.streams.broker import Broker
 from scenarios.streams.config import Config
@@ -69,6 +69,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
     )
     Params = StreamsParams
     protocol_spec = PROTOCOL
+    _choose_story = staticmethod(stories.choose)
     params: StreamsParams
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"assignor": "cooperative-sticky", "rate": 8.0, "process_time": 0.25, "retention": 100},

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping
 
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
@@ -20,13 +20,14 @@ from engine.base.viewdata.main_view import (
     StripReplica,
     Words,
 )
+from engine.base.viewdata.main_view.marked_items import MarkedStrip
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.parts.lifelines import lifelines
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
-from scenarios.streams import cluster
+from scenarios.streams import cluster, stories
 from scenarios.streams.broker import Broker
 from scenarios.streams.consumer import Consumer
 from scenarios.streams.controller import Controller
@@ -175,6 +176,8 @@ def _input_strip(sim: Simulation, partition: str, owners: Mapping[str, Consumer]
     log = cluster.leader_log(sim, partition)
     committed = cluster.first_uncommitted(sim, partition, log)
     strip = _strip(sim, partition, log, committed)
+    if partition == stories.followed_partition(sim):
+        strip = MarkedStrip(**asdict(strip))
     owner = owners.get(partition)
     if owner is None:
         return strip

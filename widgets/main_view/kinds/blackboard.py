@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.base.viewdata.main_view import Blackboard, BlackboardEntry
+from engine.base.viewdata.main_view.marked_items import MarkedBlackboard
 from widgets.kit.glyphs import NO, NO_DATA, OMITTED, SUSPECT
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
@@ -120,7 +121,9 @@ def _draw_grid(part: Blackboard, scale: _GridScale, width: int, height: int, tra
         if entry is None:
             sheet.put(middle, y, NO_DATA, "faint")
             continue
-        if entry.status == "retracted":
+        if traced is None and isinstance(part, MarkedBlackboard) and entry.number == part.subject:
+            sheet.put(middle - 1, y, f"[{NO if entry.status == 'retracted' else entry.digit}]", _ink(entry))
+        elif entry.status == "retracted":
             sheet.put(middle, y, NO, "bad")
         elif traced is not None and entry.number in traced.support:
             sheet.put(middle - 1, y, f"[{entry.digit}]", CAUSE_INK)
@@ -149,8 +152,11 @@ def _draw_boxes(sheet: Sheet, scale: _GridScale) -> None:
 def _draw_list(
     part: Blackboard, width: int, height: int, traced: BlackboardEntry | None, viewport: Viewport
 ) -> Picture:
-    """Draw the latest entries, newest first, or the `traced` entry and its support."""
-    if traced is None:
+    """Draw the latest entries, newest first, the `traced` entry and its support, or a story's entries."""
+    if traced is None and isinstance(part, MarkedBlackboard):
+        title = f"Entry {part.subject} and dependents"
+        entries = [entry for entry in part.entries if entry.number in (part.subject, *part.dependents)]
+    elif traced is None:
         title = "Entries"
         entries = [entry for entry in reversed(part.entries) if entry.status != "given"]
     else:
@@ -178,7 +184,9 @@ def _draw_list(
             remarks.append([(f"{padding} from {_support_text(entry, width // 2)}", "dim")])
         lines.append(clip_line(append_fitting(line, remarks, width), width))
     if len(shown) < len(entries):
-        lines.append([(clip(f"{OMITTED} earlier entries", width), "dim")])
+        lines.append(
+            [(clip(f"{OMITTED} {'more' if isinstance(part, MarkedBlackboard) else 'earlier'} entries", width), "dim")]
+        )
     elif not entries:
         lines.append([("none yet", "dim")])
     items = [Hotspot(y, 0, width, entry.key) for y, entry in enumerate(shown, 1) if entry.cell is None]

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 from engine.base.duration import ceil_div
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import Partitions, PartitionStrip
+from engine.base.viewdata.main_view.marked_items import MarkedStrip
 from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, line_cells, shorten
@@ -125,7 +126,7 @@ def _draw_columns(sheet: Sheet, part: Partitions, columns: int, row_height: int,
         column, row = divmod(index, rows)
         x, y = column * pitch, HEADER_ROWS + row * row_height
         is_output = index >= len(part.strips)
-        name = shorten(clean(strip.name), fields.name + is_output * fields.owner - 1)
+        name = shorten(_label(strip), fields.name + is_output * fields.owner - 1)
         sheet.put(x, y, name, "chosen!" if _key(strip) == selected else "dim" if is_output else "plain")
         items.append(Hotspot(y, x, len(name), _key(strip)))
         if fields.owner and not is_output:
@@ -161,12 +162,16 @@ def _key(strip: PartitionStrip) -> str:
     return f"partition {strip.name}"
 
 
+def _label(strip: PartitionStrip) -> str:
+    return f"[{clean(strip.name)}]" if isinstance(strip, MarkedStrip) else clean(strip.name)
+
+
 def _ink(strip: PartitionStrip) -> str:
     return "dim" if strip.owner < 0 else f"@{strip.owner}"
 
 
 def _name_width(strips: Sequence[PartitionStrip], width: int) -> int:
-    return 1 + min(MAX_NAME_WIDTH, width // 2, max([len(strip.name) for strip in strips]))
+    return 1 + min(MAX_NAME_WIDTH, width // 2, max([len(_label(strip)) for strip in strips]))
 
 
 def _fields(part: Partitions, outputs: Sequence[PartitionStrip], width: int) -> _Fields:

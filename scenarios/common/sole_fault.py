@@ -1,0 +1,15 @@
+"""Tells whether a fault is the only one of a run, for the stories that a second fault would make false."""
+
+from __future__ import annotations
+
+from engine.declarations.stories import Trigger
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.simulation import Simulation
+
+
+def sole_fault(sim: Simulation, trigger: Trigger, kind: FaultKind) -> FaultSpan | None:
+    """Return the fault of this `kind` that has just started, unless another one has started or is active."""
+    started = trigger.started_of(kind)
+    is_alone = len(started) == len(trigger.started) == 1 and sim.fault_log.spans.active() == started
+    return started[0] if is_alone else None

@@ -1,0 +1,132 @@
+"""The story of a lost ack, which makes at-least-once delivery process a message twice."""
+
+from __future__ import annotations
+
+from engine.base.commands.values import MILLION
+from engine.base.duration import SECOND, format_moment, format_span
+from engine.base.plural import plural
+from engine.base.viewdata.formatting import format_percent
+from engine.declarations.decorators import one_of
+from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.runtime.events import KIND, SENT, SOURCE, Kind
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.simulation import Simulation
+from scenarios.common.planned_story import PlannedStory, violation_stop
+from scenarios.common.sole_fault import sole_fault
+from scenarios.messaging import notes
+from scenarios.messaging.delivery import MessagingAgent
+from scenarios.messaging.outstanding import count_outstanding
+from scenarios.messaging.traffic import Hop, Traffic
+
+MIN_TIMEOUT_LATENCIES = 3  # with a shorter timeout, a sender may retry before its ack is due
+
+
+def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+    """Return the story of message loss on all links, if direct messages are retried and no other fault is active."""
+    params, loss = sim.params, sole_fault(sim, trigger, FaultKind.LOSS)
+    is_plain = params.pattern == "direct" and params.batch == 1 and not (params.steps or params.pool or params.ttl)
+    has_retries = params.retries and params.timeout > MIN_TIMEOUT_LATENCIES * params.latency
+    if loss and loss.target is None and params.delivery == "at-least-once" and is_plain and has_retries:
+        return LostAck(sim, loss.value / MILLION)
+    return None
+
+
+class LostAck(PlannedStory):
+    """Follows the first message, on the link `hop`, whose first attempt arrives and whose ack is lost."""
+
+    hears = (notes.Duplicate,)
+    usual_plan = ("lost_ack", "retry", "duplicate", "verdict")
+
+    def __init__(self, sim: Simulation, loss: float) -> None:
+        super().__init__(sim)
+        self.loss = loss
+        self.earlier_duplicates = sim.meters.value("duplicate")
+        self.hop: Hop | None = None
+        self.label = self.sender = self.receiver = ""
+
+    def open(self, sim: Simulation) -> Stop:
+        loss = format_percent(self.loss)
+        return Stop(
+            f"The links now lose {loss} of all messages and acks. With at-least-once delivery, a sender retries until "
+            f"it gets an ack, up to {plural(sim.params.retries, 'time')}.",
+            f"Links lose {loss}; a sender retries until it gets an ack.",
+        )
+
+    def _attempts(self, sim: Simulation, hop: Hop | None) -> int:
+        """Return how often the sender has sent the message of `hop`, or 0 if it has stopped waiting for an ack."""
+        assert hop is not None
+        source, target, id = hop
+        waiting = one_of(MessagingAgent, sim, source).unacked.get((target, id))
+        return waiting[1] if waiting else 0
+
+    @stage("Wait for a lost ack", "No first attempt lost its ack")
+    def lost_ack(self, sim: Simulation) -> Stop | None:
+        since = max(self.start, sim.now - sim.fault_log.stories.interval)
+        for hop, transmissions in Traffic(sim, since).hops.items():
+            source, target, (_, number, _) = hop
+            fates = [(event[SOURCE], event[KIND]) for index, event in transmissions if index]
+            is_new = transmissions[0][1][SENT] >= self.start
+            if is_new and fates == [(source, Kind.DELIVER), (target, Kind.LOST)] and self._attempts(sim, hop) == 1:
+                self.hop, self.sender, self.receiver = hop, sim.names[source], sim.names[target]
+                self.label = f"{self.sender}#{number}"
+                return Stop(
+                    f"{self.receiver} received and processed the message {self.label}, but its ack was lost. "
+                    f"{self.sender} cannot tell a lost ack from a lost message.",
+                    f"{self.receiver} processed {self.label}, but its ack was lost.",
+                    tone="warn",
+                )
+        return None
+
+    @stage("Wait for the retry", "{sender} did not retry {label}")
+    def retry(self, sim: Simulation) -> Stop | None:
+        attempts = self._attempts(sim, self.hop)
+        if attempts < 2:
+            return None if attempts else self.pass_on(sim)
+        timeout = format_span(round(sim.params.timeout * SECOND))
+        return Stop(
+            f"{self.sender} had no ack for {self.label} within its timeout of {timeout}, so it sent the message "
+            f"again, although {self.receiver} already has it.",
+            f"No ack within {timeout}, so {self.sender} sent {self.label} again.",
+        )
+
+    @stage("Wait for the duplicate", "No retry of {label} arrived")
+    def duplicate(self, sim: Simulation) -> Stop | None:
+        assert self.hop is not None
+        noted = next((one for one in self.take(notes.Duplicate) if one.data.id == self.hop[2]), None)
+        if noted:
+            return Stop(
+                f"A retry of {self.label} arrived, and {self.receiver} processed the message a second time. "
+                "At-least-once delivery does not discard duplicates.",
+                f"A retry arrived: {self.receiver} processed {self.label} a second time.",
+                noted,
+                "warn",
+            )
+        if self._attempts(sim, self.hop):
+            return None
+        brief = f"No retry arrived, so {self.receiver} processed {self.label} only once."
+        return Stop(f"{self.sender} has stopped retrying. {brief}", brief)
+
+    @stage("Count the duplicates", "The duplicates were not counted")
+    def verdict(self, sim: Simulation) -> Stop:
+        count = sim.meters.value
+        duplicates = plural(count("duplicate") - self.earlier_duplicates, "duplicate")
+        cost = f"Cost since the fault: {duplicates}."
+        delivered, pending, dead = count("delivered"), count_outstanding(sim), count("given-up")
+        if (forgotten := count("sent") - delivered - pending - dead) > 0:
+            return Stop(f"{plural(forgotten, 'message')} neither arrived nor can be retried.", tone="bad")
+        dead_letters = f", {dead:,} dead-lettered" if dead else ""
+        return violation_stop(sim, cost) or Stop(
+            f"{self.label} arrived at least once, and no message was silently lost: at {format_moment(sim.now + 1)}, "
+            f"{delivered:,} were delivered, {pending:,} pending{dead_letters}. {cost}",
+            f"{self.label} arrived at least once; {duplicates} since the fault.",
+            tone="good",
+        )
+
+    def patience(self, sim: Simulation) -> int:
+        return super().patience(sim) + int(sim.params.retry_period_us)
+
+
+def followed(sim: Simulation) -> LostAck | None:
+    """Return the story that is being told, if it has found its message."""
+    story = sim.fault_log.stories.current
+    return story if isinstance(story, LostAck) and story.hop else None

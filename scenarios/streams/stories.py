@@ -1,0 +1,106 @@
+"""The story of a consumer's crash: another consumer resumes one of its partitions at the committed offset."""
+
+from __future__ import annotations
+
+from engine.base.duration import SECOND, format_span
+from engine.base.plural import plural
+from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.simulation import Simulation
+from scenarios.common.planned_story import violation_stop
+from scenarios.common.sole_fault import sole_fault
+from scenarios.streams import cluster, notes
+from scenarios.streams.consumer import Consumer
+
+
+def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+    """Return the story of the crash of a consumer that has partitions, if no other fault is active."""
+    crash, group = sole_fault(sim, trigger, FaultKind.CRASH), cluster.coordinator(sim).group
+    member = group.members.get(crash.target) if crash else None
+    if crash is None or member is None or not member.assigned or len(group.members) < 2 or group.is_rebalancing:
+        return None
+    return ConsumerCrash(sim, crash.target, member.assigned) if sim.params.rate else None
+
+
+def has_lag(name: str, sim: Simulation) -> bool:
+    """Return whether the consumer `name` has uncommitted records in a stable group."""
+    consumer = sim.agents[sim.ids[name]]
+    assert isinstance(consumer, Consumer)
+    is_stable = not cluster.coordinator(sim).group.is_rebalancing
+    return is_stable and any(cluster.lag_of(sim, partition) > 1 for partition in consumer.partitions)
+
+
+class ConsumerCrash(Story):
+    """Follows the crashed consumer's `partition` with the largest lag."""
+
+    hears = (notes.Evicted, notes.Assigned, notes.Skipped, notes.OffsetReset)
+
+    def __init__(self, sim: Simulation, consumer: int, partitions: tuple[str, ...]) -> None:
+        super().__init__(sim)
+        self.consumer, self.name, self.partitions = consumer, sim.names[consumer], partitions
+        self.partition = max(partitions, key=lambda partition: cluster.lag_of(sim, partition))
+        self.offset = 0  # the committed offset from which the new owner reads
+        self.backlog = 0  # the records after it at the takeover
+        self.pause = 0  # µs from the crash to the takeover
+
+    def _committed(self, sim: Simulation) -> int:
+        return cluster.first_uncommitted(sim, self.partition, cluster.leader_log(sim, self.partition))
+
+    def open(self, sim: Simulation) -> Stop:
+        return Stop(
+            f"{self.name} crashed while it owned {plural(len(self.partitions), 'partition')}. A partition has one "
+            f"reader, so the records of {self.partition} wait until the coordinator notices the crash.",
+            f"{self.name} crashed; records of {self.partition} wait for their one reader.",
+        )
+
+    @stage("Wait for the timeout", "The coordinator did not evict {name}")
+    def eviction(self, sim: Simulation) -> Stop | None:
+        noted = self.first(notes.Evicted, lambda one: one.data.consumer == self.consumer)
+        if noted is None:
+            return None
+        self.offset, timeout = self._committed(sim), format_span(round(sim.params.session_timeout * SECOND))
+        return Stop(
+            f"The coordinator had no heartbeat from {self.name} for the session timeout of {timeout}, so it evicted "
+            f"{self.name}. A rebalance finds a new reader for {self.partition}.",
+            f"No heartbeat for {timeout}: {self.name} is evicted and loses {self.partition}.",
+            noted,
+            "warn",
+        )
+
+    @stage("Wait for the takeover", "No consumer took over {partition}")
+    def takeover(self, sim: Simulation) -> Stop | None:
+        noted = self.first(
+            notes.Assigned, lambda one: self.partition in one.data.partitions and one.agent != self.consumer
+        )
+        if noted is None:
+            return None
+        self.backlog = cluster.leader_log(sim, self.partition).end.offset - self.offset
+        self.pause, owner = noted.time - self.start, sim.names[noted.agent]
+        return Stop(
+            f"{owner} took over {self.partition} with a lag of {plural(self.backlog, 'record')}. It resumed at the "
+            f"committed offset {self.offset:,}, so it repeats any work that {self.name} had not committed.",
+            f"{owner} took over {self.partition} at the committed offset {self.offset:,}; lag {self.backlog:,}.",
+            noted,
+        )
+
+    @stage("Wait for the commit", "The group did not commit the waiting records of {partition}")
+    def catch_up(self, sim: Simulation) -> Stop | None:
+        moves = [*self.notes(notes.Skipped), *self.notes(notes.OffsetReset)]
+        if any(move.data.partition == self.partition for move in moves):
+            return Stop(f"Retention or a seek has moved the offset of {self.partition}.", tone="warn")
+        if self._committed(sim) < self.offset + self.backlog:
+            return None
+        records, pause = plural(self.backlog, "record"), format_span(self.pause)
+        cost = f"The crash left {self.partition} unread for {pause}."
+        return violation_stop(sim, cost) or Stop(
+            f"The group has processed and committed the {records} that waited in {self.partition}, and skipped none. "
+            f"Any lag there is from newer records. {cost}",
+            f"{self.partition}: {records} committed, none skipped; unread for {pause}.",
+            tone="good",
+        )
+
+
+def followed_partition(sim: Simulation) -> str:
+    """Return the partition that the present story follows, or an empty string."""
+    story = sim.fault_log.stories.current
+    return story.partition if isinstance(story, ConsumerCrash) else ""

@@ -1,0 +1,57 @@
+"""The story of a lost ack agrees with the trace."""
+
+import re
+
+import pytest
+
+from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
+from tests.support.told_stories import check_rewinds_and_replay
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_lost_ack_causes_a_duplicate(seed):
+    sim, stops = first_story("messaging", seed)
+    assert "lose 50%" in next(stops).text
+    start = sim.now
+
+    receiver, sender, number = re.match(r"(\S+) processed (\S+)#(\d+), but its ack", next(stops).brief).groups()
+    id, label = (sim.ids[sender], int(number), 0), f"{sender}#{number}"
+
+    def count(kind):
+        return len([note for note in notes_of(sim, kind) if note.data.id == id])
+
+    assert (count("delivered"), count("retried"), count("duplicate")) == (1, 0, 0)
+    assert (sim.ids[receiver], id) in sim.agents[id[0]].unacked
+    assert f"[{label}]" in "".join(drawn(sim))
+
+    assert f"{sender} sent {label} again" in next(stops).brief and count("retried") == 1
+
+    stop = next(stops)
+    assert label in stop.text and count("duplicate") == ("a second time" in stop.text)
+    assert count("duplicate") or count("given-up")
+    assert f"[{label}]" in "".join(drawn(sim))
+
+    stop = next(stops)
+    delivered = {note.data.id for note in notes_of(sim, "delivered")}
+    waiting = {id for agent in sim.agents for _, id in agent.unacked} - delivered
+    assert f"{len(delivered)} were delivered, {len(waiting)} pending" in stop.text
+    assert f"; {len(notes_of(sim, 'duplicate', start))} duplicate" in stop.brief and stop.tone == "good"
+    assert not list(stops)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("script", "params"),
+    [
+        ("at 1s crash a-01;at 2s loss 50%", {}),
+        ("at 2s loss 50%", {"delivery": "exactly-once"}),
+        ("at 2s loss 50%", {"pattern": "queue"}),
+    ],
+)
+def test_other_faults_and_guarantees_have_no_story(script, params):
+    assert told_by("messaging", script, 5, **params) == []
+
+
+@pytest.mark.integration
+def test_a_rewind_and_a_replay_tell_the_same():
+    check_rewinds_and_replay("messaging", 1, ["loss 50%", "loss 70%", "loss 10%"])
