@@ -103,7 +103,7 @@ class MakerRestart(Story):
         noted = self.first(notes.Traded)
         if noted is None:
             closed = self.first(notes.Closed)
-            return closed and Stop("The period closed before any stored order (*) traded.", note=closed)
+            return closed and Stop("maker accepted orders again, but none matched before the period closed.", note=closed)
         trade, numbers = noted.data, [order.number for order in self.orders]
         deal = f"{sim.names[trade.buyer]} bought from {sim.names[trade.seller]} at {trade.price}"
         if stored := next((order for order in (trade.bid, trade.ask) if order.number in numbers), None):

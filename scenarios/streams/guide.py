@@ -1,7 +1,6 @@
 """The guide to the streams scenario."""
 
 from collections.abc import Iterator
-from functools import partial
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
@@ -53,7 +52,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             ),
             causes=f"evicted about {consumer} and rebalanced and partitions_moved > {{start.partitions_moved}}",
             story=ConsumerCrash,
-            lead_in=LeadIn(partial(has_lag, consumer), LEAD_IN_TIMEOUT_S, f"uncommitted records at {consumer}"),
+            lead_in=LeadIn(has_lag, LEAD_IN_TIMEOUT_S, f"uncommitted records at {consumer}"),
         )
     if len(brokers) > 1 and sim.params.replication > 1:
         yield FaultToTry(

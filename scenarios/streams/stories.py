@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
+from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
+from scenarios.common.agent_names import names_of
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_fault
 from scenarios.streams import cluster, notes
@@ -22,10 +24,9 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return ConsumerCrash(sim, crash.target, member.assigned) if sim.params.rate else None
 
 
-def has_lag(name: str, sim: Simulation) -> bool:
-    """Return whether the consumer `name` has uncommitted records in a stable group."""
-    consumer = sim.agents[sim.ids[name]]
-    assert isinstance(consumer, Consumer)
+def has_lag(sim: Simulation) -> bool:
+    """Return whether the first consumer has uncommitted records in a stable group."""
+    consumer = one_of(Consumer, sim, sim.ids[names_of(sim, "consumer")[0]])
     is_stable = not cluster.coordinator(sim).group.is_rebalancing
     return is_stable and any(cluster.lag_of(sim, partition) > 1 for partition in consumer.partitions)
 

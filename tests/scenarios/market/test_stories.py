@@ -29,9 +29,13 @@ def test_the_book_survives_the_crash(seed):
     assert "".join(drawn(sim)).count("*") == len(stored) and "down" not in drawn(sim)[0]
 
     stop = next(stops)
-    trade = notes_of(sim, "traded", crashed_at + 1)[0].data
-    assert f"{sim.names[trade.buyer]} bought from {sim.names[trade.seller]} at {trade.price}" in stop.text
-    assert ("was one of the orders" in stop.text) == (trade.bid in stored or trade.ask in stored)
+    if trades := notes_of(sim, "traded", crashed_at + 1):
+        trade = trades[0].data
+        assert f"{sim.names[trade.buyer]} bought from {sim.names[trade.seller]} at {trade.price}" in stop.text
+        assert ("was one of the orders" in stop.text) == (trade.bid in stored or trade.ask in stored)
+    else:
+        assert "none matched before the period closed" in stop.text
+        assert notes_of(sim, "placed", crashed_at + 1) and notes_of(sim, "closed", crashed_at)
 
     stop = next(stops)
     prices = [note.data.price for note in notes_of(sim, "traded", notes_of(sim, "opened")[-1].time)]

@@ -117,7 +117,7 @@ def test_a_row_grows_from_the_first_attempt_to_the_ack() -> None:
     ("params", "outcome", "why"),
     [
         ({"delivery": "at-most-once", "loss": 1.0}, "lost", "not retried"),
-        ({"loss": 1.0}, "lost", "no ack: try 2"),
+        ({"loss": 1.0}, "pending", "try 2 lost"),
         ({"loss": 1.0, "retries": 0}, "dead letter", "gave up after try 1"),
         ({"loss": 1.0, "ttl": 0.2}, "expired", "a-01 stopped retrying"),
     ],
