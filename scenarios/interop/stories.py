@@ -98,7 +98,9 @@ class LostResult(Story):
     @stage("Wait for the tool server", "tools did not recognize the retry of {call}")
     def recognition(self, sim: Simulation) -> Stop | None:
         noted = self.first(notes.CallDeduplicated, lambda one: one.data.order == self.order and one.time > self.lost_at)
-        return noted and Stop(
+        if noted is None:
+            return None
+        return Stop(
             f"tools found the key of {self.call} among its stored results. It sent that result again, and did not "
             f"run {self.tool} a second time.",
             f"tools knew the key, and resent the result of order {self.order:,}.",

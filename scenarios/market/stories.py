@@ -103,7 +103,8 @@ class MakerRestart(Story):
         noted = self.first(notes.Traded)
         if noted is None:
             closed = self.first(notes.Closed)
-            return closed and Stop("maker accepted orders again, but none matched before the period closed.", note=closed)
+            text = "maker accepted orders again, but none matched before the period closed."
+            return Stop(text, note=closed) if closed else None
         trade, numbers = noted.data, [order.number for order in self.orders]
         deal = f"{sim.names[trade.buyer]} bought from {sim.names[trade.seller]} at {trade.price}"
         if stored := next((order for order in (trade.bid, trade.ask) if order.number in numbers), None):

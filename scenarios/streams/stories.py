@@ -86,8 +86,8 @@ class ConsumerCrash(Story):
 
     @stage("Wait for the commit", "The group did not commit the waiting records of {partition}")
     def catch_up(self, sim: Simulation) -> Stop | None:
-        moves = [*self.notes(notes.Skipped), *self.notes(notes.OffsetReset)]
-        if any(move.data.partition == self.partition for move in moves):
+        skipped = [noted.data.partition for noted in self.notes(notes.Skipped)]
+        if self.partition in skipped or self.first(notes.OffsetReset, lambda one: one.data.partition == self.partition):
             return Stop(f"Retention or a seek has moved the offset of {self.partition}.", tone="warn")
         if self._committed(sim) < self.offset + self.backlog:
             return None
