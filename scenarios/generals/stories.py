@@ -8,7 +8,7 @@ from engine.base.plural import list_names, plural
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
-from scenarios.common.planned_story import violation_stop
+from scenarios.common.planned_story import fitting_brief, violation_stop
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.invariants import participating_generals
 from scenarios.generals.messages import Order
@@ -62,7 +62,10 @@ class SplitOrders(Story):
         return Stop(
             f"In order {self.order}, g0 told {list_names(attack)} to attack, and {list_names(retreat)} to "
             "retreat. No lieutenant can trust g0, so each relays what it heard.",
-            f"Order {self.order}: g0 told {len(attack):,} to attack, and {len(retreat):,} to retreat.",
+            fitting_brief(
+                f"g0 told {list_names(attack)} to attack, and {list_names(retreat)} to retreat.",
+                f"g0 told {len(attack):,} lieutenants to attack, and {len(retreat):,} to retreat.",
+            ),
         )
 
     @stage("Wait for the relays", "The relays of order {order} did not all arrive")
@@ -77,7 +80,7 @@ class SplitOrders(Story):
         return Stop(
             f"The lieutenants have relayed order {self.order} to each other. "
             f"Each now has the same votes: {attack:,} for attack and {retreat:,} for retreat. {rule}",
-            f"After relaying, each has {attack:,} for attack, {retreat:,} for retreat.",
+            f"After the relays, each counts {attack:,} attack and {retreat:,} retreat.",
         )
 
     @stage("Wait for the decision", "The lieutenants did not decide on order {order}")
@@ -91,7 +94,7 @@ class SplitOrders(Story):
         cost = f"Order {self.order} took {plural(self.messages, 'message')}, instead of {count:,} without relays."
         return violation_stop(sim, cost) or Stop(
             f"All {count:,} loyal lieutenants {order}, whatever g0 told them: they agree (IC1). {cost}",
-            f"All {count:,} loyal lieutenants {order}. It took {plural(self.messages, 'message')}.",
+            f"All {count:,} loyal lieutenants agree to {order}, after {plural(self.messages, 'message')}.",
             verdict,
             "good",
         )

@@ -29,7 +29,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     silent = [span.target for span in active if span.kind is FaultKind.BYZANTINE and span.value == "silent"]
     if len(silent) < len(active) or is_supermajority(len(stakes) - len(silent), len(stakes)):
         return None
-    return Stall(sim, silent) if trigger.started else None
+    return Stall(sim, silent) if trigger.started and canonical_node(sim).final.height else None
 
 
 def is_finality_current(sim: Simulation) -> bool:

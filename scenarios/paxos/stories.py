@@ -31,11 +31,12 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
 
 
 def is_first_proposer_preparing(sim: Simulation) -> bool:
-    """Return whether the first proposer is in phase 1 with a value, for a slot in which nothing is proposed yet."""
-    return any(
-        proposer.phase == PREPARING and proposer.waiting and _is_slot_empty(sim, proposer.first_unchosen)
-        for proposer in sim.alive(Proposer)[:1]
-    )
+    """Return whether the first proposer has a value and a promise, for a slot in which nothing is proposed yet."""
+    proposer = next(iter(sim.alive(Proposer)), None)
+    if proposer is None or proposer.phase != PREPARING or not proposer.waiting:
+        return False
+    is_promised = any(one.highest_promise(proposer.slot) == proposer.ballot for one in sim.alive(Acceptor))
+    return is_promised and _is_slot_empty(sim, proposer.first_unchosen)
 
 
 def _is_slot_empty(sim: Simulation, slot: int) -> bool:

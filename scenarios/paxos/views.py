@@ -128,7 +128,7 @@ def _with_subject(sim: Simulation, rows: list[Poll]) -> list[Poll]:
     subject = []
     for row in [row for row in rows if row.group == slot]:
         if row.name == ballot and row.tone == "good":
-            row = replace(row, words=f"“{story.chosen}” chosen again")
+            row = replace(row, words=f"adopted “{story.chosen}”")
         elif row.name == ballot and row.tone == "plain":
             row = replace(row, words=f"adopts “{story.chosen}”", tone="accent")
         subject.append(row)

@@ -51,8 +51,11 @@ def test_an_early_repair_finalizes_with_the_first_link():
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("script", ["at 50s byzantine v1 silent", "at 49s crash v3; at 50s byzantine v1,v2 silent"])
-def test_there_is_no_story_with_a_quorum_or_another_fault(script):
+@pytest.mark.parametrize(
+    "script",
+    ["at 50s byzantine v1 silent", "at 49s crash v3; at 50s byzantine v1,v2 silent", "at 1s byzantine v1,v2 silent"],
+)
+def test_there_is_no_story_with_a_quorum_with_another_fault_or_without_a_final_block(script):
     assert not list(play_through(start_demo("hybrid", 1, script), 55))
 
 

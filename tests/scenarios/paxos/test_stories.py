@@ -22,6 +22,7 @@ def test_a_restarted_proposer_adopts_the_value_that_was_chosen_without_it(seed, 
     text = next(stops).told.stop.text
     slot, own = proposer.first_unchosen, next(iter(proposer.waiting.values())).text
     assert f"“{own}” for slot {slot}." in text and sim.lifecycle.is_down(proposer.id)
+    assert f"slot {slot}" in [poll.group for poll in ballot_table(sim).polls]
     assert not any(slot in acceptor.accepted for acceptor in sim.alive(Acceptor))
 
     text, chosen = next(stops).told.stop.text, rival.chosen[slot].text
@@ -35,7 +36,7 @@ def test_a_restarted_proposer_adopts_the_value_that_was_chosen_without_it(seed, 
     text = next(stops).told.stop.text
     assert f"higher ballot {proposer.ballot.round}:p-1 report that “{chosen}”" in text
     assert proposer.ballot > first_ballot and proposer.proposed[slot].text == chosen
-    assert ballot_table(sim).polls[-1].words in (f"adopts “{chosen}”", f"“{chosen}” chosen again")
+    assert ballot_table(sim).polls[-1].words in (f"adopts “{chosen}”", f"adopted “{chosen}”")
 
     last = next(stops).told
     assert last.is_last and last.stop.text.startswith(f"Slot {slot} still has one value, “{chosen}”")
