@@ -51,7 +51,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     yield FaultToTry(
         title="Split the nodes in half",
         command="partition",
-        effect="Proof of work goes on, while PBFT waits for a quorum. Each half mines its own branch.",
+        effect="Proof of work continues, while PBFT waits for a quorum. Each half mines its own branch.",
         causes="PoW: fork 4 times",
         stops="PBFT: executed; Hybrid: finalised",
         then=FaultToTry(

@@ -15,7 +15,7 @@ from scenarios.hybrid.cluster import canonical_node, nodes
 from scenarios.hybrid.gadget import GadgetNode
 
 STALLED_EPOCHS = 2  # by which the chain grows after the first checkpoint without a quorum
-PATIENCE_EPOCHS = 20
+TIMEOUT_EPOCHS = 20
 
 
 def choose(sim: Simulation, trigger: Trigger) -> Story | None:
@@ -42,7 +42,8 @@ class FinalityStory(PlannedStory):
     """Follows the last finalized block. The block tree draws a line after it."""
 
     def patience(self, sim: Simulation) -> int:
-        return round(PATIENCE_EPOCHS * sim.params.checkpoint_every * sim.params.interval * SECOND)
+        epoch_s: float = sim.params.checkpoint_every * sim.params.interval
+        return round(TIMEOUT_EPOCHS * epoch_s * SECOND)
 
 
 class Stall(FinalityStory):

@@ -47,7 +47,7 @@ def _is_slot_empty(sim: Simulation, slot: int) -> bool:
 
 
 def _is_vote_in_flight(sim: Simulation, slot: int) -> bool:
-    """Return whether a message of phase 2 is on its way, from which a restarted proposer would learn `slot`."""
+    """Return whether a message of phase 2 is in flight, from which a restarted proposer would learn `slot`."""
     messages = (event[MESSAGE] for event in sim.calendar if event[KIND] in IN_FLIGHT)
     return any(isinstance(message, Accept | Accepted) and message.slot == slot for message in messages)
 

@@ -55,7 +55,7 @@ class NoQuorum(Story):
         self.votes = _running_votes(sim)
 
     def patience(self, sim: Simulation) -> int:
-        polls = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
+        polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
         return max(super().patience(sim), polls)
 
     def open(self, sim: Simulation) -> Stop:
@@ -89,7 +89,7 @@ class NoQuorum(Story):
         cost = f"The chair waited for the whole {waited}."
         return violation_stop(sim, cost) or Stop(
             f"Poll {self.poll} closed without a winner: with {self.votes:,} of {self.quorum:,} required votes, "
-            f"nothing is decided, whoever leads. {cost}",
+            f"the chair may not declare one. {cost}",
             f"No quorum after {waited}, so poll {self.poll} decides nothing.",
             lapsed,
             "good",
