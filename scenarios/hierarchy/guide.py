@@ -1,7 +1,6 @@
 """The guide to the hierarchy scenario."""
 
 from collections.abc import Iterator
-from functools import partial
 
 from engine.base.viewdata.chart_guides import DELEGATION_TREE, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
@@ -12,6 +11,7 @@ from scenarios.hierarchy.layout import Layout
 from scenarios.hierarchy.stories import LeadReplaced, has_first_results
 from scenarios.hierarchy.theory import job_time
 
+FIRST_LEAD = 1  # agent id
 LEAD_IN_JOBS = 2  # the durations of a job for which `N` waits for the team to be at work
 
 GUIDE = Guide(
@@ -31,14 +31,17 @@ GUIDE = Guide(
 )
 
 
+def _has_first_team_results(sim: Simulation) -> bool:
+    return has_first_results(sim, FIRST_LEAD)
+
+
 def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     layout, present = Layout(sim.params.span, sim.params.depth), set(sim.present())
-    team = [1, *layout.members(1)[:2]]  # the first lead and its two successors
+    team = [FIRST_LEAD, *layout.members(FIRST_LEAD)[:2]]  # the lead and its two successors
     if len(team) == 3 and present.issuperset(team):
         lead, successor, next_successor = map(sim.name_of, team)
-        is_ready = partial(has_first_results, agent=team[0])
-        lead_in = LeadIn(is_ready, LEAD_IN_JOBS * job_time(sim.params), f"work in the team of {lead}")
+        lead_in = LeadIn(_has_first_team_results, LEAD_IN_JOBS * job_time(sim.params), f"work in the team of {lead}")
         yield StoryStep(
             title="Crash a lead",
             command=f"crash {lead}",

@@ -43,7 +43,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         yield StoryStep(
             title="Crash a holder",
             command="crash 1 of state:working",
-            effect="The resources of {target} stayed reserved until its lease expired.",
+            effect="The resources of {target} stay reserved until its lease expires.",
             causes="lease-expired",
             story=ExpiringLease,
             lead_in=lead_in if has_story and sim.scenario.is_endless else None,

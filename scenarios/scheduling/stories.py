@@ -75,7 +75,7 @@ class LostTask(Story):
         return Stop(
             f"{silence} intervals. The scheduler declares it dead {format_span(dead.time - self.start)} after the "
             f"crash, and takes {self.task} back.",
-            f"{silence}s: {self.task} is taken back.",
+            f"{silence}s: {self.task} is reclaimed.",
             dead,
         )
 

@@ -88,7 +88,7 @@ class LostStep(Story):
         return Stop(
             f"{missed}, so the orchestrator declares it dead. It takes {self.step} back, and keeps every result "
             "that is in the history.",
-            f"{missed}: {self.step} is taken back.",
+            f"{missed}: {self.step} is reclaimed.",
             lost,
         )
 
