@@ -128,10 +128,10 @@ def test_the_versions_of_a_lie_have_different_names():
 
 def test_a_replica_that_catches_up_has_the_blocks_of_the_others():
     script = "at 1s crash r3; at 2s restart r3"
-    assert "#6 ?" in lanes(drawn_lines(at(2, script), WIDE))["r3"]
+    assert "#5 ?" in lanes(drawn_lines(at(2, script), WIDE))["r3"]
     sim = at(2.5, script)
-    drawn, name = lanes(drawn_lines(sim, WIDE)), sim.agents[0].chain[5].block.name[:4]
-    assert f"+#6 {name}" in drawn["r3"] and f" #6 {name}" in drawn["r0"]
+    drawn, name = lanes(drawn_lines(sim, WIDE)), sim.agents[0].chain[4].block.name[:4]
+    assert f"+#5 {name}" in drawn["r3"] and f" #5 {name}" in drawn["r0"]
 
 
 @pytest.mark.parametrize(
