@@ -110,7 +110,7 @@ EQUIVOCATION = Experiment(
             text="Each backup votes for the request that r0 sent it. r0 withholds its own votes. Watch the letters.",
             when="new-view",
             seen=(
-                "No backup got 3 commits, so {who} took over. But r1 and r2 had prepared A (AAA), so A keeps its seq "
+                "No backup got 3 commits, so {who} took over. But r1 and r2 had prepared A, so A keeps its seq "
                 "in the new view."
             ),
             ask=Question(

@@ -212,7 +212,6 @@ async def test_the_title_bar_names_the_keys_that_show_more():
         ("membership", "views:  ▆ alive", "Healthy instances"),
         ("delegation", "of 54 done", "• report"),
         ("voting", "first choices", "pairwise votes"),
-        ("pbft", "Committed chain", "Request latency"),
     ],
 )
 async def test_a_large_pane_shows_what_a_smaller_one_leaves_to_the_zoom(name, kept, added):

@@ -10,10 +10,10 @@ from tests.support.app import WIDE, open_live_screen, press, screen_text, settle
 
 
 @asynccontextmanager
-async def demo_at(name, seed, script, seconds, size=WIDE):
+async def demo_at(name, seed, script, seconds, size=WIDE, **changed):
     kind = find(name)
     commands = tuple(read_script(script.replace("; ", "\n"), kind))
-    params = with_preset(kind, DEMO, {})
+    params = with_preset(kind, DEMO, changed)
     async with open_live_screen(params, scenario=name, seed=seed, script=commands, size=size) as (screen, pilot):
         for history in screen.driver.runs.histories:
             history.advance(round(seconds * SECOND), NEVER)

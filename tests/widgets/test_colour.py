@@ -6,7 +6,7 @@ from app.ui.textual_internals import render_screen
 from engine.base.duration import NEVER, SECOND
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
-from tests.support.app import open_live_screen, settle
+from tests.support.app import open_live_screen, press, settle
 
 MAX_COLOURED_SHARE = 0.25  # pow has about 0.2, because its names are a key to its blocks
 MIN_CHROMA = 0.12  # the theme's greys are slightly blue
@@ -65,4 +65,7 @@ async def test_a_crash_stands_out_in_the_lower_panes(scenario, agent, at, has_ke
         assert 0 < sum(map(is_coloured, colours)) / len(colours) < MAX_COLOURED_SHARE
         hues = {colour for _, colour in letters(screen, AGENTS) if is_coloured(colour)}
         assert (len(hues) > 3) == has_key  # the selection, a warning and a fault have three
-        assert screen.panes.messages.network.colours_kinds == (scenario == "pbft")  # which has a sequence diagram
+        assert not screen.panes.messages.network.colours_kinds
+        if scenario == "pbft":  # whose zoomed pane has a sequence diagram
+            await press(pilot, "1", "z")
+            assert screen.panes.messages.network.colours_kinds

@@ -26,7 +26,7 @@ def phases(sim: Simulation, traffic: Traffic, story: CatchUp) -> tuple[Phase, ..
         Phase(
             ("COPIES",),
             "accent",
-            (f"needs f+1 = {enough}",),
+            (f"needs {enough} (f+1)",),
             tuple([one for one in range(sim.params.replicas) if one != story.replica]),
             arrows(copies),
         ),

@@ -88,7 +88,7 @@ class NormalCase:
             Phase(
                 ("PREPARE",),
                 "blue",
-                (f"needs pre-prepare + {params.quorum - 1}", f"needs {params.quorum}"),
+                (f"pre-prepare and {params.quorum - 1} votes", f"needs {params.quorum}"),
                 tuple([one for one in everyone if one != primary]),
                 arrows(prepares, self._tag),
                 prepared,
@@ -99,7 +99,7 @@ class NormalCase:
             Phase(
                 ("COMMIT",),
                 "good",
-                (f"needs 2f+1 = {params.quorum} of {params.replicas}", f"needs {params.quorum}"),
+                (f"needs {params.quorum} of {params.replicas} (2f+1)", f"needs {params.quorum}"),
                 everyone,
                 arrows(commits, self._tag),
                 committed,
@@ -110,7 +110,7 @@ class NormalCase:
             Phase(
                 ("REPLY",),
                 "plain",
-                (f"needs f+1 = {params.f + 1} alike", f"needs {params.f + 1}"),
+                (f"needs {params.f + 1} alike (f+1)", f"needs {params.f + 1}"),
                 everyone,
                 arrows(replies, lambda reply: FALSE_MESSAGE if reply.result == FORGED_RESULT else ""),
                 (*executed, *self._client_state()),
@@ -156,8 +156,11 @@ class NormalCase:
         )
 
     def _execution(self, replica: Replica, request: RequestId) -> LaneState | None:
-        has_executed = replica.bank.last_timestamp(request.client) >= request.timestamp
-        return LaneState(replica.id, "executed", "✓") if has_executed else None
+        if replica.bank.last_timestamp(request.client) < request.timestamp:
+            return None
+        execution = execution_at(replica, self.seq)
+        is_copied = execution is not None and not execution.by_votes
+        return LaneState(replica.id, "copied", "+", "warn") if is_copied else LaneState(replica.id, "executed", "✓")
 
     def _client_state(self) -> Iterator[LaneState]:
         if self._request is None:

@@ -55,7 +55,7 @@ def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> t
         Phase(
             ("VIEW-CHANGE",),
             "warn",
-            (f"needs 2f+1 = {params.quorum} of {params.replicas}", f"needs {params.quorum}"),
+            (f"needs {params.quorum} of {params.replicas} (2f+1)", f"needs {params.quorum}"),
             everyone,
             arrows(votes),
             tuple(_votes(honest, view, heir)),
@@ -66,7 +66,7 @@ def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> t
         Phase(
             ("NEW-VIEW", "NEW"),
             "accent",
-            (f"{view} mod {params.replicas} → {sim.names[heir]}", f"from {sim.names[heir]}"),
+            (f"from {sim.names[heir]} ({view} mod {params.replicas})", f"from {sim.names[heir]}"),
             arrows=arrows(new_views),
             states=tuple(_new_view_states(honest, view, heir)),
             word_width=TIMER_CELLS,

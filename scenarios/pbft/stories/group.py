@@ -1,4 +1,4 @@
-"""What the stories read from a run: which replicas can work together, what is in flight, and whether they agree."""
+"""Queries for the stories: which replicas can work together, what is in flight, and whether they agree."""
 
 from __future__ import annotations
 

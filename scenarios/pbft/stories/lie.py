@@ -24,7 +24,7 @@ class Lie(RequestStory):
 
     def __init__(self, sim: Simulation, side: tuple[int, ...]) -> None:
         super().__init__(sim, side)
-        self.liar = sim.names[self.primary]
+        self.primary_name = sim.names[self.primary]
         self.lie: Noted[notes.Equivocates] | None = None
         self.seq = 0
         self.letters: dict[bytes, str] = {}
@@ -42,9 +42,9 @@ class Lie(RequestStory):
 
     def open(self, sim: Simulation) -> Stop:
         return Stop(
-            f"The primary {self.liar} is now Byzantine. It will propose two different requests with the same sequence "
-            "number, to make the backups disagree.",
-            f"The primary {self.liar} will propose two requests with one sequence number.",
+            f"The primary {self.primary_name} is now Byzantine. It will propose two different requests with the same "
+            "sequence number, to make the backups disagree.",
+            f"The primary {self.primary_name} will propose two requests with one sequence number.",
         )
 
     def restate(self, sim: Simulation) -> Stop | None:
@@ -72,19 +72,19 @@ class Lie(RequestStory):
     def _is_in_flight(self, sim: Simulation, *kinds: type[m.PrePrepare | m.Prepare | m.Commit]) -> bool:
         return group.is_in_flight(sim, lambda message: isinstance(message, kinds) and message.seq == self.seq)
 
-    @stage("Wait for the lie", "{liar} sent no conflicting proposals")
+    @stage("Wait for the lie", "{primary_name} sent no conflicting proposals")
     def equivocate(self, sim: Simulation) -> Stop | None:
         if self.lie is None:
-            replaced = f"{self.liar} was replaced before it could lie."
+            replaced = f"{self.primary_name} was replaced before it could lie."
             return group.with_guarantee(sim, replaced, replaced) if self.new_view else None
         if not group.has_settled(sim, self.lie.time, self._is_in_flight(sim, m.PrePrepare)):
             return None
         first, second = [group.list_replicas(sim, self.told[letter]) for letter in "AB"]
         a, b = [RequestId.of(self.batches[letter][0]).describe(sim) for letter in "AB"]
         return Stop(
-            f"{self.liar} told {first} that seq {self.seq} is A ({a}), but told {second} that it is B "
+            f"{self.primary_name} told {first} that seq {self.seq} is A ({a}), but told {second} that it is B "
             f"({'the old ' if self.is_replay else ''}{b}). Clients signed both.",
-            f"{self.liar} told {first} that seq {self.seq} is A, but {second} that it is B.",
+            f"{self.primary_name} told {first} that seq {self.seq} is A, but {second} that it is B.",
             self.lie,
         )
 
@@ -102,7 +102,7 @@ class Lie(RequestStory):
         letter = self.letters[slots[prepared[0]].digest]
         return Stop(
             f"Only {group.list_replicas(sim, prepared)} got {quorum} prepare votes for {letter} and sent a commit, and "
-            f"{self.liar} withholds its own. {outcome}",
+            f"{self.primary_name} withholds its own. {outcome}",
             outcome,
         )
 
@@ -122,7 +122,7 @@ class Lie(RequestStory):
         if not self.kept:
             return Stop(
                 f"No view-change reported A or B as prepared, so no replica can have executed either at seq "
-                f"{self.seq}. {heir} was free to order the waiting requests anew.",
+                f"{self.seq}. {heir} was free to order the waiting requests again.",
                 f"No vote reported A or B as prepared, so {heir} was free to choose.",
             )
         witnesses = [

@@ -43,10 +43,9 @@ def test_the_totals_replace_the_latest_event_once_work_is_completed() -> None:
 
 @pytest.mark.integration
 def test_a_group_without_a_quorum_waits_and_a_heal_is_suggested() -> None:
-    text, answer = said("pbft", 5.0, "at 2s partition r0,r1,c-1 | r2,r3,c-2")
-    assert text == "No quorum: 2 of 4 replicas connected, 3 needed"
-    assert answer == "heal"
-    assert said("pbft", 5.0, "at 2s crash r0,r1")[0] == "No quorum: 2 of 4 replicas up, 3 needed"
+    without_story = "at 2s partition r0 > r1\nat 2s partition r0,r1,c-1 | r2,r3,c-2"  # one cut has a direction
+    assert said("pbft", 5.0, without_story) == ("No quorum: 2 of 4 replicas connected, 3 needed", "heal")
+    assert said("pbft", 5.0, "at 2s crash r0,r1")[0].startswith("3/3 Only 2 of 4 replicas run")
 
 
 @pytest.mark.integration

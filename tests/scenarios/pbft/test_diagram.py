@@ -35,7 +35,7 @@ def lanes(lines):
 
 def check_phases(sim, lines):
     """Compare the drawn votes with the logs, and return the number of tallies."""
-    slot, checked = re.search(r"view (\d+) · seq (\d+)", lines[0]), 0
+    slot, checked = re.search(r"view (\d+), seq (\d+)", lines[0]), 0
     for replica in cluster.replicas(sim) if slot else ():
         line, entry = lanes(lines)[replica.name], replica.log.get(int(slot[2]))
         if entry and entry.view == int(slot[1]) and replica.mode == "honest" and sim.lifecycle.is_up(replica.id):

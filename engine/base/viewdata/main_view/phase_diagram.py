@@ -48,7 +48,7 @@ class LogEntry(Struct, frozen=True):
 
 
 class LaneState(Struct, frozen=True):
-    """What an agent has reached in one phase.
+    """The progress of an agent in one phase.
 
     Attributes:
         lane: The agent's id.

@@ -49,14 +49,13 @@ async def test_a_featured_demo_lists_its_agents_and_lanes_in_boxes_that_a_fault_
         assert [lane for lane in lanes.split() if lane not in messages] == []
 
 
-async def test_pbft_shows_its_committed_chain_and_one_countdown():
+async def test_pbft_shows_its_committed_chain_and_the_way_to_a_view_change():
     kind = find("pbft")
     script = tuple(read_script("at 1.5s crash r0", kind))
     async with open_live_screen(kind.presets["demo"], scenario="pbft", seed=91, script=script) as (screen, pilot):
         await play_to(screen, pilot, 3.55 / kind.default_speed, everything=True)
         text = screen_text(pilot.app)
-        assert "Committed chain" in text and "Sequence diagram" in text
-        assert text.count("resends its request") == 1
+        assert "committed  #1" in text and "RESEND" in text and "VIEW-CHANGE" in text
 
 
 async def test_only_the_focused_box_has_the_accent_colour():

@@ -81,7 +81,7 @@ async def test_a_new_item_replaces_the_selected_line():
 
 
 async def test_scripts_suggested_faults_and_other_commands_make_no_offer():
-    async with demo_at("pbft", 5, "at 1s pay c-1 c-2 5", 2) as (screen, pilot):
+    async with demo_at("pbft", 5, "at 1s pay c-1 c-2 5", 2, rate=0) as (screen, pilot):
         assert screen.selection.offered_item is None
         await press(pilot, "N")
         await until(pilot, lambda: not screen.driver.is_seeking)

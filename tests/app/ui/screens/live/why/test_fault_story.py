@@ -41,7 +41,7 @@ async def test_the_story_has_the_fault_its_detection_and_the_recovery():
 
 async def test_the_story_says_which_faults_cost_the_quorum():
     script = "at 0.93s crash r1; at 0.93s crash r2; at 4.54s restart r2; at 8.77s crash r2; at 10.77s restart r2"
-    async with demo_at("pbft", 255404, script, 12.94) as (_, pilot):
+    async with demo_at("pbft", 255404, script, 14.4) as (_, pilot):
         await press(pilot, "W", "down")
         steps = pilot.app.screen.query_one(CauseList).steps
         losses = [(step.time, step.text[:10]) for step in steps if "2 of 4 replicas up, 3 needed" in step.detail]

@@ -78,7 +78,7 @@ def _normal_case(sim: Simulation, traffic: Traffic, request: Followed | None, ca
             _version(sim, letter, proposal, request.sent)
             for letter, proposal in sorted(rivals, key=lambda pair: pair[0])
         ]
-    place = f"view {case.view} · seq {case.seq}" if case.seq else f"view {case.view}"
+    place = f"view {case.view}, seq {case.seq}" if case.seq else f"view {case.view}"
     lanes = _lanes(sim, request.id.client if request else NOBODY, case.view)
     return PhaseDiagram(tuple(subjects), _facts(place, request), lanes, case.phases(), _chain(sim, case.seq))
 
@@ -128,7 +128,7 @@ def _facts(place: str, request: Followed | None) -> tuple[str, ...]:
     if request is None or request.answered == NEVER:
         return (place,)
     moment, latency = format_moment(request.answered), format_span(request.answered - request.sent)
-    return f"answered at {moment}, after {latency} · {place}", f"answered at {moment} · {place}", place
+    return f"answered at {moment}, after {latency}; {place}", f"answered at {moment}; {place}", place
 
 
 def _lanes(sim: Simulation, client: int | None, view: int) -> tuple[DiagramLane, ...]:
