@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.base.viewdata.main_view.phase_diagram import LaneState, LogEntry, Phase
+from engine.base.viewdata.main_view.phase_diagram import LaneState, LogEntry, PhaseColumn
 from engine.runtime.events import TARGET
 from engine.simulation import Simulation
 from engine.views.parts.replicated import LABEL_DIGITS, execution_at
@@ -15,22 +15,22 @@ from scenarios.pbft.stories.repair import CatchUp
 MAX_MISSED_ENTRIES = 12
 
 
-def phases(sim: Simulation, traffic: Traffic, story: CatchUp) -> tuple[Phase, ...]:
+def phases(sim: Simulation, traffic: Traffic, story: CatchUp) -> tuple[PhaseColumn, ...]:
     """Return the columns of the `story`."""
     asked = [one for one in own(traffic.of(m.Status)) if one.source == story.replica]
     copies = [*traffic.of(m.Committed, lambda message: message.seq <= story.goal), *traffic.of(m.State)]
     copies = [one for one in own(copies) if one.event[TARGET] == story.replica]
     enough = sim.params.f + 1
     return (
-        Phase(("STATUS",), rules=("asks all",), arrows=arrows(asked)),
-        Phase(
+        PhaseColumn(("STATUS",), rules=("asks all",), arrows=arrows(asked)),
+        PhaseColumn(
             ("COPIES",),
             "accent",
             (f"needs {enough} (f+1)",),
             tuple([one for one in range(sim.params.replicas) if one != story.replica]),
             arrows(copies),
         ),
-        Phase(
+        PhaseColumn(
             ("LOG",),
             "good",
             ("each seq with the hash of its block", "seq and hash"),

@@ -8,7 +8,7 @@ from typing import Any
 
 from engine.base.duration import NEVER
 from engine.base.viewdata.main_view import FALSE_MESSAGE
-from engine.base.viewdata.main_view.phase_diagram import LaneState, Phase
+from engine.base.viewdata.main_view.phase_diagram import LaneState, PhaseColumn
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation
 from engine.views.parts.replicated import execution_at
@@ -61,7 +61,7 @@ class NormalCase:
         is_known = message.digest in self.rivals or (self.proposal and message.digest == self.proposal.digest)
         return self.letters.get(message.digest, "" if is_known else FALSE_MESSAGE)
 
-    def phases(self) -> tuple[Phase, ...]:
+    def phases(self) -> tuple[PhaseColumn, ...]:
         """Return the columns of the diagram."""
         params, traffic = self._sim.params, self._traffic
         everyone, primary = tuple(range(params.replicas)), cluster.primary_of(self._sim, self.view)
@@ -75,8 +75,8 @@ class NormalCase:
             tuple([state for row in rows if (state := row[phase])]) for phase in range(4)
         ]
         return (
-            Phase(("REQUEST", "REQ"), arrows=arrows(requests), duration=durations[0]),
-            Phase(
+            PhaseColumn(("REQUEST", "REQ"), arrows=arrows(requests), duration=durations[0]),
+            PhaseColumn(
                 ("PRE-PREPARE", "PRE-PREP", "PRE"),
                 "violet",
                 ("assigns a seq", "sets seq"),
@@ -85,7 +85,7 @@ class NormalCase:
                 word_width=len("A"),
                 duration=durations[1],
             ),
-            Phase(
+            PhaseColumn(
                 ("PREPARE",),
                 "blue",
                 (f"pre-prepare and {params.quorum - 1} votes", f"needs {params.quorum}"),
@@ -96,7 +96,7 @@ class NormalCase:
                 len("prepared"),
                 durations[2],
             ),
-            Phase(
+            PhaseColumn(
                 ("COMMIT",),
                 "good",
                 (f"needs {params.quorum} of {params.replicas} (2f+1)", f"needs {params.quorum}"),
@@ -107,7 +107,7 @@ class NormalCase:
                 len("committed"),
                 durations[3],
             ),
-            Phase(
+            PhaseColumn(
                 ("REPLY",),
                 "plain",
                 (f"needs {params.f + 1} alike (f+1)", f"needs {params.f + 1}"),

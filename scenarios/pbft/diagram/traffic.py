@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from msgspec.structs import replace
 
-from engine.base.viewdata.main_view.phase_diagram import Arrow
+from engine.base.viewdata.main_view.phase_diagram import PhaseArrow
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event, Kind
 from engine.simulation import Simulation
 from engine.views.messages.traffic import FATES, to_passage
@@ -60,7 +60,7 @@ def own(messages: Iterable[Sent]) -> list[Sent]:
     return [one for one in messages if one.source == one.message.replica]
 
 
-def arrows(messages: Iterable[Sent], tag_of: Callable[[Any], str] = lambda message: "") -> tuple[Arrow, ...]:
+def arrows(messages: Iterable[Sent], tag_of: Callable[[Any], str] = lambda message: "") -> tuple[PhaseArrow, ...]:
     """Return an arrow for each sender and receiver: the first copy that arrived, or else the latest one."""
     best: dict[tuple[int, int], Sent] = {}
     for one in messages:
@@ -70,7 +70,7 @@ def arrows(messages: Iterable[Sent], tag_of: Callable[[Any], str] = lambda messa
     return tuple([_arrow(one, tag_of(one.message)) for _, one in sorted(best.items())])
 
 
-def _arrow(sent: Sent, tag: str) -> Arrow:
+def _arrow(sent: Sent, tag: str) -> PhaseArrow:
     passage = to_passage(sent.event, sent.position)
     is_yet_to_be_lost = passage.fate == "lost" and not sent.position
-    return Arrow(replace(passage, fate="moving") if is_yet_to_be_lost else passage, tag)
+    return PhaseArrow(replace(passage, fate="moving") if is_yet_to_be_lost else passage, tag)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import NEVER, format_moment, format_span
-from engine.base.viewdata.main_view.phase_diagram import DiagramLane, LogEntry, PhaseDiagram, Subject
+from engine.base.viewdata.main_view.phase_diagram import DiagramLane, DiagramSubject, LogEntry, PhaseDiagram
 from engine.protocols.replicated import Request
 from engine.runtime.events import NOBODY
 from engine.runtime.topology.connectivity import reachability
@@ -94,29 +94,29 @@ def _view_change(sim: Simulation, traffic: Traffic, request: Followed, started: 
 
 def _logs(sim: Simulation, story: CatchUp) -> PhaseDiagram:
     view = cluster.current_view(sim)
-    subject = Subject((f"{story.name} missed {story.describe_missed()}",))
+    subject = DiagramSubject((f"{story.name} missed {story.describe_missed()}",))
     phases = catch_up.phases(sim, Traffic(sim, story.start), story)
     return PhaseDiagram((subject,), (f"view {view}",), _lanes(sim, None, view), phases, _chain(sim))
 
 
-def _subject(sim: Simulation, traffic: Traffic, request: Followed | None) -> Subject:
+def _subject(sim: Simulation, traffic: Traffic, request: Followed | None) -> DiagramSubject:
     if request is None:
-        return Subject(("No request yet",))
+        return DiagramSubject(("No request yet",))
     name = request.id.describe(sim)
     copies = traffic.of(Request, lambda message: RequestId.of(message) == request.id)
     payments = [f"{name}: {_payment(sim, one.message)}" for one in copies[:1]]
-    return Subject((*payments, name), name)
+    return DiagramSubject((*payments, name), name)
 
 
-def _version(sim: Simulation, letter: str, proposal: m.PrePrepare, start: int) -> Subject:
+def _version(sim: Simulation, letter: str, proposal: m.PrePrepare, start: int) -> DiagramSubject:
     """Return one of several versions. It is old if its client had a result before `start` (µs)."""
     if not proposal.batch:
-        return Subject(("no request",), version=letter)
+        return DiagramSubject(("no request",), version=letter)
     request = RequestId.of(proposal.batch[0])
     name = request.describe(sim)
     if not group.is_pending(sim, request) and find_request(sim, request, start + 1) is None:
-        return Subject((f"a replay of the old {name}", f"old {name}"), name, letter)
-    return Subject((f"{name}: {_payment(sim, proposal.batch[0])}", name), name, letter)
+        return DiagramSubject((f"a replay of the old {name}", f"old {name}"), name, letter)
+    return DiagramSubject((f"{name}: {_payment(sim, proposal.batch[0])}", name), name, letter)
 
 
 def _payment(sim: Simulation, request: Request) -> str:

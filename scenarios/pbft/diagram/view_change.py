@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.duration import NEVER, format_span
-from engine.base.viewdata.main_view.phase_diagram import LaneState, Phase
+from engine.base.viewdata.main_view.phase_diagram import LaneState, PhaseColumn
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation
 from scenarios.pbft import cluster, notes, waiting
@@ -27,7 +27,7 @@ def target_view(sim: Simulation, started: int | None) -> int:
     return waiting.most_wanted_view(changing) if changing else current + 1
 
 
-def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> tuple[Phase, ...]:
+def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> tuple[PhaseColumn, ...]:
     """Return the columns of the change to `view`."""
     params, heir = sim.params, cluster.primary_of(sim, view)
     everyone = tuple(range(params.replicas))
@@ -41,10 +41,10 @@ def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> t
     forwarded = [one for one in copies if one.source != request.id.client]
     timeout = format_span(request_timeout(params))
     return (
-        Phase(("REQUEST", "REQ"), arrows=arrows([one for one in copies if one.time == request.sent])),
-        Phase(("RESEND", "ALL"), rules=(f"after {timeout}", timeout), arrows=arrows(resent)),
-        Phase(("FORWARD",), rules=("to the primary", "to primary"), senders=everyone, arrows=arrows(forwarded)),
-        Phase(
+        PhaseColumn(("REQUEST", "REQ"), arrows=arrows([one for one in copies if one.time == request.sent])),
+        PhaseColumn(("RESEND", "ALL"), rules=(f"after {timeout}", timeout), arrows=arrows(resent)),
+        PhaseColumn(("FORWARD",), rules=("to the primary", "to primary"), senders=everyone, arrows=arrows(forwarded)),
+        PhaseColumn(
             ("TIMER",),
             "warn",
             ("until executed", ""),
@@ -52,7 +52,7 @@ def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> t
             word_width=TIMER_CELLS,
             is_wait=True,
         ),
-        Phase(
+        PhaseColumn(
             ("VIEW-CHANGE",),
             "warn",
             (f"needs {params.quorum} of {params.replicas} (2f+1)", f"needs {params.quorum}"),
@@ -63,7 +63,7 @@ def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> t
             len("quorum"),
             end - votes[0].time if votes and votes[0].time <= end < NEVER else None,
         ),
-        Phase(
+        PhaseColumn(
             ("NEW-VIEW", "NEW"),
             "accent",
             (f"from {sim.names[heir]} ({view} mod {params.replicas})", f"from {sim.names[heir]}"),

@@ -32,7 +32,7 @@ class DiagramLane(Struct, frozen=True):
     side: int = 0
 
 
-class Arrow(Struct, frozen=True):
+class PhaseArrow(Struct, frozen=True):
     """A message. `tag` is the letter of its version, `FALSE_MESSAGE`, or empty."""
 
     passage: Passage
@@ -71,7 +71,7 @@ class LaneState(Struct, frozen=True):
     log: tuple[LogEntry, ...] = ()
 
 
-class Phase(Struct, frozen=True):
+class PhaseColumn(Struct, frozen=True):
     """A column of the diagram. Its width depends on neither `arrows` nor `states`, so nothing moves as they come.
 
     Attributes:
@@ -92,7 +92,7 @@ class Phase(Struct, frozen=True):
     tone: Tone = "plain"
     rules: tuple[str, ...] = ()
     senders: tuple[int, ...] = ()
-    arrows: tuple[Arrow, ...] = ()
+    arrows: tuple[PhaseArrow, ...] = ()
     states: tuple[LaneState, ...] = ()
     need: int = 0
     word_width: int = 0
@@ -101,7 +101,7 @@ class Phase(Struct, frozen=True):
     has_logs: bool = False
 
 
-class Subject(Struct, frozen=True):
+class DiagramSubject(Struct, frozen=True):
     """A request in the heading: its wordings, longest first, its selection key, and the letter of its version."""
 
     texts: tuple[str, ...]
@@ -115,10 +115,10 @@ class PhaseDiagram(Struct, frozen=True):
     `facts` has wordings for the right of the heading, longest first.
     """
 
-    subjects: tuple[Subject, ...]
+    subjects: tuple[DiagramSubject, ...]
     facts: tuple[str, ...]
     lanes: tuple[DiagramLane, ...]
-    phases: tuple[Phase, ...]
+    phases: tuple[PhaseColumn, ...]
     chain: tuple[LogEntry, ...]
 
     def passages(self) -> Iterator[Passage]:

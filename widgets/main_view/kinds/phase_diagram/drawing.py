@@ -8,7 +8,7 @@ from itertools import groupby
 from engine.base.duration import brief_duration
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import FALSE_MESSAGE
-from engine.base.viewdata.main_view.phase_diagram import Arrow, DiagramLane, Phase, PhaseDiagram
+from engine.base.viewdata.main_view.phase_diagram import DiagramLane, PhaseArrow, PhaseColumn, PhaseDiagram
 from engine.base.viewdata.passages import DROPPED, Cause
 from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST
 from widgets.kit.legend import LegendEntry, put_legend
@@ -105,7 +105,7 @@ class _Drawing:
             self.sheet.put(start, y, WALL * (self.sheet.width - start), "bad~2")
             self.sheet.put(0, y, "partition " if columns.detail.has_roles else "split ", "bad!")
 
-    def _put_titles(self, phase: Phase, x: int, width: int) -> None:
+    def _put_titles(self, phase: PhaseColumn, x: int, width: int) -> None:
         """Write the name of `phase`, its rule, and its time. Without a row of its own, the time replaces the rule."""
         sheet, rows = self.sheet, self.rows
         ink = f"{phase.tone}!/reverse" if phase.arrows or phase.states else "dim/plain~3"
@@ -117,14 +117,14 @@ class _Drawing:
             text = time if rows.times is None and 0 < len(time) <= width else first_fitting(phase.rules, width, "")
             sheet.put(x, rows.rules, text.center(width), "dim")
 
-    def _put_arrows(self, phase: Phase, left: int) -> None:
+    def _put_arrows(self, phase: PhaseColumn, left: int) -> None:
         pitch, lanes = self.columns.detail.pitch, self.rows.lanes
         arrows = [one for one in phase.arrows if one.passage.source in lanes and one.passage.target in lanes]
         for source, sent in groupby(arrows, lambda arrow: arrow.passage.source):
             place = phase.senders.index(source) if source in phase.senders else 0
             self._put_multicast(list(sent), left + (pitch > 2) + pitch * place, lanes[source], phase.tone)
 
-    def _put_multicast(self, arrows: list[Arrow], x: int, source_y: int, tone: str) -> None:
+    def _put_multicast(self, arrows: list[PhaseArrow], x: int, source_y: int, tone: str) -> None:
         """Draw a vertical line from the sender, with a branch to each receiver. A wall ends the line."""
         sheet, tags = self.sheet, {arrow.tag for arrow in arrows}
         shared_tag = arrows[0].tag if len(tags) == 1 else ""
@@ -145,13 +145,13 @@ class _Drawing:
             self.items.append(Hotspot(y, x, head[0] - x + 1, f"message {arrow.passage.number}"))
         sheet.overwrite(x, source_y, shared_tag or SENT, f"{ink}!")
 
-    def _end_of(self, arrow: Arrow, source_y: int) -> int:
+    def _end_of(self, arrow: PhaseArrow, source_y: int) -> int:
         """Return the row of the receiver, or that of the first wall on the way if a partition stopped the message."""
         y = self.rows.lanes[arrow.passage.target]
         walls = [wall for wall in self.rows.walls if arrow.passage.fate == "cut" and (wall - y) * (wall - source_y) < 0]
         return min(walls, key=lambda wall: abs(wall - source_y), default=y)
 
-    def _put_states(self, phase: Phase, left: int, width: int) -> None:
+    def _put_states(self, phase: PhaseColumn, left: int, width: int) -> None:
         detail = self.columns.detail
         x = left + arrows_width(phase, detail)
         room = left + width - x
@@ -180,7 +180,7 @@ def _time_span(time: str, width: int) -> str:
     return f"├{label.center(width - 2, '─')}┤" if width >= len(label) + 2 else time * (len(time) <= width)
 
 
-def _arrowhead(arrow: Arrow, ink: str, *, has_tag: bool) -> tuple[str, str]:
+def _arrowhead(arrow: PhaseArrow, ink: str, *, has_tag: bool) -> tuple[str, str]:
     if arrow.passage.fate in DROPPED:
         return LOST, "bad!"
     tag = arrow.tag if has_tag else ""

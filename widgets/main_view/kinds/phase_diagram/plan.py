@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import accumulate, pairwise
 from typing import NamedTuple
 
-from engine.base.viewdata.main_view.phase_diagram import Phase, PhaseDiagram
+from engine.base.viewdata.main_view.phase_diagram import PhaseColumn, PhaseDiagram
 from widgets.kit.text import cells
 
 MAX_SQUARES = 5  # more votes are counted in digits
@@ -58,18 +58,18 @@ class Rows(NamedTuple):
     footer: int | None
 
 
-def title_of(phase: Phase, detail: Detail) -> str:
+def title_of(phase: PhaseColumn, detail: Detail) -> str:
     """Return the heading of `phase` at this `detail`."""
     return phase.titles[min(detail.title, len(phase.titles) - 1)]
 
 
-def arrows_width(phase: Phase, detail: Detail) -> int:
+def arrows_width(phase: PhaseColumn, detail: Detail) -> int:
     """Return the cells that the arrows of `phase` take. A phase of timers or logs has none."""
     has_arrows = not phase.has_logs and not phase.is_wait
     return max(1, len(phase.senders)) * detail.pitch if has_arrows else 0
 
 
-def _phase_width(phase: Phase, detail: Detail) -> int:
+def _phase_width(phase: PhaseColumn, detail: Detail) -> int:
     votes = 0 if not phase.need else phase.need if phase.need <= MAX_SQUARES else len(f"{phase.need}/{phase.need}")
     if phase.has_logs:
         states = _MIN_LOG_CELLS
