@@ -48,7 +48,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             title="Post a wrong guess",
             command="byzantine guesser wrong",
             effect="A wrong guess is retracted, with all the entries that rest on it.",
-            causes="guesser byzantine-first-action and retracted about guesser",
+            causes="guesser byzantine and guessed and retracted about guesser",
             story=WrongGuess,
             lead_in=LeadIn(can_mislead, LEAD_IN_TIMEOUT_S, "a guess with many consequences"),
         )
