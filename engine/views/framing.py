@@ -85,7 +85,7 @@ from engine.views.placement.seats import newcomer_seats
 from engine.views.rows import shown_row
 from engine.views.state import state_of
 from engine.views.stopped import with_stop_time
-from engine.views.story import Story
+from engine.views.story import FaultRoles
 from engine.views.story_headline import with_story
 from engine.views.summaries import Summary
 from engine.views.versions import with_version_column
@@ -109,7 +109,7 @@ class Framer:
         self._layout_of: tuple[Any, ...] = ()
         self._layout_version = 0
         self._event_lines = EventLines(MAX_EVENT_LINES)
-        self._story = Story(sim)
+        self._story = FaultRoles(sim)
         self._narrated = 0  # the number of notes already turned into event lines
         self._echoed = 0  # the event of the last command that got its line
         self._expired = 0  # the time (µs) of the last line about the end of a fault's duration
@@ -401,7 +401,7 @@ class Framer:
         if sim.restores != self._restores:  # after a rewind the notes differ, so start again
             self._restores, self._narrated, self._echoed, self._expired = sim.restores, 0, 0, 0
             self._event_lines.clear()
-            self._story = Story(sim)
+            self._story = FaultRoles(sim)
         unnoted = self._new_changes()
         by_notes = declared_by(type(sim.scenario)).narrate is Scenario.narrate
         for note in trace.notes.after_serial(self._narrated, unless=lambda kind: by_notes and never_narrated(kind)):

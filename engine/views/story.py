@@ -103,7 +103,7 @@ def _subject_of(note: Noted) -> Hashable:
     return kind.__base__ if fields and fields == getattr(kind.__base__, "__struct_fields__", None) else note.kind
 
 
-class Story:
+class FaultRoles:
     """The roles of the lines since the latest fault period of `sim` began. Add each line, oldest first."""
 
     def __init__(self, sim: Simulation) -> None:

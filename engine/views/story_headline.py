@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from engine.base.viewdata.panes import Headline
 from engine.base.viewdata.story_lines import StoryHeadline
+from engine.views.events import lines_of_event
 from engine.views.headline import COMMANDED, FAILED
 
 if TYPE_CHECKING:
@@ -31,17 +32,25 @@ def story_headline(sim: Simulation) -> StoryHeadline | None:
 
 
 def with_story(sim: Simulation, headline: Headline) -> Headline:
-    """Return the present stop in place of `headline`, unless that answers a later command or reports a new failure.
+    """Return the present stop in place of `headline`, unless that is news about a command or a failure.
 
     The stop follows a violation where there is room. The header keeps a violation from before the story.
     """
     log, stop = sim.fault_log.stories, story_headline(sim)
     if stop is None or log.latest is None:
         return headline
-    if headline.rank == COMMANDED and headline.index > log.stops[-1].event:
+    event = log.stops[-1].event
+    if headline.rank == COMMANDED and (
+        headline.index > event or (headline.index == event and _has_warning(sim, event))
+    ):
         return headline
     failures = [*[one.index for one in sim.invariant_checker.broken.values()], *[one.event for one in sim.failures]]
     if headline.rank >= FAILED and max(failures, default=0) >= log.latest.start_event:
         joined = [f"{headline.texts[-1]} · {text}" for text in stop.texts]
         return replace(headline, texts=(*joined, *headline.texts))
     return replace(stop, invariant=headline.invariant)
+
+
+def _has_warning(sim: Simulation, event: int) -> bool:
+    """Return whether the command of `event` has done less than it was asked to."""
+    return any(note.kind == "command-warning" for note, _ in lines_of_event(sim, event))

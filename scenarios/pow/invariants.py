@@ -19,13 +19,12 @@ from scenarios.pow.chain import BLOCK_REWARD, INITIAL_BALANCE, MAX_BLOCK_TRANSFE
 from scenarios.pow.cluster import (
     blocks_behind,
     burned_reward,
-    canonical_chain,
     miner,
     miners,
     pruned_totals,
     total_hash_power,
 )
-from scenarios.pow.forks import fork_length, latest_forks
+from scenarios.pow.forks import fork_length, latest_forks, public_chain
 from scenarios.pow.metrics import BLOCK_INTERVAL, REVERTED_BLOCKS
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
@@ -39,8 +38,8 @@ MISSED_BLOCKS = ("block", "missed by an eclipsed node")
 
 
 def measure_work(sim: Simulation) -> Work:
-    """Count the blocks of the canonical chain. Miners have work until the block limit."""
-    height, waiting = canonical_chain(sim).tip.height, 0 if sim.scenario.is_enough(sim) else None
+    """Count the blocks of the public chain. Miners have work until the block limit."""
+    height, waiting = public_chain(sim).tip.height, 0 if sim.scenario.is_enough(sim) else None
     gap = LONGEST_EXPONENTIAL * sim.params.interval
     harms, forks, length = count_harms(sim), latest_forks(sim), fork_length(sim)
     return TimedWork(

@@ -529,7 +529,7 @@ def test_a_headline_can_have_its_own_time(own):
 
 def test_a_subclass_of_headline_keeps_the_inherited_time():
     loud = defstruct("Loud", [("tone", str, "bad")], bases=(Headline,), frozen=True)
-    assert dated_texts(without_own_time(loud(("Lost",), time=0))) == ("Event at 0.00s: Lost",)
+    assert dated_texts(without_own_time(loud(("Lost",), time=0))) == ("Lost (at 0.00s)",)
 
 
 NARRATED = """

@@ -67,7 +67,7 @@ def test_metrics_shows_an_overridden_metric_and_not_the_built_in_figure(name, ov
 @pytest.mark.parametrize("annotation", [int | None, int])
 def test_a_subclass_of_headline_can_give_the_time_a_default(annotation):
     dated = defstruct("Dated", [("time", annotation, SECOND)], bases=(Headline,), frozen=True)
-    assert dated_texts(without_own_time(dated(("Lost",)))) == ("Event at 1.00s: Lost",)
+    assert dated_texts(without_own_time(dated(("Lost",)))) == ("Lost (at 1.00s)",)
 
 
 @pytest.mark.parametrize(

@@ -64,7 +64,7 @@ def _wrong_time(history, headline):
 
 def _lost_time(faults, headline):
     line = "".join(text for text, _ in compose_status(faults, headline, "W", "Why", 80))
-    if headline.texts[-1].split()[0] in line.rpartition("  ")[2] and not re.search(r"at [\d.,]+s: ", line):
+    if headline.texts[-1].split()[0] in line.rpartition("  ")[2] and not re.search(r"\(at [\d.,]+s\)", line):
         yield f"80 columns lose its time: {line}"
 
 

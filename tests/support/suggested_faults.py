@@ -142,7 +142,10 @@ def follow_suggestions(name, seed, score, *, with_innocent):
                 number += 1
                 demo.add_innocent(INNOCENT[number % len(INNOCENT)])
                 demo.wait(1)
-            guide.advance()
+            if guide._next_step_of_fault():
+                guide.advance()
+            else:
+                guide.start(action)  # `N` would first repair the innocent fault
             while guide.is_waiting or demo.sim.fault_log.stories.next_stage:
                 guide.advance()
         demo.ask(score)

@@ -27,7 +27,7 @@ NORMAL_RATIO = 1.5  # from which a latency is not called normal
 NORMAL_HASH_POWER_CHANGE = 0.2
 
 
-class Form(Enum):
+class VerdictForm(Enum):
     """The present state of a run after a fault, the worst first."""
 
     STOPPED = auto()
@@ -42,13 +42,13 @@ class Form(Enum):
     """There is too little evidence for any other form."""
 
 
-_BLOCKED_FORMS = (Form.STOPPED, Form.CATCHING_UP, Form.BACKLOG)
+_BLOCKED_FORMS = (VerdictForm.STOPPED, VerdictForm.CATCHING_UP, VerdictForm.BACKLOG)
 
 
 class HeldForm(NamedTuple):
     """A `form`, and the index of the state `since` which it applies."""
 
-    form: Form = Form.UNKNOWN
+    form: VerdictForm = VerdictForm.UNKNOWN
     since: int = 0
     blocked_until: int = 0
     """The index of the latest state with an outage or a backlog, which explain the latency up to then."""
@@ -69,14 +69,14 @@ class FormTracker:
         self._has_luck = has_luck
         self._forms = [HeldForm()]
 
-    def form_at(self, states: Sequence[Recovery], index: int, faults: ComparedFaults) -> Form:
+    def form_at(self, states: Sequence[Recovery], index: int, faults: ComparedFaults) -> VerdictForm:
         """Return the form of the tracker's `states` at `index`."""
         while (following := len(self._forms)) <= index:
             evidence = self._evidence(states, following, faults)
             self._forms.append(evidence.hold(evidence.choose()))
         return self._forms[index].form
 
-    def preview(self, states: Sequence[Recovery], faults: ComparedFaults) -> Form:
+    def preview(self, states: Sequence[Recovery], faults: ComparedFaults) -> VerdictForm:
         """Return the form of the last of the `states`, which lies between two readings.
 
         Only a fork or a false form changes it, because the next reading could take back any other change.
@@ -85,7 +85,7 @@ class FormTracker:
         evidence = self._evidence(states, len(states) - 1, faults)
         if not evidence.is_true(last):
             return evidence.choose()
-        return Form.FORKED if last is not Form.STOPPED and evidence.applies(Form.FORKED) else last
+        return VerdictForm.FORKED if last is not VerdictForm.STOPPED and evidence.applies(VerdictForm.FORKED) else last
 
     def _evidence(self, states: Sequence[Recovery], index: int, faults: ComparedFaults) -> _Evidence:
         return _Evidence(states, index, self._forms[index - 1], faults, self._work, self._step, has_luck=self._has_luck)
@@ -118,67 +118,67 @@ class _Evidence:
         self._is_intermittent = not self._kinds.isdisjoint(INTERMITTENT_KINDS)
         self._is_split = FaultKind.PARTITION in self._kinds and (work.is_broadcast or work.fork_length is not None)
 
-    def choose(self) -> Form:
+    def choose(self) -> VerdictForm:
         """Return the form that applies, or the last one if that is recent and still true."""
         form, since, _ = self._last
-        best = next(one for one in Form if self.applies(one))
+        best = next(one for one in VerdictForm if self.applies(one))
         is_recent = self._index - since < (WINDOW if self._is_intermittent else HOLD_STEPS)
-        is_harm = form not in (Form.WORKING, Form.UNKNOWN)
-        is_held = is_harm and is_recent and best not in (Form.STOPPED, Form.FORKED)
+        is_harm = form not in (VerdictForm.WORKING, VerdictForm.UNKNOWN)
+        is_held = is_harm and is_recent and best not in (VerdictForm.STOPPED, VerdictForm.FORKED)
         return form if is_held and self.is_true(form) else best
 
-    def hold(self, form: Form) -> HeldForm:
+    def hold(self, form: VerdictForm) -> HeldForm:
         """Return the record of `form`, which follows the last one."""
         since = self._last.since if form is self._last.form else self._index
         return HeldForm(form, since, self._index if form in _BLOCKED_FORMS else self._last.blocked_until)
 
-    def is_true(self, form: Form) -> bool:
+    def is_true(self, form: VerdictForm) -> bool:
         """Return whether the sentence of `form`, which was the last one, is still true."""
         now, state = self._now, self._state
         match form:
-            case Form.STOPPED:
+            case VerdictForm.STOPPED:
                 return state.sign is HarmSign.STOPPED
-            case Form.FORKED:
+            case VerdictForm.FORKED:
                 return now.own.fork > 0
-            case Form.CATCHING_UP:
+            case VerdictForm.CATCHING_UP:
                 return now.own.waiting > 1 and (now.own.waiting < self._peak or self._is_draining)
-            case Form.BACKLOG:
+            case VerdictForm.BACKLOG:
                 return now.own.waiting > 1 and not self._is_draining
-            case Form.SLOWER:
+            case VerdictForm.SLOWER:
                 ratio = 1 + VISIBLE_SHARE * (slower_ratio(self._work, self._kinds) - 1)
                 return bool(self._kinds) and not state.is_final and now.latency_ratio(state.base) > ratio
-            case Form.FAILING:
+            case VerdictForm.FAILING:
                 return bool(self._failures)
-            case Form.LESS_WORK:
+            case VerdictForm.LESS_WORK:
                 return state.gap > 0
-            case Form.WORKING:
+            case VerdictForm.WORKING:
                 return not self._has_changed_since(self._states[self._index - 1].reading.time)
         return True
 
-    def applies(self, form: Form) -> bool:
+    def applies(self, form: VerdictForm) -> bool:
         """Return whether there is enough evidence to start `form`, or to continue it."""
         continues = form is self._last.form
         match form:
-            case Form.STOPPED:
+            case VerdictForm.STOPPED:
                 return self._has_stopped(continues=continues)
-            case Form.FORKED:
+            case VerdictForm.FORKED:
                 recent = self._faults.between(self._earlier(1).time, self._now.time)
                 is_explained = continues or any(span.kind in FORKING_KINDS for span in recent)
                 is_long = self._state.is_harmed and self._state.sign is HarmSign.FORKED
                 return self._work.fork_length is not None and self._now.own.fork > 0 and (is_explained or is_long)
-            case Form.CATCHING_UP:
+            case VerdictForm.CATCHING_UP:
                 return self._has_backlog and self._is_draining
-            case Form.BACKLOG:
+            case VerdictForm.BACKLOG:
                 return self._has_backlog
-            case Form.SLOWER:
+            case VerdictForm.SLOWER:
                 return self._is_slower(continues=continues)
-            case Form.FAILING:
+            case VerdictForm.FAILING:
                 state, earlier = self._state, self._earlier(LONG_LOOK_STEPS if self._is_intermittent else WINDOW)
                 is_open = state.is_harmed or (self._is_intermittent and not state.is_final)
                 return is_open and any(self._now.harms_since(earlier, kind)[0] for kind in self._failures)
-            case Form.LESS_WORK:
+            case VerdictForm.LESS_WORK:
                 return self._does_less(continues=continues)
-            case Form.WORKING:
+            case VerdictForm.WORKING:
                 return self._works(continues=continues)
         return True
 
@@ -227,7 +227,7 @@ class _Evidence:
             return False
         if self._work.is_broadcast:  # each new update raises the count for a while
             return not self._kinds
-        is_expected = self._last.form in (Form.STOPPED, Form.CATCHING_UP) or not self._kinds
+        is_expected = self._last.form in (VerdictForm.STOPPED, VerdictForm.CATCHING_UP) or not self._kinds
         peak = max(0, self._peak)
         return peak - self._now.own.waiting >= (1 if is_expected else max(NOTICEABLE, math.sqrt(peak)))
 
@@ -278,7 +278,7 @@ class _Evidence:
         may_fork = self._work.fork_length is not None and not self._kinds.isdisjoint(FORKING_KINDS)
         if may_fork or abs(now.relative_hash_power - 1) > NORMAL_HASH_POWER_CHANGE:
             return False
-        if continues and self.is_true(Form.WORKING):
+        if continues and self.is_true(VerdictForm.WORKING):
             return not self._kinds or self._recent_latency_ratio <= SLOWER_RATIO
         if self._kinds and self._recent_latency_ratio > NORMAL_RATIO:
             return False

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.faults import INTERMITTENT_KINDS, LATENT_KINDS
-from app.runs.control_run.forms import Form
+from app.runs.control_run.forms import VerdictForm
 from app.runs.control_run.sentences import Sentence, describe_normal_work, describe_run
 from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import SECOND
@@ -86,12 +86,14 @@ def _with_harm(headline: Headline, sentence: Sentence, snapshot: RecoverySnapsho
     kinds = {span.kind for span in snapshot.faults.active_at(snapshot.latest.reading.time)}
     is_state = headline.time is None and is_warning(headline)
     is_split = is_state and snapshot.work.is_broadcast and FaultKind.PARTITION in kinds
-    is_own_form = snapshot.form is Form.FORKED and headline.rank > NEWS
+    is_own_form = snapshot.form is VerdictForm.FORKED and headline.rank > NEWS
     is_attack = headline.rank == ATTACK or (is_state and FaultKind.SCENARIO in kinds)
-    is_own_form |= snapshot.form is Form.FAILING and is_attack
+    is_own_form |= snapshot.form is VerdictForm.FAILING and is_attack
     if headline.rank >= ACTED or is_split or is_own_form:
         return headline
-    is_passing = headline.tone != "bad" and snapshot.form is not Form.STOPPED and kinds.issubset(INTERMITTENT_KINDS)
+    is_passing = (
+        headline.tone != "bad" and snapshot.form is not VerdictForm.STOPPED and kinds.issubset(INTERMITTENT_KINDS)
+    )
     if not is_state or (kinds and is_passing):
         texts = with_cause(sentence.texts, [sentence.cause] if sentence.cause else [])
         return VerdictHeadline(texts, sentence.tone, VERDICT, harm=sentence.harm)

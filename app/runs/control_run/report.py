@@ -7,9 +7,9 @@ from typing import Any
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.faults import ComparedFaults
-from app.runs.control_run.forms import Form
+from app.runs.control_run.forms import VerdictForm
 from app.runs.control_run.recovery import HarmSign
-from app.runs.control_run.sentences import summarize
+from app.runs.control_run.sentences import describe_cause, summarize
 from app.runs.control_run.snapshot import RecoverySnapshot
 from app.runs.control_run.verdicts import Verdict
 from app.runs.control_run.wording import describe
@@ -44,8 +44,13 @@ def _recovery_of(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any
     if snapshot is None:
         return None
     harmful = [one for one in controls.milestones(faults) if one.has_had_effect]
-    is_news = snapshot.has_had_effect or snapshot.violations or snapshot.form not in (Form.WORKING, Form.UNKNOWN)
-    return _recovery_data(snapshot, summarize(harmful[-1] if harmful and not is_news else snapshot))
+    is_news = (
+        snapshot.has_had_effect
+        or snapshot.violations
+        or snapshot.form not in (VerdictForm.WORKING, VerdictForm.UNKNOWN)
+    )
+    told = harmful[-1] if harmful and not is_news else snapshot
+    return _recovery_data(snapshot, " · ".join(filter(None, (summarize(told), describe_cause(told)))))
 
 
 def _period_data(period: FaultPeriod, verdicts: list[Verdict], recovery: dict[str, Any] | None) -> dict[str, Any]:
@@ -85,7 +90,7 @@ def _recovery_data(snapshot: RecoverySnapshot, text: str) -> dict[str, Any]:
 
     Keys:
         time: The end of the comparison: that of the recovery, the next fault or the end of the run.
-        text: The [verdict](control-run.md#the-verdict), as Events has it.
+        text: The [verdict](control-run.md#the-verdict), as Events has it, and at most one cause.
         outage: The longest time for which no work was completed because of the faults; 0 if there was none.
         caught_up_after: The time from the first fault until the run had caught up or its backlog was gone. It is null
             if that has not happened, if the run was never behind, and where luck exceeds the effect, as in mining.

@@ -112,7 +112,7 @@ def test_a_violation_has_the_highest_priority() -> None:
     sim.invariant_checker.broken["agreement"] = FirstViolation(3_000_000, 41, "two blocks under number 4")
     found = headline(sim)
     assert (found.texts[-1], found.answer, found.index) == ("agreement violated", "cause", 41)
-    assert dated_texts(found)[0] == "Event at 3.00s: agreement violated: two blocks under number 4"
+    assert dated_texts(found)[0] == "agreement violated: two blocks under number 4 (at 3.00s)"
 
 
 CUT = Headline(("the network is cut: 21 | 19 agents", "the network is cut", "cut"), "warn")
@@ -166,7 +166,7 @@ def demo_headline(name: str, seed: int, script: str, until: float) -> Headline:
 @pytest.mark.integration
 def test_an_old_violation_keeps_its_time_and_gives_way_to_a_later_fault_or_a_stall() -> None:
     dated = dated_texts(demo_headline("gossip", 2, FALSIFIED, 49))
-    assert all(text.startswith("Event at ") and "one-text-per-version violated" in text for text in dated)
+    assert all(" (at " in text and "one-text-per-version violated" in text for text in dated)
     later = demo_headline("gossip", 2, FALSIFIED + "at 50s partition a-0[1-8] | *", 62)
     assert later.texts[0].startswith("Partitioned: ") and later.answer == "heal"
     stalled = demo_headline("gossip", 2, "at 7s byzantine a-05 liar\nat 13s loss 100%", 50)

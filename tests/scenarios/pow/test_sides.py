@@ -1,27 +1,30 @@
-"""The sides of overlapping partitions in the block tree."""
-
-from __future__ import annotations
+"""What Agents and Metrics say about the sides of a partition, and about an attacker's published blocks."""
 
 import pytest
 
 from engine.base.duration import SECOND
-from scenarios.pow import cluster, views
-from swarmscope import simulate
+from engine.declarations.work import work_of
+from scenarios.pow.activities import activities
+from tests.support.told_stories import start_demo
 
-OLDER, NEWER = "miner-8 | *", "miner-[1-4] | *"
+pytestmark = pytest.mark.integration
 
 
-@pytest.mark.integration
-@pytest.mark.parametrize(("healed", "sizes", "start"), [("", [1, 3, 4], 10), (OLDER, [4, 4], 60), (NEWER, [1, 7], 10)])
-def test_the_sides_date_from_the_partitions_that_remain(healed, sizes, start):
-    script = f"at 10s partition {OLDER}\nat 60s partition {NEWER}\n" + (healed and f"at 61s heal {healed}")
-    sim = simulate("pow", seed=7, until=80, preset="demo", script=script)
-    tree = views.block_tree(sim)
-    assert sorted([len(side.agents) for side in tree.sides]) == sizes
-    sides = {block.id: block.side for block in tree.blocks}
-    for mined in cluster.found_blocks(sim):
-        side = sides[mined.id.hex()]
-        if mined.time < start * SECOND:
-            assert side == -1
-        elif healed or mined.time > 60 * SECOND:
-            assert side >= 0 and mined.miner in tree.sides[side].agents
+def cut_off(script):
+    driver = start_demo("pow", 17603, script)
+    driver.go_to_time(60 * SECOND)
+    return {driver.sim.names[agent] for agent, one in activities(driver.sim).items() if "cut off" in one.texts[0]}
+
+
+def test_only_a_smaller_side_is_cut_off():
+    assert cut_off("at 20s partition miner-[1-4] | *") == set()
+    assert cut_off("at 20s partition miner-[1-2] | *") == {"miner-1", "miner-2"}
+
+
+def test_the_count_of_blocks_does_not_fall_when_a_double_spend_starts():
+    driver = start_demo("pow", 18180, "at 20s hashpower miner-8 0.8; at 36s double-spend miner-8 miner-1 2")
+    counts = []
+    for time in (36 * SECOND - 1, 36 * SECOND + 10_000):
+        driver.go_to_time(time)
+        counts.append(work_of(driver.sim).done)
+    assert counts[0] == counts[1] > 0

@@ -17,10 +17,10 @@ def test_a_long_sentence_is_cut_at_a_clause_but_not_after_a_label():
 
 def test_a_narrow_line_shortens_a_past_event_and_keeps_its_time():
     event = Headline(("The coordinator is saturated: 22 tasks queued",), "bad", time=20_000_000)
-    lines = ["".join(text for text, _ in compose_headline(event, "", "", width)) for width in (65, 50, 37, 21)]
+    lines = ["".join(text for text, _ in compose_headline(event, "", "", width)) for width in (60, 45, 32, 16)]
     assert lines == [
-        "  Event at 20.0s: The coordinator is saturated: 22 tasks queued",
-        "  Event at 20.0s: The coordinator is saturated",
-        "  Event at 20.0s: The coordinator …",
+        "  The coordinator is saturated: 22 tasks queued (at 20.0s)",
+        "  The coordinator is saturated (at 20.0s)",
+        "  The coordinator … (at 20.0s)",
         "",
     ]

@@ -46,7 +46,7 @@ def ask(name, seed, script, until, params=None, *, has_control=True):
 @pytest.mark.parametrize(
     ("seed", "script", "until", "status"),
     [
-        (14302, "at 33s partition 50% | 50%; at 95s heal", 135, "Recovered after a reorg of 6 blocks"),
+        (14302, "at 33s partition 50% | 50%; at 95s heal", 135, "Recovered after a fork, with a reorg of 6 blocks"),
         (14318, "at 43.6s partition 50% | 50%", 93.6, "Fork: "),
         (14311, "at 31.7s partition 50% | 50%", 81.7, "Fork: "),
     ],

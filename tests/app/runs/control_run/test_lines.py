@@ -75,7 +75,7 @@ def test_a_late_reply_is_not_joined_to_the_timer_of_another_request():
 
 def test_the_time_of_a_past_event_cannot_be_read_as_that_of_the_fault():
     line = Headline(("s-1 takes over",), time=9_990_000)
-    assert dated_texts(line) == ("Event at 9.99s: s-1 takes over",)
+    assert dated_texts(line) == ("s-1 takes over (at 9.99s)",)
 
 
 @pytest.mark.parametrize(

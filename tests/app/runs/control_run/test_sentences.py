@@ -145,7 +145,7 @@ def test_a_fork_is_told_with_the_depth_of_its_reorg(seed, heal):
     forked, joined = run.sentence(heal - 1), run.sentence(heal + 40)
     deepest = max(reorg.depth for node in run.sim.agents for reorg in node.reorgs if reorg.time >= heal * SECOND)
     assert forked.startswith("Fork: a branch of")
-    assert f"Recovered after a reorg of {deepest} block" in joined
+    assert f"Recovered after a fork, with a reorg of {deepest} block" in joined
     assert run.summary(heal + 40).chart.own[-1][1] < deepest, "the chart shows the end of the fork"
 
 
@@ -326,7 +326,7 @@ def test_gossip_reports_a_clearly_longer_time_to_spread():
 
 def test_a_chain_that_has_resumed_reports_its_reorg():
     run = Run("hybrid", 1, "at 50s partition miner-1,miner-2,v1,v2 | *; at 130s heal")
-    assert run.sentence(260) == "Recovered after a reorg of 10 blocks"
+    assert run.sentence(260) == "Recovered after a fork, with a reorg of 10 blocks"
 
 
 @pytest.mark.parametrize(

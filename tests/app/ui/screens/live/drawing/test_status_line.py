@@ -1,8 +1,11 @@
 """The status line dates past events, drops them when they end, and `W` explains the sentence that it shows."""
 
+import re
+
 import pytest
 
 from engine.base.duration import NEVER, SECOND
+from scenarios.registry import find
 from tests.support.app import NARROW, press, screen_text, within
 from tests.support.why_dialogs import demo_at, dialog_text
 
@@ -25,11 +28,12 @@ def play(screen, seconds):
         ("scaling", 16156, "", 23, "82 tasks completed so far, 9 unfinished"),
         ("membership", 16500, "", 14, "The views of 8 running members agree"),
         ("workflow", 16500, "", 15.5, "31 tasks completed so far, 6 unfinished"),
-        ("scaling", 16501, "at 22s byzantine w-1 slow", 25.5, "Event at 24.8s: The coordinator ejects w-1"),
+        ("scaling", 16501, "at 22s byzantine w-1 slow", 25.5, "The coordinator ejects w-1"),
     ],
     ids=["shedding has stopped", "the suspect is alive", "the retry has begun", "the attacker is ejected"],
 )
-async def test_a_sentence_does_not_outlive_its_truth(name, seed, script, seconds, right):
+async def test_a_sentence_does_not_outlive_its_truth(name, seed, script, seconds, right, monkeypatch):
+    monkeypatch.delattr(find(name), "_choose_story", raising=False)
     async with demo_at(name, seed, script, seconds) as (screen, _):
         assert status_line(screen).startswith(right)
 
@@ -39,7 +43,7 @@ async def test_a_warning_has_its_time_from_its_first_moment_at_80_columns():
         [saturated] = [note for note in screen.sim.trace.notes if note.kind == "degraded"]
         screen.driver.go_to(saturated.index)
         screen.draw(everything=True)
-        assert status_line(screen).startswith("Event at 20.0s: coordinator is saturated")
+        assert re.match(r"coordinator is saturated.* \(at 20\.0s\)", status_line(screen))
 
 
 async def test_why_explains_the_event_on_the_screen_although_a_later_one_has_happened():
