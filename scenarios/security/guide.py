@@ -3,8 +3,10 @@
 from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.security.stories import Forgery, Replay
 
 GUIDE = Guide(
     summary=(
@@ -28,6 +30,7 @@ GUIDE = Guide(
         "✓ ✗": "a check has passed, or failed",
         "○": "a check is off; one that was not reached has no mark",
         "·": "a decision without a request; with `mode=mpc`, a share that is missing",
+        "◀": "the request that the status line follows",
         "!": "the request was forged, or went beyond its sender's role",
     },
 )
@@ -38,12 +41,22 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     worker = nth_name(sim, "worker", 1)
     if not worker:
         return
-    yield FaultToTry(
-        title="Skew a worker's clock",
-        command=f"skew {worker} +60s",
-        effect=f"{worker} considers every task expired, and denies it.",
-        stops=f"{worker} allowed",
-    )
+    if sim.params.signatures and sim.params.attack not in ("impersonate", "stolen-key"):
+        replay = StoryStep(
+            title="Replay requests instead",
+            command="attack replay",
+            effect="The workers reject each copy, because its nonce is already used.",
+            causes="denied 3 times and at-most-once holds",
+            story=Replay,
+        )
+        yield StoryStep(
+            title="Forge requests",
+            command="attack impersonate",
+            effect="The workers reject the adversary, whose certificate is not from the authority.",
+            causes="denied 3 times and authentic holds",
+            story=Forgery,
+            then=replay if sim.params.attack == "replay" and sim.params.replay_protection else None,
+        )
     if sim.params.signatures and "c-1" in names_of(sim, "client"):  # the attack always takes this client's key
         yield FaultToTry(
             title="Steal a key",

@@ -15,7 +15,7 @@ from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
 from engine.simulation import Simulation
 from scenarios.common.outcomes import with_failures
-from scenarios.security import compliance, views
+from scenarios.security import compliance, stories, views
 from scenarios.security import messages as m
 from scenarios.security.adversary import CompromisedBroker
 from scenarios.security.auditor import Auditor
@@ -237,6 +237,7 @@ class Security(SecurityMetrics, SecurityInvariants):
     item_event = staticmethod(views.item_event)
     agent_row = staticmethod(views.agent_row)
     headlines = staticmethod(views.headlines)
+    _choose_story = staticmethod(stories.choose)
 
 
 def _require_running(sim: Simulation, agent: int) -> None:

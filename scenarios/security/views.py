@@ -23,6 +23,7 @@ from scenarios.security.evidence import Case, evidence_of, known_shares, learned
 from scenarios.security.params import DEFENCES
 from scenarios.security.party import Party, x_of
 from scenarios.security.principal import Principal
+from scenarios.security.stories import AttackStory
 from scenarios.security.worker import Worker
 
 MAIN_VIEW_HEIGHT = at_least(12)  # the summary of the attack
@@ -85,6 +86,9 @@ def _node(sim: Simulation, case: Case) -> TreeNode:
         label = f"authority revokes {sim.name_of(decision.subject)}"
         return TreeNode(_key(sim, case), label, INTERNAL, outcome="revoked", tone="accent", agent=case.agent)
     label = f"{sim.name_of(decision.subject)}→{sim.names[case.agent]} {decision.action}"
+    story = sim.fault_log.stories.current
+    if isinstance(story, AttackStory) and case == story.case:
+        label += " ◀"
     owner = decision.subject if 0 <= decision.subject < len(sim.agents) else case.agent
     return TreeNode(_key(sim, case), label, _transit(sim, case), _checks(sim, case), outcome, tone, agent=owner)
 

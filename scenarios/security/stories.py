@@ -1,0 +1,115 @@
+"""The stories of a forged task, which the signature check rejects, and of a replayed one, which its nonce reveals."""
+
+from __future__ import annotations
+
+from engine.base.plural import plural
+from engine.declarations.decorators import one_of
+from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.simulation import Simulation
+from scenarios.common.planned_story import fitting_brief, violation_stop
+from scenarios.security import notes
+from scenarios.security.cluster import adversary_of
+from scenarios.security.evidence import Case, evidence_of
+from scenarios.security.worker import Worker
+
+
+def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+    """Return a story if the only fault is an impersonation, or if the adversary returns from that to its replays."""
+    active, adversary, params = sim.fault_log.spans.active(), adversary_of(sim), sim.params
+    if not params.signatures or adversary.stolen_serial is not None:
+        return None
+    if isinstance(trigger.previous, Forgery) and not active and not trigger.started:
+        return Replay(sim) if adversary.attack == "replay" and params.replay_protection else None
+    is_new = len(active) == 1 and trigger.started_of(FaultKind.SCENARIO) == active and active[0].target == "attack"
+    return Forgery(sim) if is_new and adversary.attack == "impersonate" else None
+
+
+class AttackStory(Story):
+    """Follows one request of the adversary to a worker's decision."""
+
+    def __init__(self, sim: Simulation) -> None:
+        super().__init__(sim)
+        self.case: Case | None = None
+        """The decision that the story tells, which the main view marks."""
+        self.client = self.worker = ""
+
+    def find_denial(self, sim: Simulation, how: notes.Interference, check: str) -> Case | None:
+        """Follow and return the first new request of this kind that has failed a worker's `check`, if there is one."""
+        for case in evidence_of(sim).cases:
+            is_new = case.event > self.start_event and isinstance(sim.agents[case.agent], Worker)
+            if is_new and (case.interference, case.decision.failed) == (how, check):
+                self.case = case
+                self.client, self.worker = sim.name_of(case.decision.subject), sim.names[case.agent]
+                return case
+        return None
+
+
+class Forgery(AttackStory):
+    """Follows the first task that the adversary forges in a client's name."""
+
+    def open(self, sim: Simulation) -> Stop:
+        return Stop(
+            "The adversary now forges tasks in the names of clients. It has no client's key, "
+            "so it uses its own, with a certificate that it has issued itself.",
+            "The adversary poses as clients, with its own certificate.",
+        )
+
+    @stage("Wait for a forgery", "No worker rejected a forgery")
+    def rejection(self, sim: Simulation) -> Stop | None:
+        if self.find_denial(sim, "forged", "signatures") is None:
+            return None
+        step = "handshake" if sim.params.encryption else "task"
+        return Stop(
+            f"The adversary posed as {self.client}. {self.worker} rejected its {step} at the signature check, "
+            "because the authority has not signed that certificate.",
+            f"{self.worker} rejects a fake {self.client}: the authority did not certify it.",
+        )
+
+    @stage("Check the guarantee", "The attack was not checked")
+    def guarantee(self, sim: Simulation) -> Stop:
+        cost = f"The fake {self.client} cost {self.worker} one certificate check and one audit log entry."
+        return violation_stop(sim, cost) or Stop(
+            f"Every task that a worker has accepted in this run came from its claimed sender. {cost}",
+            f"No forgery was accepted; the fake {self.client} cost one log entry.",
+            tone="good",
+        )
+
+
+class Replay(AttackStory):
+    """Follows the first copy of a client's request that the adversary sends."""
+
+    def __init__(self, sim: Simulation) -> None:
+        super().__init__(sim)
+        self.action = ""
+
+    def open(self, sim: Simulation) -> Stop:
+        return Stop(
+            "The adversary now sends copies of real requests instead. A copy has the client's valid signature, "
+            "so the signature check cannot stop it.",
+            "The adversary now replays real, validly signed requests.",
+        )
+
+    @stage("Wait for a replay", "No worker rejected a replay")
+    def rejection(self, sim: Simulation) -> Stop | None:
+        if (case := self.find_denial(sim, "replayed", "replay_protection")) is None:
+            return None
+        self.action, reason = case.decision.action, case.decision.reason
+        return Stop(
+            f"The copy of “{self.action}” from {self.client} passed the signature check, but {self.worker} rejected "
+            f"it: {reason}. Each task has a nonce, a number for a single use.",
+            fitting_brief(
+                f"{self.worker} rejects a copy of “{self.action}”: {reason}.",
+                f"{self.worker} rejects a copy: {reason}.",
+            ),
+        )
+
+    @stage("Check the guarantee", "The attack was not checked")
+    def guarantee(self, sim: Simulation) -> Stop:
+        nonces = plural(one_of(Worker, sim, sim.ids[self.worker]).remembered_nonces, "nonce")
+        cost = f"To detect copies like that of “{self.action}”, {self.worker} stores {nonces} until their tasks expire."
+        return violation_stop(sim, cost) or Stop(
+            f"No worker has accepted a task twice in this run. {cost}",
+            f"No task ran twice; {self.worker} stores {nonces} to detect copies.",
+            tone="good",
+        )
