@@ -91,4 +91,4 @@ def explain(first: Update, second: Update) -> str:
         return f"“{abbreviate((one if one.first > other.first else other).text)}” goes first, as its id is greater"
     if isinstance(one, Mark):
         return "the remove wins, as tombstones are final"
-    return "both values are kept" if first.request.verb == "set" else "the add wins, as its tag is new"
+    return "both values are kept" if first.request.verb == "set" else "the add wins, as the remove had not seen it"

@@ -4,8 +4,10 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.crdt.stories import Divergence
 
 GUIDE = Guide(
     summary=(
@@ -23,6 +25,7 @@ GUIDE = Guide(
     symbols={
         "≠": "a value that differs from the first running replica's",
         "→": "the rule that decided a merge",
+        "◀": "the element or the conflict that the status line follows",
         "▾ !": "a clock entry that is behind, and a merge with a conflict",
         "Ψ": "in the sequence diagram: a replica resolves a conflict",
     },
@@ -37,12 +40,13 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         return
     first, second, *others = replicas
     others_continue = " and ".join([f"{name} updated 3 times" for name in (first, *others[:1])])
-    yield FaultToTry(
+    yield StoryStep(
         title="Isolate a replica",
         command=f"partition {first} | *",
         effect="Both sides keep accepting updates, and their values diverge.",
         causes=f"{first} updated 8 times and {second} updated 8 times and divergent > 0 and not {first} merged",
         stops=f"{first} merged",
+        story=Divergence,
         then=FaultToTry(
             title="Heal",
             command="heal",

@@ -14,7 +14,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TIME
 from engine.simulation import Simulation
-from scenarios.crdt import views
+from scenarios.crdt import stories, views
 from scenarios.crdt.commands import CrdtCommands
 from scenarios.crdt.faults import MISBEHAVIOURS
 from scenarios.crdt.invariants import CrdtInvariants
@@ -117,3 +117,4 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     item_event = staticmethod(views.item_event)
     agent_row = staticmethod(views.agent_row)
     headlines = staticmethod(views.headlines)
+    _choose_story = staticmethod(stories.choose)

@@ -27,6 +27,7 @@ from scenarios.crdt.datatypes.two_phase_set import TwoPhaseSet
 from scenarios.crdt.history import Merge, history_of
 from scenarios.crdt.notes import describe
 from scenarios.crdt.replica import OperationReplica, Replica
+from scenarios.crdt.stories import Divergence, Merging, has_element
 
 OTHER_ROWS = 9  # of the main view, besides a row for each replica
 MAX_LANES = 8  # replicas in the sequence diagram
@@ -46,7 +47,7 @@ def main_view(sim: Simulation) -> StageView:
         ConvergenceRow(
             replica.name,
             replica.id,
-            _shown_value(sim, replica.value),
+            _shown_value(sim, replica.value) + _element_remark(sim, replica),
             tuple(_clock_entries(sim, replica.clock)),
             replica.value != reference.value,
             sim.health(replica.id),
@@ -54,6 +55,7 @@ def main_view(sim: Simulation) -> StageView:
         for replica in replicas
     ]
     merges = list(history_of(sim).merges.values())[-MAX_MERGES:]
+    merges.sort(key=lambda merge: (merge.time, _is_followed(sim, merge)))  # one message can resolve many conflicts
     part = Convergence(
         f"{sim.params.type}, {_SYNC_NAMES[sim.params.sync]}",
         tuple(sim.names),
@@ -69,6 +71,23 @@ def main_view(sim: Simulation) -> StageView:
         zoomed_parts=full,
         wide_parts=full,
     )
+
+
+def _followed_updates(sim: Simulation) -> tuple[Update, ...]:
+    """Return the add and the remove that the story follows, if there are any."""
+    story = sim.fault_log.stories.current
+    return (story.pair or ()) if isinstance(story, Divergence | Merging) else ()
+
+
+def _is_followed(sim: Simulation, merge: Merge) -> bool:
+    return {merge.first.id, merge.second.id} == {update.id for update in _followed_updates(sim)}
+
+
+def _element_remark(sim: Simulation, replica: Replica) -> str:
+    """Say whether `replica` has the element that the story follows."""
+    for add in _followed_updates(sim)[:1]:
+        return f"  ◀ {'has' if has_element(sim, replica.id, add) else 'no'} {add.request.text}"
+    return ""
 
 
 def _shown_value(sim: Simulation, value: str) -> str:
@@ -95,7 +114,7 @@ def _merge_view(sim: Simulation, merge: Merge) -> ConvergenceMerge:
         _merge_key(sim, merge),
         merge.time,
         tuple([(sim.names[one.origin], one.origin, describe(one.request)) for one in (first, second)]),
-        explain(first, second),
+        explain(first, second) + (" ◀" if _is_followed(sim, merge) else ""),
         is_conflict(first, second),
     )
 
