@@ -5,8 +5,12 @@ from collections.abc import Iterator
 from engine.base.plural import plural
 from engine.base.viewdata.chart_guides import VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.quorum.stories import MissedWrite, has_keys, is_get_on_its_way, tolerates_a_crash
+
+LEAD_IN_TIMEOUT_S = 60
 
 GUIDE = Guide(
     summary=(
@@ -16,9 +20,10 @@ GUIDE = Guide(
         "run."
     ),
     main_view=(
-        "Each client has a row with its latest call, the result, and the replicas that it asked. A put reads first, "
-        "and then writes. Below, each key has a row with the value at each replica. A value is `stale` if a "
-        "newer write replaces it. `a, no b` means that the replica has `a`, and only lacks the concurrent write `b`. "
+        "Each client has a row with its latest call, the result and its time, and the replicas that it asked. "
+        "A put reads first, and then writes. Below, each key has a row with the value at each replica. A value is "
+        "`stale` if a newer write replaces it. "
+        "`a, no b` means that the replica has `a`, and only lacks the concurrent write `b`. "
         "A `hint` is a copy that a node keeps for another node. Select a key or a node for details.\n\n"
         "Press {stage} and then {zoom} for the ring, each node's share of it, and the vector clocks, which have an "
         "entry for each client. A key's replicas are the next `n` nodes clockwise. Labels that would overlap are "
@@ -26,6 +31,7 @@ GUIDE = Guide(
     ),
     symbols={
         "✓ ✗": "the call has reached its quorum, or has timed out",
+        "◀": "the key that the status line follows",
         "⠤⠤ ■ ◆": "when zoomed: the ring, a node's token on it, and a key",
         "● ○ ◇": "when zoomed: an up-to-date version, a stale one, and a hint",
     },
@@ -39,13 +45,22 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     quorum = max(params.r, params.w)
     if len(nodes) < max(2, params.n):
         return
-    if quorum < params.n and params.fanout == "all":
-        node = nth_name(sim, "node", 3)
-        yield FaultToTry(
+    if tolerates_a_crash(params):
+        usual = nth_name(sim, "node", 3)
+        node = next((name for name in (usual, *nodes) if has_keys(sim, sim.ids[name])), usual)
+        yield StoryStep(
             title="Crash a node",
             command=f"crash {node}",
             effect=f"Each key keeps {params.n - 1} of {params.n} replicas, so operations still succeed.",
             causes=f"{node} crashed and wrote 5 times and unavailable = {{start.unavailable}}",
+            story=MissedWrite,
+            then=StoryStep(
+                title=f"Restart {node}",
+                command=f"restart {node}",
+                effect=f"{node} receives newer versions of its keys.",
+                causes=f"{node} repaired",
+                lead_in=LeadIn(is_get_on_its_way, LEAD_IN_TIMEOUT_S, "a get of the stale key"),
+            ),
         )
     # With `quorum` survivors, some keys lack a quorum, unless every node can serve every key.
     survivors = quorum - 1 if params.sloppy or len(nodes) == params.n else quorum

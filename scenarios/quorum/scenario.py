@@ -18,7 +18,7 @@ from engine.declarations.partitions import ProposedPartition, first_half, runnin
 from engine.declarations.theory import Theory
 from engine.simulation import Simulation
 from scenarios.common.outcomes import with_failures
-from scenarios.quorum import theory, views
+from scenarios.quorum import stories, theory, views
 from scenarios.quorum.client import MAX_FALLBACK_ROUNDS, Call, Client
 from scenarios.quorum.cluster import current_ring, divergent_keys, known_keys, latest_versions
 from scenarios.quorum.faults import MISBEHAVIOURS, IntermittentNode
@@ -270,6 +270,8 @@ class QuorumStore(QuorumInvariants):
 
     def headlines(self, sim: Simulation) -> Iterable[Headline]:
         return views.headlines(sim)
+
+    _choose_story = staticmethod(stories.choose)
 
 
 def _check_text(what: str, text: str, max_length: int) -> None:

@@ -3,20 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from itertools import islice
 
+from engine.base.duration import seconds
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import HashRing, KeyCopy, TableCell, TextTable
 from engine.simulation import Simulation
 from engine.views.stopped import stopped_label
+from scenarios.quorum import notes
 from scenarios.quorum.answers import Answer, latest_answers
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring
+from scenarios.quorum.stories import MissedWrite, StaleReplica
 from scenarios.quorum.versions import format_versions
 
 MAX_CLIENTS = 4
 TOMBSTONE = "deleted"
 OTHER_ROWS = 3  # two rows of headings and the gap between the clients and the keys
-MIN_WIDTHS = (13, 11, 15, 15)
+MIN_WIDTHS = (13, 15, 14, 14)
+MAX_NOTES = 200  # the newest notes that are searched for the time of a result
 _ANSWER_TONES: dict[Answer, Tone] = {"answered": "good", "pending": "dim", "no answer": "bad"}
 
 Row = tuple[TableCell, ...]
@@ -34,6 +39,8 @@ def answer_table(sim: Simulation, ring: HashRing) -> TextTable:
     answers = latest_answers(sim, {client for client in callers if sim.lifecycle.is_up(client)})
     rows = [_client_row(sim, client, answers.get(client.id, {})) for client in clients]
     rows += [(), (_text("key", "dim"), TableCell(), _text("value at each replica", "dim"))]
+    story = sim.fault_log.stories.current
+    followed = story.key if isinstance(story, MissedWrite | StaleReplica) else ""
     hidden, placement = ring.other_keys, current_ring(sim)
     for column, key in enumerate(ring.keys):
         copies = [(node.id, copy) for node in ring.nodes if (copy := node.copies[column])]
@@ -41,8 +48,9 @@ def answer_table(sim: Simulation, ring: HashRing) -> TextTable:
             hidden += 1
             continue
         cells = [_agent_cell(sim, node, *_describe_copy(copy)) for node, copy in copies]
-        rows.append((TableCell(((key.name, "plain"),), key.key), TableCell(), *cells))
-    headings = "latest call", "result", "replicas that it asked"
+        mark = _text("◀", "accent") if key.name == followed else TableCell()
+        rows.append((TableCell(((key.name, "plain"),), key.key), mark, *cells))
+    headings = "latest call", "result, time", "replicas that it asked"
     return TextTable("", tuple(rows), headings, MIN_WIDTHS, hidden)
 
 
@@ -53,15 +61,24 @@ def _client_row(sim: Simulation, client: Client, answers: Mapping[int, Answer]) 
     if call is None:
         return (_agent_cell(sim, client.id, "idle", "dim"),)
     nodes = [_agent_cell(sim, node, answer, _ANSWER_TONES[answer]) for node, answer in sorted(answers.items())]
-    return _agent_cell(sim, client.id, f"{call.name} {call.key}", "plain"), _result(client), *nodes
+    return _agent_cell(sim, client.id, f"{call.name} {call.key}", "plain"), _result(sim, client), *nodes
 
 
-def _result(client: Client) -> TableCell:
+def _result(sim: Simulation, client: Client) -> TableCell:
     if client.operation is not None:
         return _text("in progress", "dim")
     if client.last_result is None:
         return _text("✗ timed out", "bad")
-    return _text(f"✓ {format_versions(client.last_result, TOMBSTONE) or 'not found'}", "good")
+    value = format_versions(client.last_result, TOMBSTONE) or "not found"
+    return TableCell(((f"✓ {value}", "good"), (_result_time(sim, client), "dim")))
+
+
+def _result_time(sim: Simulation, client: Client) -> str:
+    """Return when the client got its result, so that a get from before a later write does not look stale."""
+    for _, note in islice(sim.trace.notes.newest(), MAX_NOTES):
+        if note.agent == client.id and isinstance(note.data, notes.Got | notes.Wrote):
+            return f" {seconds(note.time):.1f}s"
+    return ""
 
 
 def _describe_copy(copy: KeyCopy) -> tuple[str, Tone]:

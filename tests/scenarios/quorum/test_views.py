@@ -29,7 +29,7 @@ def rows(sim):
 def test_the_default_view_shows_which_replicas_answered_and_what_they_hold():
     sim = run("at 0s put c1 x a\nat 1s crash n3\nat 1s put c1 x b\nat 2s crash n2\nat 2s get c2 x", nodes=3, until=9)
     assert rows(sim)[1:4] == [
-        "c1 put x ✓ b n1 answered ✕ n2 answered ✕ n3 no answer",
+        "c1 put x ✓ b 1.3s n1 answered ✕ n2 answered ✕ n3 no answer",
         "c2 get x ✗ timed out n1 answered ✕ n2 no answer ✕ n3 no answer",
         "c3 idle",
     ]
