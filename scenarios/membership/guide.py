@@ -1,10 +1,15 @@
 """The guide to the membership scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.membership.stories import Detection, is_undisputed
+
+LEAD_IN_PERIODS = 30
 
 GUIDE = Guide(
     summary=(
@@ -37,11 +42,15 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     if len(members) < 2:
         return
     first, victim = members[0], nth_name(sim, "member", 3)
-    yield FaultToTry(
+    yield StoryStep(
         title="Crash a member",
         command=f"crash {victim}",
         effect=f"The members suspect {victim}, and then it is dead in every view.",
         causes=f"{victim} crashed and removal_periods > 0 and failures-detected holds",
+        story=Detection,
+        lead_in=LeadIn(
+            partial(is_undisputed, victim), LEAD_IN_PERIODS * sim.params.period, f"views that agree about {victim}"
+        ),
     )
     if sim.params.detector in ("swim", "lifeguard"):  # the others have no acks
         yield FaultToTry(
@@ -54,5 +63,5 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         title="Degrade a member",
         command=f"byzantine {victim} degrading",
         effect=f"{victim} slows down, announces that it is draining, and then crashes.",
-        causes=f"{victim} drained and predictions_correct > 0",
+        causes=f"{victim} drained and predictions_correct > {{start.predictions_correct}}",
     )

@@ -12,7 +12,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, hears, one_of
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from scenarios.membership import notes, views
+from scenarios.membership import notes, stories, views
 from scenarios.membership.client import Client
 from scenarios.membership.faults import MISBEHAVIOURS
 from scenarios.membership.heartbeat import HeartbeatMember
@@ -176,6 +176,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     item_event = staticmethod(views.item_event)
     agent_row = staticmethod(views.agent_row)
     headlines = staticmethod(views.headlines)
+    _choose_story = staticmethod(stories.choose)
 
 
 def _running_member(sim: Simulation, agent: int) -> Member:

@@ -25,6 +25,7 @@ from scenarios.membership.history import last_change
 from scenarios.membership.member import MAX_INSTANCES, Member
 from scenarios.membership.opinions import ALIVE, DEAD, DRAINING, LEGEND, NO_RECORD, SUSPECT, Opinions, opinion
 from scenarios.membership.params import SERVICES
+from scenarios.membership.stories import Detection, probers_of
 from scenarios.membership.view import View
 
 TRUTH = {Health.CRASHED: "down", Health.FAILED: "down", Health.FROZEN: "stop", Health.UP: "up"}  # otherwise slow
@@ -76,13 +77,21 @@ def _beliefs(sim: Simulation, group: Census) -> TextTable:
                 TableCell((), sim.names[member], member, health),
                 TableCell(((truth, "plain" if health == Health.UP else "bad"),)),
                 TableCell(_bar(opinions.counts)),
-                TableCell(((opinions.describe(), LEGEND[worst].tone),)),
+                TableCell(((opinions.describe(), LEGEND[worst].tone), *_probe_remark(sim, member, worst))),
             )
         )
     drawn = "".join([text for row in rows for text, _ in row[2].pieces])
     legend = "  ".join([f"{cell.glyph} {cell.meaning}" for cell in BAR_CELLS if cell.glyph in drawn])
     headings = "member", "truth", f"views:  {legend}"
     return TextTable("", tuple(rows), headings, (0, len("frozen"), BAR_WIDTH), len(group.members) - len(rows))
+
+
+def _probe_remark(sim: Simulation, member: int, worst: int) -> tuple[tuple[str, Tone], ...]:
+    """Name a member that waits for an ack from the subject of the story, while no view suspects that yet."""
+    story = sim.fault_log.stories.current
+    if not isinstance(story, Detection) or story.member != member or worst != ALIVE:
+        return ()
+    return tuple([(f"; {prober.name} probes it", "warn") for prober in probers_of(sim, member)[:1]])
 
 
 def _bar(counts: Sequence[int]) -> tuple[tuple[str, Tone], ...]:

@@ -1,0 +1,152 @@
+"""The stories of a crashed member: SWIM probes it, suspects it and declares it dead, and a restart revives it."""
+
+from __future__ import annotations
+
+from engine.base.duration import format_span
+from engine.base.plural import plural
+from engine.declarations.decorators import one_of
+from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.simulation import Simulation
+from scenarios.common.planned_story import PlannedStory, violation_stop
+from scenarios.membership import notes
+from scenarios.membership.cluster import census
+from scenarios.membership.member import Member
+from scenarios.membership.opinions import ALIVE, DEAD, opinion
+from scenarios.membership.peer import suspicion_timeout
+from scenarios.membership.swim import SwimMember
+
+PATIENCE_PERIODS = 10  # besides the timeout, for a probe or for gossip
+
+
+def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+    """Return a story if the only fault is the crash of a member that seemed alive, or if that has just ended."""
+    active, previous, params = sim.fault_log.spans.active(), trigger.previous, sim.params
+    if isinstance(previous, Detection) and not active and not trigger.started:
+        return Rejoin(sim, previous) if previous.is_removed and sim.lifecycle.is_up(previous.member) else None
+    if len(active) != 1 or trigger.started_of(FaultKind.CRASH) != active:
+        return None
+    member = sim.agents[active[0].target]
+    has_every_step = params.detector == "swim" and params.suspicion and params.indirect and len(census(sim).running) > 1
+    if has_every_step and isinstance(member, Member) and _all_views_say(sim, member.id, ALIVE):
+        return Detection(sim, member)
+    return None
+
+
+def is_undisputed(name: str, sim: Simulation) -> bool:
+    """Return whether the member `name` is alive in every view, and no member waits for its ack."""
+    return _all_views_say(sim, sim.ids[name], ALIVE) and not probers_of(sim, sim.ids[name])
+
+
+def probers_of(sim: Simulation, member: int) -> list[SwimMember]:
+    """Return the running members whose direct ping of `member` has timed out, and which now probe it indirectly."""
+    return [
+        one for one in sim.alive(SwimMember) if one.probe and one.probe.helpers and one.probe.target.member == member
+    ]
+
+
+def _all_views_say(sim: Simulation, member: int, state: int) -> bool:
+    return all(opinion(holder.view, member) == state for holder, *_ in census(sim).holders)
+
+
+class Detection(PlannedStory):
+    """Follows a crashed member from the first unanswered ping until it is dead in every view."""
+
+    hears = (notes.Suspected, notes.DeclaredDead)
+    usual_plan = ("probe", "suspicion", "declaration", "removal")
+
+    def __init__(self, sim: Simulation, member: Member) -> None:
+        super().__init__(sim)
+        self.member, self.name = member.id, member.name
+        self.timeout = suspicion_timeout(sim.params, member.view.size)
+        self.is_removed = False
+
+    def patience(self, sim: Simulation) -> int:
+        period: int = sim.params.period_us
+        return super().patience(sim) + self.timeout + PATIENCE_PERIODS * period
+
+    def follow(self, sim: Simulation) -> None:
+        """Forget the notes about other members, which would fill the limit in a large group."""
+        for heard in self.heard.values():
+            heard[:] = [note for note in heard if note.data.member == self.member]
+
+    def open(self, sim: Simulation) -> Stop:
+        fact = f"{self.name} crashed, but every view still says that it is alive."
+        return Stop(f"{fact} Each member pings one other member every {format_span(sim.params.period_us)}.", fact)
+
+    @stage("Wait for a probe", "No member probed {name}")
+    def probe(self, sim: Simulation) -> Stop | None:
+        if self.notes(notes.Suspected):
+            return self.pass_on(sim)
+        prober = next(iter(probers_of(sim, self.member)), None)
+        if prober is None or prober.probe is None:
+            return None
+        helpers = plural(prober.probe.helpers, "other member")
+        return Stop(
+            f"{prober.name} pinged {self.name} and got no ack. The network may have lost a message, "
+            f"so {prober.name} asks {helpers} to ping {self.name} too.",
+            f"{prober.name} got no ack from {self.name}, and asks {helpers} to ping it.",
+        )
+
+    @stage("Wait for the suspicion", "No member suspected {name}")
+    def suspicion(self, sim: Simulation) -> Stop | None:
+        if (note := self.first(notes.Suspected)) is None:
+            return None
+        accuser, timeout = sim.names[note.agent], format_span(self.timeout)
+        return Stop(
+            f"No ack came by the end of the period, so {accuser} suspects {self.name} and gossips that. "
+            f"A suspect may only be slow, so {self.name} gets {timeout} to refute it.",
+            f"No ack: {accuser} suspects {self.name}, which gets {timeout} to refute it.",
+            note,
+        )
+
+    @stage("Wait for the timeout", "No member declared {name} dead")
+    def declaration(self, sim: Simulation) -> Stop | None:
+        if (note := self.first(notes.DeclaredDead)) is None:
+            return None
+        judge, timeout = sim.names[note.agent], format_span(self.timeout)
+        return Stop(
+            f"{self.name} did not refute the suspicion within {timeout}, so {judge} declares it dead. "
+            "That update spreads on pings and acks.",
+            f"No refutation in {timeout}, so {judge} declares {self.name} dead.",
+            note,
+        )
+
+    @stage("Wait for all views", "{name} was not dead in every view")
+    def removal(self, sim: Simulation) -> Stop | None:
+        if not _all_views_say(sim, self.member, DEAD):
+            return None
+        self.is_removed = True
+        fact = f"{self.name} is dead in all {len(census(sim).running):,} views"
+        delay = format_span(sim.now + 1 - self.start)
+        cost = f"That took {delay} from the crash."
+        return violation_stop(sim, cost) or Stop(
+            f"{fact}: every running member has detected the failure. {cost}",
+            f"{fact}, {delay} after its crash.",
+            tone="good",
+        )
+
+
+class Rejoin(Story):
+    """Follows the same member from its restart until it is alive in every view."""
+
+    def __init__(self, sim: Simulation, detection: Detection) -> None:
+        super().__init__(sim)
+        self.member, self.name = detection.member, detection.name
+
+    def open(self, sim: Simulation) -> Stop:
+        number = one_of(Member, sim, self.member).incarnation
+        return Stop(
+            f"{self.name} restarted, and announces incarnation {number}. "
+            "A higher incarnation number overrides the record of its death.",
+            f"{self.name} restarted; its incarnation {number} overrides its death.",
+        )
+
+    @stage("Wait for all views", "{name} was not alive in every view")
+    def revival(self, sim: Simulation) -> Stop | None:
+        if not _all_views_say(sim, self.member, ALIVE):
+            return None
+        fact = f"{self.name} is alive in all {len(census(sim).running):,} views"
+        delay = format_span(sim.now + 1 - self.start)
+        cost = f"Gossip took {delay} to spread its new incarnation."
+        return violation_stop(sim, cost) or Stop(f"{fact}. {cost}", f"{fact}, {delay} after its restart.", tone="good")

@@ -1,0 +1,61 @@
+"""The stories of a crashed member, checked against the run."""
+
+import pytest
+
+from engine.base.duration import SECOND, format_span
+from scenarios.membership import notes
+from scenarios.membership.member import Member
+from scenarios.membership.views import main_view
+from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+
+RUNS = [
+    pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
+    for seed, start_s in enumerate([10, 0, 4.3, 27, 61] * 2, 1)
+]
+
+
+@pytest.mark.parametrize(("seed", "start_s"), RUNS)
+def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
+    driver = start_demo("membership", seed)
+    sim, stops = driver.sim, press_through(driver, "Crash a member", start_s)
+    victim = sim.ids["m3"]
+
+    def statuses():
+        return {member.view[victim].status for member in sim.alive(Member)}
+
+    crash = next(stops).told
+    assert "every view still says that it is alive" in crash.stop.text and statuses() == {"alive"}
+
+    prober = sim.agents[sim.ids[next(stops).told.stop.text.split()[0]]]
+    assert (prober.probe.target.member, prober.probe.helpers, statuses()) == (victim, 1, {"alive"})
+    assert main_view(sim).parts[0].rows[victim][-1].pieces[-1][0] == f"; {prober.name} probes it"
+
+    suspicion = next(stops).told.stop
+    assert f"so {sim.names[suspicion.note.agent]} suspects m3" in suspicion.text and "gets 9 s" in suspicion.text
+    assert "suspect" in statuses() and "dead" not in statuses()
+
+    death = next(stops).told.stop
+    assert isinstance(death.note.data, notes.DeclaredDead) and sim.agents[death.note.agent].view.is_dead(victim)
+    assert death.note.time - suspicion.note.time == 9 * SECOND
+
+    last = next(stops).told
+    assert last.is_last and statuses() == {"dead"}
+    assert last.stop.brief == f"m3 is dead in all 7 views, {format_span(last.time - crash.time)} after its crash."
+
+    text = next(stops).told.stop.text
+    assert f"announces incarnation {sim.agents[victim].incarnation}." in text
+    assert next(stops).told.stop.text.startswith("m3 is alive in all 8 views.") and statuses() == {"alive"}
+    assert not list(stops)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("second", ["restart m3", "crash m4", "partition m1 | *"])
+def test_an_early_restart_or_a_second_fault_ends_the_story(second):
+    driver = start_demo("membership", 1, f"at 0.5s crash m3; at 3s {second}")
+    times = [arrival.told.time for arrival in play_through(driver, 20)]
+    assert times and max(times) <= 3 * SECOND
+
+
+@pytest.mark.integration
+def test_rewinds_and_replays_tell_the_same_story():
+    check_rewinds_and_replay("membership", 1, ["crash m3", "restart m3", "crash m3", "restart m3", "freeze m1"])
