@@ -4,8 +4,12 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.knowledge.stories import LostProvider, is_graph_shared
+
+LEAD_IN_TIMEOUT_S = 30
 
 GUIDE = Guide(
     summary=(
@@ -27,6 +31,7 @@ GUIDE = Guide(
         "┄▶ ┄▲": "an inference",
         "★": "in the graph of all facts: a new inference",
         "✗": "a fact that has lost a contradiction, or a task that has no provider or depends on what has failed",
+        "✕": "an agent that has stopped",
         "✓": "a task with its providers",
         "≠": "in the sequence diagram: a statement is overruled",
     },
@@ -38,11 +43,13 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     peers = names_of(sim, "peer")
     if "a3" in peers and sim.params.dataset == "workshop":  # the data set assigns the skills by name
-        yield FaultToTry(
+        yield StoryStep(
             title="Crash a provider",
             command="crash a3",
-            effect="A task that needs the skills of a3 loses its provider. The status line lists what fails with it.",
+            effect="A task that needs the skills of a3 loses its provider. What depends on that task fails too.",
             causes="a3 crashed and matched < 2",
+            story=LostProvider,
+            lead_in=LeadIn(is_graph_shared, LEAD_IN_TIMEOUT_S, "a graph that all agents share"),
         )
     if len(peers) > 1:
         yield FaultToTry(

@@ -17,7 +17,7 @@ from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
 from engine.simulation import Simulation
-from scenarios.knowledge import notes, queries, views
+from scenarios.knowledge import notes, queries, stories, views
 from scenarios.knowledge.cluster import disagreement
 from scenarios.knowledge.datasets import initial_facts
 from scenarios.knowledge.facts import Fact, fact_text
@@ -67,7 +67,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 4.0, "duration": 3.0, "interval": 0.5}
     hunt_variations = ("joins", "agents=2,4", "trust=1")
     columns = (
-        Column("impact", "impact", align="right", width=6, help="tasks and dependents that would fail with this agent"),
+        Column("impact", "dependents", align="right", width=6, help="tasks and parts that would fail with this agent"),
         Column(
             "facts",
             "facts",
@@ -176,6 +176,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     detail = staticmethod(views.detail)
     agent_row = staticmethod(views.agent_row)
     headlines = staticmethod(views.headlines)
+    _choose_story = staticmethod(stories.choose)
 
 
 def _last_event_seconds(sim: Simulation) -> float:

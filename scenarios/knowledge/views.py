@@ -6,12 +6,13 @@ from collections.abc import Iterator
 from heapq import nlargest
 from typing import NamedTuple
 
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import FactGraph, FactStatus, GraphFact, StageView, Words
+from engine.base.viewdata.main_view.marked_fact import MarkedFact
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
@@ -24,6 +25,7 @@ from scenarios.knowledge.facts import DEPENDS_ON, Fact, Statement, fact_text
 from scenarios.knowledge.peer import Peer
 from scenarios.knowledge.queries import impact
 from scenarios.knowledge.reasoner import Proof
+from scenarios.knowledge.stories import LostProvider, Recovery
 
 MAIN_VIEW_HEIGHT = 12, 17  # the newest inference; the graph
 MAX_LANES = 12  # agents in the sequence diagram
@@ -50,7 +52,7 @@ def main_view(sim: Simulation) -> StageView:
     known = census(sim)
     title = f"{plural(len(known.stated), 'fact')} stated, {len(known.inferred):,} inferred"
     running = sum([len(group.members) for group in groups(sim)])
-    graph = FactGraph(title, _fact_views(sim), running, _latest_query(sim) or _tasks(sim))
+    graph = FactGraph(title, _marked_facts(sim), running, _latest_query(sim) or _tasks(sim))
     return StageView(
         "What the agents infer from their shared facts",
         (replace(graph, is_brief=True),),
@@ -59,6 +61,20 @@ def main_view(sim: Simulation) -> StageView:
         zoomed_title="Knowledge graph",
         wide_parts=(graph,),
     )
+
+
+def _marked_facts(sim: Simulation) -> tuple[GraphFact, ...]:
+    """Return the facts, with marks on those about stopped agents and on the skill that the story follows."""
+    facts, stopped, story = _fact_views(sim), set(stopped_agents(sim)), sim.fault_log.stories.current
+    skill = story.skill if isinstance(story, LostProvider | Recovery) else None
+    if not stopped and skill is None:
+        return facts
+
+    def mark(fact: GraphFact) -> GraphFact:
+        is_down, is_followed = fact.subject in stopped, (fact.subject, fact.relation, fact.object) == skill
+        return MarkedFact(**asdict(fact), is_down=is_down, is_followed=is_followed) if is_down or is_followed else fact
+
+    return tuple(map(mark, facts))
 
 
 @memoize(knowledge_key)
@@ -148,8 +164,11 @@ def _latest_query(sim: Simulation) -> Words | None:
 
 
 def _tasks(sim: Simulation) -> Words | None:
-    """Return each task with its providers, or with the reason why it cannot be done, if there are tasks."""
-    lines = [_task_line(sim, task, able) for task, able in list(matches(sim).items())[:MAX_SUMMARY_LINES]]
+    """Return each task with its providers, or with the reason why it cannot be done, and what else fails."""
+    tasks = matches(sim)
+    lines = [_task_line(sim, task, able) for task, able in list(tasks.items())[:MAX_SUMMARY_LINES]]
+    if lines and (others := [name for name in _casualties(sim) if name not in tasks]):
+        lines.append((f"✗ also failing: {abbreviate_list(others)}", "bad"))
     return Words("Tasks", tuple(lines)) if lines else None
 
 

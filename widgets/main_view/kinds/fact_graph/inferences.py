@@ -13,9 +13,11 @@ from typing import NamedTuple
 
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import FactGraph, GraphFact, Words
+from engine.base.viewdata.main_view.marked_fact import is_down, is_followed
 from widgets.kit.glyphs import NO, OMITTED
 from widgets.kit.text import Line, append_fitting, cells, clean, clip_line, fit_line, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport
+from widgets.main_view.kinds.fact_graph.paths import DOWN_MARK
 
 _MAX_SUMMARY_LINES = 3
 _GAP = 4  # columns between two graphs
@@ -85,15 +87,17 @@ def _summary_lines(summary: Words, width: int) -> list[Line]:
 
 
 def _inference_section(part: FactGraph, selected: GraphFact | None, width: int) -> _Section:
-    """Return the selected inference, or else the newest."""
+    """Return the selected inference, or else the followed one, or else the newest."""
     newest = next((fact for fact in part.facts if fact.is_inferred), None)
-    fact = selected if selected and selected.is_inferred else newest
+    followed = next((fact for fact in part.facts if fact.is_inferred and is_followed(fact)), None)
+    fact = selected if selected and selected.is_inferred else followed or newest
     if fact is None:
         return _Section([("No inferences yet", "dim")], [])
     holders = len(fact.holders)
-    label = "Newest inference: " if fact is newest else "Selected inference: "
+    label = "Newest inference: " if fact is newest else "Selected inference: " if fact is selected else "Inference: "
     heading: Line = [
         ("Inference being retracted: " if fact.is_retracted else label, "title!"),
+        *([DOWN_MARK] if is_down(fact) else []),
         (clean(fact.text), "accent"),
         (f", known to {holders:,} of {plural(part.agents, 'agent')}", "dim" if holders == part.agents else "warn"),
     ]

@@ -11,12 +11,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from engine.base.tone import Health
 from engine.base.viewdata.main_view import GraphFact
-from widgets.kit.glyphs import NO
-from widgets.kit.text import Line, cells, clean, clip
+from engine.base.viewdata.main_view.marked_fact import is_down
+from widgets.kit.glyphs import HEALTH, NO
+from widgets.kit.text import Line, cells, clean, clip, line_cells
 
 NEW_MARK = "★"
 NEW_INK = "accent!"
+DOWN_MARK = f"{HEALTH[Health.CRASHED]} ", "bad"
 MAX_TERM_WIDTH = 24
 
 _MARKS = {"new": f" {NEW_MARK}", "overruled": f" {NO}"}
@@ -56,8 +59,9 @@ class Paths:
             if node in self._undrawn:
                 first_edge = len(self.edges)
                 self.root_rows.append(len(self.lines))
-                self.lines.append([(self._term(node), "plain!")])
-                self._draw_edges(node, " " * cells(self._term(node)))
+                mark = [DOWN_MARK] if is_down(self._undrawn[node][0]) else []
+                self.lines.append([*mark, (self._term(node), "plain!")])
+                self._draw_edges(node, " " * line_cells(self.lines[-1]))
                 roots += [edge.fact.object for edge in self.edges[first_edge:] if edge.fact.status == "stated"]
 
     def _draw_edges(self, node: str, indent: str) -> None:
