@@ -1,7 +1,6 @@
 """The guide to the membership scenario."""
 
 from collections.abc import Iterator
-from functools import partial
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
@@ -41,16 +40,14 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     members = names_of(sim, "member")
     if len(members) < 2:
         return
-    first, victim = members[0], nth_name(sim, "member", 3)
+    first, victim = members[0], _victim(sim)
     yield StoryStep(
         title="Crash a member",
         command=f"crash {victim}",
         effect=f"The members suspect {victim}, and then it is dead in every view.",
         causes=f"{victim} crashed and removal_periods > 0 and failures-detected holds",
         story=Detection,
-        lead_in=LeadIn(
-            partial(is_undisputed, victim), LEAD_IN_PERIODS * sim.params.period, f"views that agree about {victim}"
-        ),
+        lead_in=LeadIn(_is_victim_undisputed, LEAD_IN_PERIODS * sim.params.period, f"views that agree about {victim}"),
     )
     if sim.params.detector in ("swim", "lifeguard"):  # the others have no acks
         yield FaultToTry(
@@ -65,3 +62,11 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         effect=f"{victim} slows down, announces that it is draining, and then crashes.",
         causes=f"{victim} drained and predictions_correct > {{start.predictions_correct}}",
     )
+
+
+def _victim(sim: Simulation) -> str:
+    return nth_name(sim, "member", 3)
+
+
+def _is_victim_undisputed(sim: Simulation) -> bool:
+    return is_undisputed(sim, sim.ids[_victim(sim)])

@@ -33,9 +33,9 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return None
 
 
-def is_undisputed(name: str, sim: Simulation) -> bool:
-    """Return whether the member `name` is alive in every view, and no member waits for its ack."""
-    return _all_views_say(sim, sim.ids[name], ALIVE) and not probers_of(sim, sim.ids[name])
+def is_undisputed(sim: Simulation, member: int) -> bool:
+    """Return whether `member` is alive in every view, and no member waits for its ack."""
+    return _all_views_say(sim, member, ALIVE) and not probers_of(sim, member)
 
 
 def probers_of(sim: Simulation, member: int) -> list[SwimMember]:

@@ -52,7 +52,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         yield StoryStep(
             title="Forge requests",
             command="attack impersonate",
-            effect="The workers reject the adversary, whose certificate is not from the authority.",
+            effect="The workers reject the adversary, because it has no valid certificate.",
             causes="denied 3 times and authentic holds",
             story=Forgery,
             then=replay if sim.params.attack == "replay" and sim.params.replay_protection else None,
