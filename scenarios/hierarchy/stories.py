@@ -7,8 +7,8 @@ from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.simulation import Simulation
-from scenarios.common.lone_crash import lone_crash
 from scenarios.common.planned_story import fitting_brief, violation_stop
+from scenarios.common.sole_fault import sole_crash
 from scenarios.hierarchy import notes
 from scenarios.hierarchy.layout import ROOT
 from scenarios.hierarchy.member import Lead, Member
@@ -18,7 +18,7 @@ from scenarios.hierarchy.worker import Worker
 
 def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     """Return the story of a lead's crash, if no other fault is active and its whole team is at work on the job."""
-    lead = lone_crash(sim, trigger)
+    lead = sole_crash(sim, trigger)
     if not isinstance(lead, Lead) or not _is_at_work(sim, lead):
         return None
     return LeadReplaced(sim, lead)

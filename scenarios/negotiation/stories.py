@@ -7,8 +7,8 @@ from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.simulation import Simulation
-from scenarios.common.lone_crash import lone_crash
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
+from scenarios.common.sole_fault import sole_crash
 from scenarios.negotiation import notes
 from scenarios.negotiation.amounts import format_amounts
 from scenarios.negotiation.first_come import FirstComeOwner
@@ -19,7 +19,7 @@ MAX_NAME_LENGTH = 12  # of a resource, or of a job from a file
 
 def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     """Return the story of a holder's crash, if no other fault is active and a job waits for that holder alone."""
-    holder = lone_crash(sim, trigger)
+    holder = sole_crash(sim, trigger)
     owner = _blocked_owner(sim, holder) if isinstance(holder, Process) else None
     return None if holder is None or owner is None else ExpiringLease(sim, holder.id, owner)
 

@@ -2,27 +2,27 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from copy import copy
 
 from engine.base.duration import SECOND
+from engine.runtime.observers.meters import TAIL_INTERVAL_US
 from engine.simulation import Simulation
-from engine.views.parts.lifelines import samples_since
 from scenarios.scaling import cluster
 
-ARRIVED_SERIES = "arrived_so_far"
-RATE_WINDOW_US = 4 * SECOND
+ARRIVED = "arrived"
+"""The key of the tasks that have arrived so far, in the tail of the series."""
+RATE_STEPS = 12  # of the tail, which is nearly four seconds
+UPDATE_STEPS = 3  # a figure that changed at every step could not be read
 
 
 def measured_rate(sim: Simulation) -> tuple[float, int]:
-    """Return the tasks per second that arrived in the last few whole seconds, and the length of that time in µs."""
-    end = (sim.now - 1) // SECOND * SECOND
-    times, _, values = samples_since(sim, end - RATE_WINDOW_US, (ARRIVED_SERIES,))
-    last = bisect_right(times, end) - 1
+    """Return the tasks per second that arrived in the last few seconds, and the length of that time in µs."""
+    tail = sim.series.tail
+    last = len(tail) - 1 - (tail[-1][0] // TAIL_INTERVAL_US % UPDATE_STEPS if tail else 0)
     if last < 1:
         return 0.0, 0
-    arrived, duration = values[ARRIVED_SERIES], times[last] - times[0]
-    return (arrived[last] - arrived[0]) * SECOND / duration, duration
+    (start, _, before), (end, _, after) = tail[max(0, last - RATE_STEPS)], tail[last]
+    return (after[ARRIVED] - before[ARRIVED]) * SECOND / (end - start), end - start
 
 
 def capacity(sim: Simulation) -> float:

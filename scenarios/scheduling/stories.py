@@ -7,8 +7,8 @@ from engine.base.errors import abbreviate
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.simulation import Simulation
 from scenarios.common import busy_time
-from scenarios.common.lone_crash import lone_crash
 from scenarios.common.planned_story import violation_stop
+from scenarios.common.sole_fault import sole_crash
 from scenarios.scheduling import notes
 from scenarios.scheduling.metrics import Outcome, recent_runs, scheduler_of
 from scenarios.scheduling.records import TaskRecord
@@ -19,7 +19,7 @@ MAX_NAME_LENGTH = 10  # of a task from a file
 
 def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     """Return the story of a busy worker's crash, if no other fault is active and another worker can run its task."""
-    worker, scheduler = lone_crash(sim, trigger), scheduler_of(sim)
+    worker, scheduler = sole_crash(sim, trigger), scheduler_of(sim)
     if not isinstance(worker, Worker) or worker.task is None or not (runs := recent_runs(sim)):
         return None
     run, task, record = runs[-1], worker.task, scheduler.tasks.get(worker.task.id)

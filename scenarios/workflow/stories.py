@@ -6,8 +6,8 @@ from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.simulation import Simulation
-from scenarios.common.lone_crash import lone_crash
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
+from scenarios.common.sole_fault import sole_crash
 from scenarios.workflow import notes
 from scenarios.workflow.asl.execution import Execution, TaskRequest
 from scenarios.workflow.cluster import orchestrator_of
@@ -20,7 +20,7 @@ MAX_NAMED_STEPS = 2
 
 def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     """Return the story of a worker's crash, if no other fault is active and its step has just had its effect."""
-    worker = lone_crash(sim, trigger)
+    worker = sole_crash(sim, trigger)
     task = _unreported_task(sim, worker) if isinstance(worker, Worker) else None
     if worker is None or task is None or not sim.alive(Worker):
         return None

@@ -6,7 +6,7 @@ from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
 from scenarios.hierarchy.worker import Worker as TeamWorker
 from scenarios.scheduling.worker import Worker as CentralWorker
-from tests.support.lone_crashes import SEEDS, STARTS_S, read
+from tests.support.sole_crashes import SEEDS, STARTS_S, read
 from tests.support.stories import stories
 from tests.support.told_stories import start_demo
 

@@ -9,7 +9,7 @@ from scenarios.hierarchy import notes
 from scenarios.hierarchy.jobs import value_of
 from scenarios.hierarchy.views import org_chart, root_of
 from scenarios.hierarchy.worker import Worker
-from tests.support.lone_crashes import SEEDS, first_story, notes_since, read
+from tests.support.sole_crashes import SEEDS, first_story, notes_since, read
 from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
 
 pytestmark = pytest.mark.integration

@@ -163,10 +163,10 @@ def test_other_parameters_get_true_stops(params):
 
 def test_the_measured_rate_counts_the_tasks_that_arrived():
     driver, counts = start_demo("scaling", 1), []
-    for seconds in (6, 10, 10.5):
+    for seconds in (5.76, 9.6, 10.5):
         driver.go_to_time(round(seconds * SECOND))
         counts.append(cluster.clients(driver.sim).arrived)
-    assert arrivals.measured_rate(driver.sim) == ((counts[1] - counts[0]) / 4, 4 * SECOND)
+    assert arrivals.measured_rate(driver.sim) == (pytest.approx((counts[1] - counts[0]) / 3.84), 3_840_000)
 
 
 @pytest.mark.parametrize("size", [(76, 12), (116, 19)])

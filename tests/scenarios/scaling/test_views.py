@@ -247,7 +247,8 @@ def test_new_workers_become_ready_after_the_spike() -> None:
     waiting, ready, wanted = part.curves
     assert max(waiting.ys) > 30 and wanted.ys[-1] >= ready.ys[-1] > 5
     assert (
-        part.title == f"Arrivals {arrivals.format_rate(arrivals.measured_rate(sim)[0])} tasks/s over 4 s, capacity 8/s"
+        part.title
+        == f"Arrivals {arrivals.format_rate(arrivals.measured_rate(sim)[0])} tasks/s over 3.8 s, capacity 8/s"
     )
 
 

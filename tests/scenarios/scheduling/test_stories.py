@@ -5,7 +5,7 @@ import pytest
 from engine.base.duration import SECOND
 from scenarios.scheduling import notes
 from scenarios.scheduling.metrics import scheduler_of
-from tests.support.lone_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
+from tests.support.sole_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
 from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
 
 pytestmark = pytest.mark.integration
