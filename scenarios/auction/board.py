@@ -13,14 +13,14 @@ from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BidStatus, Board, BoardBid, BoardTask
-from engine.simulation import Simulation
 from engine.views.stopped import stopped_label
 from scenarios.auction import cluster
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
-from scenarios.auction.params import AuctionParams, Task
+from scenarios.auction.params import Task
 from scenarios.auction.reasons import RoundReasons
 from scenarios.auction.records import FINAL_STATES, TaskRecord
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.trader import HeldTask, Order, Trader
 
 SHOWN_TASKS = 24
@@ -55,7 +55,7 @@ def _newest_first(candidates: Iterable[BoardCandidate]) -> list[BoardCandidate]:
     return sorted(candidates, key=lambda candidate: -candidate.task.number)
 
 
-def _bidding_policy(sim: Simulation) -> str:
+def _bidding_policy(sim: AuctionRun) -> str:
     """Return the current bidding policy of the live contractors, or `mixed`."""
     policies = {
         contractor.policy if contractor.bid_factor == 1 else "mixed" for contractor in sim.alive(Contractor)
@@ -63,9 +63,9 @@ def _bidding_policy(sim: Simulation) -> str:
     return policies.pop() if len(policies) == 1 else "mixed"
 
 
-def task_board(sim: Simulation) -> Board:
+def task_board(sim: AuctionRun) -> Board:
     """Return the open and the recently ended tasks, newest first."""
-    params: AuctionParams = sim.params
+    params = sim.params
     by_id = {candidate.task.id: candidate for candidate in _board_candidates(sim)}
     candidates = _newest_first(by_id.values())
     open_ = [candidate for candidate in candidates if candidate.state not in FINAL_STATES]
@@ -86,7 +86,7 @@ def task_board(sim: Simulation) -> Board:
     return Board(title, rows, total, rising=params.is_sale, closed=closed)
 
 
-def _board_candidates(sim: Simulation) -> Iterator[BoardCandidate]:
+def _board_candidates(sim: AuctionRun) -> Iterator[BoardCandidate]:
     """Yield the open tasks, and at least the recently ended ones."""
     for manager in cluster.acting_managers(sim):
         ended = [record for record in manager.tasks.values() if record.has_ended]
@@ -103,7 +103,7 @@ def _board_candidates(sim: Simulation) -> Iterator[BoardCandidate]:
                     yield BoardCandidate(order.task, order.state, partial(_order_row, sim, order))
 
 
-def _order_row(sim: Simulation, order: Order) -> BoardTask:
+def _order_row(sim: AuctionRun, order: Order) -> BoardTask:
     task = order.task
     state = order.state
     origin = f"from {sim.name_of(order.task.market)}"
@@ -113,18 +113,18 @@ def _order_row(sim: Simulation, order: Order) -> BoardTask:
     return replace(row, winner=order.by, winner_name=sim.name_of(order.by), note=f"price {order.price:.2f}, {origin}")
 
 
-def held_state_label(sim: Simulation, trader: Trader, held: HeldTask) -> str:
+def held_state_label(sim: AuctionRun, trader: Trader, held: HeldTask) -> str:
     """Return the state of a task at `trader`. A stopped trader does nothing with its tasks."""
     return HELD_STATE_LABELS[held.state] if sim.lifecycle.is_up(trader.id) else "stalled"
 
 
-def stopped_note(sim: Simulation, agent: int) -> str:
+def stopped_note(sim: AuctionRun, agent: int) -> str:
     """Return a text such as `c-01 frozen`, or "" if `agent` is running."""
     stopped = stopped_label(sim, agent)
     return f"{sim.name_of(agent)} {stopped.text}" if stopped else ""
 
 
-def _held_task_row(sim: Simulation, trader: Trader, held: HeldTask) -> BoardTask:
+def _held_task_row(sim: AuctionRun, trader: Trader, held: HeldTask) -> BoardTask:
     task = held.task
     stopped = stopped_note(sim, trader.id)
     state = "stalled" if stopped else held.state
@@ -144,7 +144,7 @@ def _held_task_row(sim: Simulation, trader: Trader, held: HeldTask) -> BoardTask
     )
 
 
-def _record_row(sim: Simulation, manager: Manager, record: TaskRecord) -> BoardTask:
+def _record_row(sim: AuctionRun, manager: Manager, record: TaskRecord) -> BoardTask:
     task = record.task
     state = record.state
     now = manager.ctx.steady
@@ -179,7 +179,7 @@ def _record_row(sim: Simulation, manager: Manager, record: TaskRecord) -> BoardT
     )
 
 
-def ranked_bids(sim: Simulation, manager: Manager, record: TaskRecord) -> tuple[BoardBid, ...]:
+def ranked_bids(sim: AuctionRun, manager: Manager, record: TaskRecord) -> tuple[BoardBid, ...]:
     """Return a task's bids, best first, followed by late bids and refusals."""
     is_awarded = record.state in ("awarded", "done")
     rows = list[BoardBid]()
@@ -203,7 +203,7 @@ def ranked_bids(sim: Simulation, manager: Manager, record: TaskRecord) -> tuple[
     return tuple((rows + late + refused)[:SHOWN_BIDS])
 
 
-def ranked_quotes(sim: Simulation, trader: Trader, held: HeldTask) -> tuple[BoardBid, ...]:
+def ranked_quotes(sim: AuctionRun, trader: Trader, held: HeldTask) -> tuple[BoardBid, ...]:
     """Return the holder's cost and its neighbours' quotes, lowest first."""
     own = held.cost < math.inf
     rows = [

@@ -9,7 +9,6 @@ from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.declarations.agent import Agent
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.auction import cluster
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
@@ -18,6 +17,7 @@ from scenarios.auction.params import Task
 from scenarios.auction.participant import Worker
 from scenarios.auction.reasons import RoundReasons
 from scenarios.auction.records import TaskRecord
+from scenarios.auction.run import AuctionRun
 
 SHOWN_US = 3 * SECOND  # a round that has closed stays on the screen for this long after its announcement
 AWARDED_STATES = ("awarded", "done")
@@ -38,7 +38,7 @@ class RowNote(NamedTuple):
     is_decisive: bool = False
 
 
-def current_round(sim: Simulation) -> Round | None:
+def current_round(sim: AuctionRun) -> Round | None:
     """Return the round that was announced last, or None if it is no longer current.
 
     A manager can announce a round in the event that closes the previous one. That one stays until the first reply.
@@ -49,7 +49,7 @@ def current_round(sim: Simulation) -> Round | None:
     return previous if is_unanswered and previous and previous.record.state in AWARDED_STATES else latest
 
 
-def _round_of(sim: Simulation, note: Noted[Any]) -> Round | None:
+def _round_of(sim: AuctionRun, note: Noted[Any]) -> Round | None:
     """Return the round that `note` announces, or None if it has left the screen."""
     manager = sim.agents[note.agent]
     if not isinstance(manager, Manager) or note.data.task not in manager.tasks:
@@ -59,7 +59,7 @@ def _round_of(sim: Simulation, note: Noted[Any]) -> Round | None:
     return Round(manager, record) if is_open or sim.now - note.time <= SHOWN_US else None
 
 
-def round_notes(sim: Simulation, round: Round) -> dict[int, RowNote]:
+def round_notes(sim: AuctionRun, round: Round) -> dict[int, RowNote]:
     """Return the manager's announcement or price, and each contractor's reply, by agent."""
     manager, record = round
     is_open = record.state == "bidding"
@@ -95,7 +95,7 @@ def _has_dropped_task(winner: Agent, record: TaskRecord) -> bool:
     )
 
 
-def _bid_text(sim: Simulation, record: TaskRecord, reasons: RoundReasons, contractor: int) -> str:
+def _bid_text(sim: AuctionRun, record: TaskRecord, reasons: RoundReasons, contractor: int) -> str:
     """Return a contractor's bid, with how it counted or else, if the parameters state them, its value or cost."""
     amount = _amount_text(sim, reasons.amount(contractor))
     if adjustment := reasons.adjustment(contractor):
@@ -109,7 +109,7 @@ def _bid_text(sim: Simulation, record: TaskRecord, reasons: RoundReasons, contra
     return f"{text} ({'value' if sim.params.is_sale else 'cost'} {worth})"
 
 
-def _amount_text(sim: Simulation, amount: float) -> str:
+def _amount_text(sim: AuctionRun, amount: float) -> str:
     """Format an amount in cents. Stated amounts are usually whole, and then have no decimals."""
     text = f"{amount:.2f}"
     return text.removesuffix(".00") if sim.params.stated.worths else text

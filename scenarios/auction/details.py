@@ -8,7 +8,6 @@ from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BoardBid, Words
-from engine.simulation import Simulation
 from scenarios.auction import cluster
 from scenarios.auction.board import TONES, held_state_label, ranked_bids, ranked_quotes, stopped_note
 from scenarios.auction.contractor import Contractor
@@ -16,12 +15,13 @@ from scenarios.auction.manager import Manager
 from scenarios.auction.params import Task
 from scenarios.auction.reasons import RoundReasons
 from scenarios.auction.records import TaskRecord
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.trader import Order, Trader
 
 Line = tuple[str, Tone]
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: AuctionRun, key: str) -> Words | None:
     """Describe the task with the id `key`. For a name such as `task t-04`, say only where the task is."""
     word, _, task_id = key.partition(" ")
     if word == "task" and task_id:
@@ -44,7 +44,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(key, tuple(lines)) if lines else None
 
 
-def _present_state(sim: Simulation, task_id: str) -> Line | None:
+def _present_state(sim: AuctionRun, task_id: str) -> Line | None:
     """Say where the task is, according to its manager or its owner. Return None if they have no record of it."""
     for manager in cluster.acting_managers(sim):
         if record := manager.tasks.get(task_id):
@@ -59,7 +59,7 @@ def _present_state(sim: Simulation, task_id: str) -> Line | None:
     return None if order is None else ("unfinished: no agent holds it", "warn")
 
 
-def _state_of_record(sim: Simulation, manager: Manager, record: TaskRecord) -> Line:
+def _state_of_record(sim: AuctionRun, manager: Manager, record: TaskRecord) -> Line:
     winner = sim.name_of(record.winner)
     if record.state == "done":
         outcome = f"{'sold to' if sim.params.is_sale else 'done by'} {winner} for {record.price:.2f}"
@@ -73,7 +73,7 @@ def _state_of_record(sim: Simulation, manager: Manager, record: TaskRecord) -> L
     return f"unfinished: {place}" + (f" ({', '.join(stopped)})" if stopped else ""), "warn"
 
 
-def _record_lines(sim: Simulation, manager: Manager, record: TaskRecord) -> Iterator[Line]:
+def _record_lines(sim: AuctionRun, manager: Manager, record: TaskRecord) -> Iterator[Line]:
     task = record.task
     state = record.state
     sold = sim.params.is_sale
@@ -100,7 +100,7 @@ def _record_lines(sim: Simulation, manager: Manager, record: TaskRecord) -> Iter
         yield f"{_format_bid(bid)} {bid.status}{': ' + bid.text if bid.text else ''}", tone
 
 
-def _order_lines(sim: Simulation, order: Order) -> Iterator[Line]:
+def _order_lines(sim: AuctionRun, order: Order) -> Iterator[Line]:
     yield from _task_lines(order.task, sim.name_of(order.task.market))
     yield order.state, TONES.get(order.state, "plain")
     if order.state == "done":

@@ -6,12 +6,12 @@ from engine.base.duration import SECOND
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from engine.views.stopped import running
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.faults import FAKES_WORK
 from scenarios.auction.manager import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST
 from scenarios.auction.params import AuctionParams
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.stories.cheat import Cheat
 from scenarios.auction.stories.contractors import WinnerCrash
 from scenarios.auction.stories.managers import Failover
@@ -65,7 +65,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: AuctionRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     contractors = names_of(sim, "contractor")
     if sim.params.is_peer_trading:
@@ -109,13 +109,13 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
     )
 
 
-def _is_first_idle(sim: Simulation) -> bool:
+def _is_first_idle(sim: AuctionRun) -> bool:
     """Return whether the first contractor has no task and no open bid, so that its next bid is a cheat's."""
     contractor = one_of(Contractor, sim, sim.ids[names_of(sim, "contractor")[0]])
     return not contractor.jobs and not contractor.valid_bids()
 
 
-def _has_long_job(sim: Simulation) -> bool:
+def _has_long_job(sim: AuctionRun) -> bool:
     """Return whether there are jobs and each has lasted a while, so that a crash interrupts some work."""
     jobs = [job for contractor in running(sim, Contractor) for job in contractor.jobs.values()]
     return bool(jobs) and all(sim.now - job.started >= MIN_WORK_US for job in jobs)

@@ -10,13 +10,12 @@ from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import counter, live_metric, metric
 from engine.declarations.recent import Ratio
 from engine.protocols.assignment import least_cost_workers
-from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
 from engine.views.memoize import memoize
 from scenarios.auction import cluster, notes, workload
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.observers import AuctionObservers
-from scenarios.auction.params import AuctionParams
+from scenarios.auction.run import AuctionRun
 
 IMPOSSIBLE_COST = 1e9  # the cost of a task to a contractor that cannot do it
 SECONDARY_BY_MODE = {
@@ -62,7 +61,7 @@ class AuctionMetrics(AuctionObservers):
     tasks_expired = counter("tasks_expired", "tasks that no contractor started before their deadline")
 
     @metric(theory="2n + b + 1 for n contractors and b bids, without loss or retries: Smith 1980", cumulative=True)
-    def messages_per_task(self, sim: Simulation) -> float | None:
+    def messages_per_task(self, sim: AuctionRun) -> float | None:
         """announcements, bids, refusals, awards, rejections and results per task; in neighbours, offers, quotes,
         transfers and deliveries. upkeep_per_task counts all other messages
         """
@@ -73,37 +72,37 @@ class AuctionMetrics(AuctionObservers):
         "equilibrium: Vickrey 1961. With a reserve price, the formula of Myerson 1981 replaces it",
         cumulative=True,
     )
-    def revenue_mean(self, sim: Simulation) -> float | None:
+    def revenue_mean(self, sim: AuctionRun) -> float | None:
         """mean payment for a task (to its contractor) or an item (by its buyer)"""
         return self._distribution_mean(sim, "payment")
 
     @metric(theory="1 for an optimal assignment", is_share=True, cumulative=True)
-    def efficiency(self, sim: Simulation) -> float | None:
+    def efficiency(self, sim: AuctionRun) -> float | None:
         """optimal total cost divided by the actual cost, for up to 400 recent tasks; in single-item, the buyers' values
         divided by the highest values
         """
         return allocation_efficiency(sim)
 
     @metric(is_share=True, recent=Ratio(cluster.slot_times))
-    def utilisation(self, sim: Simulation) -> float | None:
+    def utilisation(self, sim: AuctionRun) -> float | None:
         """busy share of the contractors' slots; none in single-item"""
         busy, available = cluster.slot_times(sim)
         return busy / available if available else None
 
     @metric(unit="s", recent=Ratio.mean_of("wait at start"))
-    def wait_mean(self, sim: Simulation) -> float | None:
+    def wait_mean(self, sim: AuctionRun) -> float | None:
         """mean time from a task's arrival until it starts; the whole run counts only successful executions"""
         return self._distribution_mean(sim, "wait")
 
     tasks_refused = counter("tasks_refused", "tasks that all contractors refused")
 
     @metric(cumulative=True)
-    def bids_per_task(self, sim: Simulation) -> float | None:
+    def bids_per_task(self, sim: AuctionRun) -> float | None:
         """timely bids per announced task; in an English auction, opening bids"""
         return self._count_per_task(sim, "bids")
 
     @metric(cumulative=True)
-    def upkeep_per_task(self, sim: Simulation) -> float | None:
+    def upkeep_per_task(self, sim: AuctionRun) -> float | None:
         """other messages per task: progress reports, leases, payments, heartbeats and replication"""
         return self._count_per_task(sim, "upkeep")
 
@@ -112,7 +111,7 @@ class AuctionMetrics(AuctionObservers):
         "formula follows from Myerson 1981",
         cumulative=True,
     )
-    def revenue_sd(self, sim: Simulation) -> float | None:
+    def revenue_sd(self, sim: AuctionRun) -> float | None:
         """standard deviation of the payments"""
         paid, squares = (sim.meters.distributions.get(name) for name in ("payment", "payment squared"))
         if paid is None or squares is None or paid.count < 2:
@@ -123,7 +122,7 @@ class AuctionMetrics(AuctionObservers):
     payments = counter("paid", "payments made, not counting resends")
 
     @metric(cumulative=True)
-    def paid_twice(self, sim: Simulation) -> int:
+    def paid_twice(self, sim: AuctionRun) -> int:
         """duplicate payments in the contractors' books.
 
         They occur if a manager pays while its standby is unreachable, and the successor cannot reach the contractor
@@ -141,35 +140,35 @@ class AuctionMetrics(AuctionObservers):
     trades = counter(notes.Traded, "task transfers between neighbours")
 
     @metric(cumulative=True)
-    def profit(self, sim: Simulation) -> dict[str, float]:
+    def profit(self, sim: AuctionRun) -> dict[str, float]:
         """payments minus costs, per contractor"""
         return {agent.name: agent.profit for agent in cluster.workers(sim)}
 
     @live_metric(unit="/s")
-    def completion_rate(self, sim: Simulation) -> float:
+    def completion_rate(self, sim: AuctionRun) -> float:
         """tasks done per second"""
         return sim.meters.rate("done", sim.now)
 
     @live_metric()
-    def tasks_open(self, sim: Simulation) -> int:
+    def tasks_open(self, sim: AuctionRun) -> int:
         """tasks that have arrived and have not ended"""
         return cluster.open_count(sim)
 
-    def _count_per_task(self, sim: Simulation, name: str) -> float | None:
+    def _count_per_task(self, sim: AuctionRun, name: str) -> float | None:
         announced = sim.meters.value("tasks_announced")
         return sim.meters.value(name) / announced if announced else None
 
-    def _distribution_mean(self, sim: Simulation, name: str) -> float | None:
+    def _distribution_mean(self, sim: AuctionRun, name: str) -> float | None:
         distribution = sim.meters.distributions.get(name)
         return distribution.mean if distribution else None
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: AuctionRun) -> tuple[MetricView, ...]:
         """Return the rows. Those that do not apply to the mode are secondary."""
         return with_secondary(super().metric_views(sim), SECONDARY_BY_MODE.get(self.params.mode, ()))
 
 
 @memoize(lambda sim: (len(sim.agents), frozenset(sim.lifecycle.left), cluster.completed_tasks(sim)))
-def allocation_efficiency(sim: Simulation) -> float | None:
+def allocation_efficiency(sim: AuctionRun) -> float | None:
     """Return the optimal total cost divided by the actual cost; in a sale, actual value divided by the highest.
 
     It covers the latest 400 completed tasks, or fewer with more than 25 agents. The optimum is a linear assignment of
@@ -180,7 +179,7 @@ def allocation_efficiency(sim: Simulation) -> float | None:
     assigned = cluster.completed_tasks(sim)
     if not assigned:
         return None
-    params: AuctionParams = sim.params
+    params = sim.params
     contractors = [who for _, who in assigned]
     pool = [agent for agent in cluster.workers(sim) if agent.id not in sim.lifecycle.left or agent.id in contractors]
     profiles = [workload.contractor_profile(params, sim.seed, agent.name) for agent in pool]

@@ -10,11 +10,11 @@ from engine.base.duration import seconds
 from engine.declarations.decorators import hears, sees
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.auction import cluster, notes, task_stream
 from scenarios.auction.messages import COUNTED, UPKEEP, Call
 from scenarios.auction.params import AuctionParams
 from scenarios.auction.participant import Worker
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.task_stream import COMPACT_EVERY
 from scenarios.auction.trader import Trader
 from scenarios.common.key_events import is_milestone, is_notable
@@ -26,28 +26,28 @@ class AuctionObservers(Scenario):
     params: AuctionParams
 
     @sees(*COUNTED - {Call}, *UPKEEP)  # announcements are counted per round, because a broadcast is one message
-    def count_message(self, sim: Simulation, sender: int, message: Any) -> None:
+    def count_message(self, sim: AuctionRun, sender: int, message: Any) -> None:
         sim.meters.count("protocol" if type(message) in COUNTED else "upkeep")
 
     @hears(notes.BidInTime)
-    def count_bid(self, sim: Simulation, noted: Noted[notes.BidInTime]) -> None:
+    def count_bid(self, sim: AuctionRun, noted: Noted[notes.BidInTime]) -> None:
         sim.meters.count("bids")
 
     @hears(notes.Ended)
-    def count_ended_task(self, sim: Simulation, noted: Noted[notes.Ended]) -> None:
+    def count_ended_task(self, sim: AuctionRun, noted: Noted[notes.Ended]) -> None:
         if sim.meters.count(f"ended {noted.data.task}") == 1:
             sim.meters.count("ended")
             sim.meters.count(f"tasks_{noted.data.became}")
             sim.meters.tick(noted.data.became, noted.time)
 
     @hears(notes.Paid)
-    def count_faked_task(self, sim: Simulation, noted: Noted[notes.Paid]) -> None:
+    def count_faked_task(self, sim: AuctionRun, noted: Noted[notes.Paid]) -> None:
         payee, task = sim.agents[noted.data.to], noted.data.task
         if isinstance(payee, Worker) and task not in payee.delivered and sim.meters.count(f"faked {task}") == 1:
             sim.meters.count("faked")
 
     @hears(notes.Ended)
-    def discard_task_counters(self, sim: Simulation, noted: Noted[notes.Ended]) -> None:
+    def discard_task_counters(self, sim: AuctionRun, noted: Noted[notes.Ended]) -> None:
         """Delete the counters of old tasks, such as `ended t-07` and `paid t-07 3`."""
         if self.params.continuous and sim.meters.value("ended") % COMPACT_EVERY == 0:
             oldest = task_stream.oldest_checked(self.params, sim.now)
@@ -57,22 +57,22 @@ class AuctionObservers(Scenario):
                     del counters[name]
 
     @hears(notes.Nobody)
-    def count_unanswered(self, sim: Simulation, noted: Noted[notes.Nobody]) -> None:
+    def count_unanswered(self, sim: AuctionRun, noted: Noted[notes.Nobody]) -> None:
         sim.meters.count("missing")
 
     @hears(notes.Announced)
-    def count_rounds(self, sim: Simulation, noted: Noted[notes.Announced]) -> None:
+    def count_rounds(self, sim: AuctionRun, noted: Noted[notes.Announced]) -> None:
         sim.meters.count("tasks_announced" if noted.data.times == 1 else "repeated rounds")
         sim.meters.count("protocol", 1 if self.params.announce == "broadcast" else noted.data.called)
 
     @hears(notes.Awarded)
-    def count_awards(self, sim: Simulation, noted: Noted[notes.Awarded]) -> None:
+    def count_awards(self, sim: AuctionRun, noted: Noted[notes.Awarded]) -> None:
         sim.meters.count("missing", noted.data.missing)
         if noted.data.times > 1 and is_notable(sim.meters.count("tasks_reawarded")):
             sim.note(noted.agent, notes.AwardedAgain(noted.data.task, noted.data.to))
 
     @hears(notes.TransferAccepted)
-    def record_trade(self, sim: Simulation, noted: Noted[notes.TransferAccepted]) -> None:
+    def record_trade(self, sim: AuctionRun, noted: Noted[notes.TransferAccepted]) -> None:
         """Record the trade with the two amounts that gave its price, unless the transfer was forged."""
         trade = notes.Traded(noted.data.task, noted.data.by, noted.agent, noted.data.price)
         sender = sim.agents[trade.by]
@@ -83,29 +83,29 @@ class AuctionObservers(Scenario):
         sim.note(noted.agent, trade)
 
     @hears(notes.Began)
-    def record_wait_at_start(self, sim: Simulation, noted: Noted[notes.Began]) -> None:
+    def record_wait_at_start(self, sim: AuctionRun, noted: Noted[notes.Began]) -> None:
         """Record how long a task has waited. Unlike `record_wait_time`, this does not wait until it is completed."""
         if task := cluster.running_task(sim, noted.agent, noted.data.task):
             sim.meters.count(f"began {task.id}")
             sim.meters.observe("wait at start", seconds(max(0, noted.time - task.released)))
 
     @hears(notes.Delivered)
-    def record_wait_time(self, sim: Simulation, noted: Noted[notes.Delivered]) -> None:
+    def record_wait_time(self, sim: AuctionRun, noted: Noted[notes.Delivered]) -> None:
         sim.meters.observe("wait", seconds(max(0, noted.data.waited)))
 
     @hears(notes.Untaken)
-    def count_unsold(self, sim: Simulation, noted: Noted[notes.Untaken]) -> None:
+    def count_unsold(self, sim: AuctionRun, noted: Noted[notes.Untaken]) -> None:
         if self.params.is_sale:
             self._count_payment(sim, 0.0)
 
     @hears(notes.Paid)
-    def count_payments(self, sim: Simulation, noted: Noted[notes.Paid]) -> None:
+    def count_payments(self, sim: AuctionRun, noted: Noted[notes.Paid]) -> None:
         if sim.meters.count(f"paid {noted.data.task} {noted.data.to}") == 1:  # a successor may repeat a payment
             self._count_payment(sim, noted.data.amount)
             count = sim.meters.count("paid")
             if is_milestone(count):
                 sim.note(noted.agent, notes.Done(count))
 
-    def _count_payment(self, sim: Simulation, amount: float) -> None:
+    def _count_payment(self, sim: AuctionRun, amount: float) -> None:
         sim.meters.observe("payment", amount)
         sim.meters.observe("payment squared", amount * amount)

@@ -12,20 +12,20 @@ from engine.declarations.scenario import LazyMetrics
 from scenarios.auction.params import ROUND_TRIPS_PER_LEASE
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.auction.run import AuctionRun
 
 MIN_LATE_BIDS = 5
 LONGEST_WINDOW_S = 60.0  # the upper limit of the parameter
 LONGEST_LEASE_S = 3600.0  # likewise
 
 
-def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendation]:
+def recommend(sim: AuctionRun, observed: Observations) -> Iterator[Recommendation]:
     """Recommend longer timeouts if a round trip does not fit in them."""
     yield from _longer_window(sim, 2 * observed.latency_p95)
     yield from _longer_lease(sim, 2 * observed.latency_p50)
 
 
-def _longer_lease(sim: Simulation, round_trip: int) -> Iterator[Recommendation]:
+def _longer_lease(sim: AuctionRun, round_trip: int) -> Iterator[Recommendation]:
     """Recommend a longer lease if leases expire while a renewal cannot arrive before the previous one expires."""
     lease = round(sim.params.lease * SECOND)
     if sim.params.is_peer_trading or lease >= ROUND_TRIPS_PER_LEASE * round_trip:
@@ -41,7 +41,7 @@ def _longer_lease(sim: Simulation, round_trip: int) -> Iterator[Recommendation]:
         )
 
 
-def _longer_window(sim: Simulation, round_trip: int) -> Iterator[Recommendation]:
+def _longer_window(sim: AuctionRun, round_trip: int) -> Iterator[Recommendation]:
     """Recommend a longer bidding window if a fixed one closes before the bids arrive."""
     window = round(sim.params.window * SECOND)
     if not 0 < window < round_trip:

@@ -13,16 +13,16 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
-from engine.simulation import Simulation
-from scenarios.auction.params import CAPABILITIES, AuctionParams
+from scenarios.auction.params import CAPABILITIES
+from scenarios.auction.run import AuctionRun
 
 HARMLESS_TO_PRICES = ("announce", "speed")
 """Commands that do not affect the expected payments."""
 
 
-def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+def theories(sim: AuctionRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """Return the expected value of each metric that has one, or the reason why it does not apply to this run."""
-    params: AuctionParams = sim.params
+    params = sim.params
     bids = measured["bids_per_task"]
     prices = expected_payment(sim) or (None, None)
     broadcast = params.announce == "broadcast"
@@ -38,9 +38,9 @@ def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
     return {name: Theory(withheld=why) if why else Theory(value) for name, (value, why) in expected.items()}
 
 
-def expected_payment(sim: Simulation) -> tuple[float, float] | None:
+def expected_payment(sim: AuctionRun) -> tuple[float, float] | None:
     """Return the expected mean and standard deviation of payments, or None if an assumption is violated."""
-    params: AuctionParams = sim.params
+    params = sim.params
     if _payment_caveat(sim):
         return None
     return payment_moments(
@@ -48,9 +48,9 @@ def expected_payment(sim: Simulation) -> tuple[float, float] | None:
     )
 
 
-def _payment_caveat(sim: Simulation) -> str:
+def _payment_caveat(sim: AuctionRun) -> str:
     """Return why the payment formulas do not apply, or an empty string."""
-    params: AuctionParams = sim.params
+    params = sim.params
     is_symmetric = params.is_sale or (
         params.costs == "uniform" and params.skills == len(CAPABILITIES) and not params.is_peer_trading
     )
@@ -65,9 +65,9 @@ def _payment_caveat(sim: Simulation) -> str:
     return first_false_premise(premises) or broken_premise(sim.disturbed, HARMLESS_TO_PRICES) or missing
 
 
-def _messages_caveat(sim: Simulation) -> str:
+def _messages_caveat(sim: AuctionRun) -> str:
     """Return why the message count formula does not apply, or an empty string."""
-    params: AuctionParams = sim.params
+    params = sim.params
     repeated = sim.meters.value("repeated rounds") or sim.meters.value("late")
     premises = {
         "assumes the Contract Net": not params.is_peer_trading,
@@ -83,12 +83,12 @@ def _messages_caveat(sim: Simulation) -> str:
     )
 
 
-def _efficiency_caveat(sim: Simulation) -> str:
+def _efficiency_caveat(sim: AuctionRun) -> str:
     """Return why the allocation need not be optimal, or an empty string.
 
     It is optimal if bids rank as costs or values do and the best bidder always has capacity.
     """
-    params: AuctionParams = sim.params
+    params = sim.params
     premises = {
         "trade between neighbours ends in a local optimum": not params.is_peer_trading,
         "assumes that bids rank as costs do, which stated bids may not": set(params.stated.bids) <= {None},

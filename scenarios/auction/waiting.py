@@ -7,17 +7,17 @@ from collections.abc import Iterator
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.protocols.leases import Lease
-from engine.simulation import Simulation
 from engine.views.parts.countdowns import deadline_countdown, soonest, timeout_countdown
 from scenarios.auction import cluster
 from scenarios.auction.manager import WATCH_TIMER, Manager
 from scenarios.auction.records import TaskRecord
+from scenarios.auction.run import AuctionRun
 from scenarios.common.silence import can_exchange, is_silent
 
 LATE_LEASE_SHARE = 0.5  # progress reports renew a lease well before only this much of it is left
 
 
-def managers_by_market(sim: Simulation) -> list[list[Manager]]:
+def managers_by_market(sim: AuctionRun) -> list[list[Manager]]:
     """Return the managers of each market."""
     markets: dict[int, list[Manager]] = {}
     for manager in cluster.managers(sim):
@@ -25,23 +25,23 @@ def managers_by_market(sim: Simulation) -> list[list[Manager]]:
     return list(markets.values())
 
 
-def working_leader(sim: Simulation, managers: list[Manager]) -> Manager | None:
+def working_leader(sim: AuctionRun, managers: list[Manager]) -> Manager | None:
     """Return the market's leader, or None if it has none that is running and can renew its leadership lease."""
     leaders = (one for one in managers if one.is_leader and sim.lifecycle.is_up(one.id))
     return next((one for one in leaders if one.partner == one.id or has_majority(sim, one)), None)
 
 
-def has_majority(sim: Simulation, manager: Manager) -> bool:
+def has_majority(sim: AuctionRun, manager: Manager) -> bool:
     """Return whether `manager` can exchange messages with another voter, whose vote makes a majority."""
     return any(can_exchange(sim, manager.id, voter) for voter in manager.voters)
 
 
-def renewing_manager(sim: Simulation, managers: list[Manager]) -> Manager | None:
+def renewing_manager(sim: AuctionRun, managers: list[Manager]) -> Manager | None:
     """Return the acting manager if its heartbeats can reach a voter, which then votes for no standby."""
     return next((one for one in managers if one.acting and has_majority(sim, one)), None)
 
 
-def waits(sim: Simulation) -> tuple[Wait, ...]:
+def waits(sim: AuctionRun) -> tuple[Wait, ...]:
     """Return the timers that the markets wait for: their failovers, or else the first lease of each kind to end."""
     found: list[Wait | None] = []
     for managers in managers_by_market(sim):
@@ -52,7 +52,7 @@ def waits(sim: Simulation) -> tuple[Wait, ...]:
     return tuple([wait for wait in found if wait is not None])
 
 
-def failover_wait(sim: Simulation, managers: list[Manager]) -> Wait | None:
+def failover_wait(sim: AuctionRun, managers: list[Manager]) -> Wait | None:
     """Return the first election timeout of a standby that can win, or None if there is no such standby."""
     if renewing_manager(sim, managers):
         return None
@@ -84,7 +84,7 @@ def old_leases_wait(leader: Manager) -> Wait | None:
     return Wait(texts, deadline_countdown(leader, expiry - leader.takeover_delay, expiry))
 
 
-def late_leases(sim: Simulation, leader: Manager) -> Iterator[tuple[str, Lease]]:
+def late_leases(sim: AuctionRun, leader: Manager) -> Iterator[tuple[str, Lease]]:
     """Yield the tasks whose holder is unreachable or has stopped reporting, with their leases."""
     for task, lease in leader.leases.held.items():
         is_late = lease.expires - leader.ctx.steady < LATE_LEASE_SHARE * leader.leases.length
@@ -92,7 +92,7 @@ def late_leases(sim: Simulation, leader: Manager) -> Iterator[tuple[str, Lease]]
             yield task, lease
 
 
-def _late_lease_waits(sim: Simulation, leader: Manager) -> Iterator[Wait]:
+def _late_lease_waits(sim: AuctionRun, leader: Manager) -> Iterator[Wait]:
     """Yield a countdown for each of the late leases."""
     length = leader.leases.length
     for task, lease in late_leases(sim, leader):

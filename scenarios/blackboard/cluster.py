@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from engine.declarations.decorators import one_of
-from engine.simulation import Simulation
 from scenarios.blackboard.board import Board
 from scenarios.blackboard.controller import Controller
 from scenarios.blackboard.messages import BOARD, CONTROLLER
+from scenarios.blackboard.run import BlackboardRun
 
 
-def board_of(sim: Simulation) -> Board:
+def board_of(sim: BlackboardRun) -> Board:
     """Return the board of a run."""
     return one_of(Board, sim, BOARD)
 
 
-def controller_of(sim: Simulation) -> Controller:
+def controller_of(sim: BlackboardRun) -> Controller:
     """Return the controller of a run."""
     return one_of(Controller, sim, CONTROLLER)

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import BAR_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
+from scenarios.blackboard.run import BlackboardRun
 from scenarios.blackboard.stories import WrongGuess, can_mislead
 from scenarios.common.agent_names import names_of
 
@@ -40,7 +40,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: BlackboardRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     sources = names_of(sim, "source")
     if "guesser" in sources and "checker" in sources:

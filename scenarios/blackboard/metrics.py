@@ -10,12 +10,12 @@ from engine.declarations.decorators import counter, hears, metric
 from engine.declarations.scenario import Scenario
 from engine.declarations.theory import Theory, broken_premise, first_broken
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.blackboard import notes
 from scenarios.blackboard.cluster import board_of
 from scenarios.blackboard.entries import hypothesis_name
 from scenarios.blackboard.identification import latest_posterior, observations_in
 from scenarios.blackboard.params import BlackboardParams
+from scenarios.blackboard.run import BlackboardRun
 from scenarios.blackboard.sudoku.puzzles import CELLS
 from scenarios.common.jury import majority_accuracy
 
@@ -26,22 +26,22 @@ class BlackboardMetrics(Scenario):
     params: BlackboardParams
 
     @hears(notes.Posted, notes.Guessed)
-    def observe_entry(self, sim: Simulation, noted: Noted[notes.Posted | notes.Guessed]) -> None:
+    def observe_entry(self, sim: BlackboardRun, noted: Noted[notes.Posted | notes.Guessed]) -> None:
         sim.meters.count("entries")
         sim.meters.count(f"entries by {noted.data.author}")
         if sim.agents[noted.data.author].mode != "honest":
             sim.meters.count("Byzantine entries")
 
     @hears(notes.Retracted)
-    def observe_retraction(self, sim: Simulation, noted: Noted[notes.Retracted]) -> None:
+    def observe_retraction(self, sim: BlackboardRun, noted: Noted[notes.Retracted]) -> None:
         sim.meters.count("retracted entries", 1 + noted.data.dependents)
 
     @hears(notes.Abandoned)
-    def count_abandoned_problem(self, sim: Simulation, noted: Noted[notes.Abandoned]) -> None:
+    def count_abandoned_problem(self, sim: BlackboardRun, noted: Noted[notes.Abandoned]) -> None:
         sim.meters.count("abandoned")
 
     @hears(notes.Solved)
-    def observe_solution(self, sim: Simulation, noted: Noted[notes.Solved]) -> None:
+    def observe_solution(self, sim: BlackboardRun, noted: Noted[notes.Solved]) -> None:
         sim.meters.gauge("solved at", sim.seconds)
         problem = board_of(sim).contents.problem
         if problem is not None and self.params.problem == "identification" and not self.params.evidence:
@@ -52,12 +52,12 @@ class BlackboardMetrics(Scenario):
     retracted = counter("retracted entries", "entries retracted, including those that only rested on a retracted one")
 
     @metric(unit="s")
-    def solved_at(self, sim: Simulation) -> float | None:
+    def solved_at(self, sim: BlackboardRun) -> float | None:
         """Time at which the latest solution was found."""
         return sim.meters.gauges.get("solved at")
 
     @metric(is_name=True)
-    def solution(self, sim: Simulation) -> str | None:
+    def solution(self, sim: BlackboardRun) -> str | None:
         """Solution of the problem on the board: the 81 digits of a Sudoku, or the letter of a hypothesis."""
         outcome = board_of(sim).contents.outcome
         return outcome.solution if outcome is not None and outcome.solution else None
@@ -67,18 +67,18 @@ class BlackboardMetrics(Scenario):
     guesses = counter(notes.Guessed, "digits that were assumed")
 
     @metric(is_share=True, theory="Bayes' rule")
-    def posterior(self, sim: Simulation) -> float | None:
+    def posterior(self, sim: BlackboardRun) -> float | None:
         """Probability of the leading hypothesis, in the newest posterior on the board."""
         latest = latest_posterior(board_of(sim).contents.entries)
         return None if latest is None else latest.probabilities[latest.value]
 
     @metric(is_share=True, theory="Condorcet's jury theorem, for two hypotheses", cumulative=True)
-    def correct_share(self, sim: Simulation) -> float | None:
+    def correct_share(self, sim: BlackboardRun) -> float | None:
         """Share of the identifications that name the true hypothesis; none if evidence is given."""
         identified = sim.meters.value("identified")
         return sim.meters.value("identified correctly") / identified if identified else None
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    def theories(self, sim: BlackboardRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
         params = self.params
         if params.problem == "sudoku":
             return {"entries": self._entries_theory(sim)}
@@ -94,7 +94,7 @@ class BlackboardMetrics(Scenario):
         jury = Theory(withheld=reason) if reason else Theory(majority_accuracy(params.sensors, accuracy))
         return {"posterior": Theory(1 / (1 + odds_against)), "correct_share": jury}
 
-    def _entries_theory(self, sim: Simulation) -> Theory:
+    def _entries_theory(self, sim: BlackboardRun) -> Theory:
         """Return the entries that a single Sudoku needs if nothing is retracted: one for each empty cell."""
         problem = board_of(sim).contents.problem
         if problem is None or self.params.problems != 1:

@@ -14,7 +14,6 @@ from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command
 from engine.declarations.partitions import ProposedPartition
-from engine.simulation import Simulation
 from scenarios.blackboard import stories, views
 from scenarios.blackboard.board import MAX_CHANGES, PAUSE_S, Board
 from scenarios.blackboard.cluster import board_of
@@ -27,6 +26,7 @@ from scenarios.blackboard.messages import BOARD
 from scenarios.blackboard.metrics import BlackboardMetrics
 from scenarios.blackboard.params import BlackboardParams
 from scenarios.blackboard.protocol import PROTOCOL
+from scenarios.blackboard.run import BlackboardRun
 from scenarios.blackboard.source import Source
 from scenarios.blackboard.sudoku.agents import SudokuBoard, new_source
 from scenarios.blackboard.sudoku.grid import grid_of
@@ -96,7 +96,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
 
     # Setup
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: BlackboardParams | None = None) -> None:
         super().__init__(params)
         self._evidence = self.params.observations()
         if self.params.problem == "sudoku":
@@ -134,7 +134,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
     def is_endless(self) -> bool:
         return not self.params.problems
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: BlackboardRun) -> str:
         """End the run when the last problem is closed, and all subscribers know it."""
         board = board_of(sim)
         outcome = board.contents.outcome
@@ -148,7 +148,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
             return f"not solved: {outcome.obstacle}"
         return "the Sudoku is solved" if self.params.problem == "sudoku" else f"the solution is {outcome.solution}"
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: BlackboardRun) -> ProposedPartition:
         """Cut off half of the sources, but not those without which the others cannot finish."""
         sources = [agent for agent in sim.present() if isinstance(sim.agents[agent], Source)]
         dispensable = [agent for agent in sources if not isinstance(sim.agents[agent], Fuser)]
@@ -157,7 +157,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
     # Commands
 
     @command("retract last", entry=arg("text", "the number of an entry, last for the newest, or a cell of the Sudoku"))
-    def retract(self, sim: Simulation, entry: str) -> None:
+    def retract(self, sim: BlackboardRun, entry: str) -> None:
         """Retract an entry, and all entries that rest on it."""
         board = self._running_board(sim)
         target = self._find_entry(board, entry)
@@ -166,7 +166,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
         board.change(BOARD, Proposal(retracts=target.number))
 
     @command("assume r1c3 2", cell=arg("word", "an empty cell, by row and column"), digit=arg("int", "1 to 9"))
-    def assume(self, sim: Simulation, cell: str, digit: int) -> None:
+    def assume(self, sim: BlackboardRun, cell: str, digit: int) -> None:
         """Post a guess in a Sudoku."""
         if self.params.problem != "sudoku":
             raise CommandError("assume needs problem=sudoku")
@@ -180,7 +180,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
             raise CommandError(f"cannot assume a digit in a filled cell ({occupant.text}); choose an empty one")
         board.change(BOARD, Proposal((Claim("guess", digit, index),)))
 
-    def _running_board(self, sim: Simulation) -> Board:
+    def _running_board(self, sim: BlackboardRun) -> Board:
         """Return the board for a command, with the first problem on it even if the run has not started."""
         if not sim.lifecycle.is_up(BOARD):
             raise CommandError("the board is not running; restart or thaw it first")
@@ -204,7 +204,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
 
     # Views
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: BlackboardRun) -> tuple[MetricView, ...]:
         """List the belief first in an identification, and shorten a Sudoku's solution to its first row."""
         rows = super().metric_views(sim)
         if self.params.problem == "identification":

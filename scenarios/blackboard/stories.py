@@ -6,12 +6,12 @@ from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.blackboard import notes
 from scenarios.blackboard.cluster import board_of
 from scenarios.blackboard.entries import Claim, Entry, with_dependents
 from scenarios.blackboard.faults import Wrong
 from scenarios.blackboard.messages import BOARD, Change
+from scenarios.blackboard.run import BlackboardRun
 from scenarios.blackboard.sudoku.agents import RULE_BY_SOURCE, Checker, Guesser
 from scenarios.blackboard.sudoku.backtracking import resolve_contradiction
 from scenarios.blackboard.sudoku.grid import Grid, grid_of
@@ -21,7 +21,7 @@ from scenarios.common.sole_fault import sole_fault
 MIN_CONSEQUENCES = 5  # of the guess for which `N` waits
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: BlackboardRun, trigger: Trigger) -> Story | None:
     """Return the story of a guesser that falsifies its guesses, if the run has a checker and no other fault."""
     fault = sole_fault(sim, trigger, FaultKind.BYZANTINE)
     if fault is None or fault.value != Wrong().name or not sim.alive(Checker):
@@ -29,7 +29,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return WrongGuess(sim, fault.target) if isinstance(sim.agents[fault.target], Guesser) else None
 
 
-def can_mislead(sim: Simulation) -> bool:
+def can_mislead(sim: BlackboardRun) -> bool:
     """Return whether a guesser is at work on a guess that, if falsified, is refuted only after several deductions."""
     for guesser in sim.alive(Guesser):
         if guesser.is_working and (proposal := Wrong().choose(guesser, "proposal", guesser.propose())):
@@ -59,27 +59,27 @@ class WrongGuess(PlannedStory):
     hears = (notes.Guessed,)
     usual_plan = ("posting", "contradiction", "retraction", "verdict")
 
-    def __init__(self, sim: Simulation, source: int) -> None:
+    def __init__(self, sim: BlackboardRun, source: int) -> None:
         super().__init__(sim)
         self.source, self.name = source, sim.names[source]
         self.entry: Entry | None = None
         self.dependents: tuple[int, ...] = ()
         self.posted_at = self.lifetime = 0
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: BlackboardRun) -> Stop:
         return Stop(
             f"{self.name} now changes the digit of each guess. The board does not check an entry, but records which "
             "entries support it.",
             f"{self.name} now falsifies its guesses; the board checks none.",
         )
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: BlackboardRun) -> None:
         entries = board_of(sim).contents.entries
         if self.entry is not None and self.entry.number in entries:
             self.dependents = tuple(with_dependents(entries, self.entry.number))[1:]
 
     @stage("Wait for a wrong guess", "No guess of {name} could be refuted")
-    def posting(self, sim: Simulation) -> Stop | None:
+    def posting(self, sim: BlackboardRun) -> Stop | None:
         entries = board_of(sim).contents.entries
         for noted in self.take(notes.Guessed):
             entry = entries.get(noted.data.entry)
@@ -95,7 +95,7 @@ class WrongGuess(PlannedStory):
         return None
 
     @stage("Wait for a contradiction", "The wrong entry caused no contradiction")
-    def contradiction(self, sim: Simulation) -> Stop | None:
+    def contradiction(self, sim: BlackboardRun) -> Stop | None:
         assert self.entry is not None
         contents, text = board_of(sim).contents, self.entry.text
         if self.entry.number not in contents.entries or not contents.is_open:
@@ -112,7 +112,7 @@ class WrongGuess(PlannedStory):
         )
 
     @stage("Wait for the retraction", "The wrong entry was not retracted")
-    def retraction(self, sim: Simulation) -> Stop | None:
+    def retraction(self, sim: BlackboardRun) -> Stop | None:
         assert self.entry is not None
         board, text = board_of(sim), self.entry.text
         if self.entry.number in board.contents.entries and board.contents.is_open:
@@ -131,7 +131,7 @@ class WrongGuess(PlannedStory):
         return Stop(f"{brief} {rule}", brief)
 
     @stage("Check the board", "The board was not checked")
-    def verdict(self, sim: Simulation) -> Stop:
+    def verdict(self, sim: BlackboardRun) -> Stop:
         assert self.entry is not None
         lost = plural(len(self.dependents), "entry")
         cost = f"In {format_span(self.lifetime)} on the board, it wasted {lost} of other work."

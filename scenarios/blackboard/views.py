@@ -13,7 +13,6 @@ from engine.base.viewdata.main_view import BarRow, Bars, Blackboard, BlackboardE
 from engine.base.viewdata.main_view.marked_items import MarkedBlackboard
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
@@ -23,6 +22,7 @@ from scenarios.blackboard.controller import Controller
 from scenarios.blackboard.entries import FILLS_CELL, Entry, Kind, hypothesis_name, with_dependents
 from scenarios.blackboard.identification import latest_posterior
 from scenarios.blackboard.messages import BOARD, CONTROLLER, Change
+from scenarios.blackboard.run import BlackboardRun
 from scenarios.blackboard.source import MAX_RATING, Source
 from scenarios.blackboard.stories import WrongGuess
 from scenarios.blackboard.sudoku.grid import grid_of
@@ -37,7 +37,7 @@ OUTAGE_RANK = 45
 _STATUS_BY_KIND: dict[Kind, EntryStatus] = {"clue": "given", "guess": "assumed"}
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: BlackboardRun) -> StageView:
     """Return the main view: the board with its agenda, and the sequence diagram."""
     is_sudoku = sim.params.problem == "sudoku"
     title, problem = "Sudoku" if is_sudoku else "Identification", board_of(sim).topic.epoch
@@ -54,13 +54,13 @@ def main_view(sim: Simulation) -> StageView:
     return StageView("Blackboard", (board, spacetime(sim, sim.present()[:MAX_LANES])))
 
 
-def _recently_retracted(sim: Simulation) -> dict[int, Entry]:
+def _recently_retracted(sim: BlackboardRun) -> dict[int, Entry]:
     changes = [record for record in board_of(sim).topic.records[-RETRACTION_RECORDS:] if isinstance(record, Change)]
     return {entry.number: entry for change in changes for entry in change.retracted}
 
 
 @memoize(lambda sim: (sim.restores, board_of(sim).topic.end))
-def _entry_views(sim: Simulation) -> tuple[BlackboardEntry, ...]:
+def _entry_views(sim: BlackboardRun) -> tuple[BlackboardEntry, ...]:
     """Return the entries on the board and those that were just retracted, oldest first."""
     entries = board_of(sim).contents.entries
     retracted = _recently_retracted(sim)
@@ -83,17 +83,17 @@ def _entry_views(sim: Simulation) -> tuple[BlackboardEntry, ...]:
     )
 
 
-def _contradiction(sim: Simulation) -> tuple[int, ...]:
+def _contradiction(sim: BlackboardRun) -> tuple[int, ...]:
     return grid_of(board_of(sim).contents.entries).contradiction if sim.params.problem == "sudoku" else ()
 
 
-def _rating(sim: Simulation, source: int) -> int:
+def _rating(sim: BlackboardRun, source: int) -> int:
     """Return the rating of `source` on the agenda, or 0 if the source or the controller has stopped."""
     is_current = sim.lifecycle.is_up(source) and sim.lifecycle.is_up(CONTROLLER)
     return controller_of(sim).agenda.get(source, 0) if is_current else 0
 
 
-def _agenda(sim: Simulation) -> Bars:
+def _agenda(sim: BlackboardRun) -> Bars:
     """Return a bar for each source's latest rating."""
     controller = controller_of(sim)
     rows = []
@@ -105,7 +105,7 @@ def _agenda(sim: Simulation) -> Bars:
     return Bars("Agenda", tuple(rows), "ratings", full=MAX_RATING)
 
 
-def _agenda_label(sim: Simulation, controller: Controller, source: int) -> tuple[str, Tone]:
+def _agenda_label(sim: BlackboardRun, controller: Controller, source: int) -> tuple[str, Tone]:
     """Return the text after a source's bar, and its tone. Short texts are padded, so the bars keep their scale."""
     if stopped := stopped_label(sim, source):
         return stopped
@@ -119,7 +119,7 @@ def _agenda_label(sim: Simulation, controller: Controller, source: int) -> tuple
     return (f"{rating:<4}", "plain") if rating else ("    ", "dim")
 
 
-def _beliefs(sim: Simulation) -> Bars:
+def _beliefs(sim: BlackboardRun) -> Bars:
     """Return a bar for the probability of each hypothesis."""
     latest = latest_posterior(board_of(sim).contents.entries)
     count = sim.params.hypotheses
@@ -131,7 +131,7 @@ def _beliefs(sim: Simulation) -> Bars:
     return Bars("Hypotheses", tuple(rows), full=1.0)
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: BlackboardRun, key: str) -> Words | None:
     """Return the details of the selected entry: its author, its dependents and its support."""
     entries = board_of(sim).contents.entries
     known = entries | _recently_retracted(sim)
@@ -151,13 +151,13 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(f"{key}: {entry.text}", tuple(lines))
 
 
-def _origin(sim: Simulation, entry: Entry) -> str:
+def _origin(sim: BlackboardRun, entry: Entry) -> str:
     if entry.kind == "clue":
         return "a clue"
     return f"{'assumed' if entry.kind == 'guess' else 'posted'} by {sim.names[entry.author]}"
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: BlackboardRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     controller = controller_of(sim)
     if isinstance(agent, Controller):
@@ -171,7 +171,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, cells, tone="good" if agent.is_working else "plain")
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: BlackboardRun) -> Iterator[Headline]:
     """Yield the status line: the progress on the problem, or why there is none."""
     contents = board_of(sim).contents
     if not contents.is_open:

@@ -6,8 +6,8 @@ from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, TREE
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.generals.run import GeneralsRun
 from scenarios.generals.stories import SplitOrders, is_order_due
 
 GUIDE = Guide(
@@ -35,7 +35,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: GeneralsRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     lieutenants = len(names_of(sim, "general")) - 1
     if lieutenants >= 2 and sim.params.m:

@@ -13,20 +13,20 @@ from collections.abc import Collection, Sequence
 from typing import cast
 
 from engine.base.plural import abbreviate_list
-from engine.simulation import Simulation
 from scenarios.generals.general import COMMANDER, General, Status
 from scenarios.generals.notes import Verdict
+from scenarios.generals.run import GeneralsRun
 
 FAULT_CAUSES: dict[Status, str] = {"down": "down", "omission": "lost or late messages"}
 
 
-def participating_generals(sim: Simulation, *statuses: Status) -> list[General]:
+def participating_generals(sim: GeneralsRun, *statuses: Status) -> list[General]:
     """Return the generals that take part, commander first. If `statuses` are given, return only those that match."""
     generals = cast("list[General]", sim.agents[: sim.params.generals])
     return [general for general in generals if general.campaign.status in statuses] if statuses else generals
 
 
-def is_beyond_guarantee(sim: Simulation) -> bool:
+def is_beyond_guarantee(sim: GeneralsRun) -> bool:
     """Return whether crashes and lost messages have raised the number of faulty generals above the tolerated one."""
     tolerated: int = sim.params.tolerated_traitors
     return (
@@ -36,7 +36,7 @@ def is_beyond_guarantee(sim: Simulation) -> bool:
     )
 
 
-def checked_generals(sim: Simulation) -> list[General]:
+def checked_generals(sim: GeneralsRun) -> list[General]:
     """Return the generals whose decisions are compared.
 
     These are the loyal ones. Beyond the guarantee, so few may be left that they agree trivially, so the generals with
@@ -49,12 +49,12 @@ def checked_generals(sim: Simulation) -> list[General]:
     )
 
 
-def is_order_missing(sim: Simulation) -> bool:
+def is_order_missing(sim: GeneralsRun) -> bool:
     """Return whether the commander stopped before it sent the order of the latest campaign."""
     return not (sim.lifecycle.is_up(COMMANDER) or participating_generals(sim)[COMMANDER].campaign.sent)
 
 
-def has_verdict(sim: Simulation) -> bool:
+def has_verdict(sim: GeneralsRun) -> bool:
     """Return whether the latest campaign has ended."""
     return sim.meters.value("judged") == sim.meters.value("campaigns")
 
@@ -110,7 +110,7 @@ def generals_to_blame(links: Collection[tuple[int, int]]) -> list[int]:
     return blamed
 
 
-def end_campaign(sim: Simulation) -> Verdict:
+def end_campaign(sim: GeneralsRun) -> Verdict:
     """Mark the generals that did not decide or that account for the lost messages, and return the outcome."""
     sim.meters.counters["judged"] = sim.meters.value("campaigns")
     for general in participating_generals(sim, "loyal"):
@@ -132,7 +132,7 @@ def end_campaign(sim: Simulation) -> Verdict:
     return Verdict(outcome + _faults_clause(sim, "omission"), True)
 
 
-def _faults_clause(sim: Simulation, *statuses: Status) -> str:
+def _faults_clause(sim: GeneralsRun, *statuses: Status) -> str:
     """Return a clause that names the generals with these statuses, or "" if there are none."""
     names = [general.name for general in participating_generals(sim, *statuses)]
     if not names:

@@ -7,17 +7,17 @@ from collections.abc import Sequence
 from engine.base.plural import list_names, plural
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief, violation_stop
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.invariants import participating_generals
 from scenarios.generals.messages import Order
 from scenarios.generals.notes import Decides, Verdict
+from scenarios.generals.run import GeneralsRun
 
 MIN_TESTS_PER_ROUND = 4  # with shorter rounds, the next order could replace the one that the story follows
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: GeneralsRun, trigger: Trigger) -> Story | None:
     """Return the story if the only fault is a commander that splits its orders, and oral messages tolerate it."""
     params, started = sim.params, trigger.started_of(FaultKind.BYZANTINE)
     if [(span.target, span.value) for span in started] != [(COMMANDER, "split")]:
@@ -29,7 +29,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return SplitOrders(sim) if is_tolerated and is_slow and (is_order_due(sim) or params.order_interval) else None
 
 
-def is_order_due(sim: Simulation) -> bool:
+def is_order_due(sim: GeneralsRun) -> bool:
     """Return whether a campaign has begun, and its commander has yet to send the order."""
     return all(general.campaign.round == 0 for general in participating_generals(sim))
 
@@ -39,13 +39,13 @@ class SplitOrders(Story):
 
     hears = (Decides, Verdict)
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: GeneralsRun) -> None:
         super().__init__(sim)
         self.order = sim.meters.value("campaigns") + (not is_order_due(sim))
         self.ordered_at = 0
         self.messages = 0
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GeneralsRun) -> Stop:
         count, m = sim.params.generals, sim.params.m
         return Stop(
             f"The commander g0 is now the only traitor, and will split order {self.order}. "
@@ -54,7 +54,7 @@ class SplitOrders(Story):
         )
 
     @stage("Wait for the orders", "Order {order} did not reach every lieutenant")
-    def orders(self, sim: Simulation) -> Stop | None:
+    def orders(self, sim: GeneralsRun) -> Stop | None:
         if not self._have_received(sim, 1):
             return None
         self.ordered_at = participating_generals(sim)[COMMANDER].campaign.start_time
@@ -69,7 +69,7 @@ class SplitOrders(Story):
         )
 
     @stage("Wait for the relays", "The relays of order {order} did not all arrive")
-    def relays(self, sim: Simulation) -> Stop | None:
+    def relays(self, sim: GeneralsRun) -> Stop | None:
         lieutenants = _lieutenants(sim)
         if not self._have_received(sim, sim.params.message_count // len(lieutenants)):
             return None
@@ -84,7 +84,7 @@ class SplitOrders(Story):
         )
 
     @stage("Wait for the decision", "The lieutenants did not decide on order {order}")
-    def decision(self, sim: Simulation) -> Stop | None:
+    def decision(self, sim: GeneralsRun) -> Stop | None:
         verdict = self.first(Verdict, lambda note: note.time > self.ordered_at)
         if verdict is None:
             return None
@@ -99,16 +99,16 @@ class SplitOrders(Story):
             "good",
         )
 
-    def _have_received(self, sim: Simulation, count: int) -> bool:
+    def _have_received(self, sim: GeneralsRun, count: int) -> bool:
         """Return whether every lieutenant has at least `count` messages about the order."""
         campaigns = [general.campaign for general in _lieutenants(sim)]
         return all(campaign.number == self.order and len(campaign.received) >= count for campaign in campaigns)
 
 
-def _lieutenants(sim: Simulation) -> Sequence[General]:
+def _lieutenants(sim: GeneralsRun) -> Sequence[General]:
     return participating_generals(sim)[COMMANDER + 1 :]
 
 
-def _told(sim: Simulation, order: Order) -> list[str]:
+def _told(sim: GeneralsRun, order: Order) -> list[str]:
     """Return the names of the lieutenants that got `order` from the commander."""
     return [general.name for general in _lieutenants(sim) if general.received_order((COMMANDER,)) == order]

@@ -25,7 +25,6 @@ from engine.base.viewdata.panes import AgentRow, Headline
 from engine.base.viewdata.passages import Passage
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, Kind
-from engine.simulation import Simulation
 from engine.views.headline import NEWS, NOW
 from engine.views.memoize import memoize, state_cache_key
 from engine.views.messages.traffic import message_of, recent_messages, spacetime
@@ -37,6 +36,7 @@ from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.invariants import has_verdict, is_order_missing, participating_generals
 from scenarios.generals.messages import Order, OrderMessage, Path
 from scenarios.generals.notes import Orders, Verdict
+from scenarios.generals.run import GeneralsRun
 
 MAX_NODES = 4_000
 MAX_DEPTH = 20
@@ -56,7 +56,7 @@ LIE = "a lie"
 _STATUS_GLYPHS = {"loyal": "", "traitor": " ☠", "down": " ✕", "omission": " ?"}
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: GeneralsRun) -> StageView:
     """Return the message tree. With room, the view also has the sequence diagram."""
     params = sim.params
     legend = " · ? = omission fault" if participating_generals(sim, "omission") else ""
@@ -69,7 +69,7 @@ def main_view(sim: Simulation) -> StageView:
     return StageView(title, (tree,), height=height, zoomed_parts=full, wide_parts=wide, warning=_traitor_warning(sim))
 
 
-def _traitor_warning(sim: Simulation) -> tuple[str, ...]:
+def _traitor_warning(sim: GeneralsRun) -> tuple[str, ...]:
     """Return a warning if the campaign has more traitors than theorems 1 and 2 cover, or else ()."""
     params, traitors = sim.params, len(participating_generals(sim, "traitor"))
     if traitors and params.tolerated_traitors < params.m:
@@ -78,14 +78,14 @@ def _traitor_warning(sim: Simulation) -> tuple[str, ...]:
     return bound_warning(traitors, "general", params.m, "agreement", symbol="m")
 
 
-def sequence_diagram(sim: Simulation) -> SpaceTime:
+def sequence_diagram(sim: GeneralsRun) -> SpaceTime:
     """Return the latest messages, with a tag on each lie."""
     diagram = spacetime(sim, sim.present()[:MAX_LANES], notes={})
     suspects = [passage for passage in diagram.passages if passage.source in sim.lifecycle.misbehaved]
     return replace(diagram, tags=tuple([(one.number, FALSE_MESSAGE) for one in suspects if _is_lie(sim, one)]))
 
 
-def _is_lie(sim: Simulation, passage: Passage) -> bool:
+def _is_lie(sim: GeneralsRun, passage: Passage) -> bool:
     """Return whether a message has another order than the one that its sender was given."""
     message = message_of(sim, passage)
     if not isinstance(message, OrderMessage):
@@ -106,12 +106,12 @@ def _truthful_orders(sender: General, path: Path) -> list[Order]:
     return [message.order for message in sender.campaign.received.get(path[:-1], ())] or [DEFAULT_ORDER]
 
 
-def _is_small_tree(sim: Simulation) -> bool:
+def _is_small_tree(sim: GeneralsRun) -> bool:
     """Return whether the whole tree fits into `SMALL_TREE_ROWS` rows."""
     return bool(sim.params.m <= 1 and sim.params.generals <= 4)
 
 
-def _tree_cache_key(sim: Simulation) -> object:
+def _tree_cache_key(sim: GeneralsRun) -> object:
     if sim.params.message_count <= MAX_LIVE_MESSAGES:
         return state_cache_key(sim)
     rounds = [
@@ -121,7 +121,7 @@ def _tree_cache_key(sim: Simulation) -> object:
 
 
 @memoize(_tree_cache_key)
-def message_tree(sim: Simulation) -> Tree:
+def message_tree(sim: GeneralsRun) -> Tree:
     """Return a tree with one root per general. With few generals, the first loyal lieutenant's root is expanded."""
     commander, *lieutenants = participating_generals(sim)
     roots = [_commander_node(sim, commander)]
@@ -137,7 +137,7 @@ def message_tree(sim: Simulation) -> Tree:
     return replace(tree, title=_lie_summary(sim, tree) or tree.title)
 
 
-def _commander_node(sim: Simulation, commander: General) -> TreeNode:
+def _commander_node(sim: GeneralsRun, commander: General) -> TreeNode:
     verb, order = "commands", ORDER_CELLS[commander.campaign.received[()][0].order]
     remark = "is a traitor" if commander.campaign.status == "traitor" else ""
     if stopped := stopped_label(sim, COMMANDER):
@@ -148,7 +148,7 @@ def _commander_node(sim: Simulation, commander: General) -> TreeNode:
     return TreeNode(commander.name, label, order, outcome=remark, tone="dim", agent=COMMANDER)
 
 
-def _lie_summary(sim: Simulation, tree: Tree) -> str:
+def _lie_summary(sim: GeneralsRun, tree: Tree) -> str:
     """Say how many of the orders in `tree` are lies. Return "" if a missing or hidden order leaves that open."""
     nodes = list(walk(tree.roots))
     if tree.more or any(node.more for node in nodes):
@@ -161,7 +161,7 @@ def _lie_summary(sim: Simulation, tree: Tree) -> str:
     return "No lie about this order" if has_verdict(sim) else "No lie so far"
 
 
-def _lieutenant_tree(sim: Simulation, general: General, max_nodes: int) -> TreeNode:
+def _lieutenant_tree(sim: GeneralsRun, general: General, max_nodes: int) -> TreeNode:
     """Return a lieutenant's tree, with its decision or the decision that it would make now."""
     campaign = general.campaign
     rounds = min(campaign.round - (sim.params.message_count > MAX_LIVE_MESSAGES), sim.params.m + 1)
@@ -176,7 +176,7 @@ def _lieutenant_tree(sim: Simulation, general: General, max_nodes: int) -> TreeN
     return replace(root, label=label, outcome=outcome, tone=tone, agent=general.id)
 
 
-def _outcome_label(sim: Simulation, general: General, tentative: Order | None) -> tuple[str, Tone]:
+def _outcome_label(sim: GeneralsRun, general: General, tentative: Order | None) -> tuple[str, Tone]:
     campaign = general.campaign
     if (stopped := stopped_label(sim, general.id)) and not campaign.decision:
         return f"is {stopped.text}", "dim"
@@ -190,7 +190,7 @@ def _outcome_label(sim: Simulation, general: General, tentative: Order | None) -
 
 
 @memoize(lambda sim: (sim.restores, sim.events))
-def _arrival_events(sim: Simulation) -> dict[tuple[int, int, Path], int]:
+def _arrival_events(sim: GeneralsRun) -> dict[tuple[int, int, Path], int]:
     """Return the event index of each recent arrival, by campaign, receiver and path."""
     indexes = {}
     for passage in recent_messages(sim, 0):
@@ -201,7 +201,7 @@ def _arrival_events(sim: Simulation) -> dict[tuple[int, int, Path], int]:
     return indexes
 
 
-def _path_subtree(sim: Simulation, receiver: General, path: Path, rounds: int, max_nodes: int) -> TreeNode:
+def _path_subtree(sim: GeneralsRun, receiver: General, path: Path, rounds: int, max_nodes: int) -> TreeNode:
     """Return the subtree of what `receiver` got on `path` in `rounds` rounds, with at most `max_nodes` descendants."""
     campaign = receiver.campaign
     sender = participating_generals(sim)[path[-1]]
@@ -248,14 +248,14 @@ def _received_cell(receiver: General, sender: General, path: Path) -> MatrixCell
     return cell if is_true else MatrixCell(cell.glyph, f"{cell.meaning}, {LIE}", "bad")
 
 
-def _marked_name(sim: Simulation, general: General) -> str:
+def _marked_name(sim: GeneralsRun, general: General) -> str:
     """Return the general's name, followed by a glyph if it is faulty."""
     if sim.lifecycle.is_frozen(general.id):
         return f"{general.name} ◐"
     return general.name + _STATUS_GLYPHS[general.campaign.status if sim.lifecycle.is_alive(general.id) else "down"]
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: GeneralsRun, key: str) -> Words | None:
     """Describe the tree node with this key. Return None if there is none."""
     node = message_tree(sim).find(key)
     if node is None:
@@ -269,7 +269,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(key, (*lines, ("a missing order or a tie counts as retreat; generals cannot see who lies", "dim")))
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: GeneralsRun, agent: Agent) -> AgentRow:
     """Return the general's row in the Agents pane."""
     assert isinstance(agent, General)
     decision = agent.campaign.decision
@@ -283,7 +283,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, {"received": received}, tone=ORDER_CELLS[decision].tone)
 
 
-def _round_action(sim: Simulation, number: int) -> str:
+def _round_action(sim: GeneralsRun, number: int) -> str:
     """Say what the generals do in the round `number`."""
     if is_order_missing(sim):
         return "g0 gave no order"
@@ -292,7 +292,7 @@ def _round_action(sim: Simulation, number: int) -> str:
     return "g0 sends its order" if sim.lifecycle.is_up(COMMANDER) else "g0 sent its order before it stopped"
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: GeneralsRun) -> Iterator[Headline]:
     """Yield the status line: the current round, or the outcome of the campaign."""
     prefix = f"order {sim.meters.value('campaigns')}: " if sim.params.order_interval else ""
     if not has_verdict(sim):

@@ -11,44 +11,44 @@ from typing import cast
 
 from engine.base.duration import SECOND
 from engine.runtime.events import KIND, MESSAGE, Kind
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.stopped import running
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Entry
 from scenarios.gossip.params import GossipParams
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.tally import Receipts, Update, tally_of
 
 
-def live_agents(sim: Simulation) -> Iterator[Gossiper]:
+def live_agents(sim: GossipRun) -> Iterator[Gossiper]:
     """Iterate over the agents that have neither crashed nor left."""
     is_alive = sim.lifecycle.is_alive
     return (agent for agent in cast("list[Gossiper]", sim.agents) if is_alive(agent.id))
 
 
-def live_count(sim: Simulation) -> int:
+def live_count(sim: GossipRun) -> int:
     """Return the number of live agents."""
     return len(sim.agents) - len(tally_of(sim).absent)
 
 
-def entries_of(sim: Simulation, agents: Iterable[int], key: str) -> list[Entry | None]:
+def entries_of(sim: GossipRun, agents: Iterable[int], key: str) -> list[Entry | None]:
     """Return the entry that each of the `agents` has for `key`, or will have in the next round."""
     gossipers = cast("list[Gossiper]", sim.agents)
     return [gossipers[agent].deferred.get(key) or gossipers[agent].facts.get(key) for agent in agents]
 
 
-def published_updates(sim: Simulation) -> dict[str, Update]:
+def published_updates(sim: GossipRun) -> dict[str, Update]:
     """Return all published updates by key, oldest first, except deleted ones that no live agent holds."""
     tally = tally_of(sim)
     return {key: one for key in tally.published if (one := tally.update(key)).holders or not one.deleted_version}
 
 
-def received_keys(sim: Simulation) -> list[str]:
+def received_keys(sim: GossipRun) -> list[str]:
     """Return the keys of all updates that any agent has received, including fabricated ones, oldest first."""
     return list(tally_of(sim).updates)
 
 
-def count_agents_distrusting(sim: Simulation, agent: int) -> int:
+def count_agents_distrusting(sim: GossipRun, agent: int) -> int:
     """Return how many other agents, including crashed ones, distrust `agent` or have yet to lift the distrust."""
     return tally_of(sim).distrusted_by.get(agent, 0)
 
@@ -64,19 +64,19 @@ def active_warnings(agent: Gossiper) -> dict[int, tuple[int, int]]:
 
 
 @memoize()
-def avoidance_counts(sim: Simulation) -> Counter[int]:
+def avoidance_counts(sim: GossipRun) -> Counter[int]:
     """Return how many running agents avoid each peer now."""
     agents = running(sim, Gossiper) if tally_of(sim).distrusted_by else ()
     return Counter([peer for agent in agents for peer in agent.distrusted_until if is_avoiding(agent, peer)])
 
 
-def count_holders_by_version(sim: Simulation, key: str) -> Counter[int]:
+def count_holders_by_version(sim: GossipRun, key: str) -> Counter[int]:
     """Return how many live agents have each version of `key`, or will have it in the next round."""
     entries = [agent.deferred.get(key) or agent.facts.get(key) for agent in live_agents(sim)]
     return Counter([entry.version for entry in entries if entry is not None])
 
 
-def all_informed(sim: Simulation) -> bool:
+def all_informed(sim: GossipRun) -> bool:
     """Return whether at least one update exists and every live agent has received every published update."""
     tally = tally_of(sim)
     live = len(sim.agents) - len(tally.absent)
@@ -87,7 +87,7 @@ def all_informed(sim: Simulation) -> bool:
     return bool(tally.published and live)
 
 
-def divergent_keys(sim: Simulation) -> Iterator[str]:
+def divergent_keys(sim: GossipRun) -> Iterator[str]:
     """Yield the key of each stored entry that differs from the first live agent's entry for that key."""
     first: dict[str, Entry] = {}
     for agent in live_agents(sim):
@@ -97,7 +97,7 @@ def divergent_keys(sim: Simulation) -> Iterator[str]:
                 yield key
 
 
-def receipt_cycle(sim: Simulation, agent: int, key: str, time: int) -> int:
+def receipt_cycle(sim: GossipRun, agent: int, key: str, time: int) -> int:
     """Return the cycle in which `agent` received `key` at `time` (µs), counted from the update's publication.
 
     The publisher has cycle 0. With synchronous rounds, cycle 1 is the first round that starts after publication.
@@ -106,7 +106,7 @@ def receipt_cycle(sim: Simulation, agent: int, key: str, time: int) -> int:
     return 0 if update.publisher == agent else _cycle_at(sim.params, update.published_at, time)
 
 
-def last_receipt_cycle(sim: Simulation, receipts: Receipts) -> int:
+def last_receipt_cycle(sim: GossipRun, receipts: Receipts) -> int:
     """Return the cycle of the last of one version's `receipts`, counted from the publication of that version."""
     if len(receipts) < 2:
         return 0
@@ -121,7 +121,7 @@ def _cycle_at(params: GossipParams, published_at: int, time: int) -> int:
     return 1 + (time - published_at) // interval
 
 
-def is_spreading(sim: Simulation) -> bool:
+def is_spreading(sim: GossipRun) -> bool:
     """Return whether any agent is still infective or an update is in flight. Silent agents do not count."""
     hot = any(update.spreaders for update in tally_of(sim).updates.values())
     if hot and "byzantine" in sim.disturbed:
@@ -129,7 +129,7 @@ def is_spreading(sim: Simulation) -> bool:
     return hot or is_in_flight(sim)
 
 
-def is_in_flight(sim: Simulation, key: str = "") -> bool:
+def is_in_flight(sim: GossipRun, key: str = "") -> bool:
     """Return whether a message in flight carries an update; with `key`, that update."""
     payloads = [getattr(event[MESSAGE], "entries", ()) for event in sim.calendar if event[KIND] == Kind.DELIVER]
     return any(not key or entry.key == key for entries in payloads for entry in entries)

@@ -6,11 +6,11 @@ from typing import Any
 
 from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
-from engine.simulation import Simulation
 from scenarios.gossip import cluster
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import MAX_TEXT_LENGTH, Answer, Checksum, Entry, Feedback, Hello, Pull, Push, Welcome
 from scenarios.gossip.notes import Heard
+from scenarios.gossip.run import GossipRun
 
 LIE_SEPARATOR = ", says "  # A Byzantine agent appends this and its own name to the text of an update
 INVENTED_KEY = "lie of "  # followed by the name of the Byzantine agent
@@ -59,7 +59,7 @@ def is_false(update: Heard) -> bool:
     return LIE_SEPARATOR in update.text or update.key.startswith(INVENTED_KEY)
 
 
-def holders_of_false_text(sim: Simulation, key: str) -> set[int]:
+def holders_of_false_text(sim: GossipRun, key: str) -> set[int]:
     """Return the live agents that hold a text for `key` that a `Falsifier` has altered."""
     live = [agent.id for agent in cluster.live_agents(sim)] if sim.lifecycle.misbehaved else []
     entries = zip(live, cluster.entries_of(sim, live, key), strict=True)

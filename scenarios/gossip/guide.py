@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from engine.base.duration import SECOND
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
 from scenarios.gossip import propagation
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.faults import Loss, Partition
 from scenarios.gossip.stories.lies import Lie
 
@@ -54,7 +54,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: GossipRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, agents = sim.params, names_of(sim, "gossiper")
     if len(agents) < 2:
@@ -119,7 +119,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         )
 
 
-def _has_new_version(sim: Simulation) -> bool:
+def _has_new_version(sim: GossipRun) -> bool:
     """Return whether the latest version is less than a cycle old, so that a false text has time to spread."""
     age = sim.now - propagation.publication_time(propagation.latest_receipts(sim))
     return bool(age < sim.params.interval * SECOND)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, ClassVar
+from typing import ClassVar
 
 from msgspec.structs import replace
 
@@ -12,14 +12,15 @@ from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import live_metric, metric
 from engine.declarations.recent import Ratio
 from engine.declarations.sampled_metrics import Unsampled
-from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.observers import GossipObservers
+from scenarios.gossip.params import GossipParams
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.traffic import traffic_of
 
 
-def _recent_time_to_all(sim: Simulation) -> float | None:
+def _recent_time_to_all(sim: GossipRun) -> float | None:
     """Return the time that the latest update took, if it reached all agents within the recent window."""
     gauges = sim.meters.gauges
     return gauges["time to all"] if gauges.get("reached all at", -1) >= sim.meters.window_start(sim.now) else None
@@ -28,7 +29,7 @@ def _recent_time_to_all(sim: Simulation) -> float | None:
 class GossipMetrics(GossipObservers):
     """The metrics of `Gossip`."""
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: GossipParams | None = None) -> None:
         super().__init__(params)
         if self.is_endless:  # otherwise the time is a result of the run, which does not expire
             self.metrics = tuple(
@@ -38,7 +39,7 @@ class GossipMetrics(GossipObservers):
             self.live_metrics = ()
 
     @metric(is_share=True)
-    def coverage(self, sim: Simulation) -> float:
+    def coverage(self, sim: GossipRun) -> float:
         """share of live agents that have an update, averaged over updates; with update_interval, for the latest one"""
         if self.is_endless:
             return propagation.count_up_to_date(sim) / max(1, cluster.live_count(sim))
@@ -47,12 +48,12 @@ class GossipMetrics(GossipObservers):
         return sum(update.holders for update in updates) / (len(updates) * live) if updates and live else 0.0
 
     @live_metric(replaces="coverage")
-    def followed_coverage(self, sim: Simulation) -> float:
+    def followed_coverage(self, sim: GossipRun) -> float:
         """share of live agents that have the update in the main view"""
         return propagation.count_informed(sim) / max(1, cluster.live_count(sim))
 
     @metric(unit="rounds", theory="about log₂ n + ln n for push among n agents on a mesh (Pittel 1987)")
-    def rounds_to_all(self, sim: Simulation) -> int | None:
+    def rounds_to_all(self, sim: GossipRun) -> int | None:
         """rounds until the slowest update reached all live agents, in any version; timing=rounds only"""
         if self.params.timing != "rounds" or not cluster.all_informed(sim):
             return None
@@ -64,7 +65,7 @@ class GossipMetrics(GossipObservers):
         )
 
     @live_metric(unit="rounds", replaces="rounds_to_all")
-    def latest_rounds_to_all(self, sim: Simulation) -> float | None:
+    def latest_rounds_to_all(self, sim: GossipRun) -> float | None:
         """rounds that the latest update to reach all live agents took; timing=rounds only"""
         is_measured = self.params.timing == "rounds" and _recent_time_to_all(sim) is not None
         return sim.meters.gauges["rounds to all"] if is_measured else None
@@ -74,7 +75,7 @@ class GossipMetrics(GossipObservers):
         theory="2(n−1)/n·H(n−1) intervals for n agents (H: harmonic number) with push or pull, Poisson timing and no "
         "latency; half of that with push-pull; 2·H(n−1) with partner=any",
     )
-    def time_to_all(self, sim: Simulation) -> float | None:
+    def time_to_all(self, sim: GossipRun) -> float | None:
         """time until the slowest update reached all live agents; with update_interval, the latest update that did"""
         if self.is_endless:
             return sim.meters.gauges.get("time to all")
@@ -86,33 +87,33 @@ class GossipMetrics(GossipObservers):
         return seconds(max(times)) if times else None
 
     @metric(theory="e^−m for push, where m is the number of updates sent per agent", is_share=True)
-    def residue(self, sim: Simulation) -> float:
+    def residue(self, sim: GossipRun) -> float:
         """share of live agents that have not received the update"""
         return 1.0 - self.coverage(sim)
 
     @metric(cumulative=True)
-    def messages_per_agent(self, sim: Simulation) -> float:
+    def messages_per_agent(self, sim: GossipRun) -> float:
         """messages sent per agent, including requests and feedback"""
         return sim.network.sent / len(sim.agents)
 
     @metric(cumulative=True)
-    def updates_per_agent(self, sim: Simulation) -> float:
+    def updates_per_agent(self, sim: GossipRun) -> float:
         """updates sent per agent, including redundant ones (the traffic of Demers et al.)"""
         return sim.meters.value("updates") / len(sim.agents)
 
     @metric(is_share=True, recent=Ratio(traffic_of))
-    def redundant_share(self, sim: Simulation) -> float | None:
+    def redundant_share(self, sim: GossipRun) -> float | None:
         """share of received updates that the receiver already had"""
         redundant, received = traffic_of(sim)
         return redundant / received if received else None
 
     @metric(unit="cycles")
-    def last_informed_cycle(self, sim: Simulation) -> int | None:
+    def last_informed_cycle(self, sim: GossipRun) -> int | None:
         """cycles (intervals) from publication until the last agent so far got any version (t_last of Demers et al.)"""
         return max([update.last_cycle for update in cluster.published_updates(sim).values()], default=None)
 
     @live_metric(unit="cycles", replaces="last_informed_cycle")
-    def followed_last_cycle(self, sim: Simulation) -> int | None:
+    def followed_last_cycle(self, sim: GossipRun) -> int | None:
         """cycles (intervals) from the publication of the update in the main view until its last receipt so far"""
         receipts = propagation.receipts(sim)
         return cluster.last_receipt_cycle(sim, receipts) if receipts else None
@@ -128,7 +129,7 @@ class GossipMetrics(GossipObservers):
         "last_informed_cycle": Unsampled("last cycle"),
     }
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: GossipRun) -> tuple[MetricView, ...]:
         """Return the rows. Those of Demers et al. are secondary unless a rumour can die out.
 
         While the main view follows another update than the latest, the labels name the update that they measure.
@@ -149,7 +150,7 @@ class GossipMetrics(GossipObservers):
             secondary += ["residue", "updates_per_agent", "last_informed_cycle"]
         return with_secondary(rows.values(), secondary)
 
-    def sample(self, sim: Simulation) -> dict[str, float]:
+    def sample(self, sim: GossipRun) -> dict[str, float]:
         """Return the sampled metrics, and the coverage of each update."""
         count = len(sim.agents)
         live = max(1, cluster.live_count(sim))

@@ -8,13 +8,13 @@ from engine.base.duration import brief_duration, seconds
 from engine.declarations.decorators import hears, one_of, sees
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.gossip import cluster, notes, propagation, spread
 from scenarios.gossip.faults import is_false
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.membership import BAD_REPUTATION
 from scenarios.gossip.messages import Answer, AnswerV2, DeathCertificate, Push
 from scenarios.gossip.params import GossipParams
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.tally import Tracked, Update, Version, tally_of
 
 MILESTONES = ((0.25, "A quarter", notes.Known), (0.5, "Half", notes.HalfKnow), (0.9, "90%", notes.Known))
@@ -26,22 +26,22 @@ class GossipObservers(Scenario):
     params: GossipParams
 
     @hears(notes.Rumour)
-    def follow_update(self, sim: Simulation, noted: Noted[notes.Rumour]) -> None:
+    def follow_update(self, sim: GossipRun, noted: Noted[notes.Rumour]) -> None:
         version = Version(noted.data.key, noted.data.version, noted.agent)
         propagation.follow_update(sim, version)
         spread.start_timing(sim, version)
 
     @sees(Push, Answer, AnswerV2)
-    def count_sent_updates(self, sim: Simulation, sender: int, message: Push | Answer) -> None:
+    def count_sent_updates(self, sim: GossipRun, sender: int, message: Push | Answer) -> None:
         if message.entries:
             sim.meters.count("updates", len(message.entries))
 
     @hears(notes.CallsItself)
-    def count_own_updates(self, sim: Simulation, noted: Noted[notes.CallsItself]) -> None:
+    def count_own_updates(self, sim: GossipRun, noted: Noted[notes.CallsItself]) -> None:
         sim.meters.count("updates", noted.data.facts)
 
     @hears(notes.Heard, notes.HeardCertificate)
-    def count_receipt(self, sim: Simulation, noted: Noted[notes.Heard | notes.HeardCertificate]) -> None:
+    def count_receipt(self, sim: GossipRun, noted: Noted[notes.Heard | notes.HeardCertificate]) -> None:
         agent = one_of(Gossiper, sim, noted.agent)
         key = noted.data.key
         version = Version(key, noted.data.version, noted.data.origin)
@@ -66,7 +66,7 @@ class GossipObservers(Scenario):
         _note_milestone(sim, agent.id, key, noted.data.version)
 
     @hears(notes.Heard)
-    def time_update(self, sim: Simulation, noted: Noted[notes.Heard]) -> None:
+    def time_update(self, sim: GossipRun, noted: Noted[notes.Heard]) -> None:
         """Record how long an update took, when the last live agent receives it or a later version."""
         if not self.is_endless:
             return
@@ -76,7 +76,7 @@ class GossipObservers(Scenario):
                 _record_time_to_all(sim, noted.agent, tracked)
 
     @hears(notes.Replaced)
-    def detect_convergence(self, sim: Simulation, noted: Noted[notes.Replaced]) -> None:
+    def detect_convergence(self, sim: GossipRun, noted: Noted[notes.Replaced]) -> None:
         new = one_of(Gossiper, sim, noted.agent).facts[noted.data.key]
         if all(agent.facts.get(new.key) == new for agent in cluster.live_agents(sim)):
             is_deleted = isinstance(new, DeathCertificate)
@@ -84,7 +84,7 @@ class GossipObservers(Scenario):
             sim.note(noted.agent, agreed)
 
     @hears(notes.Deleted, notes.HeardCertificate)
-    def record_deletion(self, sim: Simulation, noted: Noted[notes.Deleted | notes.HeardCertificate]) -> None:
+    def record_deletion(self, sim: GossipRun, noted: Noted[notes.Deleted | notes.HeardCertificate]) -> None:
         """Record the highest deleted version of a key, for the run and for the agent."""
         sim.meters.count("deletions", isinstance(noted.data, notes.Deleted))
         update, version = tally_of(sim).update(noted.data.key), noted.data.version
@@ -92,7 +92,7 @@ class GossipObservers(Scenario):
         update.deleted_by[noted.agent] = max(update.deleted_by.get(noted.agent, 0), version)
 
     @hears(notes.Discarded)
-    def count_discard(self, sim: Simulation, noted: Noted[notes.Discarded]) -> None:
+    def count_discard(self, sim: GossipRun, noted: Noted[notes.Discarded]) -> None:
         update = tally_of(sim).update(noted.data.key)
         update.spreaders -= noted.data.was_hot
         update.holders -= 1
@@ -101,13 +101,13 @@ class GossipObservers(Scenario):
             sim.note(noted.agent, notes.CertificateExpired(noted.data.key))
 
     @hears(notes.LostInterest, notes.Stale)
-    def count_interest(self, sim: Simulation, noted: Noted[notes.LostInterest | notes.Stale]) -> None:
+    def count_interest(self, sim: GossipRun, noted: Noted[notes.LostInterest | notes.Stale]) -> None:
         if isinstance(noted.data, notes.LostInterest):
             tally_of(sim).update(noted.data.key).spreaders -= 1
         _note_if_died_out(sim, noted.agent, noted.data.key)
 
     @hears(notes.Discovered)
-    def count_discovery(self, sim: Simulation, noted: Noted[notes.Discovered]) -> None:
+    def count_discovery(self, sim: GossipRun, noted: Noted[notes.Discovered]) -> None:
         other, discovered_by = noted.data.other, tally_of(sim).discovered_by
         discovered_by[other] += 1
         if discovered_by[other] == 1:
@@ -116,7 +116,7 @@ class GossipObservers(Scenario):
             sim.note(noted.agent, notes.WellKnown(other))
 
     @hears(notes.Distrusts, notes.Trusts)
-    def count_distrust(self, sim: Simulation, noted: Noted[notes.Distrusts | notes.Trusts]) -> None:
+    def count_distrust(self, sim: GossipRun, noted: Noted[notes.Distrusts | notes.Trusts]) -> None:
         other, tally = noted.data.other, tally_of(sim)
         if isinstance(noted.data, notes.Trusts):
             tally.distrusted_by[other] -= 1
@@ -129,7 +129,7 @@ class GossipObservers(Scenario):
             sim.note(noted.agent, notes.Shunned(other))
 
     @hears("crash", "failed", "leave", "restart")
-    def count_live_agents(self, sim: Simulation, noted: Noted) -> None:
+    def count_live_agents(self, sim: GossipRun, noted: Noted) -> None:
         """Update the records when an agent crashes, leaves or restarts, because they count only live agents."""
         agent, tally = one_of(Gossiper, sim, noted.agent), tally_of(sim)
         if noted.kind == "leave":
@@ -150,7 +150,7 @@ class GossipObservers(Scenario):
                     _note_if_died_out(sim, agent.id, key)
 
 
-def _is_avoided_by_half(sim: Simulation, peer: int) -> bool:
+def _is_avoided_by_half(sim: GossipRun, peer: int) -> bool:
     """Return whether half of the live agents avoid `peer`. The tally gives an upper bound without a scan."""
     half = cluster.live_count(sim) / 2
     if cluster.count_agents_distrusting(sim, peer) < half:
@@ -158,7 +158,7 @@ def _is_avoided_by_half(sim: Simulation, peer: int) -> bool:
     return sum([cluster.is_avoiding(agent, peer) for agent in cluster.live_agents(sim)]) >= half
 
 
-def _record_time_to_all(sim: Simulation, agent: int, tracked: Tracked) -> None:
+def _record_time_to_all(sim: GossipRun, agent: int, tracked: Tracked) -> None:
     """Record that `agent` is the last to receive an update. An agent that restarts or joins can be the last again."""
     duration = sim.now - propagation.publication_time(tracked.receipts)
     sim.meters.gauge("time to all", seconds(duration))
@@ -172,7 +172,7 @@ def _record_time_to_all(sim: Simulation, agent: int, tracked: Tracked) -> None:
             )
 
 
-def _note_milestone(sim: Simulation, agent: int, key: str, version: int) -> None:
+def _note_milestone(sim: GossipRun, agent: int, key: str, version: int) -> None:
     """Record a note if `agent`, by receiving `version`, has brought the update to all live agents or to a milestone."""
 
     def versions_differ() -> bool:
@@ -193,7 +193,7 @@ def _note_milestone(sim: Simulation, agent: int, key: str, version: int) -> None
                 break
 
 
-def _note_if_died_out(sim: Simulation, agent: int, key: str) -> None:
+def _note_if_died_out(sim: GossipRun, agent: int, key: str) -> None:
     """Record how many agents lack the newest version of `key`, if no agent spreads it and no message carries it."""
     if not tally_of(sim).update(key).spreaders and not cluster.is_in_flight(sim, key):
         live, holders = cluster.live_count(sim), cluster.count_holders_by_version(sim, key)

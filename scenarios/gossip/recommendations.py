@@ -10,13 +10,13 @@ from engine.declarations.scenario import LazyMetrics
 from scenarios.gossip import cluster
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.gossip.run import GossipRun
 
 MAX_RESIDUE = 0.02
 MAX_K = 10
 
 
-def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendation]:
+def recommend(sim: GossipRun, observed: Observations) -> Iterator[Recommendation]:
     """Recommend more persistence if rumours die out before they reach all agents."""
     params = sim.params
     if params.protocol != "rumour" or params.k >= MAX_K or params.update_interval:

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from engine.base.duration import seconds
-from engine.simulation import Simulation
 from scenarios.gossip import cluster, propagation
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.tally import Spreading, Version, tally_of
 
 SPREAD_TIME = "time to spread"  # a distribution
 MAX_SPREADING = 64  # each receipt is compared with all of them
 
 
-def start_timing(sim: Simulation, version: Version) -> None:
+def start_timing(sim: GossipRun, version: Version) -> None:
     """Time `version` from now on. An earlier rumour with its key may never reach all agents, so it is dropped."""
     tally = tally_of(sim)
     if sim.params.protocol == "rumour":
@@ -20,7 +20,7 @@ def start_timing(sim: Simulation, version: Version) -> None:
     tally.spreading.append(Spreading(version, sim.now, {version.origin}))
 
 
-def record_holder(sim: Simulation, agent: int, version: Version) -> None:
+def record_holder(sim: GossipRun, agent: int, version: Version) -> None:
     """Record that `agent` has received `version`, and time each version of which it is the last recipient."""
     tally, live = tally_of(sim), cluster.live_count(sim)
     for one in list(tally.spreading):
@@ -33,7 +33,7 @@ def record_holder(sim: Simulation, agent: int, version: Version) -> None:
                     sim.meters.observe(SPREAD_TIME, seconds(sim.now - one.published_at))
 
 
-def _open_versions(sim: Simulation) -> list[Spreading]:
+def _open_versions(sim: GossipRun) -> list[Spreading]:
     """Return the versions that some live agents have and others lack, without the rumours that have died out."""
     tally, live = tally_of(sim), cluster.live_count(sim)
     return [
@@ -44,12 +44,12 @@ def _open_versions(sim: Simulation) -> list[Spreading]:
     ]
 
 
-def publication_times(sim: Simulation) -> list[int]:
+def publication_times(sim: GossipRun) -> list[int]:
     """Return when each version that is still spreading was published (µs)."""
     return [one.published_at for one in _open_versions(sim)]
 
 
-def count_out_of_date(sim: Simulation) -> int:
+def count_out_of_date(sim: GossipRun) -> int:
     """Return how many live agents lack a version that is still spreading.
 
     The receipts of the latest update also show an agent that has lost it in a crash, or has joined since.

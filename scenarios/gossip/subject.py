@@ -11,8 +11,8 @@ from typing import ClassVar
 from msgspec.structs import replace
 
 from engine.declarations.stories import Story
-from engine.simulation import Simulation
 from scenarios.gossip import cluster
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.tally import Tracked, Version
 
 
@@ -22,7 +22,7 @@ class SubjectStory(Story):
     marked_meaning: ClassVar[str] = ""
     """Describes the exchange that reached `marked_receiver`, for the legend."""
 
-    def __init__(self, sim: Simulation, update: Tracked | None = None, *, awaits_update: bool = False) -> None:
+    def __init__(self, sim: GossipRun, update: Tracked | None = None, *, awaits_update: bool = False) -> None:
         super().__init__(sim)
         self.update = update and copy_of(update)
         self.awaits_update = awaits_update
@@ -32,7 +32,7 @@ class SubjectStory(Story):
         """The agent whose receipt a stop has reported."""
         self.keeps_view = True
 
-    def record_publication(self, sim: Simulation, version: Version) -> None:
+    def record_publication(self, sim: GossipRun, version: Version) -> None:
         """Respond to the publication of `version`, before its publisher stores it."""
         update = self.update
         if update is None:
@@ -48,13 +48,13 @@ class SubjectStory(Story):
                 update.is_superseded = True
 
 
-def latest_story(sim: Simulation) -> SubjectStory | None:
+def latest_story(sim: GossipRun) -> SubjectStory | None:
     """Return the story of the latest fault or repair, which may be over."""
     story = sim.fault_log.stories.latest
     return story if isinstance(story, SubjectStory) else None
 
 
-def shown_story(sim: Simulation) -> SubjectStory | None:
+def shown_story(sim: GossipRun) -> SubjectStory | None:
     """Return the story whose update the views follow, if there is one."""
     story = sim.fault_log.stories.current
     return story if isinstance(story, SubjectStory) and story.update and story.keeps_view else None
@@ -65,12 +65,12 @@ def copy_of(update: Tracked) -> Tracked:
     return replace(update, receipts=dict(update.receipts))
 
 
-def live_ids(sim: Simulation) -> set[int]:
+def live_ids(sim: GossipRun) -> set[int]:
     """Return the ids of the live agents."""
     return {agent.id for agent in cluster.live_agents(sim)}
 
 
-def within_reach(sim: Simulation, senders: Collection[int]) -> set[int]:
+def within_reach(sim: GossipRun, senders: Collection[int]) -> set[int]:
     """Return the live agents that no partition separates from all the live `senders`."""
     live = live_ids(sim)
     sides = [live.intersection(group) for group in sim.reachability().groups] if sim.network.cuts else [live]

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct, field
 
-from engine.simulation import Simulation
+from scenarios.gossip.run import GossipRun
 
 NO_SENDER = -1
 
@@ -111,7 +111,7 @@ class Tally(Struct):
         return self.updates.get(key) or Update()
 
 
-def tally_of(sim: Simulation) -> Tally:
+def tally_of(sim: GossipRun) -> Tally:
     """Return the records of `sim`. They are stored with its meters, so they outlast the trace and follow a rewind."""
     tables: dict[str, Any] = sim.meters.tables
     if "gossip" not in tables:

@@ -11,9 +11,9 @@ from typing import NamedTuple, cast
 
 from engine.runtime.events import TARGET
 from engine.runtime.trace.ring import CAPACITY
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.gossip.gossiper import Gossiper
+from scenarios.gossip.run import GossipRun
 
 
 class Traffic(NamedTuple):
@@ -31,7 +31,7 @@ class _Counts:
         self.redundant = [0] * agents
         self.index = -CAPACITY
 
-    def update(self, sim: Simulation) -> None:
+    def update(self, sim: GossipRun) -> None:
         """Read the counters that may have changed since the last call."""
         ring, agents = sim.trace.ring, cast("list[Gossiper]", sim.agents)
         changed: Iterable[int] = range(len(agents))
@@ -44,12 +44,12 @@ class _Counts:
 
 
 @memoize(lambda sim: (sim.restores, len(sim.commands), len(sim.agents)))
-def _counts_of(sim: Simulation) -> _Counts:
+def _counts_of(sim: GossipRun) -> _Counts:
     return _Counts(len(sim.agents))
 
 
 @memoize()
-def traffic_of(sim: Simulation) -> Traffic:
+def traffic_of(sim: GossipRun) -> Traffic:
     """Return the totals over all agents, including those that have crashed or left."""
     counts = _counts_of(sim)
     counts.update(sim)

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import DELEGATION_TREE, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import nth_name
 from scenarios.hierarchy.layout import Layout
+from scenarios.hierarchy.run import HierarchyRun
 from scenarios.hierarchy.stories import LeadReplaced, has_first_results
 from scenarios.hierarchy.theory import job_time
 
@@ -31,11 +31,11 @@ GUIDE = Guide(
 )
 
 
-def _has_first_team_results(sim: Simulation) -> bool:
+def _has_first_team_results(sim: HierarchyRun) -> bool:
     return has_first_results(sim, FIRST_LEAD)
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: HierarchyRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     layout, present = Layout(sim.params.span, sim.params.depth), set(sim.present())
     team = [FIRST_LEAD, *layout.members(FIRST_LEAD)[:2]]  # the lead and its two successors

@@ -13,11 +13,11 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.hierarchy import notes
 from scenarios.hierarchy.jobs import value_of
 from scenarios.hierarchy.member import Member
 from scenarios.hierarchy.root import Root
+from scenarios.hierarchy.run import HierarchyRun
 from scenarios.hierarchy.theory import job_time
 from scenarios.hierarchy.views import root_of
 from scenarios.hierarchy.worker import Worker
@@ -25,7 +25,7 @@ from scenarios.hierarchy.worker import Worker
 OVERDUE_JOB_TIMES = 2
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: HierarchyRun) -> Work:
     """Count the tasks whose result has reached the root, and the other tasks of its job."""
     root = root_of(sim)
     waiting = 0 if root.is_finished else None if root.job is None else len(root.job.tasks) - len(root.values)
@@ -38,7 +38,7 @@ class HierarchyInvariants(Scenario):
     """The guarantees of the root and of the chain of leads."""
 
     @safety(notes.JobDone)
-    def correct_result(self, sim: Simulation, noted: Noted[notes.JobDone], memory: dict[Any, Any]) -> str:
+    def correct_result(self, sim: HierarchyRun, noted: Noted[notes.JobDone], memory: dict[Any, Any]) -> str:
         """the result of a job is the sum of its tasks' correct results, each counted once"""
         job = root_of(sim).job
         assert job is not None
@@ -46,7 +46,7 @@ class HierarchyInvariants(Scenario):
         return "" if noted.data.total == correct else f"job {job.number} gave {noted.data.total:,}, not {correct:,}"
 
     @safety(notes.LeadChanged)
-    def no_reporting_cycle(self, sim: Simulation, noted: Noted[notes.LeadChanged], memory: dict[Any, Any]) -> str:
+    def no_reporting_cycle(self, sim: HierarchyRun, noted: Noted[notes.LeadChanged], memory: dict[Any, Any]) -> str:
         """the chain of leads from any agent ends at the root"""
         chain = [noted.agent]
         while isinstance(member := sim.agents[chain[-1]], Member):
@@ -57,7 +57,7 @@ class HierarchyInvariants(Scenario):
 
     @safety(notes.JobStarted, notes.JobDone)
     def jobs_in_order(
-        self, sim: Simulation, noted: Noted[notes.JobStarted | notes.JobDone], memory: dict[Any, Any]
+        self, sim: HierarchyRun, noted: Noted[notes.JobStarted | notes.JobDone], memory: dict[Any, Any]
     ) -> str:
         """the root starts and finishes each job once, one after another"""
         job = root_of(sim).job
@@ -68,7 +68,7 @@ class HierarchyInvariants(Scenario):
         return "" if (step, job.number) == (due, number) else f"job {job.number} {step} before job {number} {due}"
 
     @safety(notes.TaskStarted)
-    def dependencies_first(self, sim: Simulation, noted: Noted[notes.TaskStarted], memory: dict[Any, Any]) -> str:
+    def dependencies_first(self, sim: HierarchyRun, noted: Noted[notes.TaskStarted], memory: dict[Any, Any]) -> str:
         """a task starts only after the root has the results of its dependencies"""
         worker = one_of(Worker, sim, noted.agent)
         task, root = worker.tasks[worker.running], root_of(sim)
@@ -78,7 +78,7 @@ class HierarchyInvariants(Scenario):
         return "" if missing is None else f"{task.id} started before its dependency {missing} was done"
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: HierarchyRun, agent: Agent) -> Iterator[str]:
         """the root keeps its job and the results that it has collected in a crash"""
         if isinstance(agent, Root) and agent.job is not None:
             yield f"job {agent.job.number}"
@@ -86,7 +86,7 @@ class HierarchyInvariants(Scenario):
             yield from [f"the task {task}" for task in agent.tasks]
 
     @liveness(work=measure_work)
-    def all_jobs_done(self, sim: Simulation) -> str:
+    def all_jobs_done(self, sim: HierarchyRun) -> str:
         """every job eventually finishes, unless the root or all workers have left; in an endless run, none is
         overdue
         """

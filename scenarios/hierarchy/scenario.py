@@ -16,7 +16,6 @@ from engine.declarations.partitions import ProposedPartition, first_half, runnin
 from engine.declarations.recent import Ratio
 from engine.declarations.theory import Theory, broken_premise
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from engine.views.main_metrics import without_makespan
 from scenarios.common import busy_time
 from scenarios.common.tasks import read_tasks
@@ -30,6 +29,7 @@ from scenarios.hierarchy.messages import Order, Result
 from scenarios.hierarchy.params import HierarchyParams
 from scenarios.hierarchy.protocol import PROTOCOL
 from scenarios.hierarchy.root import Root
+from scenarios.hierarchy.run import HierarchyRun
 from scenarios.hierarchy.tutorials import EXPERIMENTS
 from scenarios.hierarchy.views import root_of
 from scenarios.hierarchy.worker import Worker
@@ -41,7 +41,7 @@ ENDLESS_HORIZON_S = 120.0
 HORIZON_MARGIN = 3  # a finite run that cannot finish stops after this many times its fault-free duration
 
 
-def _busy_totals(sim: Simulation) -> tuple[int, int]:
+def _busy_totals(sim: HierarchyRun) -> tuple[int, int]:
     return busy_time.totals(sim, cast("Hierarchy", sim.scenario).layout.workers, sim.now)
 
 
@@ -109,7 +109,7 @@ class Hierarchy(HierarchyInvariants):
     phases = ("order", "result")
     params: HierarchyParams
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: HierarchyParams | None = None) -> None:
         super().__init__(params)
         params = self.params
         self.layout = Layout(params.span, params.depth)
@@ -152,14 +152,14 @@ class Hierarchy(HierarchyInvariants):
             return Lead(self.params, self.layout.home(number))
         return Worker(self.params, self.layout.home(self.layout.leads + number))
 
-    def begin(self, sim: Simulation) -> None:
+    def begin(self, sim: HierarchyRun) -> None:
         root_of(sim).jobs = JobSource(self.params, self.file_tasks)
 
     @property
     def is_endless(self) -> bool:
         return not self.params.jobs and not self.params.tasks
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: HierarchyRun) -> str:
         if ROOT in sim.lifecycle.left:
             return "the root has left, so no job can finish"
         if not root_of(sim).is_finished:
@@ -169,13 +169,13 @@ class Hierarchy(HierarchyInvariants):
 
     # Commands
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: HierarchyRun) -> ProposedPartition:
         if leads := running(sim, "lead"):
             return ProposedPartition(leads[:1], "a lead is cut off, and its team replaces it")
         return ProposedPartition(first_half(running(sim, "worker")), "half of the workers lose the root")
 
     @command("submit 1", count=arg("int", "the number of jobs", counts="job"))
-    def submit(self, sim: Simulation, count: int) -> None:
+    def submit(self, sim: HierarchyRun, count: int) -> None:
         """queue more jobs at the root"""
         root = root_of(sim)
         if not sim.lifecycle.is_alive(ROOT):
@@ -191,20 +191,20 @@ class Hierarchy(HierarchyInvariants):
     # Metrics
 
     @hears(notes.TaskStarted)
-    def record_start(self, sim: Simulation, noted: Noted[notes.TaskStarted]) -> None:
+    def record_start(self, sim: HierarchyRun, noted: Noted[notes.TaskStarted]) -> None:
         busy_time.start(sim, noted.agent)
 
     @hears(notes.TaskStopped, "crash", "leave", "failed")
-    def record_stop(self, sim: Simulation, noted: Noted) -> None:
+    def record_stop(self, sim: HierarchyRun, noted: Noted) -> None:
         busy_time.stop(sim, noted.agent)
 
     @hears(notes.TasksDone)
-    def count_tasks(self, sim: Simulation, noted: Noted[notes.TasksDone]) -> None:
+    def count_tasks(self, sim: HierarchyRun, noted: Noted[notes.TasksDone]) -> None:
         sim.meters.count("done", noted.data.count)
         sim.meters.count("late", noted.data.late)
 
     @hears(notes.JobDone)
-    def record_job(self, sim: Simulation, noted: Noted[notes.JobDone]) -> None:
+    def record_job(self, sim: HierarchyRun, noted: Noted[notes.JobDone]) -> None:
         meters = sim.meters
         meters.count("jobs")
         meters.count("job work", noted.data.work)
@@ -212,15 +212,15 @@ class Hierarchy(HierarchyInvariants):
         meters.gauge("last job end", noted.time)
 
     @hears(notes.MemberLost, notes.OrderOverdue, notes.Released, notes.Inherited, notes.Shared)
-    def count_reassigned(self, sim: Simulation, noted: Noted[notes.AboutTasks]) -> None:
+    def count_reassigned(self, sim: HierarchyRun, noted: Noted[notes.AboutTasks]) -> None:
         sim.meters.count("reassigned", noted.data.count)
 
     @sees(Order, Result)
-    def count_message(self, sim: Simulation, sender: int, message: Any) -> None:
+    def count_message(self, sim: HierarchyRun, sender: int, message: Any) -> None:
         sim.meters.count("work messages")
 
     @metric(unit="s", theory="d(bs + 2L) + w for each job")
-    def makespan(self, sim: Simulation) -> float | None:
+    def makespan(self, sim: HierarchyRun) -> float | None:
         """time from the start to the end of the latest job"""
         return sim.meters.gauges["last job end"] / SECOND if self.jobs_done(sim) else None
 
@@ -229,13 +229,13 @@ class Hierarchy(HierarchyInvariants):
     )
 
     @metric(theory="at most 1/((1 − p) + p/N), by Amdahl's law", cumulative=True)
-    def speedup(self, sim: Simulation) -> float | None:
+    def speedup(self, sim: HierarchyRun) -> float | None:
         """time that one worker would need for the finished jobs, over the time that they took"""
         time = sim.meters.value("job time")
         return sim.meters.value("job work") / time if time else None
 
     @metric(is_share=True, recent=Ratio(_busy_totals))
-    def utilisation(self, sim: Simulation) -> float | None:
+    def utilisation(self, sim: HierarchyRun) -> float | None:
         """share of the workers' time spent on tasks"""
         until = int(sim.meters.gauges.get("last job end", 0)) if root_of(sim).is_finished else sim.now
         return busy_time.utilisation(sim, self.layout.workers, until)
@@ -244,34 +244,34 @@ class Hierarchy(HierarchyInvariants):
     done = counter("done", "tasks whose result has reached the root", unit="tasks", counts_operations=True)
 
     @metric(unit="jobs", cumulative=True)
-    def jobs_done(self, sim: Simulation) -> int:
+    def jobs_done(self, sim: HierarchyRun) -> int:
         """jobs whose result the root has combined"""
         return sim.meters.value("jobs")
 
     @metric(unit="s", theory="d(bs + 2L) + w", cumulative=True)
-    def job_time(self, sim: Simulation) -> float | None:
+    def job_time(self, sim: HierarchyRun) -> float | None:
         """mean duration of a job"""
         return sim.meters.value("job time") / SECOND / self.jobs_done(sim) if self.jobs_done(sim) else None
 
     @metric(unit="tasks", cumulative=True)
-    def missed_deadlines(self, sim: Simulation) -> int:
+    def missed_deadlines(self, sim: HierarchyRun) -> int:
         """tasks whose result reached the root late, or is overdue; only a task file has deadlines"""
         root = root_of(sim)
         tasks = root.job.tasks.values() if root.job else ()
         return sim.meters.value("late") + sum(task.is_late(sim.now) and task.id not in root.values for task in tasks)
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: HierarchyRun) -> tuple[MetricView, ...]:
         """Return the rows of the metrics that apply to this run."""
         return without_makespan(super().metric_views(sim), is_endless=self.is_endless)
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
+    def theories(self, sim: HierarchyRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         disturbance = broken_premise(sim.disturbed)
         jobs = self.params.jobs or max(1, self.jobs_done(sim))
         return theory.predictions(self.params, jobs, disturbance, has_grown=len(sim.agents) > self.layout.size)
 
     # Views
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: HierarchyRun) -> StageView:
         return views.main_view(sim)
 
     agent_row = staticmethod(views.agent_row)

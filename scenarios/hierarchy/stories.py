@@ -6,17 +6,17 @@ from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief, violation_stop
 from scenarios.common.sole_fault import sole_crash
 from scenarios.hierarchy import notes
 from scenarios.hierarchy.layout import ROOT
 from scenarios.hierarchy.member import Lead, Member
 from scenarios.hierarchy.root import Root
+from scenarios.hierarchy.run import HierarchyRun
 from scenarios.hierarchy.worker import Worker
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: HierarchyRun, trigger: Trigger) -> Story | None:
     """Return the story of a lead's crash, if no other fault is active and its whole team is at work on the job."""
     lead = sole_crash(sim, trigger)
     if not isinstance(lead, Lead) or not _is_at_work(sim, lead):
@@ -24,7 +24,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return LeadReplaced(sim, lead)
 
 
-def has_first_results(sim: Simulation, agent: int) -> bool:
+def has_first_results(sim: HierarchyRun, agent: int) -> bool:
     """Return whether the team of the lead `agent` has most of its work left, and a result if its workers have several
     tasks each.
     """
@@ -33,7 +33,7 @@ def has_first_results(sim: Simulation, agent: int) -> bool:
     return _is_at_work(sim, lead) and (finished > 0 or sim.params.subtasks == 1) and 2 * finished < len(lead.tasks)
 
 
-def _is_at_work(sim: Simulation, lead: Lead) -> bool:
+def _is_at_work(sim: HierarchyRun, lead: Lead) -> bool:
     """Return whether `lead` has its original team, of two or more, with orders for the job and an unfinished task."""
     job, team = one_of(Root, sim, ROOT).job, _team_of(sim, lead)
     if job is None or len(team) < 2 or lead.lead != lead.home:
@@ -42,7 +42,7 @@ def _is_at_work(sim: Simulation, lead: Lead) -> bool:
     return has_orders and any(len(one.values) < len(one.tasks) for one in team)
 
 
-def _team_of(sim: Simulation, lead: Lead) -> list[Member]:
+def _team_of(sim: HierarchyRun, lead: Lead) -> list[Member]:
     return [member for member in sim.alive(Member) if member.home == lead.id]
 
 
@@ -51,7 +51,7 @@ class LeadReplaced(Story):
 
     hears = (notes.LeadChanged, notes.TookOver, notes.TaskStopped, notes.JobDone)
 
-    def __init__(self, sim: Simulation, lead: Lead) -> None:
+    def __init__(self, sim: HierarchyRun, lead: Lead) -> None:
         super().__init__(sim)
         self.lead = lead.name
         self.job = one_of(Root, sim, ROOT).jobs.started
@@ -66,14 +66,14 @@ class LeadReplaced(Story):
         self.repeated: set[str] = set()
         self.outage = 0  # from the crash until the team had an acting lead
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: HierarchyRun) -> None:
         """Record which of the team's tasks a second worker finishes."""
         for note in self.heard.pop(notes.TaskStopped, []):
             task = note.data.finished
             if task in self.tasks and self.finishers.setdefault(task, note.agent) != note.agent:
                 self.repeated.add(task)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: HierarchyRun) -> Stop:
         done = f"{len(self.finishers):,} of {len(self.tasks):,} tasks"
         return Stop(
             f"{self.lead} crashed when its team had finished {done} of job {self.job:,}. The members keep their "
@@ -82,7 +82,7 @@ class LeadReplaced(Story):
         )
 
     @stage("Wait for the timeout", "The team did not give up on {lead}")
-    def timeout(self, sim: Simulation) -> Stop | None:
+    def timeout(self, sim: HierarchyRun) -> Stop | None:
         change = self.first(notes.LeadChanged, lambda note: note.agent == self.successor)
         if change is None:
             return None
@@ -95,7 +95,7 @@ class LeadReplaced(Story):
         )
 
     @stage("Wait for the new lead", "No member replaced {lead}")
-    def takeover(self, sim: Simulation) -> Stop | None:
+    def takeover(self, sim: HierarchyRun) -> Stop | None:
         successor = one_of(Member, sim, self.successor)
         took_over = self.first(notes.TookOver, lambda note: note.agent == self.successor)
         if took_over is None or not successor.team.keys() >= set(self.siblings):
@@ -110,7 +110,7 @@ class LeadReplaced(Story):
         )
 
     @stage("Wait for the job's end", "Job {job} did not finish")
-    def job_done(self, sim: Simulation) -> Stop | None:
+    def job_done(self, sim: HierarchyRun) -> Stop | None:
         done = self.first(notes.JobDone)
         if done is None:
             return None

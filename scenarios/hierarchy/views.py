@@ -12,7 +12,6 @@ from engine.base.viewdata.main_view import MatrixCell, OrgChart, OrgMessage, Org
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
-from engine.simulation import Simulation
 from engine.views.messages.traffic import in_flight, spacetime
 from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
@@ -24,6 +23,7 @@ from scenarios.hierarchy.layout import ROOT, Layout
 from scenarios.hierarchy.member import Member
 from scenarios.hierarchy.messages import Order, Result
 from scenarios.hierarchy.root import SERIAL_PART, Root
+from scenarios.hierarchy.run import HierarchyRun
 from scenarios.hierarchy.stories import LeadReplaced
 from scenarios.hierarchy.worker import RUN, Worker
 
@@ -47,14 +47,14 @@ WRONG_VALUE = MatrixCell("✗", "wrong", "bad")
 LEGEND_INDEX = {"order": 0, "result": 1, "progress": 2}
 
 
-def root_of(sim: Simulation) -> Root:
+def root_of(sim: HierarchyRun) -> Root:
     """Return the root, even if it is down."""
     root = sim.agents[ROOT]
     assert isinstance(root, Root)
     return root
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: HierarchyRun) -> Iterator[Headline]:
     """Yield a status line if the root has stopped, a silent member has tasks, or a team has an acting lead."""
     yield from _reassignment(sim)
     if stopped := stopped_label(sim, ROOT):
@@ -64,7 +64,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline((f"{acting.name} leads the team of {sim.names[acting.home]}",), "accent", ACTING_RANK)
 
 
-def _reassignment(sim: Simulation) -> Iterator[Headline]:
+def _reassignment(sim: HierarchyRun) -> Iterator[Headline]:
     """Yield the time until a lead takes the tasks from a silent worker, or until a team replaces its silent lead."""
     members = sim.agents if sim.disturbed else ()
     timeouts = [timeout for member in members if isinstance(member, Member) and (timeout := _timeout(sim, member))]
@@ -73,7 +73,7 @@ def _reassignment(sim: Simulation) -> Iterator[Headline]:
         yield Headline(status_texts(f"{silent} is silent", wait), "warn", SILENT_RANK)
 
 
-def _timeout(sim: Simulation, member: Member) -> tuple[str, Wait] | None:
+def _timeout(sim: HierarchyRun, member: Member) -> tuple[str, Wait] | None:
     """Return the name of `member` or of its lead if that one is silent, with the other's timeout."""
     lead = sim.agents[member.lead]
     assert isinstance(lead, Delegator)
@@ -97,7 +97,7 @@ def _timeout(sim: Simulation, member: Member) -> tuple[str, Wait] | None:
     return None if timer is None else (silent, Wait((f"{remedy} in",), timer))
 
 
-def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]:
+def _status(sim: HierarchyRun, agent: Delegator) -> tuple[float | None, str, Tone]:
     """Return an agent's progress from 0 to 1, a short text, and a tone. A lead knows only what was reported to it."""
     total, done = len(agent.tasks), len(agent.values)
     if isinstance(agent, Root):
@@ -114,13 +114,13 @@ def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]
     return progress / total, f"{done}/{total}", "good" if done == total else "blue"
 
 
-def _has_only_earlier_tasks(sim: Simulation, agent: Delegator) -> bool:
+def _has_only_earlier_tasks(sim: HierarchyRun, agent: Delegator) -> bool:
     """Return whether a member's tasks belong to a job that is over. It keeps them until its next order."""
     job = root_of(sim).job
     return agent.id != ROOT and job is not None and job.tasks.keys().isdisjoint(agent.tasks)
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: HierarchyRun, agent: Agent) -> AgentRow:
     """Return the agent's row in the Agents pane."""
     assert isinstance(agent, Delegator)
     progress, text, tone = _status(sim, agent)
@@ -134,19 +134,19 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, cells, tone=tone)
 
 
-def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
+def node_style(sim: HierarchyRun, agent: Agent) -> tuple[Tone, str]:
     """Return the agent's tone and label in the network diagram."""
     if not isinstance(agent, Worker) or agent.is_acting_lead:
         return "accent", ""
     return ("good", "") if agent.running else ("dim", "")
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: HierarchyRun) -> StageView:
     """Return the tree as it is now, above a sequence diagram."""
     return StageView("Delegation tree", (org_chart(sim), spacetime(sim)), height=MAIN_VIEW_HEIGHT)
 
 
-def org_chart(sim: Simulation) -> OrgChart:
+def org_chart(sim: HierarchyRun) -> OrgChart:
     """Return each agent below the lead that it currently reports to. A large tree has only its upper levels."""
     layout = Layout(sim.params.span, sim.params.depth)
     shown = len(sim.agents)
@@ -161,7 +161,7 @@ def org_chart(sim: Simulation) -> OrgChart:
     return OrgChart(_title(sim), tuple(nodes), _messages(sim), legend, len(sim.agents) - len(left) - len(nodes))
 
 
-def _title(sim: Simulation) -> str:
+def _title(sim: HierarchyRun) -> str:
     """Return the number of the job, and that of a story's job once the next one has replaced it."""
     job, story = root_of(sim).jobs.started, sim.fault_log.stories.current
     if isinstance(story, LeadReplaced) and story.job != job:
@@ -169,7 +169,7 @@ def _title(sim: Simulation) -> str:
     return f"job {job}"
 
 
-def _node(sim: Simulation, agent: Agent, layout: Layout) -> OrgNode:
+def _node(sim: HierarchyRun, agent: Agent, layout: Layout) -> OrgNode:
     assert isinstance(agent, Delegator)
     stopped = stopped_label(sim, agent.id)
     progress, text, tone = (None, *stopped) if stopped else _status(sim, agent)
@@ -186,7 +186,7 @@ def _node(sim: Simulation, agent: Agent, layout: Layout) -> OrgNode:
     return OrgNode(agent.id, agent.name, parent, health, progress, text, tone, badge, is_linked)
 
 
-def _messages(sim: Simulation) -> tuple[OrgMessage, ...]:
+def _messages(sim: HierarchyRun) -> tuple[OrgMessage, ...]:
     """Return the messages in flight, and the orders and results that have just arrived. Reports come first."""
     messages = []
     for passage in in_flight(sim, MAX_MESSAGES):

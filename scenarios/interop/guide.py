@@ -5,10 +5,10 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
 from scenarios.interop.messages.mcp import WITH_SESSION
 from scenarios.interop.profiles import profile_of
+from scenarios.interop.run import InteropRun
 from scenarios.interop.stories import LostResult
 
 GUIDE = Guide(
@@ -37,7 +37,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: InteropRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, agents = sim.params, names_of(sim, "remote-agent")
     if not agents or not names_of(sim, "tool-server"):

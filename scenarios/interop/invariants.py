@@ -12,31 +12,31 @@ from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
 from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.interop import notes
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.client import Client
 from scenarios.interop.metrics import InteropMetrics
 from scenarios.interop.profiles import profile_of
 from scenarios.interop.remote_agent import RemoteAgent
+from scenarios.interop.run import InteropRun
 from scenarios.interop.tool_server import ToolServer
 
 OVERDUE_TIMEOUTS = 20  # per call of a task; an endless run reports an order that has been open for longer
 
 
-def client_of(sim: Simulation) -> Client:
+def client_of(sim: InteropRun) -> Client:
     """Return the client, which is the first agent."""
     client = sim.agents[0]
     assert isinstance(client, Client)
     return client
 
 
-def _open_arrivals(sim: Simulation) -> list[int]:
+def _open_arrivals(sim: InteropRun) -> list[int]:
     workload = client_of(sim).workload
     return [*workload.arrived_at.values(), *[time for times in workload.queued_at.values() for time in times]]
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: InteropRun) -> Work:
     """Count the tasks whose result the client has, and those that it waits for."""
     params, workload = sim.params, client_of(sim).workload
     waiting = len(workload.open) + sum(workload.waiting.values())
@@ -57,13 +57,13 @@ class InteropInvariants(InteropMetrics):
     """The part of the scenario that checks a run."""
 
     @safety(notes.ExecutedAgain)
-    def at_most_once(self, sim: Simulation, noted: Noted[notes.ExecutedAgain], memory: dict[Any, Any]) -> str:
+    def at_most_once(self, sim: InteropRun, noted: Noted[notes.ExecutedAgain], memory: dict[Any, Any]) -> str:
         """a tool runs at most once for each step of an order; this needs deduplicate=yes"""
         text = f"{noted.data.tool} ran twice for step {noted.data.step} of order {noted.data.order}"
         return text if self.params.deduplicate else Unpromised(f"{text}; deduplication is off")
 
     @safety(notes.Completed)
-    def results_match(self, sim: Simulation, noted: Noted[notes.Completed], memory: dict[Any, Any]) -> str:
+    def results_match(self, sim: InteropRun, noted: Noted[notes.Completed], memory: dict[Any, Any]) -> str:
         """the client accepts only the result that the agent has stored for a completed task"""
         completed = noted.data
         server = sim.agents[completed.agent]
@@ -74,7 +74,7 @@ class InteropInvariants(InteropMetrics):
         return f"the client's result for order {completed.order} differs from that of {server.name}"
 
     @safety(notes.Discovered)
-    def authentic_descriptions(self, sim: Simulation, noted: Noted[notes.Discovered], memory: dict[Any, Any]) -> str:
+    def authentic_descriptions(self, sim: InteropRun, noted: Noted[notes.Discovered], memory: dict[Any, Any]) -> str:
         """the client takes from an ANP description only the skill that its agent has signed"""
         if not noted.data.is_signed:
             return NOT_CHECKED
@@ -86,7 +86,7 @@ class InteropInvariants(InteropMetrics):
 
     @safety(notes.Executed, notes.Completed, notes.Rejected)
     def work_was_done(
-        self, sim: Simulation, noted: Noted[notes.Executed | notes.Completed | notes.Rejected], memory: dict[Any, Any]
+        self, sim: InteropRun, noted: Noted[notes.Executed | notes.Completed | notes.Rejected], memory: dict[Any, Any]
     ) -> str:
         """an order is completed only after each of its tool calls has run, and its result belongs to that order"""
         note = noted.data
@@ -105,13 +105,13 @@ class InteropInvariants(InteropMetrics):
 
     @safety(notes.Delegated, notes.Completed)
     def none_lost(
-        self, sim: Simulation, noted: Noted[notes.Delegated | notes.Completed], memory: dict[Any, Any]
+        self, sim: InteropRun, noted: Noted[notes.Delegated | notes.Completed], memory: dict[Any, Any]
     ) -> str:
         """every task that has arrived is waiting, open or completed, and is counted once"""
         return _missing_tasks(sim)
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: InteropRun, agent: Agent) -> Iterator[str]:
         """a crash loses no task, message id or stored result"""
         match agent:
             case Client(workload=workload):
@@ -124,7 +124,7 @@ class InteropInvariants(InteropMetrics):
                     yield from [f"the result of call {key} by {sim.names[caller]}" for key in results]
 
     @liveness(work=measure_work)
-    def tasks_complete(self, sim: Simulation) -> str:
+    def tasks_complete(self, sim: InteropRun) -> str:
         """the client eventually has the result of every task; in an endless run, none is overdue or lacks an agent"""
         client = client_of(sim)
         workload = client.workload
@@ -139,7 +139,7 @@ class InteropInvariants(InteropMetrics):
         return f"no known agent offers {', '.join(missing)}" if missing else ""
 
 
-def _missing_tasks(sim: Simulation) -> str:
+def _missing_tasks(sim: InteropRun) -> str:
     """Describe any difference between the tasks that have arrived and those that are accounted for."""
     workload, arrived = client_of(sim).workload, sim.meters.value("tasks")
     accounted = sim.meters.value("completed") + len(workload.open) + sum(workload.waiting.values())

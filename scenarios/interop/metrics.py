@@ -6,17 +6,17 @@ from engine.base.duration import SECOND
 from engine.declarations.decorators import counter, hears, metric, one_of, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.interop import notes
 from scenarios.interop.a2a_server import RETAINED
 from scenarios.interop.client import Client
 from scenarios.interop.params import MAX_CALLS, InteropParams
+from scenarios.interop.run import InteropRun
 
 TRACKED_PER_AGENT = 2 * RETAINED  # orders whose executions are counted; more than the servers remember
 MAX_FIRST_RESULTS = 8  # agents whose first result is a key event
 
 
-def _count_recent(sim: Simulation, table: str, key: int, limit: int) -> int:
+def _count_recent(sim: InteropRun, table: str, key: int, limit: int) -> int:
     """Count `key` in a table that keeps the newest `limit` keys, and return its new count."""
     counts = sim.meters.tables.setdefault(table, {})
     count = counts[key][0] + 1 if key in counts else 1
@@ -32,11 +32,11 @@ class InteropMetrics(Scenario):
     params: InteropParams
 
     @hears(notes.Submitted)
-    def count_tasks(self, sim: Simulation, noted: Noted[notes.Submitted]) -> None:
+    def count_tasks(self, sim: InteropRun, noted: Noted[notes.Submitted]) -> None:
         sim.meters.count("tasks", noted.data.count)
 
     @hears(notes.Completed)
-    def count_completion(self, sim: Simulation, noted: Noted[notes.Completed]) -> None:
+    def count_completion(self, sim: InteropRun, noted: Noted[notes.Completed]) -> None:
         meters, agent = sim.meters, noted.data.agent
         meters.count("completed")
         meters.observe("latency", noted.data.duration / SECOND)
@@ -48,7 +48,7 @@ class InteropMetrics(Scenario):
             sim.note(noted.agent, notes.FirstResult(agent))
 
     @hears(notes.Executed)
-    def count_execution(self, sim: Simulation, noted: Noted[notes.Executed]) -> None:
+    def count_execution(self, sim: InteropRun, noted: Noted[notes.Executed]) -> None:
         """Count the executions of each step of an order, whichever task or attempt has caused them."""
         executed = noted.data
         sim.meters.count("executions")
@@ -58,7 +58,7 @@ class InteropMetrics(Scenario):
             sim.note(noted.agent, notes.ExecutedAgain(executed.tool, executed.order, executed.step, executions))
 
     @hears(notes.RunFinished)
-    def count_run(self, sim: Simulation, noted: Noted[notes.RunFinished]) -> None:
+    def count_run(self, sim: InteropRun, noted: Noted[notes.RunFinished]) -> None:
         """Count the ACP runs of each order, which the run's input names."""
         text = noted.data.text
         runs = _count_recent(sim, "runs", int.from_bytes(text.encode()), TRACKED_PER_AGENT)
@@ -66,16 +66,16 @@ class InteropMetrics(Scenario):
             sim.note(noted.agent, notes.RanAgain(text, runs))
 
     @hears(notes.ExecutedAgain, notes.RanAgain)
-    def count_repeat(self, sim: Simulation, noted: Noted[notes.ExecutedAgain | notes.RanAgain]) -> None:
+    def count_repeat(self, sim: InteropRun, noted: Noted[notes.ExecutedAgain | notes.RanAgain]) -> None:
         sim.meters.count("repeats")
 
     @hears(notes.Resent, notes.CallRetried, notes.RunRetried)
-    def count_retry(self, sim: Simulation, noted: Noted[notes.Resent | notes.CallRetried | notes.RunRetried]) -> None:
+    def count_retry(self, sim: InteropRun, noted: Noted[notes.Resent | notes.CallRetried | notes.RunRetried]) -> None:
         sim.meters.count("retries")
 
     @hears(notes.MessageDeduplicated, notes.CallDeduplicated)
     def count_deduplication(
-        self, sim: Simulation, noted: Noted[notes.MessageDeduplicated | notes.CallDeduplicated]
+        self, sim: InteropRun, noted: Noted[notes.MessageDeduplicated | notes.CallDeduplicated]
     ) -> None:
         sim.meters.count("deduplicated")
 
@@ -85,7 +85,7 @@ class InteropMetrics(Scenario):
     tool_executions = counter("executions", "times that a tool has run")
 
     @metric(theory="1 / (1 − loss), or 1 with deduplication", cumulative=True)
-    def executions_per_call(self, sim: Simulation) -> float | None:
+    def executions_per_call(self, sim: InteropRun) -> float | None:
         """tool_executions divided by tool_calls"""
         executions = self.tool_executions(sim)
         return executions / self.tool_calls(sim) if executions else None

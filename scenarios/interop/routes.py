@@ -8,7 +8,6 @@ from engine.base.tone import Tone
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import TableCell, TextTable
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.stopped import stopped_label
 from scenarios.interop.a2a_server import A2aServer
@@ -18,6 +17,7 @@ from scenarios.interop.invariants import client_of
 from scenarios.interop.legacy_agent import LegacyAgent
 from scenarios.interop.profiles import TOOLS
 from scenarios.interop.remote_agent import RemoteAgent
+from scenarios.interop.run import InteropRun
 from scenarios.interop.stories import followed_task
 from scenarios.interop.tool_server import ToolServer
 
@@ -27,7 +27,7 @@ MIN_WIDTHS = (0, len("found by A2A"), len("  pay-invoice"), 0, len("  legacy"))
 Status = tuple[str, str, Tone]  # two lines and their tone
 
 
-def routes(sim: Simulation) -> TextTable:
+def routes(sim: InteropRun) -> TextTable:
     """Return two rows for each A2A server: its route with its oldest task, and remarks on both."""
     client = client_of(sim)
     remote = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, RemoteAgent)]
@@ -61,11 +61,11 @@ def _text(text: str, tone: Tone = "dim") -> TableCell:
     return TableCell(((text, tone),))
 
 
-def _agent(sim: Simulation, agent: Agent) -> TableCell:
+def _agent(sim: InteropRun, agent: Agent) -> TableCell:
     return TableCell((), agent.name, agent.id, sim.health(agent.id))
 
 
-def _arrow(sim: Simulation, source: Agent, target: Agent, protocol: str, length: int, *, is_active: bool) -> TableCell:
+def _arrow(sim: InteropRun, source: Agent, target: Agent, protocol: str, length: int, *, is_active: bool) -> TableCell:
     """Return an arrow with `length` strokes on each side of the protocol. It is heavy while a request is open."""
     stroke = "━" if is_active else "─"
     tone: Tone = "accent" if is_active else "dim"
@@ -74,7 +74,7 @@ def _arrow(sim: Simulation, source: Agent, target: Agent, protocol: str, length:
     return TableCell(((stroke * length, tone), (protocol, "plain"), (stroke * length, tone), head))
 
 
-def _discovery(sim: Simulation, client: Client, server: A2aServer) -> TableCell:
+def _discovery(sim: InteropRun, client: Client, server: A2aServer) -> TableCell:
     """Say by which protocol the client has found `server`, or why it has not."""
     if server.id in client.directory.skills:
         return _text(f"found by {'ANP' if isinstance(server, RemoteAgent) and server.uses_anp else 'A2A'}")
@@ -83,7 +83,7 @@ def _discovery(sim: Simulation, client: Client, server: A2aServer) -> TableCell:
     return _text("discovering" if client.directory.pending.get(server.id) is None else "not verified", "warn")
 
 
-def _status(sim: Simulation, client: Client, server: A2aServer, backend: Agent, order: Delegation | None) -> Status:
+def _status(sim: InteropRun, client: Client, server: A2aServer, backend: Agent, order: Delegation | None) -> Status:
     """Describe the oldest task of `server`, or else the oldest `order` for which the client waits."""
     if server.store.active and sim.lifecycle.is_up(server.id):
         return _task_status(sim, server)
@@ -97,7 +97,7 @@ def _status(sim: Simulation, client: Client, server: A2aServer, backend: Agent, 
     return "idle", "", "dim"
 
 
-def _task_status(sim: Simulation, server: A2aServer) -> Status:
+def _task_status(sim: InteropRun, server: A2aServer) -> Status:
     """Describe the task of `server` that a story follows, or else its oldest one."""
     followed = server.store.active.get(followed_task(sim, server.id))
     task = followed or next(iter(server.store.active.values()))

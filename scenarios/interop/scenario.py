@@ -13,7 +13,6 @@ from engine.declarations.decorators import Role, arg, command, hears
 from engine.declarations.partitions import ProposedPartition
 from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.interop import stories, theory, views
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.adapter import Adapter
@@ -25,6 +24,7 @@ from scenarios.interop.params import MAX_TASKS, InteropParams
 from scenarios.interop.profiles import SKILLS, offered_skills
 from scenarios.interop.protocol import PROTOCOL
 from scenarios.interop.remote_agent import RemoteAgent
+from scenarios.interop.run import InteropRun
 from scenarios.interop.tool_server import ToolServer
 from scenarios.interop.tutorials import EXPERIMENTS
 
@@ -106,7 +106,7 @@ class Interop(InteropInvariants):
         "invalid_signatures": "bad signature",
     }
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: InteropParams | None = None) -> None:
         super().__init__(params)
         params = self.params
         if not self.is_endless:
@@ -117,7 +117,7 @@ class Interop(InteropInvariants):
     def is_endless(self) -> bool:
         return self.params.rate > 0 and not self.params.tasks
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: InteropRun) -> str:
         client = client_of(sim)
         if client.has_work or any(server.store.active for server in sim.alive(A2aServer)):
             return ""  # A duplicate task can outlast the one that the client has followed.
@@ -126,7 +126,7 @@ class Interop(InteropInvariants):
         return "" if client.directory.pending or not client.directory.skills else "all agents are discovered"
 
     @hears("join")
-    def announce_agent(self, sim: Simulation, noted: Noted) -> None:
+    def announce_agent(self, sim: InteropRun, noted: Noted) -> None:
         """Give the client the address of a new agent. A client that is not running finds it later."""
         client = client_of(sim)
         if sim.lifecycle.is_up(client.id):
@@ -134,7 +134,7 @@ class Interop(InteropInvariants):
 
     # Commands
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: InteropRun) -> ProposedPartition:
         """Cut off the tool server."""
         side = [agent for agent in sim.present() if isinstance(sim.agents[agent], ToolServer)]
         return ProposedPartition(side, "tool calls time out") if side else super().default_partition(sim)
@@ -144,7 +144,7 @@ class Interop(InteropInvariants):
         skill=arg("word", "the skill that the tasks need", *SKILLS),
         count=arg("int", "the number of tasks; default 1", counts="task"),
     )
-    def submit(self, sim: Simulation, skill: str, count: int = 1) -> None:
+    def submit(self, sim: InteropRun, skill: str, count: int = 1) -> None:
         """give the client more tasks"""
         offered = offered_skills(len([agent for agent in sim.agents if isinstance(agent, RemoteAgent)]))
         if skill not in offered:
@@ -155,31 +155,31 @@ class Interop(InteropInvariants):
         sim.guarded(client.id, lambda: client.submit(skill, count))
 
     @command("rediscover")
-    def rediscover(self, sim: Simulation) -> None:
+    def rediscover(self, sim: InteropRun) -> None:
         """make the client fetch all agent cards and descriptions again"""
         client = _running_client(sim)
         sim.guarded(client.id, client.rediscover)
 
     # Views
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
+    def theories(self, sim: InteropRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         return {"executions_per_call": theory.executions_per_call(sim, self.params)}
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: InteropRun, agent: Agent) -> AgentRow:
         return views.agent_row(sim, agent)
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: InteropRun) -> StageView:
         return views.main_view(sim)
 
-    def detail(self, sim: Simulation, key: str) -> Words | None:
+    def detail(self, sim: InteropRun, key: str) -> Words | None:
         word, _, number = key.partition(" ")
         return views.message_detail(sim, int(number)) if word == "message" and number.isdecimal() else None
 
-    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+    def headlines(self, sim: InteropRun) -> Iterable[Headline]:
         return views.headlines(sim)
 
 
-def _running_client(sim: Simulation) -> Client:
+def _running_client(sim: InteropRun) -> Client:
     """Return the client. Raise CommandError if it cannot act now."""
     client = client_of(sim)
     if client.id in sim.lifecycle.left:

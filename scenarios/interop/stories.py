@@ -10,7 +10,6 @@ from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_fault
 from scenarios.interop import notes
@@ -19,9 +18,10 @@ from scenarios.interop.messages.envelopes import request_id
 from scenarios.interop.messages.mcp import ToolResult
 from scenarios.interop.profiles import TOOLS
 from scenarios.interop.remote_agent import RemoteAgent
+from scenarios.interop.run import InteropRun
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: InteropRun, trigger: Trigger) -> Story | None:
     """Return the story of loss on the links from the tool server, if calls have keys and no other fault is active."""
     params, loss = sim.params, sole_fault(sim, trigger, FaultKind.LOSS)
     if loss is None or not params.deduplicate or params.timeout <= params.longest_call:
@@ -35,13 +35,13 @@ class LostResult(Story):
 
     hears = (notes.CallDeduplicated,)
 
-    def __init__(self, sim: Simulation, loss: float) -> None:
+    def __init__(self, sim: InteropRun, loss: float) -> None:
         super().__init__(sim)
         self.loss = loss
         self.agent = self.order = self.step = self.attempts = self.lost_at = self.answered_at = 0
         self.task_id = self.name = self.tool = self.call = ""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: InteropRun) -> Stop:
         loss = format_percent(self.loss)
         return Stop(
             f"The links from the tool server now lose {loss} of its results. An agent retries a call that gets no "
@@ -49,19 +49,19 @@ class LostResult(Story):
             f"{loss} of tool results are now lost, so agents must retry.",
         )
 
-    def _waiting_task(self, sim: Simulation) -> ActiveTask | None:
+    def _waiting_task(self, sim: InteropRun) -> ActiveTask | None:
         """Return the task, unless its agent has the result of the call."""
         task = one_of(RemoteAgent, sim, self.agent).store.active.get(self.task_id)
         return task if task and len(task.outputs) < self.step else None
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: InteropRun) -> None:
         if self.task_id and (task := self._waiting_task(sim)):
             self.attempts = task.attempts
         elif self.task_id:
             self.answered_at = self.answered_at or sim.now + 1
 
     @stage("Wait for a lost result", "No tool result was lost")
-    def lost_result(self, sim: Simulation) -> Stop | None:
+    def lost_result(self, sim: InteropRun) -> Stop | None:
         since = max(self.start, sim.now - 2 * sim.fault_log.stories.interval)
         for _, event in sim.trace.ring.newest():
             if event[TIME] < since:
@@ -74,7 +74,7 @@ class LostResult(Story):
                         return self._report_loss(sim, task)
         return None
 
-    def _report_loss(self, sim: Simulation, task: ActiveTask) -> Stop:
+    def _report_loss(self, sim: InteropRun, task: ActiveTask) -> Stop:
         self.name, self.order, self.tool = sim.names[self.agent], task.order.number, TOOLS[task.order.skill]
         self.call = f"call {self.step} of order {self.order:,}"
         return Stop(
@@ -85,7 +85,7 @@ class LostResult(Story):
         )
 
     @stage("Wait for the retry", "{name} did not retry {call}")
-    def retry(self, sim: Simulation) -> Stop | None:
+    def retry(self, sim: InteropRun) -> Stop | None:
         if self.attempts < 2:
             return None
         timeout = format_span(round(sim.params.timeout * SECOND))
@@ -96,7 +96,7 @@ class LostResult(Story):
         )
 
     @stage("Wait for the tool server", "tools did not recognize the retry of {call}")
-    def recognition(self, sim: Simulation) -> Stop | None:
+    def recognition(self, sim: InteropRun) -> Stop | None:
         noted = self.first(notes.CallDeduplicated, lambda one: one.data.order == self.order and one.time > self.lost_at)
         if noted is None:
             return None
@@ -108,7 +108,7 @@ class LostResult(Story):
         )
 
     @stage("Wait for the result", "{name} got no result for {call}")
-    def result(self, sim: Simulation) -> Stop | None:
+    def result(self, sim: InteropRun) -> Stop | None:
         if not self.answered_at:
             return None
         attempts, delay = plural(self.attempts, "attempt"), format_span(self.answered_at - self.lost_at)
@@ -121,7 +121,7 @@ class LostResult(Story):
         )
 
 
-def followed_task(sim: Simulation, agent: int) -> str:
+def followed_task(sim: InteropRun, agent: int) -> str:
     """Return the id of the task of `agent` that the present story follows, or an empty string."""
     story = sim.fault_log.stories.current
     return story.task_id if isinstance(story, LostResult) and story.agent == agent else ""

@@ -7,14 +7,14 @@ therefore takes 1 / (1 − p)² attempts on average, of which 1 / (1 − p) run 
 from __future__ import annotations
 
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
-from engine.simulation import Simulation
 from scenarios.interop.params import InteropParams
+from scenarios.interop.run import InteropRun
 
 LOAD_COMMANDS = ("submit", "rediscover", "join")
 MILLION = 1_000_000
 
 
-def executions_per_call(sim: Simulation, params: InteropParams) -> Theory:
+def executions_per_call(sim: InteropRun, params: InteropParams) -> Theory:
     """Return the theory for `executions_per_call` under the current conditions."""
     if params.deduplicate:
         return Theory(1.0)

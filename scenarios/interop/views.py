@@ -14,7 +14,6 @@ from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, SOURCE, TARGET, TIME, Event
-from engine.simulation import Simulation
 from engine.views.details import message_lines
 from engine.views.messages.traffic import FATES, spacetime
 from engine.views.rows import row_of
@@ -26,6 +25,7 @@ from scenarios.interop.legacy_agent import LegacyAgent
 from scenarios.interop.messages.envelopes import HttpRequest, body_of, summarize
 from scenarios.interop.remote_agent import RemoteAgent
 from scenarios.interop.routes import routes
+from scenarios.interop.run import InteropRun
 from scenarios.interop.tool_server import ToolServer
 
 MAX_REMOTE_LANES = 16
@@ -45,7 +45,7 @@ _MARKS: dict[str, tuple[str, Tone]] = {
 _MEANINGS = {"◆": "executed", "!": "repeated", "=": "deduplicated", "✗": "invalid signature"}
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: InteropRun) -> StageView:
     """Build the main view: the routes of the tasks. Zoomed, it has the sequence diagram and the decoded messages."""
     by_role: dict[str, list[int]] = {}
     for agent in sim.present():
@@ -67,7 +67,7 @@ def main_view(sim: Simulation) -> StageView:
     )
 
 
-def _lane_note(sim: Simulation, agent: int) -> tuple[str, Tone, bool]:
+def _lane_note(sim: InteropRun, agent: int) -> tuple[str, Tone, bool]:
     if stopped := stopped_label(sim, agent):
         return *stopped, False
     return _protocols(sim.agents[agent]), "dim", False
@@ -79,7 +79,7 @@ def _protocols(agent: Agent) -> str:
     return {"client": "A2A", "adapter": "A2A→ACP", "legacy-agent": "ACP", "tool-server": "MCP"}[agent.role]
 
 
-def _latest_messages(sim: Simulation) -> Words:
+def _latest_messages(sim: InteropRun) -> Words:
     lines: list[tuple[str, Tone]] = []
     for _, event in sim.trace.ring.newest():
         if event[KIND] in FATES and event[SOURCE] != NOBODY:
@@ -89,7 +89,7 @@ def _latest_messages(sim: Simulation) -> Words:
     return Words("Latest messages", tuple(lines) or (("none yet", "dim"),))
 
 
-def _describe(sim: Simulation, event: Event) -> tuple[str, Tone]:
+def _describe(sim: InteropRun, event: Event) -> tuple[str, Tone]:
     summary, fate = summarize(event[MESSAGE]), FATES[event[KIND]]
     route = f"{sim.names[event[SOURCE]]} → {sim.names[event[TARGET]]}"
     text = f"{event[TIME] / SECOND:8.3f}s  {route:<18} {summary.description}"
@@ -98,7 +98,7 @@ def _describe(sim: Simulation, event: Event) -> tuple[str, Tone]:
     return text, "warn" if summary.failed else "plain"
 
 
-def message_detail(sim: Simulation, number: int) -> Words | None:
+def message_detail(sim: InteropRun, number: int) -> Words | None:
     """Return the outcome of the message `number`, its description and its JSON."""
     details = message_lines(sim, number)
     event = next((event for event in sim.trace.ring if event[NUMBER] == number), None) or sim.calendar.find(number)
@@ -114,7 +114,7 @@ def message_detail(sim: Simulation, number: int) -> Words | None:
     return Words(details.title, (outcome, *content, *causes))
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: InteropRun, agent: Agent) -> AgentRow:
     """Return the row of `agent`: its state, its protocols and its skills."""
     state, category, tone = _state(agent)
     skills = ",".join(agent.skills) if isinstance(agent, RemoteAgent | Adapter) else ""
@@ -142,7 +142,7 @@ def _state(agent: Agent) -> tuple[str, str, Tone]:
     return (plural(count, noun), noun_for(count, noun), "good") if count else ("idle", "", "dim")
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: InteropRun) -> Iterator[Headline]:
     """Yield the status lines for repeated executions, for tasks that cannot be delegated, and for the usual state."""
     value = sim.meters.value
     tools = f"{plural(value('called'), 'tool call')}, {plural(value('executions'), 'execution')}"

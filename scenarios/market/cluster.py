@@ -3,28 +3,28 @@
 from __future__ import annotations
 
 from engine.declarations.decorators import one_of
-from engine.simulation import Simulation
 from scenarios.market.maker import Maker
 from scenarios.market.messages import HOST
+from scenarios.market.run import MarketRun
 from scenarios.market.solvers import Aggregator, Solver
 from scenarios.market.trader import Trader
 
 
-def maker_of(sim: Simulation) -> Maker:
+def maker_of(sim: MarketRun) -> Maker:
     """Return the market maker of a run in one of the trading modes."""
     return one_of(Maker, sim, HOST)
 
 
-def aggregator_of(sim: Simulation) -> Aggregator:
+def aggregator_of(sim: MarketRun) -> Aggregator:
     """Return the aggregator of a run in `solvers` mode."""
     return one_of(Aggregator, sim, HOST)
 
 
-def traders_of(sim: Simulation) -> list[Trader]:
+def traders_of(sim: MarketRun) -> list[Trader]:
     """Return all traders, including those that are down or have left."""
     return [agent for agent in sim.agents if isinstance(agent, Trader)]
 
 
-def solvers_of(sim: Simulation) -> list[Solver]:
+def solvers_of(sim: MarketRun) -> list[Solver]:
     """Return all solvers, including those that are down or have left."""
     return [agent for agent in sim.agents if isinstance(agent, Solver)]

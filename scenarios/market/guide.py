@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import LINE_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.market.run import MarketRun
 from scenarios.market.stories import MakerCrash, has_busy_book
 
 LEAD_IN_TIMEOUT_S = 60
@@ -36,7 +36,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: MarketRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     buyers, sellers = names_of(sim, "buyer"), names_of(sim, "seller")
     if not (buyers and sellers and names_of(sim, "maker")):

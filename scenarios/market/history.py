@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.simulation import Simulation
 from scenarios.market import notes
 from scenarios.market.cluster import aggregator_of, solvers_of
+from scenarios.market.run import MarketRun
 
 MAX_TRADES = 60
 MAX_QUESTIONS = 30
@@ -35,19 +35,19 @@ class PastQuestion(NamedTuple):
     marks: list[bytes]
 
 
-def record_trade(sim: Simulation, period: int, traded: notes.Traded) -> None:
+def record_trade(sim: MarketRun, period: int, traded: notes.Traded) -> None:
     """Add a trade that has just happened."""
     parties, limits = (traded.buyer, traded.seller), (traded.bid.price, traded.ask.price)
     row = (sim.now, period, *parties, traded.price, traded.quantity, *limits)
     _add_row(sim, "trades", traded.trade, row, MAX_TRADES)
 
 
-def recent_trades(sim: Simulation) -> list[PastTrade]:
+def recent_trades(sim: MarketRun) -> list[PastTrade]:
     """Return the latest trades, oldest first."""
     return [PastTrade(number, *row) for number, row in sim.meters.tables.get("trades", {}).items()]
 
 
-def answer_marks(sim: Simulation) -> list[bytes]:
+def answer_marks(sim: MarketRun) -> list[bytes]:
     """Return how the solvers have answered the latest question: a row before the exchange, and one after each round."""
     question = aggregator_of(sim).questions.records[0]
     solvers = solvers_of(sim)
@@ -59,12 +59,12 @@ def answer_marks(sim: Simulation) -> list[bytes]:
     return [bytes(row) for row in rows]
 
 
-def record_question(sim: Simulation, decided: notes.Decided, marks: list[bytes]) -> None:
+def record_question(sim: MarketRun, decided: notes.Decided, marks: list[bytes]) -> None:
     """Add a question that has just been decided."""
     _add_row(sim, "questions", decided.question, (decided.is_correct, *b"".join(marks)), MAX_QUESTIONS)
 
 
-def recent_questions(sim: Simulation) -> list[PastQuestion]:
+def recent_questions(sim: MarketRun) -> list[PastQuestion]:
     """Return the latest decided questions, oldest first."""
     questions = []
     for number, (is_correct, *marks) in sim.meters.tables.get("questions", {}).items():
@@ -74,7 +74,7 @@ def recent_questions(sim: Simulation) -> list[PastQuestion]:
     return questions
 
 
-def _add_row(sim: Simulation, name: str, key: int, row: tuple[int, ...], limit: int) -> None:
+def _add_row(sim: MarketRun, name: str, key: int, row: tuple[int, ...], limit: int) -> None:
     table = sim.meters.tables.setdefault(name, {})
     table[key] = row
     if len(table) > limit:

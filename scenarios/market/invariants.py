@@ -11,7 +11,6 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.common.topics import lagging_subscriber
 from scenarios.market import messages as m
 from scenarios.market import notes
@@ -19,11 +18,12 @@ from scenarios.market.book import Account
 from scenarios.market.cluster import aggregator_of, maker_of
 from scenarios.market.maker import IDLE_GAPS, Maker
 from scenarios.market.params import MarketParams
+from scenarios.market.run import MarketRun
 from scenarios.market.solvers import Aggregator, Solver
 from scenarios.market.trader import Trader
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: MarketRun) -> Work:
     """Count the trades, or the verdicts. Near the equilibrium, trading stops until the next period."""
     params, count = sim.params, sim.meters.value
     if not params.is_trading:
@@ -43,20 +43,20 @@ class MarketInvariants(Scenario):
     params: MarketParams
 
     @safety(notes.Traded)
-    def money_conserved(self, sim: Simulation, noted: Noted[notes.Traded], memory: dict[Any, Any]) -> str:
+    def money_conserved(self, sim: MarketRun, noted: Noted[notes.Traded], memory: dict[Any, Any]) -> str:
         """Trades move money between accounts, and neither create nor destroy any."""
         total = sum([account.cash for account in maker_of(sim).period.accounts.values()])
         return f"the cash in all accounts has changed by {total:+,}" if total else ""
 
     @safety(notes.Traded)
-    def goods_conserved(self, sim: Simulation, noted: Noted[notes.Traded], memory: dict[Any, Any]) -> str:
+    def goods_conserved(self, sim: MarketRun, noted: Noted[notes.Traded], memory: dict[Any, Any]) -> str:
         """Every unit that is bought is also sold."""
         total = sum([account.goods for account in maker_of(sim).period.accounts.values()])
         return f"the goods in all accounts have changed by {total:+,}" if total else ""
 
     @safety(notes.Placed, notes.Called)
     def book_not_crossed(
-        self, sim: Simulation, noted: Noted[notes.Placed | notes.Called], memory: dict[Any, Any]
+        self, sim: MarketRun, noted: Noted[notes.Placed | notes.Called], memory: dict[Any, Any]
     ) -> str:
         """After each order, or after each call in call mode, the best bid is below the best ask."""
         if self.params.mode == "call" and noted.kind == "placed":
@@ -68,7 +68,7 @@ class MarketInvariants(Scenario):
         return f"a bid at {bid.price} and an ask at {ask.price} are both left in the book"
 
     @safety(notes.Traded)
-    def price_time_priority(self, sim: Simulation, noted: Noted[notes.Traded], memory: dict[Any, Any]) -> str:
+    def price_time_priority(self, sim: MarketRun, noted: Noted[notes.Traded], memory: dict[Any, Any]) -> str:
         """An order trades within its limit, and only after all better orders and all earlier ones at its price."""
         traded = noted.data
         if not traded.ask.price <= traded.price <= traded.bid.price:
@@ -85,7 +85,7 @@ class MarketInvariants(Scenario):
 
     @safety(notes.Instructed, notes.Traded)
     def no_double_fill(
-        self, sim: Simulation, noted: Noted[notes.Instructed | notes.Traded], memory: dict[Any, Any]
+        self, sim: MarketRun, noted: Noted[notes.Instructed | notes.Traded], memory: dict[Any, Any]
     ) -> str:
         """An honest trader trades at most one unit per period, unless commands give it orders."""
         if isinstance(noted.data, notes.Instructed):
@@ -98,7 +98,7 @@ class MarketInvariants(Scenario):
         return ""
 
     @safety(notes.Settled)
-    def accounts_agree(self, sim: Simulation, noted: Noted[notes.Settled], memory: dict[Any, Any]) -> str:
+    def accounts_agree(self, sim: MarketRun, noted: Noted[notes.Settled], memory: dict[Any, Any]) -> str:
         """A trader's own account equals the market maker's, once it has received all its trades."""
         trader, period = one_of(Trader, sim, noted.agent), maker_of(sim).period
         own, booked = trader.account, period.accounts.get(trader.id, Account())
@@ -111,7 +111,7 @@ class MarketInvariants(Scenario):
 
     @safety(notes.Opened, notes.Traded, notes.Closed)
     def trades_booked_once(
-        self, sim: Simulation, noted: Noted[notes.Opened | notes.Traded | notes.Closed], memory: dict[Any, Any]
+        self, sim: MarketRun, noted: Noted[notes.Opened | notes.Traded | notes.Closed], memory: dict[Any, Any]
     ) -> str:
         """Each trade is published once, and booked once by the market maker and by each trader that has received it."""
         note, maker = noted.data, maker_of(sim)
@@ -132,7 +132,7 @@ class MarketInvariants(Scenario):
 
     @safety(notes.Opened, notes.Closed, notes.Decided)
     def each_round_once(
-        self, sim: Simulation, noted: Noted[notes.Opened | notes.Closed | notes.Decided], memory: dict[Any, Any]
+        self, sim: MarketRun, noted: Noted[notes.Opened | notes.Closed | notes.Decided], memory: dict[Any, Any]
     ) -> str:
         """Each period opens and closes once, and each question is decided once, in order."""
         note = noted.data
@@ -141,7 +141,7 @@ class MarketInvariants(Scenario):
         return "" if number == due else f"{subject} {number} is {noted.kind} instead of {subject} {due}"
 
     @safety(notes.Placed)
-    def orders_in_sequence(self, sim: Simulation, noted: Noted[notes.Placed], memory: dict[Any, Any]) -> str:
+    def orders_in_sequence(self, sim: MarketRun, noted: Noted[notes.Placed], memory: dict[Any, Any]) -> str:
         """The market maker places an order at most once, and never after a later one on its trader's same side."""
         order = noted.data
         if order.sequence is None:
@@ -153,7 +153,7 @@ class MarketInvariants(Scenario):
         return f"order {order.sequence} of {sim.names[order.trader]} is placed after its order {latest}"
 
     @safety(notes.Decided)
-    def majority_verdict(self, sim: Simulation, noted: Noted[notes.Decided], memory: dict[Any, Any]) -> str:
+    def majority_verdict(self, sim: MarketRun, noted: Noted[notes.Decided], memory: dict[Any, Any]) -> str:
         """A verdict follows the majority of the final answers that the solvers gave to that question."""
         aggregator = aggregator_of(sim)
         question, verdict = aggregator.questions.records
@@ -168,7 +168,7 @@ class MarketInvariants(Scenario):
         return f"only {votes} of {len(aggregator.answers)} answers support the verdict on question {question.number}"
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: MarketRun, agent: Agent) -> Iterator[str]:
         """A crash loses no resting order, account, published record, order number or solver's answer."""
         match agent:
             case Maker(period=period):
@@ -184,7 +184,7 @@ class MarketInvariants(Scenario):
                 yield f"its {len(agent.answers)} answers to question {agent.question.number}"
 
     @liveness(work=measure_work)
-    def run_completes(self, sim: Simulation) -> str:
+    def run_completes(self, sim: MarketRun) -> str:
         """Every period eventually closes, or every question is eventually decided."""
         if self.is_endless:
             return ""
@@ -197,12 +197,12 @@ class MarketInvariants(Scenario):
         return f"period {maker.period.number} has {maker.period.quotes:,} of {self.params.quotes:,} orders"
 
     @liveness
-    def subscribers_catch_up(self, sim: Simulation) -> str:
+    def subscribers_catch_up(self, sim: MarketRun) -> str:
         """Every running trader eventually receives all trades, and every running solver the verdict."""
         return lagging_subscriber(sim, maker_of(sim).trades if self.params.is_trading else aggregator_of(sim).questions)
 
 
-def _wrong_own_account(sim: Simulation, accounts: dict[int, list[tuple[int, Account]]]) -> str:
+def _wrong_own_account(sim: MarketRun, accounts: dict[int, list[tuple[int, Account]]]) -> str:
     """Describe a running trader whose account does not match the records that it has received.
 
     `accounts` has each trader's correct accounts, with the number of records after which each applies.

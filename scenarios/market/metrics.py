@@ -10,27 +10,27 @@ from engine.declarations.decorators import counter, hears, metric
 from engine.declarations.scenario import Scenario
 from engine.declarations.theory import Theory, broken_premise, first_broken
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.common.jury import majority_accuracy
 from scenarios.market import history, notes
 from scenarios.market.cluster import maker_of, traders_of
 from scenarios.market.messages import Trade
 from scenarios.market.params import MarketParams
+from scenarios.market.run import MarketRun
 from scenarios.market.theory import Schedules, expected_efficiency, schedules, surplus_of
 from scenarios.market.trader import Trader
 
 SOLVER_METRICS = ("correct_share", "first_accuracy", "final_accuracy", "decided")
 
 
-def _membership(sim: Simulation) -> object:
+def _membership(sim: MarketRun) -> object:
     """Return a cache key that changes whenever the set of traders in the market may have changed."""
     period, left = maker_of(sim).period, sim.lifecycle.left
     return sim.restores, len(sim.agents), (len(left), period.number, len(period.accounts)) if left else None
 
 
 @memoize(_membership)
-def schedules_of(sim: Simulation) -> Schedules:
+def schedules_of(sim: MarketRun) -> Schedules:
     """Return the demand and the supply of the latest period.
 
     A trader that is down counts, so its absence costs efficiency. One that has left counts only if it has traded.
@@ -41,7 +41,7 @@ def schedules_of(sim: Simulation) -> Schedules:
     return schedules(values, [trader.limit for trader in traders if trader.side == "ask"])
 
 
-def period_surplus(sim: Simulation) -> tuple[int, int]:
+def period_surplus(sim: MarketRun) -> tuple[int, int]:
     """Return the surplus of the latest period so far, and the largest that is possible."""
     surplus = 0
     for agent, account in maker_of(sim).period.accounts.items():
@@ -52,7 +52,7 @@ def period_surplus(sim: Simulation) -> tuple[int, int]:
     return surplus, equilibrium.surplus if equilibrium else 0
 
 
-def _ratio(sim: Simulation, part: str, whole: str) -> float | None:
+def _ratio(sim: MarketRun, part: str, whole: str) -> float | None:
     return sim.meters.value(part) / total if (total := sim.meters.value(whole)) else None
 
 
@@ -64,11 +64,11 @@ class MarketMetrics(Scenario):
     # Trading
 
     @hears(notes.Placed)
-    def count_order(self, sim: Simulation, noted: Noted[notes.Placed]) -> None:
+    def count_order(self, sim: MarketRun, noted: Noted[notes.Placed]) -> None:
         sim.meters.count("orders")
 
     @hears(notes.Traded)
-    def observe_trade(self, sim: Simulation, noted: Noted[notes.Traded]) -> None:
+    def observe_trade(self, sim: MarketRun, noted: Noted[notes.Traded]) -> None:
         traded = noted.data
         sim.meters.gauge("price", traded.price)
         sim.meters.count("units", traded.quantity)
@@ -76,7 +76,7 @@ class MarketMetrics(Scenario):
         history.record_trade(sim, maker_of(sim).period.number, traded)
 
     @hears(notes.Closed)
-    def observe_close(self, sim: Simulation, noted: Noted[notes.Closed]) -> None:
+    def observe_close(self, sim: MarketRun, noted: Noted[notes.Closed]) -> None:
         surplus, possible = period_surplus(sim)
         sim.meters.count("surplus", surplus)
         sim.meters.count("possible surplus", possible)
@@ -90,18 +90,18 @@ class MarketMetrics(Scenario):
     trades = counter(notes.Traded, "trades in all periods", counts_operations=True)
 
     @metric(theory="the competitive equilibrium")
-    def price(self, sim: Simulation) -> int | None:
+    def price(self, sim: MarketRun) -> int | None:
         """Price of the latest trade."""
         return int(sim.meters.gauges["price"]) if "price" in sim.meters.gauges else None
 
     @metric()
-    def spread(self, sim: Simulation) -> int | None:
+    def spread(self, sim: MarketRun) -> int | None:
         """Best ask minus best bid; none while a side is empty or crossing orders wait for a call."""
         spread = maker_of(sim).period.book.spread if self.params.is_trading else None
         return spread if spread is not None and spread > 0 else None
 
     @metric(is_share=True, theory="Gode and Sunder's model, with book=best", cumulative=True)
-    def efficiency(self, sim: Simulation) -> float | None:
+    def efficiency(self, sim: MarketRun) -> float | None:
         """Surplus as a share of the maximum, over all closed periods; during the first period, the share so far."""
         if not self.params.is_trading or sim.meters.value("possible surplus"):
             return _ratio(sim, "surplus", "possible surplus")
@@ -109,12 +109,12 @@ class MarketMetrics(Scenario):
         return surplus / possible if possible else None
 
     @metric(theory="the competitive equilibrium", cumulative=True)
-    def mean_price(self, sim: Simulation) -> float | None:
+    def mean_price(self, sim: MarketRun) -> float | None:
         """Mean price of all units traded."""
         return _ratio(sim, "turnover", "units")
 
     @metric(is_share=True)
-    def price_error(self, sim: Simulation) -> float | None:
+    def price_error(self, sim: MarketRun) -> float | None:
         """Root mean square distance of the last closed period's prices from the equilibrium, relative to it."""
         return sim.meters.gauges.get("price error")
 
@@ -123,7 +123,7 @@ class MarketMetrics(Scenario):
     # Solvers
 
     @hears(notes.Decided)
-    def observe_verdict(self, sim: Simulation, noted: Noted[notes.Decided]) -> None:
+    def observe_verdict(self, sim: MarketRun, noted: Noted[notes.Decided]) -> None:
         marks = history.answer_marks(sim)
         history.record_question(sim, noted.data, marks)
         sim.meters.count("correct verdicts", int(noted.data.is_correct))
@@ -132,17 +132,17 @@ class MarketMetrics(Scenario):
             sim.meters.count(f"correct {stage} answers", row.count(history.CORRECT))
 
     @metric(is_share=True, theory="Condorcet's jury theorem", cumulative=True)
-    def correct_share(self, sim: Simulation) -> float | None:
+    def correct_share(self, sim: MarketRun) -> float | None:
         """Share of the questions whose verdict is correct."""
         return _ratio(sim, "correct verdicts", "decided")
 
     @metric(is_share=True, theory="the accuracy parameter", cumulative=True)
-    def first_accuracy(self, sim: Simulation) -> float | None:
+    def first_accuracy(self, sim: MarketRun) -> float | None:
         """Share of the solvers' answers that are correct before the exchange."""
         return _ratio(sim, "correct first answers", "first answers")
 
     @metric(is_share=True, cumulative=True)
-    def final_accuracy(self, sim: Simulation) -> float | None:
+    def final_accuracy(self, sim: MarketRun) -> float | None:
         """Share of the solvers' answers that are correct after the exchange."""
         return _ratio(sim, "correct final answers", "final answers")
 
@@ -150,7 +150,7 @@ class MarketMetrics(Scenario):
 
     # Theory
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    def theories(self, sim: MarketRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
         params = self.params
         disturbance = broken_premise(sim.disturbed) or ("messages are lost" if params.loss else "")
         if not params.is_trading:

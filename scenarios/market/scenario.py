@@ -15,7 +15,6 @@ from engine.base.viewdata.panes import AgentRow, Column, Headline, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
-from engine.simulation import Simulation
 from scenarios.market import maker, solver_views, solvers, stories, views
 from scenarios.market.cluster import aggregator_of, maker_of
 from scenarios.market.faults import MISBEHAVIOURS
@@ -24,6 +23,7 @@ from scenarios.market.messages import HOST, ORDER_TOPICS, Side
 from scenarios.market.metrics import SOLVER_METRICS, MarketMetrics
 from scenarios.market.params import MarketParams
 from scenarios.market.protocol import PROTOCOL
+from scenarios.market.run import MarketRun
 from scenarios.market.trader import Buyer, Seller, Trader
 from scenarios.market.tutorials import EXPERIMENTS
 
@@ -110,7 +110,7 @@ class Market(MarketMetrics, MarketInvariants):
 
     # Setup
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: MarketParams | None = None) -> None:
         super().__init__(params)
         self._limits = {"buyer": self.params.buyer_values(), "seller": self.params.seller_costs()}
         self.params = replace(self.params, buyers=len(self._limits["buyer"]), sellers=len(self._limits["seller"]))
@@ -147,7 +147,7 @@ class Market(MarketMetrics, MarketInvariants):
     def is_endless(self) -> bool:
         return not (self.params.periods if self.params.is_trading else self.params.questions)
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: MarketRun) -> str:
         """End the run when the last period or question is over, and all subscribers know it."""
         host = maker_of(sim) if self.params.is_trading else aggregator_of(sim)
         if not host.is_finished or self.subscribers_catch_up(sim):
@@ -159,7 +159,7 @@ class Market(MarketMetrics, MarketInvariants):
             "" if efficiency is None else f" with an efficiency of {format_percent(efficiency)}"
         )
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: MarketRun) -> ProposedPartition:
         """Cut off the first half of each role. These are the traders with the most to gain."""
         side: list[int] = []
         for role in self._mode_roles[1:]:
@@ -171,23 +171,23 @@ class Market(MarketMetrics, MarketInvariants):
     # Commands
 
     @command("bid b-01 10 101", **ORDER_ARGS)
-    def bid(self, sim: Simulation, trader: int, quantity: int, price: int) -> None:
+    def bid(self, sim: MarketRun, trader: int, quantity: int, price: int) -> None:
         """Place an order to buy, which replaces the trader's bid; it stops quoting for the rest of the period."""
         self._place(sim, trader, "bid", quantity, price)
 
     @command("ask s-01 5 101", **ORDER_ARGS)
-    def ask(self, sim: Simulation, trader: int, quantity: int, price: int) -> None:
+    def ask(self, sim: MarketRun, trader: int, quantity: int, price: int) -> None:
         """Place an order to sell, which replaces the trader's ask; it stops quoting for the rest of the period."""
         self._place(sim, trader, "ask", quantity, price)
 
     @command("withdraw s-01", trader=arg("agent", "the trader"))
-    def withdraw(self, sim: Simulation, trader: int) -> None:
+    def withdraw(self, sim: MarketRun, trader: int) -> None:
         """Cancel a trader's orders."""
         agent = self._running_trader(sim, trader)
         for side in ORDER_TOPICS:
             agent.cancel(side)
 
-    def _place(self, sim: Simulation, trader: int, side: Side, quantity: int, price: int) -> None:
+    def _place(self, sim: MarketRun, trader: int, side: Side, quantity: int, price: int) -> None:
         agent = self._running_trader(sim, trader)
         if not 1 <= quantity <= MAX_QUANTITY:
             raise CommandError(f"the quantity must be 1 to {MAX_QUANTITY:,}, not {quantity:,}")
@@ -195,7 +195,7 @@ class Market(MarketMetrics, MarketInvariants):
             raise CommandError(f"the price must be 1 to {self.params.max_price:,} (max_price), not {price:,}")
         agent.place(side, price, quantity)
 
-    def _running_trader(self, sim: Simulation, agent: int) -> Trader:
+    def _running_trader(self, sim: MarketRun, agent: int) -> Trader:
         if not self.params.is_trading:
             raise CommandError("there are no traders with mode=solvers; use mode=double-auction or mode=call")
         trader = one_of(Trader, sim, agent)
@@ -207,19 +207,19 @@ class Market(MarketMetrics, MarketInvariants):
 
     # Views
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: MarketRun) -> StageView:
         return views.main_view(sim) if self.params.is_trading else solver_views.main_view(sim)
 
-    def detail(self, sim: Simulation, key: str) -> Words | None:
+    def detail(self, sim: MarketRun, key: str) -> Words | None:
         return views.detail(sim, key) if self.params.is_trading else solver_views.detail(sim, key)
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: MarketRun, agent: Agent) -> AgentRow:
         return views.agent_row(sim, agent) if self.params.is_trading else solver_views.agent_row(sim, agent)
 
-    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+    def headlines(self, sim: MarketRun) -> Iterable[Headline]:
         return views.headlines(sim) if self.params.is_trading else solver_views.headlines(sim)
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: MarketRun) -> tuple[MetricView, ...]:
         """Leave out the trading metrics in `solvers` mode, where they would push its own out of the pane."""
         rows = super().metric_views(sim)
         return rows if self.params.is_trading else tuple([row for row in rows if row.name in SOLVER_METRICS])

@@ -8,12 +8,12 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MatrixCell, Poll, Polls, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from scenarios.market import history
 from scenarios.market.cluster import aggregator_of, solvers_of
 from scenarios.market.messages import HOST
+from scenarios.market.run import MarketRun
 from scenarios.market.solvers import Solver
 from scenarios.market.views import OUTAGE_RANK, PROGRESS_RANK
 
@@ -22,7 +22,7 @@ MAX_ROWS = 60
 MAX_LANES = 12  # agents in the sequence diagram
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: MarketRun) -> StageView:
     """Return the main view: the answers to the latest questions in each round, and the sequence diagram."""
     solvers = tuple([solver.name for solver in solvers_of(sim)])
     polls = [
@@ -34,7 +34,7 @@ def main_view(sim: Simulation) -> StageView:
     return StageView("Solvers", (answers, spacetime(sim, sim.present()[:MAX_LANES])))
 
 
-def _questions(sim: Simulation) -> list[tuple[int, list[bytes], str, Tone]]:
+def _questions(sim: MarketRun) -> list[tuple[int, list[bytes], str, Tone]]:
     """Return the number, the answer marks, the outcome and its tone for each recent question, oldest first."""
     questions: list[tuple[int, list[bytes], str, Tone]] = [
         (number, marks, "correct verdict" if is_correct else "wrong verdict", "good" if is_correct else "bad")
@@ -56,7 +56,7 @@ def _round_name(index: int) -> str:
     return f"round {index}" if index else "alone"
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: MarketRun, key: str) -> Words | None:
     """Return the details of the selected question."""
     for number, marks, outcome, tone in _questions(sim):
         if key == f"question {number}":
@@ -71,7 +71,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return None
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: MarketRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     if not isinstance(agent, Solver):
         state = "collecting" if aggregator_of(sim).open_question else "decided"
@@ -86,7 +86,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state)
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: MarketRun) -> Iterator[Headline]:
     """Yield the status line: the score so far, or why there are no verdicts."""
     if not (sim.lifecycle.is_up(HOST) or aggregator_of(sim).is_finished):
         yield Headline(("The aggregator is not running",), "warn", OUTAGE_RANK)

@@ -6,7 +6,6 @@ from engine.base.duration import format_moment, format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Stop, Story, Trigger, screen_time, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_fault
 from scenarios.market import notes
@@ -14,12 +13,13 @@ from scenarios.market.book import RestingOrder
 from scenarios.market.cluster import maker_of, traders_of
 from scenarios.market.messages import HOST
 from scenarios.market.metrics import schedules_of
+from scenarios.market.run import MarketRun
 
 OUTAGE_SHOWN_S = 2  # on the screen
 BUSY_BOOK_ORDERS = 2  # on each side
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: MarketRun, trigger: Trigger) -> Story | None:
     """Return the story of the market maker's crash in an open period, or of its restart, if it is the only fault."""
     if not (sim.params.is_trading and sim.params.rate):
         return None
@@ -29,7 +29,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return MakerRestart(sim, trigger.previous) if is_repaired and isinstance(trigger.previous, MakerCrash) else None
 
 
-def has_busy_book(sim: Simulation) -> bool:
+def has_busy_book(sim: MarketRun) -> bool:
     """Return whether the period is young, has had a trade, and has an order beyond the equilibrium price."""
     period, (_, _, equilibrium) = maker_of(sim).period, schedules_of(sim)
     bids, asks = period.book.bids.orders, period.book.asks.orders
@@ -39,25 +39,25 @@ def has_busy_book(sim: Simulation) -> bool:
     return is_young and not bids[0].price < equilibrium.price < asks[0].price
 
 
-def _orders(sim: Simulation) -> list[RestingOrder]:
+def _orders(sim: MarketRun) -> list[RestingOrder]:
     book = maker_of(sim).period.book
     return [*book.bids.orders, *book.asks.orders]
 
 
-def _orders_sent(sim: Simulation) -> int:
+def _orders_sent(sim: MarketRun) -> int:
     return sum([trader.sequence for trader in traders_of(sim)])
 
 
 class MakerCrash(Story):
     """Follows the `orders` that were in the book at the crash."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: MarketRun) -> None:
         super().__init__(sim)
         self.orders = _orders(sim)
         self.accounts = dict(maker_of(sim).period.accounts)
         self.sent = _orders_sent(sim)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: MarketRun) -> Stop:
         orders = plural(len(self.orders), "order")
         return Stop(
             f"The market maker crashed with {orders} (*) in its book. The book and the traders' accounts are in its "
@@ -66,7 +66,7 @@ class MakerCrash(Story):
         )
 
     @stage("Wait for new orders", "No trader sent an order")
-    def halt(self, sim: Simulation) -> Stop | None:
+    def halt(self, sim: MarketRun) -> Stop | None:
         sent, waited = _orders_sent(sim) - self.sent, sim.now + 1 - self.start
         if not sent or waited < screen_time(sim, OUTAGE_SHOWN_S):
             return None
@@ -84,11 +84,11 @@ class MakerRestart(Story):
 
     hears = (notes.Traded, notes.Closed)
 
-    def __init__(self, sim: Simulation, crash: MakerCrash) -> None:
+    def __init__(self, sim: MarketRun, crash: MakerCrash) -> None:
         super().__init__(sim)
         self.orders, self.accounts, self.outage = crash.orders, crash.accounts, sim.now - crash.start
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: MarketRun) -> Stop:
         if _orders(sim) != self.orders or maker_of(sim).period.accounts != self.accounts:
             return Stop("maker restarted, but its book or accounts have changed.", tone="bad", is_ending=True)
         orders = plural(len(self.orders), "order")
@@ -99,7 +99,7 @@ class MakerRestart(Story):
         )
 
     @stage("Wait for a trade", "Nothing was traded")
-    def trade(self, sim: Simulation) -> Stop | None:
+    def trade(self, sim: MarketRun) -> Stop | None:
         noted = self.first(notes.Traded)
         if noted is None:
             closed = self.first(notes.Closed)
@@ -122,7 +122,7 @@ class MakerRestart(Story):
         )
 
     @stage("Check the accounts", "The accounts were not checked")
-    def verdict(self, sim: Simulation) -> Stop:
+    def verdict(self, sim: MarketRun) -> Stop:
         accounts, outage = maker_of(sim).period.accounts.values(), format_span(self.outage)
         paid, received = (sum([max(0, sign * account.cash) for account in accounts]) for sign in (-1, 1))
         bought, sold = (sum([max(0, sign * account.goods) for account in accounts]) for sign in (1, -1))
@@ -135,7 +135,7 @@ class MakerRestart(Story):
         )
 
 
-def stored_orders(sim: Simulation) -> list[RestingOrder]:
+def stored_orders(sim: MarketRun) -> list[RestingOrder]:
     """Return the orders that the present story follows."""
     stories = sim.fault_log.stories
     story = stories.latest if isinstance(stories.latest, MakerCrash) else stories.current

@@ -11,7 +11,6 @@ from engine.base.viewdata.main_view import BookOrder, Curve, OrderBook, Plot, St
 from engine.base.viewdata.main_view.marked_items import MarkedOrder
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.market import history, stories
@@ -19,6 +18,7 @@ from scenarios.market.book import BookSide, RestingOrder
 from scenarios.market.cluster import maker_of
 from scenarios.market.messages import HOST, Trade
 from scenarios.market.metrics import period_surplus, schedules_of
+from scenarios.market.run import MarketRun
 from scenarios.market.theory import Equilibrium
 from scenarios.market.trader import Trader
 
@@ -29,7 +29,7 @@ OUTAGE_RANK = 45
 PLOT_STEP_TRADES = 10  # the price plot's axis moves in steps of this many trades, so that its ticks rarely move
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: MarketRun) -> StageView:
     """Return the main view: the book, the tape and the schedules, and below them the recent prices."""
     maker = maker_of(sim)
     demand, supply, equilibrium = schedules_of(sim)
@@ -51,7 +51,7 @@ def main_view(sim: Simulation) -> StageView:
     return StageView(title, (book, _price_plot(sim, trades, equilibrium)), height=MAIN_VIEW_HEIGHT)
 
 
-def _book_orders(sim: Simulation, side: BookSide, marked: set[int]) -> tuple[BookOrder, ...]:
+def _book_orders(sim: MarketRun, side: BookSide, marked: set[int]) -> tuple[BookOrder, ...]:
     return tuple(
         (MarkedOrder if order.number in marked else BookOrder)(
             f"order {order.number}", sim.names[order.trader], order.trader, order.price, order.quantity
@@ -60,14 +60,14 @@ def _book_orders(sim: Simulation, side: BookSide, marked: set[int]) -> tuple[Boo
     )
 
 
-def _tape_trade(sim: Simulation, trade: history.PastTrade, period: int) -> TapeTrade:
+def _tape_trade(sim: MarketRun, trade: history.PastTrade, period: int) -> TapeTrade:
     buyer, seller = sim.names[trade.buyer], sim.names[trade.seller]
     key = f"trade {trade.number}"
     is_old, limits = trade.period < period, (trade.bid, trade.ask)
     return TapeTrade(key, trade.time, trade.price, trade.quantity, buyer, seller, is_old, limits)
 
 
-def _price_plot(sim: Simulation, trades: list[history.PastTrade], equilibrium: Equilibrium | None) -> Plot:
+def _price_plot(sim: MarketRun, trades: list[history.PastTrade], equilibrium: Equilibrium | None) -> Plot:
     numbers = tuple([float(trade.number) for trade in trades])
     last = trades[-1].number if trades else 0
     right = float((last // PLOT_STEP_TRADES + 1) * PLOT_STEP_TRADES)
@@ -80,7 +80,7 @@ def _price_plot(sim: Simulation, trades: list[history.PastTrade], equilibrium: E
     return Plot("Prices", "trade", "", tuple(curves), (left, right), (min(prices), max(prices)) if prices else None)
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: MarketRun, key: str) -> Words | None:
     """Return the details of the selected order or trade."""
     book = maker_of(sim).period.book
     for side in (book.bids, book.asks):
@@ -91,7 +91,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return None if trade is None else _trade_details(sim, trade)
 
 
-def _order_details(sim: Simulation, order: RestingOrder, place: int) -> Words:
+def _order_details(sim: MarketRun, order: RestingOrder, place: int) -> Words:
     verb = "buy" if order.side == "bid" else "sell"
     lines: tuple[tuple[str, Tone], ...] = (
         (f"{sim.names[order.trader]} wants to {verb} {order.quantity:,} at {order.price}", "plain"),
@@ -101,7 +101,7 @@ def _order_details(sim: Simulation, order: RestingOrder, place: int) -> Words:
     return Words(f"order {order.number}", lines)
 
 
-def _trade_details(sim: Simulation, trade: history.PastTrade) -> Words:
+def _trade_details(sim: MarketRun, trade: history.PastTrade) -> Words:
     buyer, seller = sim.names[trade.buyer], sim.names[trade.seller]
     lines: tuple[tuple[str, Tone], ...] = (
         (f"{buyer} bought {trade.quantity:,} from {seller} at {trade.price}", "plain"),
@@ -113,13 +113,13 @@ def _trade_details(sim: Simulation, trade: history.PastTrade) -> Words:
     return Words(f"trade {trade.number}", lines)
 
 
-def _private_limit(sim: Simulation, agent: int) -> str:
+def _private_limit(sim: MarketRun, agent: int) -> str:
     trader = sim.agents[agent]
     assert isinstance(trader, Trader)
     return f"{trader.name} has a {'value' if trader.side == 'bid' else 'cost'} of {trader.limit}"
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: MarketRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     period = maker_of(sim).period
     if not isinstance(agent, Trader):
@@ -137,7 +137,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, cells, tone="good" if goods else "plain", category=category)
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: MarketRun) -> Iterator[Headline]:
     """Yield the status line: the progress of the period, or why trading has stopped."""
     maker = maker_of(sim)
     period = maker.period

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.messaging.run import MessagingRun
 from scenarios.messaging.stories import LostAck
 
 GUIDE = Guide(
@@ -38,7 +38,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: MessagingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, endpoints = sim.params, names_of(sim, "endpoint")
     if len(endpoints) < 2 or params.delivery == "at-most-once" or not params.retries:  # each effect is about retries

@@ -15,7 +15,6 @@ from engine.protocols.sequences import Numbers
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.messaging import messages, notes, outstanding
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.delivery import MessagingAgent
@@ -23,6 +22,7 @@ from scenarios.messaging.endpoint import ORDERS, Endpoint
 from scenarios.messaging.id_bitmap import IdBitmap
 from scenarios.messaging.params import MessagingParams
 from scenarios.messaging.pipeline import Aggregator
+from scenarios.messaging.run import MessagingRun
 
 CHECKED_REQUESTS = 1_000  # the latest requests, whose responders are remembered
 TRANSLATED_ORDERS = frozenset(
@@ -30,12 +30,12 @@ TRANSLATED_ORDERS = frozenset(
 )
 
 
-def _open_arrivals(sim: Simulation) -> list[int]:
+def _open_arrivals(sim: MessagingRun) -> list[int]:
     """With at-most-once delivery, a message without an outcome may be lost, so it does not wait."""
     return [] if sim.params.delivery == "at-most-once" else outstanding.send_times(sim)
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: MessagingRun) -> Work:
     """Count the messages that were delivered, and those without an outcome.
 
     With at-most-once delivery, a lost message is not retried, so only new messages are work.
@@ -64,7 +64,7 @@ class MessagingInvariants(Scenario):
 
     @safety(notes.Delivered, notes.Duplicate)
     def nothing_twice(
-        self, sim: Simulation, noted: Noted[notes.Delivered | notes.Duplicate], memory: dict[Any, Any]
+        self, sim: MessagingRun, noted: Noted[notes.Delivered | notes.Duplicate], memory: dict[Any, Any]
     ) -> str:
         """no message is processed twice and no task's result is accepted twice, unless delivery is at least once"""
         if self.params.delivery == "at-least-once" or not getattr(noted.data, "acted", True):
@@ -77,7 +77,7 @@ class MessagingInvariants(Scenario):
 
     @safety(notes.Sent, notes.Delivered)
     def nothing_from_nowhere(
-        self, sim: Simulation, noted: Noted[notes.Sent | notes.Delivered], memory: dict[Any, Any]
+        self, sim: MessagingRun, noted: Noted[notes.Sent | notes.Delivered], memory: dict[Any, Any]
     ) -> str:
         """every delivered message was sent"""
         origin, number, part = noted.data.id
@@ -88,7 +88,7 @@ class MessagingInvariants(Scenario):
         return "" if number in sent else f"message {noted.data.id} was delivered but never sent"
 
     @safety(notes.Delivered)
-    def correct_results(self, sim: Simulation, noted: Noted[notes.Delivered], memory: dict[Any, Any]) -> str:
+    def correct_results(self, sim: MessagingRun, noted: Noted[notes.Delivered], memory: dict[Any, Any]) -> str:
         """an order arrives with all its lines translated, and a task is done only if its worker has run it"""
         message, receiver = noted.data.message, one_of(MessagingAgent, sim, noted.data.to)
         if message.to == messages.ANY_RECEIVER and message.id not in receiver.received:
@@ -100,7 +100,7 @@ class MessagingInvariants(Scenario):
 
     @safety(notes.Delivered, notes.Answered)
     def correct_responses(
-        self, sim: Simulation, noted: Noted[notes.Delivered | notes.Answered], memory: dict[Any, Any]
+        self, sim: MessagingRun, noted: Noted[notes.Delivered | notes.Answered], memory: dict[Any, Any]
     ) -> str:
         """a requester gets the response that its responder has stored, unless delivery is at least once"""
         if self.params.delivery == "at-least-once":
@@ -114,7 +114,7 @@ class MessagingInvariants(Scenario):
         return NOT_CHECKED
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: MessagingRun, agent: Agent) -> Iterator[str]:
         """a crash loses no unacked message, received id, stored response, queued task, subscription or order line"""
         assert isinstance(agent, MessagingAgent)
         yield f"its sequence number {agent.last_number}"
@@ -133,12 +133,12 @@ class MessagingInvariants(Scenario):
                 yield from [f"the order line {line.id}" for lines in agent.lines.values() for line in lines.values()]
 
     @liveness(work=measure_work)
-    def nothing_forgotten(self, sim: Simulation) -> str:
+    def nothing_forgotten(self, sim: MessagingRun) -> str:
         """every message is eventually delivered, expired or dead-lettered, unless delivery is at most once"""
         return outstanding.describe_forgotten(sim)
 
     @liveness
-    def requests_answered(self, sim: Simulation) -> str:
+    def requests_answered(self, sim: MessagingRun) -> str:
         """a request is retried until it is answered, expired or dead-lettered, unless delivery is at most once"""
         if self.params.delivery == "at-most-once":
             return ""
@@ -151,7 +151,7 @@ class MessagingInvariants(Scenario):
         return ""
 
 
-def _wrong_response(sim: Simulation, answered: notes.Answered, responders: Mapping[messages.Id, int]) -> str:
+def _wrong_response(sim: MessagingRun, answered: notes.Answered, responders: Mapping[messages.Id, int]) -> str:
     """Describe how a response differs from the one that its responder has stored, if it does."""
     if answered.id not in responders:
         return ""  # It came from the cache, or is too old to check.

@@ -26,7 +26,7 @@ from scenarios.messaging.params import MessagingParams
 from scenarios.messaging.traffic import MAX_EVENTS, Hop, Traffic, in_flight, to_passage
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.messaging.run import MessagingRun
 
 MAX_ROWS = 16
 MIN_ROWS = 5  # if there are that many messages
@@ -43,7 +43,7 @@ Candidate = tuple[int, Hop]
 """The time of a hop's first attempt in µs, and the hop."""
 
 
-def recent_traffic(sim: Simulation) -> Traffic:
+def recent_traffic(sim: MessagingRun) -> Traffic:
     """Return the transmissions that the main view may show."""
     since = _recent_since(sim) - _display_window(sim.params)
     if sim.events > MAX_EVENTS and (oldest := sim.trace.ring.at(sim.events - MAX_EVENTS)) is not None:
@@ -51,13 +51,13 @@ def recent_traffic(sim: Simulation) -> Traffic:
     return Traffic(sim, since)
 
 
-def _recent_since(sim: Simulation) -> int:
+def _recent_since(sim: MessagingRun) -> int:
     """Return the time in µs after which a message must have been active to get a row."""
-    params: MessagingParams = sim.params
+    params = sim.params
     return sim.now - round(RECENT_TIMEOUTS * params.timeout * SECOND)
 
 
-def journeys_view(sim: Simulation, traffic: Traffic) -> Journeys:
+def journeys_view(sim: MessagingRun, traffic: Traffic) -> Journeys:
     """Return the view of the messages in `traffic`."""
     window, since = _display_window(sim.params), traffic.since
     sample = _HopSample(sim, traffic, _recent_since(sim), visible_since=max(since, sim.now - window))
@@ -70,7 +70,7 @@ def journeys_view(sim: Simulation, traffic: Traffic) -> Journeys:
     )
 
 
-def _rows(sim: Simulation, hops: list[Hop], traffic: Traffic) -> tuple[Journey, ...]:
+def _rows(sim: MessagingRun, hops: list[Hop], traffic: Traffic) -> tuple[Journey, ...]:
     """Return the rows of `hops`. The message that a story follows comes first, and has its id in brackets."""
     story = stories.followed(sim)
     if story is None or story.hop is None or story.hop not in traffic.messages:
@@ -83,7 +83,7 @@ def _rows(sim: Simulation, hops: list[Hop], traffic: Traffic) -> tuple[Journey, 
 class _HopSample:
     """The hops that were active after `recent_since` (µs), grouped by how interesting they are."""
 
-    def __init__(self, sim: Simulation, traffic: Traffic, recent_since: int, visible_since: int) -> None:
+    def __init__(self, sim: MessagingRun, traffic: Traffic, recent_since: int, visible_since: int) -> None:
         self.notable: list[Candidate] = []  # sent by a command, dead-lettered or expired
         self.troubled: list[Candidate] = []
         self.normal: list[Candidate] = []
@@ -137,7 +137,7 @@ class _HopSample:
         return [hop for _, _, hop in ranked]
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: MessagingRun, key: str) -> Words | None:
     """List the transmissions of the row with this key. Return None if they are no longer in the trace."""
     traffic = Traffic(sim, 0)
     hop = next((hop for hop in traffic.messages if hop_key(sim, hop) == key), None)
@@ -175,7 +175,7 @@ def _display_window(params: MessagingParams) -> int:
     return round(timeouts * params.timeout * SECOND)
 
 
-def _outcome_totals(sim: Simulation) -> tuple[Share, ...]:
+def _outcome_totals(sim: MessagingRun) -> tuple[Share, ...]:
     """Return the totals for the summary bar: delivered, lost, expired and pending messages."""
     value = sim.meters.value
     delivery = sim.params.delivery
@@ -195,7 +195,7 @@ def _outcome_totals(sim: Simulation) -> tuple[Share, ...]:
     )
 
 
-def _delivered_label(sim: Simulation) -> str:
+def _delivered_label(sim: MessagingRun) -> str:
     """Return the label of the delivered messages. Duplicates are copies of those, so they have no share of the bar."""
     copies = sim.meters.value("duplicate")
     if sim.params.pattern == "queue":
@@ -204,7 +204,7 @@ def _delivered_label(sim: Simulation) -> str:
     return f"delivered ({duplicates})" if copies else "delivered"
 
 
-def _ids_in_progress(sim: Simulation) -> set[messages.Id]:
+def _ids_in_progress(sim: MessagingRun) -> set[messages.Id]:
     """Return the ids of the messages that are in flight, batched, queued or being processed."""
     ids = {event[MESSAGE].id for _, event in in_flight(sim) if isinstance(event[MESSAGE], messages.AppMessage)}
     for agent in sim.agents:
@@ -217,7 +217,7 @@ def _ids_in_progress(sim: Simulation) -> set[messages.Id]:
     return ids
 
 
-def _outages(sim: Simulation, since: int) -> tuple[Stay, ...]:
+def _outages(sim: MessagingRun, since: int) -> tuple[Stay, ...]:
     """Return the periods after `since` (µs) in which the network was partitioned or a broker was down."""
     partitions = [
         Stay(max(since, period.start), period.end, PARTITION_LABEL, "bad") for period in partition_periods(sim, since)

@@ -19,7 +19,7 @@ from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.traffic import Hop, Traffic, to_passage
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.messaging.run import MessagingRun
 
 ONGOING = -1  # the end of a period that has not ended
 
@@ -27,7 +27,7 @@ Outcome = tuple[str, str, Tone]
 """A label of two or three words, a short reason, and their tone."""
 
 
-def hop_row(sim: Simulation, hop: Hop, traffic: Traffic) -> Journey:
+def hop_row(sim: MessagingRun, hop: Hop, traffic: Traffic) -> Journey:
     """Return the row for one hop."""
     source, target, id = hop
     message = traffic.messages[hop]
@@ -53,7 +53,7 @@ def hop_row(sim: Simulation, hop: Hop, traffic: Traffic) -> Journey:
     )
 
 
-def _until_stop(sim: Simulation, stay: Stay, agent: int) -> Stay:
+def _until_stop(sim: MessagingRun, stay: Stay, agent: int) -> Stay:
     """Return `stay`. If `agent` has stopped, the period ends no later than that."""
     if sim.lifecycle.is_up(agent):
         return stay
@@ -61,7 +61,7 @@ def _until_stop(sim: Simulation, stay: Stay, agent: int) -> Stay:
     return replace(stay, end=stop if stay.end == ONGOING else min(stop, stay.end))
 
 
-def _contents(sim: Simulation, hop: Hop, traffic: Traffic) -> tuple[str, str]:
+def _contents(sim: MessagingRun, hop: Hop, traffic: Traffic) -> tuple[str, str]:
     """Return what matters about a hop's message and its response in this run, such as the correlation id or topic."""
     message = traffic.messages[hop]
     payloads = [event[MESSAGE] for _, event in traffic.hops[hop]]
@@ -79,14 +79,14 @@ def _contents(sim: Simulation, hop: Hop, traffic: Traffic) -> tuple[str, str]:
     return "", ""
 
 
-def hop_key(sim: Simulation, hop: Hop) -> str:
+def hop_key(sim: MessagingRun, hop: Hop) -> str:
     """Return the name by which a row is selected, such as "a-01's message 3, a-01 to b-1"."""
     source, target, (origin, number, part) = hop
     part_label = f", part {part}" if part else ""
     return f"{sim.names[origin]}'s message {number}{part_label}, {sim.names[source]} to {sim.names[target]}"
 
 
-def _unacked_period(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Traffic) -> Stay | None:
+def _unacked_period(sim: MessagingRun, hop: Hop, passages: list[Passage], traffic: Traffic) -> Stay | None:
     """Return the period in which the sender stored the message for retries, or None if delivery is at most once."""
     if sim.params.delivery == "at-most-once":
         return None
@@ -105,7 +105,7 @@ def _unacked_period(sim: Simulation, hop: Hop, passages: list[Passage], traffic:
 # Messages for a specific receiver
 
 
-def _hop_outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Traffic) -> Outcome:
+def _hop_outcome(sim: MessagingRun, hop: Hop, passages: list[Passage], traffic: Traffic) -> Outcome:
     source, target, id = hop
     attempts = [passage for passage in passages if passage.source == source]
     acks = [passage for passage in passages if passage.source == target]
@@ -155,7 +155,7 @@ def _duplicate_outcome(attempts: list[Passage], acks: list[Passage], deliveries:
 
 
 def _delivered_outcome(
-    sim: Simulation, message: messages.AppMessage, attempts: list[Passage], acks: list[Passage]
+    sim: MessagingRun, message: messages.AppMessage, attempts: list[Passage], acks: list[Passage]
 ) -> Outcome:
     if any(ack.fate == "arrived" for ack in acks):
         label = "answered" if isinstance(message, messages.Question) else "delivered"
@@ -171,7 +171,7 @@ def _delivered_outcome(
 
 
 def _task_periods(
-    sim: Simulation, hop: Hop, message: messages.AppMessage, passages: list[Passage], task_passages: list[Passage]
+    sim: MessagingRun, hop: Hop, message: messages.AppMessage, passages: list[Passage], task_passages: list[Passage]
 ) -> tuple[Stay, ...]:
     """Return the periods that a task spent in the queue and at each worker. It is empty for other messages."""
     producer, broker, _ = hop
@@ -192,7 +192,7 @@ def _task_periods(
     return tuple(stays)
 
 
-def _task_outcome(sim: Simulation, task: messages.AppMessage, stays: tuple[Stay, ...]) -> Outcome:
+def _task_outcome(sim: MessagingRun, task: messages.AppMessage, stays: tuple[Stay, ...]) -> Outcome:
     last = stays[-1]
     age = ((sim.now if last.end == ONGOING else last.end) - task.born) / SECOND
     if last.agent < 0:

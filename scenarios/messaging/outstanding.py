@@ -13,7 +13,7 @@ from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.pipeline import Aggregator
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.messaging.run import MessagingRun
 
 GRACE_US = 60 * SECOND  # added to the retry periods before a message counts as overdue
 PIPELINE_HOPS = 5
@@ -23,7 +23,7 @@ Key = tuple[int, int, int]
 """The original sender, the sequence number and the final receiver of a message."""
 
 
-def track_message(sim: Simulation, noted: Noted) -> None:
+def track_message(sim: MessagingRun, noted: Noted) -> None:
     """Add a message when it is sent, and remove it when it is delivered, expired or dead-lettered."""
     outstanding = _outstanding_messages(sim)
     match noted.data:
@@ -35,17 +35,17 @@ def track_message(sim: Simulation, noted: Noted) -> None:
             outstanding.pop(_message_key(id, to), None)
 
 
-def count_outstanding(sim: Simulation) -> int:
+def count_outstanding(sim: MessagingRun) -> int:
     """Return the number of messages that have no outcome yet."""
     return len(_outstanding_messages(sim))
 
 
-def send_times(sim: Simulation) -> list[int]:
+def send_times(sim: MessagingRun) -> list[int]:
     """Return the time (µs) at which each message without an outcome was sent."""
     return list(_outstanding_messages(sim).values())
 
 
-def describe_forgotten(sim: Simulation) -> str:
+def describe_forgotten(sim: MessagingRun) -> str:
     """Describe the messages that no agent stores any more or, failing that, the overdue ones. Return "" if none."""
     outstanding = _outstanding_messages(sim)
     if not outstanding:
@@ -62,12 +62,12 @@ def describe_forgotten(sim: Simulation) -> str:
     return ""
 
 
-def _outstanding_messages(sim: Simulation) -> dict[Key, int]:
+def _outstanding_messages(sim: MessagingRun) -> dict[Key, int]:
     """Return the send time in µs of each message without an outcome, oldest first."""
     return sim.invariant_checker.memory["nothing-forgotten"]
 
 
-def _stored_messages(sim: Simulation) -> set[Key]:
+def _stored_messages(sim: MessagingRun) -> set[Key]:
     """Return the messages that some agent stores. An agent that is down may still restart and send them."""
     keys: set[Key] = set()
     for agent in map(sim.agent, sim.present()):
@@ -88,6 +88,6 @@ def _message_key(id: messages.Id, receiver: int) -> Key:
     return id[0], id[1], receiver
 
 
-def _message_name(sim: Simulation, key: Key) -> str:
+def _message_name(sim: MessagingRun, key: Key) -> str:
     origin, number, _ = key
     return f"{sim.names[origin]}'s message {number}"

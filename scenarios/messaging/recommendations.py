@@ -10,13 +10,13 @@ from engine.base.duration import SECOND, brief_duration, seconds
 from engine.declarations.scenario import LazyMetrics
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.messaging.run import MessagingRun
 
 MIN_MESSAGES = 20
 MIN_LOSS = 0.03
 
 
-def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendation]:
+def recommend(sim: MessagingRun, observed: Observations) -> Iterator[Recommendation]:
     """Recommend retries if messages are lost, and a longer timeout if they are retried before an ack can arrive."""
     params, metrics = sim.params, LazyMetrics(sim)
     sent = metrics["sent"]

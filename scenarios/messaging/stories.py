@@ -10,18 +10,18 @@ from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.events import KIND, SENT, SOURCE, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import PlannedStory, violation_stop
 from scenarios.common.sole_fault import sole_fault
 from scenarios.messaging import notes
 from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.outstanding import count_outstanding
+from scenarios.messaging.run import MessagingRun
 from scenarios.messaging.traffic import Hop, Traffic
 
 MIN_TIMEOUT_LATENCIES = 3  # with a shorter timeout, a sender may retry before its ack is due
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: MessagingRun, trigger: Trigger) -> Story | None:
     """Return the story of message loss on all links, if direct messages are retried and no other fault is active."""
     params, loss = sim.params, sole_fault(sim, trigger, FaultKind.LOSS)
     is_plain = params.pattern == "direct" and params.batch == 1 and not (params.steps or params.pool or params.ttl)
@@ -37,14 +37,14 @@ class LostAck(PlannedStory):
     hears = (notes.Duplicate,)
     usual_plan = ("lost_ack", "retry", "duplicate", "verdict")
 
-    def __init__(self, sim: Simulation, loss: float) -> None:
+    def __init__(self, sim: MessagingRun, loss: float) -> None:
         super().__init__(sim)
         self.loss = loss
         self.earlier_duplicates = sim.meters.value("duplicate")
         self.hop: Hop | None = None
         self.label = self.sender = self.receiver = ""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: MessagingRun) -> Stop:
         loss = format_percent(self.loss)
         return Stop(
             f"The links now lose {loss} of all messages and acks. With at-least-once delivery, a sender retries until "
@@ -52,7 +52,7 @@ class LostAck(PlannedStory):
             f"Links lose {loss}; a sender retries until it gets an ack.",
         )
 
-    def _attempts(self, sim: Simulation, hop: Hop | None) -> int:
+    def _attempts(self, sim: MessagingRun, hop: Hop | None) -> int:
         """Return how often the sender has sent the message of `hop`, or 0 if it has stopped waiting for an ack."""
         assert hop is not None
         source, target, id = hop
@@ -60,7 +60,7 @@ class LostAck(PlannedStory):
         return waiting[1] if waiting else 0
 
     @stage("Wait for a lost ack", "No first attempt lost its ack")
-    def lost_ack(self, sim: Simulation) -> Stop | None:
+    def lost_ack(self, sim: MessagingRun) -> Stop | None:
         since = max(self.start, sim.now - sim.fault_log.stories.interval)
         for hop, transmissions in Traffic(sim, since).hops.items():
             source, target, (_, number, _) = hop
@@ -78,7 +78,7 @@ class LostAck(PlannedStory):
         return None
 
     @stage("Wait for the retry", "{sender} did not retry {label}")
-    def retry(self, sim: Simulation) -> Stop | None:
+    def retry(self, sim: MessagingRun) -> Stop | None:
         attempts = self._attempts(sim, self.hop)
         if attempts < 2:
             return None if attempts else self.pass_on(sim)
@@ -90,7 +90,7 @@ class LostAck(PlannedStory):
         )
 
     @stage("Wait for the duplicate", "No retry of {label} arrived")
-    def duplicate(self, sim: Simulation) -> Stop | None:
+    def duplicate(self, sim: MessagingRun) -> Stop | None:
         assert self.hop is not None
         noted = next((one for one in self.take(notes.Duplicate) if one.data.id == self.hop[2]), None)
         if noted:
@@ -107,7 +107,7 @@ class LostAck(PlannedStory):
         return Stop(f"{self.sender} has stopped retrying. {brief}", brief)
 
     @stage("Count the duplicates", "The duplicates were not counted")
-    def verdict(self, sim: Simulation) -> Stop:
+    def verdict(self, sim: MessagingRun) -> Stop:
         count = sim.meters.value
         duplicates = plural(count("duplicate") - self.earlier_duplicates, "duplicate")
         cost = f"Cost since the fault: {duplicates}."
@@ -122,11 +122,11 @@ class LostAck(PlannedStory):
             tone="good",
         )
 
-    def patience(self, sim: Simulation) -> int:
+    def patience(self, sim: MessagingRun) -> int:
         return super().patience(sim) + int(sim.params.retry_period_us)
 
 
-def followed(sim: Simulation) -> LostAck | None:
+def followed(sim: MessagingRun) -> LostAck | None:
     """Return the story that is being told, if it has found its message."""
     story = sim.fault_log.stories.current
     return story if isinstance(story, LostAck) and story.hop else None

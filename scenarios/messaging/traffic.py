@@ -14,7 +14,7 @@ from engine.views.messages.traffic import FATES
 from scenarios.messaging import messages, notes
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.messaging.run import MessagingRun
 
 MAX_EVENTS = 1_500  # read from the trace per frame
 ATTEMPT_TYPES = frozenset({messages.Letter, messages.Question, messages.Returned})
@@ -30,7 +30,7 @@ IndexedEvent = tuple[int, Event]
 class Traffic:
     """The transmissions after `since` (µs) with their earlier attempts, and what the agents noted about them."""
 
-    def __init__(self, sim: Simulation, since: int) -> None:
+    def __init__(self, sim: MessagingRun, since: int) -> None:
         self.messages: dict[Hop, messages.AppMessage] = {}  # a translator changes the text between two hops
         self.hops: defaultdict[Hop, list[IndexedEvent]] = defaultdict(list)  # attempts and acks, oldest first
         self.tasks: defaultdict[messages.Id, list[IndexedEvent]] = defaultdict(list)  # assignments and reports
@@ -63,7 +63,7 @@ class Traffic:
                     if all(note.time <= event[SENT] for _, event in known):
                         self.truncated.add((note.agent, to, id))
 
-    def _dropped_if_unreadable(self, sim: Simulation, index: int, event: Event) -> Event:
+    def _dropped_if_unreadable(self, sim: MessagingRun, index: int, event: Event) -> Event:
         """Return `event`, marked as dropped if it delivered a frame that the receiver could not read."""
         is_frame = event[KIND] == Kind.DELIVER and type(event[MESSAGE]) is messages.Frame
         if not is_frame or sim.upgrades.version_of(event[TARGET], event[TIME]) > 1:
@@ -108,12 +108,12 @@ def _without_released(transmissions: list[IndexedEvent]) -> list[IndexedEvent]:
     ]
 
 
-def in_flight(sim: Simulation) -> list[IndexedEvent]:
+def in_flight(sim: MessagingRun) -> list[IndexedEvent]:
     """Return the messages and acks that are in flight, in order of arrival."""
     return [(0, event) for event in sim.calendar if type(event[MESSAGE]) in TRACKED_TYPES and event[KIND] in IN_FLIGHT]
 
 
-def notes_since(sim: Simulation, since: int, *kinds: str) -> Iterator[Noted]:
+def notes_since(sim: MessagingRun, since: int, *kinds: str) -> Iterator[Noted]:
     """Yield the notes of these kinds from time `since` (µs) on, newest first."""
     for note in reversed(sim.trace.notes):
         if note.time < since:

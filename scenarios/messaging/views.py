@@ -31,7 +31,7 @@ from scenarios.messaging.traffic import Traffic
 
 MAIN_VIEW_HEIGHT = at_least(12)  # four deliveries
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.messaging.run import MessagingRun
 
 MAX_COLUMNS = 16  # messages in the delivery matrix
 LEGEND = (
@@ -58,7 +58,7 @@ MIN_STUCK_MESSAGES = 3  # for the status line
 BACKLOG_PER_WORKER = 3  # a longer queue is reported in the status line
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: MessagingRun, agent: Agent) -> AgentRow:
     """Return the agent's row in the Agents pane."""
     assert isinstance(agent, MessagingAgent)
     pending = len(agent.unacked)
@@ -84,7 +84,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, cells, tone=tone, category=category)
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: MessagingRun) -> StageView:
     """Return the view of recent messages, followed by the parts that show the run's pattern and optimizations."""
     traffic = journeys.recent_traffic(sim)
     parts: list[MainViewPart] = [journeys.journeys_view(sim, traffic)]
@@ -106,13 +106,13 @@ def _plain_list(title: str, lines: Iterable[str]) -> Words:
     return Words(title, tuple([(line, "plain") for line in lines]) or (("none", "dim"),))
 
 
-def _caches(sim: Simulation) -> Words:
+def _caches(sim: MessagingRun) -> Words:
     """List the topics whose responses each running endpoint has in its cache."""
     lines = [f"{agent.name}: {', '.join(sorted(agent.cache)) or 'empty'}" for agent in running(sim, Endpoint)]
     return _plain_list("Cached responses", lines)
 
 
-def _connection_pools(sim: Simulation) -> Words:
+def _connection_pools(sim: MessagingRun) -> Words:
     """List the peers to which each running agent has an open connection."""
     lines = [
         f"{agent.name} → {abbreviate_list([sim.names[peer] for peer in sorted(agent.connected)])}"
@@ -122,7 +122,7 @@ def _connection_pools(sim: Simulation) -> Words:
     return _plain_list(f"Open connections, at most {sim.params.pool} in each pool", lines)
 
 
-def _translations(sim: Simulation, traffic: Traffic) -> Words:
+def _translations(sim: MessagingRun, traffic: Traffic) -> Words:
     """List the latest line that each translator has received and passed on."""
     received = {(target, id): message for (_, target, id), message in traffic.messages.items()}
     latest = {}
@@ -135,17 +135,17 @@ def _translations(sim: Simulation, traffic: Traffic) -> Words:
     return _plain_list("Latest translations", [latest[translator] for translator in sorted(latest)])
 
 
-def _endpoints(sim: Simulation) -> list[Endpoint]:
+def _endpoints(sim: MessagingRun) -> list[Endpoint]:
     """Return the endpoints that have not left, including those that are down."""
     return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Endpoint)]
 
 
-def _brokers(sim: Simulation) -> list[Broker]:
+def _brokers(sim: MessagingRun) -> list[Broker]:
     """Return the brokers that have not left. One that is down keeps its queue."""
     return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Broker)]
 
 
-def worker_pool(sim: Simulation) -> Pool:
+def worker_pool(sim: MessagingRun) -> Pool:
     """Return the length of the brokers' queues and the tasks at each worker."""
     brokers = _brokers(sim)
     tiles = []
@@ -158,7 +158,7 @@ def worker_pool(sim: Simulation) -> Pool:
     return Pool("Workers", tuple(tiles), queued, QUEUE_CAPACITY * max(1, len(brokers)), len(tiles), None)
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: MessagingRun, key: str) -> Words | None:
     """List the tasks of the worker, or the transmissions of the message, that `key` names."""
     if key not in sim.ids:
         return journeys.detail(sim, key)
@@ -172,7 +172,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(key, tuple(lines or [("no tasks", "dim")]))
 
 
-def delivery_matrix(sim: Simulation, traffic: Traffic) -> Matrix:
+def delivery_matrix(sim: MessagingRun, traffic: Traffic) -> Matrix:
     """Return the state of each of the newest messages at each endpoint.
 
     A row has the endpoint's subscriptions. A column has the last part of the message's topic, or else its number.
@@ -207,7 +207,7 @@ def delivery_matrix(sim: Simulation, traffic: Traffic) -> Matrix:
     )
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: MessagingRun) -> Iterator[Headline]:
     """Yield status lines about messages that are retried without success, a long queue, and a steady load."""
     stuck = Counter(
         to
@@ -232,7 +232,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline(texts, "accent", PROGRESS_RANK)
 
 
-def _stuck_headline(sim: Simulation, stuck: Counter[int]) -> Headline:
+def _stuck_headline(sim: MessagingRun, stuck: Counter[int]) -> Headline:
     """Describe the stuck messages, which `stuck` counts by receiver. Name the receiver if it has most of them."""
     shortest = f"{stuck.total():,} messages tried {STUCK_ATTEMPTS}+ times"
     brief = f"{stuck.total():,} messages unacked after {STUCK_ATTEMPTS} or more attempts"

@@ -6,11 +6,11 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import BarRow, Bars, Curve, Plot, StageView
 from engine.base.viewdata.panes import AgentRow
-from engine.simulation import Simulation
 from engine.views.rows import row_of
 from scenarios.negotiation.bargaining import SECOND_PROPOSER, Bargainer
 from scenarios.negotiation.configuration import BARGAINERS
 from scenarios.negotiation.metrics import ACCEPTED, MILLION, OPEN, REJECTED, latest_offers
+from scenarios.negotiation.run import NegotiationRun
 
 PLOTTED_ROUNDS = 10
 
@@ -21,7 +21,7 @@ _OUTCOMES: dict[int, tuple[str, Tone]] = {
 }
 
 
-def main_view(sim: Simulation, discounts: tuple[float, float]) -> StageView:
+def main_view(sim: NegotiationRun, discounts: tuple[float, float]) -> StageView:
     """Build the main view: a bar for each offer, newest first, and the discounted value of the resource."""
     rows = []
     for deal, number, millionths, outcome in reversed(latest_offers(sim)):
@@ -37,7 +37,7 @@ def main_view(sim: Simulation, discounts: tuple[float, float]) -> StageView:
     return StageView("Alternating offers", (Bars("Share for a in each offer", tuple(rows), full=1.0), values))
 
 
-def bargainer_row(sim: Simulation, bargainer: Bargainer) -> AgentRow:
+def bargainer_row(sim: NegotiationRun, bargainer: Bargainer) -> AgentRow:
     tone: Tone = "plain"
     if bargainer.id > SECOND_PROPOSER:
         state, tone = "watching", "dim"

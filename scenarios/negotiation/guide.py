@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
+from scenarios.negotiation.run import NegotiationRun
 from scenarios.negotiation.stories import ExpiringLease, is_worker_awaited
 
 LEAD_IN_JOBS = 40  # the mean durations of a job for which `N` waits for a holder that blocks another process
@@ -33,7 +33,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: NegotiationRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     if sim.params.mode == "bargaining":  # it has no leases
         return

@@ -14,7 +14,6 @@ from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.negotiation import notes
 from scenarios.negotiation.amounts import format_amount
 from scenarios.negotiation.banker import Banker, completion_order
@@ -22,17 +21,18 @@ from scenarios.negotiation.bargaining import SECOND_PROPOSER, Bargainer
 from scenarios.negotiation.configuration import Configuration
 from scenarios.negotiation.metrics import NegotiationMetrics, current_deadlocks
 from scenarios.negotiation.process import Process
+from scenarios.negotiation.run import NegotiationRun
 
 OVERDUE_FACTOR = 10  # an endless run reports a job that takes this many times as long as it should
 SHARE_TOLERANCE = 1e-9
 
 
-def _open_arrivals(sim: Simulation) -> list[int]:
+def _open_arrivals(sim: NegotiationRun) -> list[int]:
     requested = sim.meters.tables.get("requested at", {})
     return [requested[one.id][0] for one in sim.alive(Process) if one.pending is not None and one.id in requested]
 
 
-def measure_work(sim: Simulation) -> Work | None:
+def measure_work(sim: NegotiationRun) -> Work | None:
     """Count the jobs, meals or deals. Processes with fixed demands complete nothing."""
     params, done = sim.params, sim.meters.value("finished")
     if params.has_demands:
@@ -54,7 +54,7 @@ class NegotiationInvariants(NegotiationMetrics):
 
     @safety(notes.Acquired, notes.Resized)
     def no_over_allocation(
-        self, sim: Simulation, noted: Noted[notes.Acquired | notes.Resized], memory: dict[Any, Any]
+        self, sim: NegotiationRun, noted: Noted[notes.Acquired | notes.Resized], memory: dict[Any, Any]
     ) -> str:
         """running processes with valid leases never hold more of a resource than there is"""
         for resource in noted.data.amounts:
@@ -67,13 +67,13 @@ class NegotiationInvariants(NegotiationMetrics):
                 return violation + sim.holds.clock_hint
         return ""
 
-    def _held_by(self, sim: Simulation, agent: int, resource: str) -> int:
+    def _held_by(self, sim: NegotiationRun, agent: int, resource: str) -> int:
         process = sim.agents[agent]
         assert isinstance(process, Process)
         holding = process.holdings.get(self.configuration.directory.owners[resource])
         return 0 if holding is None else holding.amounts.get(resource, 0)
 
-    def _over_allocation(self, sim: Simulation, resource: str, held: dict[int, int]) -> str:
+    def _over_allocation(self, sim: NegotiationRun, resource: str, held: dict[int, int]) -> str:
         """Describe the violation, if the amounts `held` are too much without those of dead or expired holders."""
         owner, capacity = self.configuration.directory.owners[resource], self.configuration.capacity[resource]
         users = [one for one in sim.alive(Process) if one.id in held and one.may_use(one.holdings[owner])]
@@ -84,7 +84,7 @@ class NegotiationInvariants(NegotiationMetrics):
         return f"{names} hold {format_amount(in_use)} of {resource}, whose capacity is {format_amount(capacity)}"
 
     @safety(notes.Acquired)
-    def safe_state(self, sim: Simulation, noted: Noted[notes.Acquired], memory: dict[Any, Any]) -> str:
+    def safe_state(self, sim: NegotiationRun, noted: Noted[notes.Acquired], memory: dict[Any, Any]) -> str:
         """with the banker, the processes can always finish in some order, even if each needs its whole claim"""
         if self.params.policy != "banker":
             return NOT_CHECKED
@@ -97,7 +97,7 @@ class NegotiationInvariants(NegotiationMetrics):
 
     @safety(notes.Agreed, notes.Confirmed)
     def same_division(
-        self, sim: Simulation, noted: Noted[notes.Agreed | notes.Confirmed], memory: dict[Any, Any]
+        self, sim: NegotiationRun, noted: Noted[notes.Agreed | notes.Confirmed], memory: dict[Any, Any]
     ) -> str:
         """both bargainers conclude a deal in the same round, and their shares add up to 1"""
         first, second = [agent.agreement for agent in sim.agents[: SECOND_PROPOSER + 1] if isinstance(agent, Bargainer)]
@@ -112,7 +112,7 @@ class NegotiationInvariants(NegotiationMetrics):
 
     @safety(notes.JobStarted, notes.Finished)
     def each_job_once(
-        self, sim: Simulation, noted: Noted[notes.JobStarted | notes.Finished], memory: dict[Any, Any]
+        self, sim: NegotiationRun, noted: Noted[notes.JobStarted | notes.Finished], memory: dict[Any, Any]
     ) -> str:
         """a process finishes each job once, and starts no other job until then"""
         had_job = memory.get(noted.agent, False)
@@ -123,7 +123,7 @@ class NegotiationInvariants(NegotiationMetrics):
 
     @safety(notes.Agreed, notes.Confirmed)
     def each_deal_once(
-        self, sim: Simulation, noted: Noted[notes.Agreed | notes.Confirmed], memory: dict[Any, Any]
+        self, sim: NegotiationRun, noted: Noted[notes.Agreed | notes.Confirmed], memory: dict[Any, Any]
     ) -> str:
         """a bargainer concludes each deal once, in order"""
         bargainer = one_of(Bargainer, sim, noted.agent)
@@ -133,7 +133,7 @@ class NegotiationInvariants(NegotiationMetrics):
         return "" if deal == due else f"{bargainer.name} concludes deal {deal} instead of deal {due}"
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: NegotiationRun, agent: Agent) -> Iterator[str]:
         """a process keeps its job and the job's rank in a crash, and a bargainer its offer and its last agreement"""
         if isinstance(agent, Process) and agent.job is not None:
             yield f"its job number {agent.jobs_started}"
@@ -145,13 +145,13 @@ class NegotiationInvariants(NegotiationMetrics):
                 yield f"its agreement on deal {agent.agreement.deal}"
 
     @liveness
-    def deadlocks_end(self, sim: Simulation) -> str:
+    def deadlocks_end(self, sim: NegotiationRun) -> str:
         """every deadlock is eventually broken"""
         members = [sim.names[process] for knot in current_deadlocks(sim) for process in sorted(knot)]
         return f"{abbreviate_list(members)} are deadlocked" if members else ""
 
     @liveness(work=measure_work)
-    def jobs_finish(self, sim: Simulation) -> str:
+    def jobs_finish(self, sim: NegotiationRun) -> str:
         """every running process eventually finishes its jobs; in an endless run, none is overdue"""
         if self.params.has_demands:
             return ""
@@ -166,7 +166,7 @@ class NegotiationInvariants(NegotiationMetrics):
         return f"unfinished jobs at {abbreviate_list(unfinished)}, with {done} done" if unfinished else ""
 
     @liveness
-    def bargainers_agree(self, sim: Simulation) -> str:
+    def bargainers_agree(self, sim: NegotiationRun) -> str:
         """the bargainers eventually conclude every deal; in an endless run, neither is left with a rejected offer"""
         for bargainer in sim.alive(Bargainer):
             if bargainer.round > 1 if self.is_endless else bargainer.has_work:

@@ -11,7 +11,6 @@ from engine.base.portable_math import power
 from engine.declarations.decorators import counter, hears, metric, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.negotiation import notes
 from scenarios.negotiation.banker import Banker, count_safe_orders
@@ -19,6 +18,7 @@ from scenarios.negotiation.bargaining import FIRST_PROPOSER
 from scenarios.negotiation.owner import Owner
 from scenarios.negotiation.params import NegotiationParams
 from scenarios.negotiation.process import Process
+from scenarios.negotiation.run import NegotiationRun
 from scenarios.negotiation.wait_for import knot_of
 
 MAX_COUNTED_PROCESSES = 10  # for `safe_orders`
@@ -34,13 +34,13 @@ def jain_index(values: Sequence[float]) -> float | None:
     return power(fsum(values), 2) / (len(values) * squares) if squares else None
 
 
-def current_deadlocks(sim: Simulation) -> list[list[int]]:
+def current_deadlocks(sim: NegotiationRun) -> list[list[int]]:
     """Return the processes of each deadlock that exists now."""
     knots = {lowest: knot_of(sim, lowest) for lowest in sim.meters.tables.get("deadlocks", {})}
     return [knot for lowest, knot in knots.items() if knot and min(knot) == lowest]
 
 
-def latest_offers(sim: Simulation) -> list[tuple[int, ...]]:
+def latest_offers(sim: NegotiationRun) -> list[tuple[int, ...]]:
     """Return the deal, the round, the first proposer's share in millionths and the outcome of the latest offers."""
     return list(sim.meters.tables.get("offers", {}).values())
 
@@ -53,15 +53,15 @@ class NegotiationMetrics(Scenario):
     # Observers of processes and owners
 
     @hears(notes.JobStarted)
-    def record_job_start(self, sim: Simulation, noted: Noted[notes.JobStarted]) -> None:
+    def record_job_start(self, sim: NegotiationRun, noted: Noted[notes.JobStarted]) -> None:
         sim.meters.tables.setdefault("job started at", {})[noted.agent] = (noted.time,)
 
     @hears(notes.Requested)
-    def start_waiting(self, sim: Simulation, noted: Noted[notes.Requested]) -> None:
+    def start_waiting(self, sim: NegotiationRun, noted: Noted[notes.Requested]) -> None:
         sim.meters.tables.setdefault("requested at", {})[noted.agent] = (noted.time,)
 
     @hears(notes.Acquired)
-    def count_grant(self, sim: Simulation, noted: Noted[notes.Acquired]) -> None:
+    def count_grant(self, sim: NegotiationRun, noted: Noted[notes.Acquired]) -> None:
         meters = sim.meters
         meters.count("granted")
         meters.observe("waiting", seconds(noted.time - meters.tables["requested at"][noted.agent][0]))
@@ -69,7 +69,7 @@ class NegotiationMetrics(Scenario):
         received[noted.agent] = (received.get(noted.agent, (0,))[0] + sum(noted.data.amounts.values()),)
 
     @hears(notes.QueueBlocked)
-    def find_deadlock(self, sim: Simulation, noted: Noted[notes.QueueBlocked]) -> None:
+    def find_deadlock(self, sim: NegotiationRun, noted: Noted[notes.QueueBlocked]) -> None:
         """Count a new deadlock at this owner. It would include every holder for which a request waits."""
         owner = sim.agents[noted.agent]
         assert isinstance(owner, Owner)
@@ -81,7 +81,7 @@ class NegotiationMetrics(Scenario):
         if blockers and (knot := knot_of(sim, blockers[0][1].process)):
             self._record_deadlock(sim, knot)
 
-    def _record_deadlock(self, sim: Simulation, knot: list[int]) -> None:
+    def _record_deadlock(self, sim: NegotiationRun, knot: list[int]) -> None:
         """Note the deadlock of the processes `knot`, unless they were found waiting for the same requests before."""
         members = [agent for agent in map(sim.agent, sorted(knot)) if isinstance(agent, Process)]
         identity = tuple([number for member in members for number in (member.id, member.attempt, member.serial)])
@@ -96,7 +96,7 @@ class NegotiationMetrics(Scenario):
     # Observers of bargainers
 
     @hears(notes.Proposed)
-    def record_offer(self, sim: Simulation, noted: Noted[notes.Proposed]) -> None:
+    def record_offer(self, sim: NegotiationRun, noted: Noted[notes.Proposed]) -> None:
         offer = noted.data
         if offer.round == 1:
             sim.meters.gauge("first offer at", noted.time)
@@ -109,12 +109,12 @@ class NegotiationMetrics(Scenario):
         offers.pop(number - MAX_KEPT_OFFERS, None)
 
     @hears(notes.Rejected)
-    def count_rejection(self, sim: Simulation, noted: Noted[notes.Rejected]) -> None:
+    def count_rejection(self, sim: NegotiationRun, noted: Noted[notes.Rejected]) -> None:
         sim.meters.count("denied")
         self._close_offer(sim, REJECTED)
 
     @hears(notes.Agreed)
-    def count_agreement(self, sim: Simulation, noted: Noted[notes.Agreed]) -> None:
+    def count_agreement(self, sim: NegotiationRun, noted: Noted[notes.Agreed]) -> None:
         meters, agreed = sim.meters, noted.data
         meters.count("granted")
         meters.count("finished")
@@ -123,7 +123,7 @@ class NegotiationMetrics(Scenario):
         meters.gauge("rounds", agreed.round)
         self._close_offer(sim, ACCEPTED)
 
-    def _close_offer(self, sim: Simulation, outcome: int) -> None:
+    def _close_offer(self, sim: NegotiationRun, outcome: int) -> None:
         offers, latest = sim.meters.tables["offers"], sim.meters.value("offers")
         offers[latest] = (*offers[latest][:-1], outcome)
 
@@ -136,7 +136,7 @@ class NegotiationMetrics(Scenario):
     waiting_p95 = percentile("waiting", 0.95, "95th percentile of the time from a request to its grant")
 
     @metric(cumulative=True)
-    def fairness(self, sim: Simulation) -> float | None:
+    def fairness(self, sim: NegotiationRun) -> float | None:
         """fairness index (Jain) of the total granted to each process; with demands, of the amounts held now"""
         if self.params.mode == "bargaining":
             share = self.proposer_share(sim)
@@ -149,12 +149,12 @@ class NegotiationMetrics(Scenario):
         return jain_index([received.get(process, (0,))[0] for process in requested])
 
     @metric(is_share=True, theory="(1 − δ₂) / (1 − δ₁δ₂)")
-    def proposer_share(self, sim: Simulation) -> float | None:
+    def proposer_share(self, sim: NegotiationRun) -> float | None:
         """the first proposer's share in the latest agreement"""
         return sim.meters.gauges.get("proposer share")
 
     @metric(theory="1")
-    def rounds(self, sim: Simulation) -> int | None:
+    def rounds(self, sim: NegotiationRun) -> int | None:
         """offers that the latest agreement took"""
         return int(sim.meters.gauges["rounds"]) if "rounds" in sim.meters.gauges else None
 
@@ -164,17 +164,17 @@ class NegotiationMetrics(Scenario):
     leases_expired = counter(notes.LeaseExpired, "expired leases that freed resources")
 
     @metric()
-    def safe_orders(self, sim: Simulation) -> int | None:
+    def safe_orders(self, sim: NegotiationRun) -> int | None:
         """orders in which the processes can all finish; for the banker with up to 10 demands"""
         return _safe_orders(sim) if self.params.has_demands and self.params.policy == "banker" else None
 
 
-def _banker(sim: Simulation) -> Banker:
+def _banker(sim: NegotiationRun) -> Banker:
     return next(agent for agent in sim.agents if isinstance(agent, Banker))
 
 
 @memoize(lambda sim: [(session.held, session.claim) for session in _banker(sim).table.sessions.values()])
-def _safe_orders(sim: Simulation) -> int | None:
+def _safe_orders(sim: NegotiationRun) -> int | None:
     table = _banker(sim).table
     sessions = list(table.sessions.values())
     return count_safe_orders(table.free, sessions) if 0 < len(sessions) <= MAX_COUNTED_PROCESSES else None

@@ -17,7 +17,6 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Title, arg, command
 from engine.declarations.partitions import ProposedPartition, first_half, running
 from engine.declarations.theory import Theory
-from engine.simulation import Simulation
 from scenarios.negotiation import bargaining_views, stories, theory, views
 from scenarios.negotiation.amounts import parse_vector
 from scenarios.negotiation.bargaining import Bargainer
@@ -29,6 +28,7 @@ from scenarios.negotiation.owner import Owner
 from scenarios.negotiation.params import NegotiationParams
 from scenarios.negotiation.process import Process
 from scenarios.negotiation.protocol import PROTOCOL
+from scenarios.negotiation.run import NegotiationRun
 from scenarios.negotiation.tutorials import BANKER_EXAMPLE, EXPERIMENTS, MAX_MIN_EXAMPLE
 
 HORIZON_FACTOR = 4  # times the duration of all jobs in sequence; it allows for partial grants and retries
@@ -104,7 +104,7 @@ class Negotiation(NegotiationInvariants):
         "rounds": "rounds",
     }
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: NegotiationParams | None = None) -> None:
         super().__init__(params)
         self.configuration = Configuration(self.params)
         if not (self.is_endless or self.params.can_stay_deadlocked):
@@ -128,7 +128,7 @@ class Negotiation(NegotiationInvariants):
     def is_endless(self) -> bool:
         return self.params.has_demands or not (self.params.jobs or self.params.has_tasks)
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: NegotiationRun) -> str:
         if self.is_endless:
             return ""
         is_any_running = False
@@ -149,7 +149,7 @@ class Negotiation(NegotiationInvariants):
 
     # Commands
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: NegotiationRun) -> ProposedPartition:
         """Cut off half of the processes, starting with those that hold something."""
         if self.params.mode == "bargaining":
             return ProposedPartition(first_half(running(sim, "bargainer")), "offers cannot be delivered")
@@ -161,7 +161,7 @@ class Negotiation(NegotiationInvariants):
         process=arg("agent", "the process that asks"),
         amounts=arg("text", "an amount of each resource, in the order of capacity and separated by slashes"),
     )
-    def request(self, sim: Simulation, process: int, amounts: str) -> None:
+    def request(self, sim: NegotiationRun, process: int, amounts: str) -> None:
         """make a process request more resources, for its current job or for a new one"""
         if self.params.mode != "resources":
             raise CommandError(f"request needs mode=resources, but this run has mode={self.params.mode}")
@@ -181,7 +181,7 @@ class Negotiation(NegotiationInvariants):
             requester.take_on(Job("an extra job", (wanted,), round(self.params.hold * SECOND), wanted))
 
     @command("release p1", process=arg("agent", "the process that finishes"))
-    def release(self, sim: Simulation, process: int) -> None:
+    def release(self, sim: NegotiationRun, process: int) -> None:
         """make a process finish its job now and release its resources"""
         holder = _running_process(sim, process)
         if holder.job is None:
@@ -190,10 +190,10 @@ class Negotiation(NegotiationInvariants):
 
     # Views
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
+    def theories(self, sim: NegotiationRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         return theory.theories(sim, self.configuration)
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: NegotiationRun) -> tuple[MetricView, ...]:
         """Return the rows of the metrics that apply to the mode and the policy."""
         params = self.params
         rows = {row.name: row for row in super().metric_views(sim)}
@@ -208,7 +208,7 @@ class Negotiation(NegotiationInvariants):
             hidden.add("safe_orders")
         return tuple([rows[name] for name in dict.fromkeys([*first, *rows]) if name not in hidden])
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: NegotiationRun, agent: Agent) -> AgentRow:
         if isinstance(agent, Bargainer):
             return bargaining_views.bargainer_row(sim, agent)
         if isinstance(agent, Owner):
@@ -216,29 +216,29 @@ class Negotiation(NegotiationInvariants):
         assert isinstance(agent, Process)
         return views.process_row(sim, agent)
 
-    def node_style(self, sim: Simulation, agent: Agent) -> tuple[Tone, str]:
+    def node_style(self, sim: NegotiationRun, agent: Agent) -> tuple[Tone, str]:
         if isinstance(agent, Process):
             return views.state_of(sim, agent)[1], ""
         return "blue" if isinstance(agent, Owner) else "plain", ""
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: NegotiationRun) -> StageView:
         if self.params.mode == "bargaining":
             return bargaining_views.main_view(sim, self.configuration.discounts)
         return views.main_view(sim, self.configuration)
 
-    def detail(self, sim: Simulation, key: str) -> Words | None:
+    def detail(self, sim: NegotiationRun, key: str) -> Words | None:
         agent = sim.agents[sim.ids[key]] if key in sim.ids and sim.lifecycle.is_up(sim.ids[key]) else None
         if isinstance(agent, Owner):
             return views.owner_detail(sim, agent)
         return views.process_detail(sim, agent) if isinstance(agent, Process) else None
 
-    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+    def headlines(self, sim: NegotiationRun) -> Iterable[Headline]:
         return () if self.params.mode == "bargaining" else views.headlines(sim, self.configuration)
 
     _choose_story = staticmethod(stories.choose)
 
 
-def _running_process(sim: Simulation, agent: int) -> Process:
+def _running_process(sim: NegotiationRun, agent: int) -> Process:
     """Return the process that a command names. Raise CommandError if it is not a running process."""
     process = sim.agents[agent]
     if not isinstance(process, Process):

@@ -6,31 +6,31 @@ from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
 from scenarios.common.sole_fault import sole_crash
 from scenarios.negotiation import notes
 from scenarios.negotiation.amounts import format_amounts
 from scenarios.negotiation.first_come import FirstComeOwner
 from scenarios.negotiation.process import Process
+from scenarios.negotiation.run import NegotiationRun
 
 MAX_NAME_LENGTH = 12  # of a resource, or of a job from a file
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: NegotiationRun, trigger: Trigger) -> Story | None:
     """Return the story of a holder's crash, if no other fault is active and a job waits for that holder alone."""
     holder = sole_crash(sim, trigger)
     owner = _blocked_owner(sim, holder) if isinstance(holder, Process) else None
     return None if holder is None or owner is None else ExpiringLease(sim, holder.id, owner)
 
 
-def is_worker_awaited(sim: Simulation) -> bool:
+def is_worker_awaited(sim: NegotiationRun) -> bool:
     """Return whether a job waits for a resource that the first working process has to itself."""
     holder = next((process for process in sim.alive(Process) if process.speed), None)
     return holder is not None and _blocked_owner(sim, holder) is not None
 
 
-def _blocked_owner(sim: Simulation, holder: Process) -> FirstComeOwner | None:
+def _blocked_owner(sim: NegotiationRun, holder: Process) -> FirstComeOwner | None:
     """Return an owner that has given all of its resource to `holder`, and whose queue starts with a job that waits."""
     for agent, holding in holder.holdings.items():
         owner = sim.agents[agent]
@@ -48,7 +48,7 @@ class ExpiringLease(Story):
 
     hears = (notes.LeaseExpired, notes.Acquired, notes.Finished)
 
-    def __init__(self, sim: Simulation, holder: int, owner: FirstComeOwner) -> None:
+    def __init__(self, sim: NegotiationRun, holder: int, owner: FirstComeOwner) -> None:
         super().__init__(sim)
         waiter = one_of(Process, sim, owner.table.queue[0])
         assert waiter.job is not None
@@ -59,12 +59,12 @@ class ExpiringLease(Story):
         self.lease = owner.table.leases.length
         self.delay = 0  # from the crash until the waiter had the resource
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: NegotiationRun) -> None:
         """Forget the notes of other processes, which would soon reach the limit in a large run."""
         for kind in (notes.Acquired, notes.Finished):
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.agent == self.waiter]
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: NegotiationRun) -> Stop:
         held = format_amounts(one_of(FirstComeOwner, sim, self.owner).capacity)
         crash = f"{self.holder_name} crashed while it held {held}"
         return Stop(
@@ -74,7 +74,7 @@ class ExpiringLease(Story):
         )
 
     @stage("Wait for half of the lease", "The lease of {holder_name} was not half over")
-    def silence(self, sim: Simulation) -> Stop | None:
+    def silence(self, sim: NegotiationRun) -> Stop | None:
         owner = one_of(FirstComeOwner, sim, self.owner)
         lease = owner.table.leases.held.get(self.holder)
         if lease is not None and 2 * (lease.expires - owner.ctx.steady) > self.lease:
@@ -87,7 +87,7 @@ class ExpiringLease(Story):
         )
 
     @stage("Wait for the expiry", "{waiter_name} did not get {resource}")
-    def expiry(self, sim: Simulation) -> Stop | None:
+    def expiry(self, sim: NegotiationRun) -> Stop | None:
         expired = self.first(
             notes.LeaseExpired, lambda note: (note.agent, note.data.process) == (self.owner, self.holder)
         )
@@ -104,7 +104,7 @@ class ExpiringLease(Story):
         )
 
     @stage("Wait for the job's end", "{waiter_name} did not finish {job}")
-    def job_done(self, sim: Simulation) -> Stop | None:
+    def job_done(self, sim: NegotiationRun) -> Stop | None:
         finished, waiter = self.first(notes.Finished), one_of(Process, sim, self.waiter)
         owners = {owner.id for owner in sim.alive(FirstComeOwner) if self.waiter in owner.table.sessions}
         if finished is None or not owners <= waiter.holdings.keys():  # The bars change when the releases arrive.
@@ -119,10 +119,10 @@ class ExpiringLease(Story):
             "good",
         )
 
-    def patience(self, sim: Simulation) -> int:
+    def patience(self, sim: NegotiationRun) -> int:
         return super().patience(sim) + self.lease
 
-    def _withdrawal(self, sim: Simulation) -> Stop | None:
+    def _withdrawal(self, sim: NegotiationRun) -> Stop | None:
         """Return the last stop if the waiter has given up its request without getting the resource."""
         waiter = one_of(Process, sim, self.waiter)
         if self.notes(notes.Acquired) or (waiter.attempt == self.attempt and waiter.pending is not None):

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from engine.declarations.theory import Theory, broken_premise
-from engine.simulation import Simulation
 from scenarios.negotiation.configuration import Configuration
 from scenarios.negotiation.fair_share import max_min_shares
 from scenarios.negotiation.metrics import jain_index
+from scenarios.negotiation.run import NegotiationRun
 
 NETWORK_FAULTS = ("latency", "loss", "duplicate", "reorder", "bandwidth", "slow", "skew")
 OUTAGES = ("crash", "freeze", "partition")
@@ -17,7 +17,7 @@ def rubinstein_share(first_discount: float, second_discount: float) -> float:
     return (1 - second_discount) / (1 - first_discount * second_discount)
 
 
-def theories(sim: Simulation, configuration: Configuration) -> dict[str, Theory]:
+def theories(sim: NegotiationRun, configuration: Configuration) -> dict[str, Theory]:
     """Return the theoretical value of each metric that has one in this run."""
     params = configuration.params
     if params.mode == "bargaining":
@@ -44,6 +44,6 @@ def _max_min_fairness(configuration: Configuration) -> float | None:
     return jain_index([sum(of_process) for of_process in zip(*shares, strict=True)])
 
 
-def _unless_disturbed(sim: Simulation, value: float | None, allows: tuple[str, ...] = ()) -> Theory:
+def _unless_disturbed(sim: NegotiationRun, value: float | None, allows: tuple[str, ...] = ()) -> Theory:
     disturbance = broken_premise(sim.disturbed, allows)
     return Theory(withheld=disturbance) if disturbance else Theory(value)

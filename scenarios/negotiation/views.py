@@ -23,7 +23,6 @@ from engine.base.viewdata.main_view import (
 )
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.decorators import one_of
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
@@ -34,6 +33,7 @@ from scenarios.negotiation.metrics import current_deadlocks
 from scenarios.negotiation.notes import CounterOffered
 from scenarios.negotiation.owner import Owner
 from scenarios.negotiation.process import Process
+from scenarios.negotiation.run import NegotiationRun
 from scenarios.negotiation.stories import ExpiringLease
 from scenarios.negotiation.table import Session
 from scenarios.negotiation.wait_for import awaited, blocked_by, strong_components
@@ -50,19 +50,19 @@ SUMMARY_RANK = 10
 _STATE_TONES: dict[str, Tone] = {"working": "good", "eating": "good", "holding": "good", "waiting": "warn"}
 
 
-def _is_queued(sim: Simulation, process: int) -> bool:
+def _is_queued(sim: NegotiationRun, process: int) -> bool:
     """Return whether `process` is running, and waits for an owner that is running."""
     request = one_of(Process, sim, process).pending
     return request is not None and sim.lifecycle.is_up(process) and sim.lifecycle.is_up(request.owner)
 
 
 @memoize()
-def deadlocked(sim: Simulation) -> frozenset[int]:
+def deadlocked(sim: NegotiationRun) -> frozenset[int]:
     """Return the ids of the processes that are in a deadlock."""
     return frozenset([process for knot in current_deadlocks(sim) for process in knot])
 
 
-def state_of(sim: Simulation, process: Process) -> tuple[str, Tone]:
+def state_of(sim: NegotiationRun, process: Process) -> tuple[str, Tone]:
     """Return the state of `process` in a word or two, and its tone."""
     dines = process.role == "philosopher"
     if process.pending is not None:
@@ -80,18 +80,18 @@ def state_of(sim: Simulation, process: Process) -> tuple[str, Tone]:
     return state, _STATE_TONES.get(state, "dim")
 
 
-def _shown_state(sim: Simulation, process: Process) -> tuple[str, Tone]:
+def _shown_state(sim: NegotiationRun, process: Process) -> tuple[str, Tone]:
     return stopped_label(sim, process.id) or state_of(sim, process)
 
 
-def process_row(sim: Simulation, process: Process) -> AgentRow:
+def process_row(sim: NegotiationRun, process: Process) -> AgentRow:
     state, tone = state_of(sim, process)
     held = format_amounts(process.held) if process.held else ""
     wanted = format_amounts(process.pending.amounts) if process.pending else ""
     return row_of(sim, process, state, {"held": held, "pending": wanted}, tone=tone)
 
 
-def owner_row(sim: Simulation, owner: Owner) -> AgentRow:
+def owner_row(sim: NegotiationRun, owner: Owner) -> AgentRow:
     table, capacity = owner.table, sum(owner.capacity.values())
     free = sum(table.free.values())
     state = f"{len(table.queue)} queued" if table.queue else "free" if free == capacity else "in use"
@@ -100,7 +100,7 @@ def owner_row(sim: Simulation, owner: Owner) -> AgentRow:
     return row_of(sim, owner, state, tone=tone, load=1 - free / capacity, category=category)
 
 
-def main_view(sim: Simulation, configuration: Configuration) -> StageView:
+def main_view(sim: NegotiationRun, configuration: Configuration) -> StageView:
     """Build the main view: the wait-for graph, and beside it who holds what."""
     params = configuration.params
     if params.has_demands and params.policy == "banker":
@@ -112,11 +112,11 @@ def main_view(sim: Simulation, configuration: Configuration) -> StageView:
     return StageView("Resource allocation", (wait_graph(sim), allocations(sim, configuration)), height=MAIN_VIEW_HEIGHT)
 
 
-def _processes(sim: Simulation) -> list[Process]:
+def _processes(sim: NegotiationRun) -> list[Process]:
     return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Process)]
 
 
-def wait_graph(sim: Simulation) -> WaitGraph:
+def wait_graph(sim: NegotiationRun) -> WaitGraph:
     """Build the wait-for graph. In a large run, it has the processes that are deadlocked or hold something."""
     processes = _processes(sim)
     in_deadlock = deadlocked(sim)
@@ -144,14 +144,14 @@ def wait_graph(sim: Simulation) -> WaitGraph:
     return WaitGraph(title, tuple(nodes), tuple(edges), len(processes) - len(shown))
 
 
-def allocations(sim: Simulation, configuration: Configuration) -> Allocations:
+def allocations(sim: NegotiationRun, configuration: Configuration) -> Allocations:
     """Build the view of each resource's holders and queue, as its owner has recorded them."""
     resources = configuration.resources[:MAX_ROWS]
     rows = [_allocation_row(sim, resource, configuration.directory.owners[resource]) for resource in resources]
     return Allocations("Holders and queues", tuple(rows), len(configuration.resources) - len(rows))
 
 
-def _allocation_row(sim: Simulation, resource: str, owner_id: int) -> AllocationRow:
+def _allocation_row(sim: NegotiationRun, resource: str, owner_id: int) -> AllocationRow:
     owner = sim.agents[owner_id]
     assert isinstance(owner, Owner)
     table, capacity = owner.table, owner.capacity[resource]
@@ -191,14 +191,14 @@ def _lease_left(owner: Owner, session: Session) -> int:
     return max(0, owner.table.leases.held[session.process].expires - owner.ctx.steady)
 
 
-def _still_holds(sim: Simulation, owner: Owner, session: Session) -> bool:
+def _still_holds(sim: NegotiationRun, owner: Owner, session: Session) -> bool:
     """Return whether the process of `session` is running, and may still use what `owner` granted."""
     process = one_of(Process, sim, session.process)
     holding = process.holdings.get(owner.id)
     return bool(sim.lifecycle.is_up(process.id) and holding and holding.amounts and process.may_use(holding))
 
 
-def _share_bars(sim: Simulation) -> Bars:
+def _share_bars(sim: NegotiationRun) -> Bars:
     """Build a bar for the amount that each process holds, on the scale of the largest demand."""
     processes = _processes(sim)
     rows, demands = [], []
@@ -211,7 +211,7 @@ def _share_bars(sim: Simulation) -> Bars:
     return Bars("Share of each demand", tuple(rows), "", max(demands, default=0), len(processes) - len(rows))
 
 
-def _banker_table(sim: Simulation, configuration: Configuration) -> Words:
+def _banker_table(sim: NegotiationRun, configuration: Configuration) -> Words:
     """Build the banker's table, as textbooks show it, with a safe order of completion."""
     banker = sim.agents[configuration.processes]
     assert isinstance(banker, Banker)
@@ -231,7 +231,7 @@ def _banker_table(sim: Simulation, configuration: Configuration) -> Words:
     return Words(title, tuple(lines))
 
 
-def process_detail(sim: Simulation, process: Process) -> Words:
+def process_detail(sim: NegotiationRun, process: Process) -> Words:
     """Describe the job of `process`, its leases and what it waits for."""
     lines: list[tuple[str, Tone]] = [state_of(sim, process)]
     if process.job is not None:
@@ -249,7 +249,7 @@ def process_detail(sim: Simulation, process: Process) -> Words:
     return Words(process.name, tuple(lines))
 
 
-def owner_detail(sim: Simulation, owner: Owner) -> Words:
+def owner_detail(sim: NegotiationRun, owner: Owner) -> Words:
     """Describe the free amounts of `owner`, its holders and its queue."""
     table = owner.table
     lines: list[tuple[str, Tone]] = [(f"free: {format_amounts(table.free)}", "plain")]
@@ -264,7 +264,7 @@ def owner_detail(sim: Simulation, owner: Owner) -> Words:
     return Words(owner.name, tuple(lines))
 
 
-def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headline]:
+def headlines(sim: NegotiationRun, configuration: Configuration) -> Iterator[Headline]:
     """Yield the status lines for a deadlock, for a dead holder or owner, and for the ordinary state."""
     for knot in current_deadlocks(sim)[:1]:
         brief = f"deadlock: {abbreviate_list([sim.names[process] for process in sorted(knot)], 5)}"
@@ -287,7 +287,7 @@ def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headlin
         yield _summary(sim, *(("eating", "meal") if configuration.role == "philosopher" else ("working", "job")))
 
 
-def _summary(sim: Simulation, activity: str, job: str) -> Headline:
+def _summary(sim: NegotiationRun, activity: str, job: str) -> Headline:
     processes = running(sim, Process)
     active, waiting = sum([bool(one.speed) for one in processes]), sum([bool(one.pending) for one in processes])
     counts = f"{active} {activity}, {waiting} waiting"
@@ -296,7 +296,7 @@ def _summary(sim: Simulation, activity: str, job: str) -> Headline:
     return Headline((f"{progress} · {offer}", progress, counts) if offer else (progress, counts), "dim", SUMMARY_RANK)
 
 
-def _latest_counter_offer(sim: Simulation) -> str:
+def _latest_counter_offer(sim: NegotiationRun) -> str:
     """Describe the latest counter-offer in the trace, or return an empty string."""
     for note in reversed(sim.trace.notes):
         if isinstance(note.data, CounterOffered):
@@ -304,7 +304,7 @@ def _latest_counter_offer(sim: Simulation) -> str:
     return ""
 
 
-def _stopped_holders(sim: Simulation) -> Iterator[tuple[Owner, Session, str]]:
+def _stopped_holders(sim: NegotiationRun) -> Iterator[tuple[Owner, Session, str]]:
     """Yield each lease that a running owner keeps for a stopped process, with that process's state."""
     for owner in running(sim, Owner):
         for session in owner.table.sessions.values():

@@ -8,16 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from engine.simulation import Simulation
 from scenarios.negotiation.owner import Owner
 from scenarios.negotiation.process import Process
+from scenarios.negotiation.run import NegotiationRun
 from scenarios.negotiation.table import Session
 
 Graph = Mapping[int, Collection[int]]
 """The successors of each node."""
 
 
-def awaited(sim: Simulation, process: Process) -> list[tuple[str, Session]]:
+def awaited(sim: NegotiationRun, process: Process) -> list[tuple[str, Session]]:
     """Return the holders for which `process` waits, each with the resource concerned."""
     owner = _awaited_owner(sim, process)
     if owner is None:
@@ -26,7 +26,7 @@ def awaited(sim: Simulation, process: Process) -> list[tuple[str, Session]]:
     return owner.blockers(session) if session is not None and session.wanted else []
 
 
-def blocked_by(sim: Simulation, process: int) -> list[int]:
+def blocked_by(sim: NegotiationRun, process: int) -> list[int]:
     """Return the processes of which one must make progress before `process` can.
 
     The list is empty if it will get on without them, because a holder is preempted or its lease is running out.
@@ -40,7 +40,7 @@ def blocked_by(sim: Simulation, process: int) -> list[int]:
     return [session.process for session in holders] if all(_is_current(sim, one) for one in holders) else []
 
 
-def _awaited_owner(sim: Simulation, process: Process) -> Owner | None:
+def _awaited_owner(sim: NegotiationRun, process: Process) -> Owner | None:
     """Return the owner for which `process` waits; None if there is none, or if either of them is down."""
     if process.pending is None or sim.lifecycle.is_down(process.id) or sim.lifecycle.is_down(process.pending.owner):
         return None
@@ -49,14 +49,14 @@ def _awaited_owner(sim: Simulation, process: Process) -> Owner | None:
     return owner
 
 
-def _is_current(sim: Simulation, session: Session) -> bool:
+def _is_current(sim: NegotiationRun, session: Session) -> bool:
     """Return whether the process is still in the attempt for which the owner keeps `session`."""
     process = sim.agents[session.process]
     assert isinstance(process, Process)
     return process.attempt == session.attempt and bool(process.holdings)
 
 
-def knot_of(sim: Simulation, process: int) -> list[int]:
+def knot_of(sim: NegotiationRun, process: int) -> list[int]:
     """Return the processes of the deadlock that `process` is part of, in the order of their edges; empty if none."""
     graph: dict[int, list[int]] = {}
     unvisited = [process]

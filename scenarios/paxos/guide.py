@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.paxos.run import PaxosRun
 from scenarios.paxos.stories import MissedChoice, is_first_proposer_preparing
 
 LEAD_IN_TIMEOUT_S = 30
@@ -38,7 +38,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: PaxosRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, acceptors = sim.params, names_of(sim, "acceptor")
     quorum = max(params.phase1_quorum, params.phase2_quorum)

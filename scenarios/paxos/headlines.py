@@ -8,13 +8,13 @@ from itertools import islice
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
-from engine.simulation import Simulation
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from scenarios.common.silence import can_exchange
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.multi import MultiProposer
 from scenarios.paxos.proposer import IDLE, LEADING, Proposer
+from scenarios.paxos.run import PaxosRun
 
 NO_QUORUM_RANK = 55
 FAILED_BALLOTS_RANK = 50
@@ -23,7 +23,7 @@ DUEL_FAILED_BALLOTS = 2  # The status line appears when several proposers have f
 LONE_FAILED_BALLOTS = 5  # or one has failed this often.
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: PaxosRun) -> Iterator[Headline]:
     """Yield a status line while no proposer reaches a quorum, ballots keep failing, or the leader is unreachable."""
     proposers = [proposer for proposer in sim.alive(Proposer) if sim.lifecycle.is_up(proposer.id)]
     failing = [proposer for proposer in proposers if proposer.failed_ballots >= DUEL_FAILED_BALLOTS]
@@ -38,21 +38,21 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield from _lost_leader_headline(sim, stranded)
 
 
-def _reached_acceptors(sim: Simulation, proposer: Proposer) -> int:
+def _reached_acceptors(sim: PaxosRun, proposer: Proposer) -> int:
     return sum([can_exchange(sim, proposer.id, acceptor.id) for acceptor in sim.alive(Acceptor)])
 
 
-def _reaches_quorum(sim: Simulation, proposer: Proposer) -> bool:
+def _reaches_quorum(sim: PaxosRun, proposer: Proposer) -> bool:
     """Return whether `proposer` reaches the quorums that it needs. A leader has completed phase 1."""
     phase1 = 0 if proposer.phase == LEADING else sim.params.phase1_quorum
     return bool(_reached_acceptors(sim, proposer) >= max(phase1, sim.params.phase2_quorum))
 
 
-def _has_lost_leader(sim: Simulation, proposer: MultiProposer) -> bool:
+def _has_lost_leader(sim: PaxosRun, proposer: MultiProposer) -> bool:
     return proposer.phase == IDLE and not can_exchange(sim, proposer.id, proposer.leader)
 
 
-def _lost_leader_headline(sim: Simulation, stranded: Sequence[MultiProposer]) -> Iterator[Headline]:
+def _lost_leader_headline(sim: PaxosRun, stranded: Sequence[MultiProposer]) -> Iterator[Headline]:
     """Yield a headline for the first proposer that has a timer running, because it has forwarded a value."""
     for proposer in stranded:
         if wait := _next_timeout([proposer]):
@@ -75,7 +75,7 @@ def _next_timeout(proposers: Sequence[Proposer]) -> Wait | None:
     )
 
 
-def _failed_ballots_headline(sim: Simulation, failing: list[Proposer]) -> Headline:
+def _failed_ballots_headline(sim: PaxosRun, failing: list[Proposer]) -> Headline:
     slot = min(proposer.first_unchosen for proposer in failing)
     brief = f"{sum(proposer.failed_ballots for proposer in failing):,} failed ballots for slot {slot}"
     ids = {proposer.id for proposer in failing}

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import MAX_IN_FLIGHT, in_flight, message_of, recent_messages
 from scenarios.paxos import notes
 from scenarios.paxos.messages import Accepted, Promise
+from scenarios.paxos.run import PaxosRun
 
 Reply = tuple[int, int, int, int]  # the acceptor, and the slot, round and owner of the ballot
 
 
 @memoize()
-def false_replies(sim: Simulation) -> dict[Reply, type[Promise | Accepted]]:
+def false_replies(sim: PaxosRun) -> dict[Reply, type[Promise | Accepted]]:
     """Return the recent replies that a correct acceptor would not have sent, and the type of each one's message."""
     faulty = sim.lifecycle.misbehaved
     found: dict[Reply, type[Promise | Accepted]] = {}

@@ -6,15 +6,15 @@ from typing import Any
 
 from engine.declarations.decorators import one_of
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.messages import Value
+from scenarios.paxos.run import PaxosRun
 
 CHECKED_SLOTS = 1_000  # The invariants compare this many of the newest slots.
 
 
-def value_of(sim: Simulation, noted: Noted[notes.Votes | notes.Learnt]) -> Value:
+def value_of(sim: PaxosRun, noted: Noted[notes.Votes | notes.Learnt]) -> Value:
     """Return the value that a `Votes` note accepts, or that a `Learnt` note learns."""
     if isinstance(noted.data, notes.Learnt):
         return Value(noted.data.owner, noted.data.number, noted.data.value)
@@ -22,7 +22,7 @@ def value_of(sim: Simulation, noted: Noted[notes.Votes | notes.Learnt]) -> Value
     return value
 
 
-def proves_value_chosen(sim: Simulation, noted: Noted[notes.Votes | notes.Learnt], memory: dict[Any, Any]) -> bool:
+def proves_value_chosen(sim: PaxosRun, noted: Noted[notes.Votes | notes.Learnt], memory: dict[Any, Any]) -> bool:
     """Return whether `noted` shows that its value is chosen: an agent learns it, or a quorum has now accepted it.
 
     A value is chosen whether or not any agent learns it (§2.2). The acceptances so far are stored in `memory`.

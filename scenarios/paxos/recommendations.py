@@ -10,13 +10,13 @@ from engine.base.plural import plural
 from engine.declarations.scenario import LazyMetrics
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.paxos.run import PaxosRun
 
 MIN_PREEMPTED = 8
 MAX_PREEMPTED_PER_DECISION = 0.5
 
 
-def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendation]:
+def recommend(sim: PaxosRun, observed: Observations) -> Iterator[Recommendation]:
     """Recommend a stable leader if proposers often preempt each other."""
     if sim.params.variant != "basic":
         return

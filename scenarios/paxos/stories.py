@@ -8,15 +8,15 @@ from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.messages import Accept, Accepted
 from scenarios.paxos.proposer import PREPARING, Proposer
+from scenarios.paxos.run import PaxosRun
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: PaxosRun, trigger: Trigger) -> Story | None:
     """Return a story if the only fault is the crash of a proposer that has a value, or if that has just ended."""
     active, previous = sim.fault_log.spans.active(), trigger.previous
     if isinstance(previous, MissedChoice) and not active and not trigger.started:
@@ -30,7 +30,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return MissedChoice(sim, proposer) if _is_slot_empty(sim, proposer.first_unchosen) else None
 
 
-def is_first_proposer_preparing(sim: Simulation) -> bool:
+def is_first_proposer_preparing(sim: PaxosRun) -> bool:
     """Return whether the first proposer has a value and a promise, for a slot in which nothing is proposed yet."""
     proposer = next(iter(sim.alive(Proposer)), None)
     if proposer is None or proposer.phase != PREPARING or not proposer.waiting:
@@ -39,14 +39,14 @@ def is_first_proposer_preparing(sim: Simulation) -> bool:
     return is_promised and _is_slot_empty(sim, proposer.first_unchosen)
 
 
-def _is_slot_empty(sim: Simulation, slot: int) -> bool:
+def _is_slot_empty(sim: PaxosRun, slot: int) -> bool:
     """Return whether no acceptor has accepted a value in `slot`, and no proposer has proposed one."""
     proposers = [agent for agent in sim.agents if isinstance(agent, Proposer)]
     is_accepted = any(slot in acceptor.accepted for acceptor in sim.alive(Acceptor))
     return not is_accepted and all(proposer.highest_slot < slot for proposer in proposers)
 
 
-def _is_vote_in_flight(sim: Simulation, slot: int) -> bool:
+def _is_vote_in_flight(sim: PaxosRun, slot: int) -> bool:
     """Return whether a message of phase 2 is in flight, from which a restarted proposer would learn `slot`."""
     messages = (event[MESSAGE] for event in sim.calendar if event[KIND] in IN_FLIGHT)
     return any(isinstance(message, Accept | Accepted) and message.slot == slot for message in messages)
@@ -57,13 +57,13 @@ class MissedChoice(Story):
 
     hears = (notes.Decided,)
 
-    def __init__(self, sim: Simulation, proposer: Proposer) -> None:
+    def __init__(self, sim: PaxosRun, proposer: Proposer) -> None:
         super().__init__(sim)
         self.proposer, self.name, self.slot = proposer.id, proposer.name, proposer.first_unchosen
         self.own = next(iter(proposer.waiting.values())).text
         self.chosen = ""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PaxosRun) -> Stop:
         return Stop(
             f"{self.name} crashed before it could propose its value “{self.own}” for slot {self.slot}. "
             "The slot is still open to other proposers.",
@@ -73,7 +73,7 @@ class MissedChoice(Story):
         )
 
     @stage("Wait for the choice", "No value was chosen in slot {slot}")
-    def choice(self, sim: Simulation) -> Stop | None:
+    def choice(self, sim: PaxosRun) -> Stop | None:
         decided = self.first(notes.Decided, lambda note: note.data.slot == self.slot)
         if decided is None or _is_vote_in_flight(sim, self.slot):
             return None
@@ -92,14 +92,14 @@ class Adoption(Story):
 
     hears = (notes.Proposes, notes.Learnt)
 
-    def __init__(self, sim: Simulation, missed: MissedChoice) -> None:
+    def __init__(self, sim: PaxosRun, missed: MissedChoice) -> None:
         super().__init__(sim)
         self.proposer, self.name, self.slot = missed.proposer, missed.name, missed.slot
         self.own, self.chosen = missed.own, missed.chosen
         self.round = 0
         """The round of the ballot that adopts the chosen value, or 0."""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PaxosRun) -> Stop:
         wish = f"{self.name} restarted, and still wants slot {self.slot}"
         return Stop(
             fitting_text(
@@ -111,7 +111,7 @@ class Adoption(Story):
         )
 
     @stage("Wait for the promises", "{name} got no quorum of promises for slot {slot}")
-    def adoption(self, sim: Simulation) -> Stop | None:
+    def adoption(self, sim: PaxosRun) -> Stop | None:
         proposed = self.first(notes.Proposes, lambda note: (note.agent, note.data.slot) == (self.proposer, self.slot))
         if proposed is None:
             text = f"{self.name} caught up on slot {self.slot} before it could propose a value."
@@ -129,7 +129,7 @@ class Adoption(Story):
         )
 
     @stage("Wait for the outcome", "{name} did not learn the value of slot {slot}")
-    def guarantee(self, sim: Simulation) -> Stop | None:
+    def guarantee(self, sim: PaxosRun) -> Stop | None:
         learned = self.first(notes.Learnt, lambda note: (note.agent, note.data.slot) == (self.proposer, self.slot))
         if learned is None:
             return None
@@ -141,5 +141,5 @@ class Adoption(Story):
             tone="good",
         )
 
-    def _has_learned(self, sim: Simulation) -> bool:
+    def _has_learned(self, sim: PaxosRun) -> bool:
         return one_of(Proposer, sim, self.proposer).has_learned(self.slot)

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.declarations.theory import Theory, approximately, broken_premise
-from engine.simulation import Simulation
+from scenarios.paxos.run import PaxosRun
 
 
-def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+def theories(sim: PaxosRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """Return the message delays and messages that one value costs without contention or faults."""
     params = sim.params
     obstacle = (

@@ -23,7 +23,6 @@ from engine.base.viewdata.main_view import (
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
 from engine.runtime.events import NOBODY
-from engine.simulation import Simulation
 from engine.views.messages.traffic import message_of, spacetime
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
@@ -34,6 +33,7 @@ from scenarios.paxos.learner import Learner
 from scenarios.paxos.lies import false_replies
 from scenarios.paxos.messages import NO_BALLOT, Accepted, Ballot, Promise
 from scenarios.paxos.proposer import IDLE, LEADING, PREPARING, PROPOSING, Proposer
+from scenarios.paxos.run import PaxosRun
 from scenarios.paxos.stories import Adoption
 
 MAIN_VIEW_HEIGHT = at_least(12)  # ten ballots
@@ -67,7 +67,7 @@ _PHASE_LABELS = {PREPARING: "preparing", PROPOSING: "proposing", LEADING: "leadi
 BallotKey = tuple[int, int, int]  # slot, round, owner
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: PaxosRun) -> StageView:
     """Build the main view: the latest ballots and the sequence diagram."""
     params = sim.params
     fast = f", {params.fast_quorum} if fast" if params.variant == "fast" else ""
@@ -77,7 +77,7 @@ def main_view(sim: Simulation) -> StageView:
     return StageView(title, (ballot_table(sim), sequence_diagram(sim)), height=MAIN_VIEW_HEIGHT, warning=warning)
 
 
-def sequence_diagram(sim: Simulation) -> SpaceTime:
+def sequence_diagram(sim: PaxosRun) -> SpaceTime:
     """Build the diagram of the latest messages, with a tag on each false reply."""
     diagram = spacetime(sim, sim.present()[:MAX_LANES])
     false = false_replies(sim)
@@ -91,7 +91,7 @@ def sequence_diagram(sim: Simulation) -> SpaceTime:
     return replace(diagram, tags=tuple(tags))
 
 
-def ballot_table(sim: Simulation) -> Polls:
+def ballot_table(sim: PaxosRun) -> Polls:
     """Build a table with a row for each recent ballot and a column for each acceptor."""
     cells, accepted_values, preempted = _recent_replies(sim)
     acceptors = [agent for agent in sim.agents if isinstance(agent, Acceptor)]
@@ -115,11 +115,11 @@ def ballot_table(sim: Simulation) -> Polls:
     return Polls("", names, tuple(_with_subject(sim, rows)), legend, ("", "ballot"))
 
 
-def _down_mark(sim: Simulation, agent: int) -> str:
+def _down_mark(sim: PaxosRun, agent: int) -> str:
     return "✕" if sim.lifecycle.is_down(agent) else ""
 
 
-def _with_subject(sim: Simulation, rows: list[Poll]) -> list[Poll]:
+def _with_subject(sim: PaxosRun, rows: list[Poll]) -> list[Poll]:
     """Return `rows` with the slot of a story's adoption at the end, where it stays in view."""
     story = sim.fault_log.stories.current
     if not isinstance(story, Adoption):
@@ -140,7 +140,7 @@ def _slot_key(slot: int) -> str:
 
 
 def _recent_replies(
-    sim: Simulation,
+    sim: PaxosRun,
 ) -> tuple[dict[BallotKey, dict[int, int]], dict[BallotKey, dict[int, str]], set[Ballot]]:
     """Return, by ballot and acceptor, the cell to draw and the accepted value, which can differ in a fast ballot.
 
@@ -165,13 +165,13 @@ def _recent_replies(
     return cells, values, preempted
 
 
-def _ballot_name(sim: Simulation, ballot: Ballot) -> str:
+def _ballot_name(sim: PaxosRun, ballot: Ballot) -> str:
     """Return a ballot as its messages show it, such as `1:p-2`, or "" if no proposer owns it."""
     return "" if ballot.owner == NOBODY else f"{ballot.round}:{sim.name_of(ballot.owner)}"
 
 
 def _ballot_row(
-    sim: Simulation,
+    sim: PaxosRun,
     key: BallotKey,
     cells: dict[int, int],
     value: str,
@@ -207,7 +207,7 @@ def _ballot_row(
     return Poll(_slot_key(slot), name, votes, outcome, tone, -1 if owner == NOBODY else owner)
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: PaxosRun, key: str) -> Words | None:
     """Describe a selected slot, such as `slot 3`: its value, who has learned it, and how many ballots it took."""
     kind, _, number = key.partition(" ")
     if kind != "slot" or not number.isdigit():
@@ -224,12 +224,12 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(key, tuple([(line, "plain") for line in lines]))
 
 
-def is_leader(sim: Simulation, agent: Agent) -> bool:
+def is_leader(sim: PaxosRun, agent: Agent) -> bool:
     """Return whether `agent` is a proposer that has completed phase 1 for all future slots."""
     return isinstance(agent, Proposer) and agent.phase == LEADING
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: PaxosRun, agent: Agent) -> AgentRow:
     """Build the row of an agent in the Agents pane."""
     if isinstance(agent, Acceptor):
         return _acceptor_row(sim, agent)
@@ -246,7 +246,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, _PHASE_LABELS[agent.phase], cells, tone="accent")
 
 
-def _acceptor_row(sim: Simulation, acceptor: Acceptor) -> AgentRow:
+def _acceptor_row(sim: PaxosRun, acceptor: Acceptor) -> AgentRow:
     slot = next(reversed(acceptor.promised), 0)
     promise = acceptor.highest_promise(slot)
     if slot in acceptor.accepted and acceptor.accepted[slot][0] == promise:

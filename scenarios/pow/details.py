@@ -12,16 +12,16 @@ from engine.base.viewdata.main_view import (
     Words,
 )
 from engine.protocols.ledger import account_of
-from engine.simulation import Simulation
 from scenarios.pow import cluster
 from scenarios.pow.chain import BLOCK_REWARD, ID_SIZE, Block, decode_target, expected_hashes, short_id
 from scenarios.pow.miner import Miner
+from scenarios.pow.run import PowRun
 
 SHOWN_TRANSFERS = 8
 SHOWN_ARRIVALS = 12
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: PowRun, key: str) -> Words | None:
     """Return the details of the miner named `key`, or of the block whose hex id ends with `key`, or None.
 
     For a name such as `payment b147c09a`, say where the nodes have the transaction whose id begins with those digits.
@@ -43,7 +43,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return None
 
 
-def _payment_state(sim: Simulation, digits: str) -> tuple[str, Tone]:
+def _payment_state(sim: PowRun, digits: str) -> tuple[str, Tone]:
     """Count the live nodes that have a payment in each block of their active chain, or in their mempool."""
     nodes = cluster.live_miners(sim)
     records = {record.id: record for node in nodes for record in node.tree.records.values()}
@@ -66,7 +66,7 @@ def _payment_state(sim: Simulation, digits: str) -> tuple[str, Tone]:
     return "; ".join(counts), "good" if confirmed == len(nodes) else "warn"
 
 
-def _resolve_block_id(sim: Simulation, key: str) -> bytes:
+def _resolve_block_id(sim: PowRun, key: str) -> bytes:
     """Return the id of the newest block whose hex id ends with `key`, or b"" if there is none."""
     try:
         ending = bytes.fromhex(key)
@@ -77,7 +77,7 @@ def _resolve_block_id(sim: Simulation, key: str) -> bytes:
     return next((block.id for block in reversed(cluster.found_blocks(sim)) if block.id.endswith(ending)), b"")
 
 
-def _block_status(sim: Simulation, block_id: bytes, height: int, mined: cluster.FoundBlock | None) -> tuple[str, Tone]:
+def _block_status(sim: PowRun, block_id: bytes, height: int, mined: cluster.FoundBlock | None) -> tuple[str, Tone]:
     canonical = cluster.canonical_chain(sim)
     if mined and mined.hidden:
         return "private: not published by its miner", "warn"
@@ -88,7 +88,7 @@ def _block_status(sim: Simulation, block_id: bytes, height: int, mined: cluster.
     return "stale: not on the canonical chain", "dim"
 
 
-def _block_details(sim: Simulation, block_id: bytes, block: Block, height: int, rejection: str = "") -> Words:
+def _block_details(sim: PowRun, block_id: bytes, block: Block, height: int, rejection: str = "") -> Words:
     header = block.header
     mined = next((other for other in cluster.found_blocks(sim) if other.id == block_id), None)
     mined_at = f", mined at {mined.time / SECOND:.3f}s" if mined else ""
@@ -111,7 +111,7 @@ def _block_details(sim: Simulation, block_id: bytes, block: Block, height: int, 
     )
 
 
-def _proof_lines(sim: Simulation, block_id: bytes, block: Block) -> Iterator[tuple[str, Tone]]:
+def _proof_lines(sim: PowRun, block_id: bytes, block: Block) -> Iterator[tuple[str, Tone]]:
     """Yield the proof of work. The hash is above the target, so that their digits can be compared."""
     header = block.header
     target = decode_target(header.target)
@@ -129,7 +129,7 @@ def _proof_lines(sim: Simulation, block_id: bytes, block: Block) -> Iterator[tup
         yield "The hash exceeds the target.", "bad"
 
 
-def _transfer_lines(sim: Simulation, block: Block) -> Iterator[tuple[str, Tone]]:
+def _transfer_lines(sim: PowRun, block: Block) -> Iterator[tuple[str, Tone]]:
     names = {account_of(sim.seed, name): name for name in sim.names}
     for transfer in block.transfers[:SHOWN_TRANSFERS]:
         payer = names.get(transfer.sender, transfer.sender[:6])
@@ -139,7 +139,7 @@ def _transfer_lines(sim: Simulation, block: Block) -> Iterator[tuple[str, Tone]]
         yield f"  … and {len(block.transfers) - SHOWN_TRANSFERS} more", "dim"
 
 
-def _arrival_lines(sim: Simulation, block_id: bytes, mined: cluster.FoundBlock | None) -> Iterator[tuple[str, Tone]]:
+def _arrival_lines(sim: PowRun, block_id: bytes, mined: cluster.FoundBlock | None) -> Iterator[tuple[str, Tone]]:
     """Yield lines that list the nodes that have a block, and when it reached each."""
     holders = [node for node in cluster.miners(sim) if block_id in node.tree.records]
     yield f"stored by {len(holders)} of {len(sim.agents)} nodes", "accent"
@@ -153,7 +153,7 @@ def _arrival_lines(sim: Simulation, block_id: bytes, mined: cluster.FoundBlock |
         yield f"  {len(holders) - len(timed)} with no recorded arrival time", "dim"
 
 
-def _miner_details(sim: Simulation, node: Miner) -> Words:
+def _miner_details(sim: PowRun, node: Miner) -> Words:
     ledger = node.tree.ledger
     address = node.address
     tip = node.tree.tip

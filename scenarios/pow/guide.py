@@ -8,8 +8,8 @@ from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, STACKED_BAR
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import StoryStep
-from engine.simulation import Simulation
 from scenarios.pow import cluster
+from scenarios.pow.run import PowRun
 from scenarios.pow.scenario import ProofOfWork
 from scenarios.pow.stories.double_spend import DoubleSpend
 from scenarios.pow.stories.partition import Partition
@@ -43,7 +43,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: PowRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, attacker = sim.params, cluster.initial_attacker(sim)
     miners = [cluster.miner(sim, agent) for agent in sim.present()]

@@ -13,7 +13,6 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.pow import notes
 from scenarios.pow.chain import BLOCK_REWARD, INITIAL_BALANCE, MAX_BLOCK_TRANSFERS, short_id, validate_block
 from scenarios.pow.cluster import (
@@ -29,6 +28,7 @@ from scenarios.pow.metrics import BLOCK_INTERVAL, REVERTED_BLOCKS
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
 from scenarios.pow.propagation import open_deliveries
+from scenarios.pow.run import PowRun
 from scenarios.pow.tree import BlockTree
 
 MAX_WAIT_BLOCKS = 20  # a funded transaction must be mined within this many blocks, unless they are full
@@ -37,7 +37,7 @@ DOUBLE_SPENDS = ("double spend", "succeeded")  # the noun and the verb of a harm
 MISSED_BLOCKS = ("block", "missed by an eclipsed node")
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: PowRun) -> Work:
     """Count the blocks of the public chain. Miners have work until the block limit."""
     height, waiting = public_chain(sim).tip.height, 0 if sim.scenario.is_enough(sim) else None
     gap = LONGEST_EXPONENTIAL * sim.params.interval
@@ -58,7 +58,7 @@ def measure_work(sim: Simulation) -> Work:
     )
 
 
-def count_harms(sim: Simulation) -> tuple[Harm, ...]:
+def count_harms(sim: PowRun) -> tuple[Harm, ...]:
     """Count the frauds, and the blocks that eclipsed nodes have missed or that were reverted.
 
     Healthy runs fork too, so each reverted block has the start of its fork.
@@ -79,7 +79,7 @@ class PowInvariants(Scenario):
     params: PowParams
 
     @safety(notes.Adopted)
-    def valid_chain(self, sim: Simulation, noted: Noted[notes.Adopted], memory: dict[str, Any]) -> str:
+    def valid_chain(self, sim: PowRun, noted: Noted[notes.Adopted], memory: dict[str, Any]) -> str:
         """every block on an honest node's chain is valid"""
         node = miner(sim, noted.agent)
         tree = node.tree
@@ -100,7 +100,7 @@ class PowInvariants(Scenario):
         return ""
 
     @safety(notes.Adopted)
-    def no_overdraft(self, sim: Simulation, noted: Noted[notes.Adopted], memory: dict[str, Any]) -> str:
+    def no_overdraft(self, sim: PowRun, noted: Noted[notes.Adopted], memory: dict[str, Any]) -> str:
         """on every honest node's chain, no balance is negative and the balances add up to the money minted"""
         node = miner(sim, noted.agent)
         balances = node.tree.ledger.balances
@@ -123,7 +123,7 @@ class PowInvariants(Scenario):
         return f"{node.name} counts {total} in all accounts, but {minted} were minted{and_burned}"
 
     @safety(notes.Adopted)
-    def spent_once(self, sim: Simulation, noted: Noted[notes.Adopted], memory: dict[str, Any]) -> str:
+    def spent_once(self, sim: PowRun, noted: Noted[notes.Adopted], memory: dict[str, Any]) -> str:
         """no chain contains two transactions with the same payer and nonce"""
         tree = miner(sim, noted.agent).tree
         _reset_after_pruning(memory, tree)
@@ -140,7 +140,7 @@ class PowInvariants(Scenario):
         return ""
 
     @safety(notes.Adopted)
-    def ledgers_agree(self, sim: Simulation, noted: Noted[notes.Adopted], memory: dict[Any, Any]) -> str:
+    def ledgers_agree(self, sim: PowRun, noted: Noted[notes.Adopted], memory: dict[Any, Any]) -> str:
         """nodes with the same tip have the same balances and nonces, whichever reorgs they went through"""
         node = miner(sim, noted.agent)
         other = miner(sim, memory.get("previous", node.id))
@@ -153,7 +153,7 @@ class PowInvariants(Scenario):
         return f"{node.name} and {other.name} have different accounts after block {short_id(node.tree.tip.id)}"
 
     @safety(notes.Shipped)
-    def ships_when_confirmed(self, sim: Simulation, noted: Noted[notes.Shipped], memory: dict[Any, Any]) -> str:
+    def ships_when_confirmed(self, sim: PowRun, noted: Noted[notes.Shipped], memory: dict[Any, Any]) -> str:
         """a merchant ships only when its own chain has the payment, with the confirmations that it waits for"""
         node = miner(sim, noted.agent)
         sale = next(reversed(node.merchant.shipped.values()))
@@ -164,7 +164,7 @@ class PowInvariants(Scenario):
         return f"{node.name} ships after {confirmations} of {sale.confirmations} confirmations"
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: PowRun, agent: Agent) -> Iterator[str]:
         """a node keeps its chain, its unconfirmed transactions and its sales in a crash"""
         assert isinstance(agent, Miner)
         if agent.tree.tip.height:
@@ -176,7 +176,7 @@ class PowInvariants(Scenario):
         ]
 
     @liveness(work=measure_work)
-    def one_chain(self, sim: Simulation) -> str:
+    def one_chain(self, sim: PowRun) -> str:
         """eventually, honest nodes that can reach each other have the same tip"""
         honest = [
             node
@@ -201,7 +201,7 @@ class PowInvariants(Scenario):
         return ""
 
     @liveness
-    def paid(self, sim: Simulation) -> str:
+    def paid(self, sim: PowRun) -> str:
         """eventually, every funded transaction of an honest node is on that node's chain"""
         for node in miners(sim):
             if node.mode != "honest" or node.eclipsed_by or not sim.lifecycle.is_up(node.id):
@@ -241,7 +241,7 @@ def _new_blocks(tree: BlockTree, known: Mapping[bytes, object]) -> list[bytes]:
     return fresh[::-1]
 
 
-def _burned_amount(sim: Simulation, tree: BlockTree, cache: Recent[bytes, int]) -> int:
+def _burned_amount(sim: PowRun, tree: BlockTree, cache: Recent[bytes, int]) -> int:
     """Return the rewards and fees of the active blocks that have no reward address."""
     fresh = _new_blocks(tree, cache)
     burned = cache[tree.active[-1 - len(fresh)]] if len(fresh) < len(tree.active) else pruned_totals(sim).burned

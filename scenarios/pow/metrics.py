@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 from itertools import takewhile
-from typing import Any, ClassVar
+from typing import ClassVar
 
 from msgspec.structs import replace
 
@@ -19,7 +19,6 @@ from engine.declarations.scenario import Scenario
 from engine.protocols.ledger import Transfer
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
 from scenarios.pow import cluster, notes
 from scenarios.pow.chain import expected_hashes, short_id
@@ -27,6 +26,7 @@ from scenarios.pow.cluster import miner, miners
 from scenarios.pow.forks import record_end_of_fork
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
+from scenarios.pow.run import PowRun
 
 WINDOW_BLOCKS = 20  # the recent window, in block intervals
 BLOCK_INTERVAL = "block interval"  # a distribution, with a value for each block that extends the longest public chain
@@ -61,13 +61,13 @@ class PowMetrics(Scenario):
         "refused_transfers": Unsampled("bad tx"),
     }
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: PowParams | None = None) -> None:
         super().__init__(params)
         if self.rate_window == Scenario.rate_window:  # unless a subclass sets its own
             self.rate_window = WINDOW_BLOCKS * self.params.interval
 
     @hears(notes.Mined)
-    def detect_fork(self, sim: Simulation, noted: Noted[notes.Mined]) -> None:
+    def detect_fork(self, sim: PowRun, noted: Noted[notes.Mined]) -> None:
         """Record `Fork` if a public branch has another block at the new block's height, and `Found` otherwise."""
         mined: notes.Mined = noted.data
         height = mined.height
@@ -86,7 +86,7 @@ class PowMetrics(Scenario):
         sim.note(noted.agent, notes.Fork(times, mined.block, height, rival, behind, mined.hidden, is_partitioned))
 
     @hears(notes.Adopted, notes.Aside)
-    def record_propagation_time(self, sim: Simulation, noted: Noted[notes.Adopted | notes.Aside]) -> None:
+    def record_propagation_time(self, sim: PowRun, noted: Noted[notes.Adopted | notes.Aside]) -> None:
         """Measure the propagation delay of a block that just arrived, if an honest miner found it."""
         node = miner(sim, noted.agent)
         block_id, arrived = next(reversed(node.arrivals.items()))
@@ -100,7 +100,7 @@ class PowMetrics(Scenario):
             sim.meters.observe("propagation", seconds(arrived - miner(sim, miner_id).mined_blocks[block_id][0]))
 
     @hears(notes.LeftBranch)
-    def count_reorgs(self, sim: Simulation, noted: Noted[notes.LeftBranch]) -> None:
+    def count_reorgs(self, sim: PowRun, noted: Noted[notes.LeftBranch]) -> None:
         """Count the reorgs of honest nodes, and report each unless another node has just made the same one."""
         if sim.agents[noted.agent].mode == "honest":
             data: notes.LeftBranch = noted.data
@@ -118,7 +118,7 @@ class PowMetrics(Scenario):
                 sim.note(noted.agent, reorg)
 
     @hears(notes.RefusedBlock)
-    def report_rejected_block(self, sim: Simulation, noted: Noted[notes.RefusedBlock]) -> None:
+    def report_rejected_block(self, sim: PowRun, noted: Noted[notes.RefusedBlock]) -> None:
         """Report the first rejection of each block."""
         data: notes.RefusedBlock = noted.data
         if sim.trace.is_first(noted, "block"):
@@ -126,7 +126,7 @@ class PowMetrics(Scenario):
             sim.note(noted.agent, notes.Refusal(f"block {data.block}{source}", data.why))
 
     @hears(notes.RefusedTransfer)
-    def report_rejected_transfer(self, sim: Simulation, noted: Noted[notes.RefusedTransfer]) -> None:
+    def report_rejected_transfer(self, sim: PowRun, noted: Noted[notes.RefusedTransfer]) -> None:
         """Report the first rejection of each transaction, unless it merely arrived late or found no room."""
         data: notes.RefusedTransfer = noted.data
         is_routine = data.why in (NONCE_USED, NO_ROOM)
@@ -139,7 +139,7 @@ class PowMetrics(Scenario):
     blocks_mined = counter(notes.Mined, "valid blocks mined, including stale and private ones", unit="blocks")
 
     @metric(unit="blocks")
-    def height(self, sim: Simulation) -> int:
+    def height(self, sim: PowRun) -> int:
         """height of the canonical chain"""
         return cluster.canonical_chain(sim).tip.height
 
@@ -149,7 +149,7 @@ class PowMetrics(Scenario):
         is_share=True,
         recent=cluster.recent_stale_rate,
     )
-    def stale_rate(self, sim: Simulation) -> float | None:
+    def stale_rate(self, sim: PowRun) -> float | None:
         """share of mined blocks that are not on the canonical chain"""
         counts = cluster.block_counts(sim)
         return counts.stale / counts.canonical_and_stale if counts.canonical_and_stale else None
@@ -160,7 +160,7 @@ class PowMetrics(Scenario):
         is_share=True,
         cumulative=True,
     )
-    def heights_forked(self, sim: Simulation) -> float | None:
+    def heights_forked(self, sim: PowRun) -> float | None:
         """share of canonical heights at which more than one block was mined"""
         counts = cluster.block_counts(sim)
         return counts.forked / counts.height if counts.height else None
@@ -168,7 +168,7 @@ class PowMetrics(Scenario):
     reorgs = counter("reorgs", "chain reorganizations, summed over honest nodes", unit="times")
 
     @metric(unit="blocks", cumulative=True)
-    def max_reorg_depth(self, sim: Simulation) -> int:
+    def max_reorg_depth(self, sim: PowRun) -> int:
         """most blocks that an honest node reverted in one reorg"""
         return round(sim.meters.gauges.get("max reorg depth", 0))
 
@@ -179,12 +179,12 @@ class PowMetrics(Scenario):
         "N/(N−1) times the target, or N/(N−2) with retarget_intervals=minus-one",
         recent=Ratio(cluster.tip_time_and_height),
     )
-    def mean_block_interval(self, sim: Simulation) -> float | None:
+    def mean_block_interval(self, sim: PowRun) -> float | None:
         """mean time between blocks of the canonical chain"""
         return cluster.block_counts(sim).mean_block_interval
 
     @metric(unit="hashes")
-    def difficulty(self, sim: Simulation) -> float:
+    def difficulty(self, sim: PowRun) -> float:
         """expected hashes needed for the next block"""
         return float(expected_hashes(cluster.canonical_chain(sim).tip.next_target))
 
@@ -192,14 +192,14 @@ class PowMetrics(Scenario):
     propagation_p90 = percentile("propagation", 0.9, "90th percentile of the time for a block to reach a node")
 
     @metric(unit="tx", cumulative=True)
-    def tx_confirmed(self, sim: Simulation) -> int:
+    def tx_confirmed(self, sim: PowRun) -> int:
         """transactions on the canonical chain with the required confirmations"""
         chain = cluster.canonical_chain(sim)
         height = chain.tip.height - self.params.confirmations + 1
         return chain.miner.tree.block_at(height).transfers if height > 0 else 0
 
     @metric(unit="tx")
-    def tx_pending(self, sim: Simulation) -> int:
+    def tx_pending(self, sim: PowRun) -> int:
         """unconfirmed transactions in the live nodes' mempools and wallets, or on the canonical chain"""
         chain = cluster.canonical_chain(sim)
         ledger = chain.miner.tree.ledger
@@ -212,7 +212,7 @@ class PowMetrics(Scenario):
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
 
     @live_metric(unit="tx", replaces="tx_pending")
-    def tx_unconfirmed(self, sim: Simulation) -> int:
+    def tx_unconfirmed(self, sim: PowRun) -> int:
         """transactions sent but not yet confirmed, including those in the blocks of other branches"""
         chain = cluster.canonical_chain(sim)
         included = chain.miner.tree.ledger.nonce
@@ -220,17 +220,17 @@ class PowMetrics(Scenario):
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
 
     @metric(unit="hashes", cumulative=True)
-    def hashes(self, sim: Simulation) -> int:
+    def hashes(self, sim: PowRun) -> int:
         """hashes computed by all miners; the expected number if mining is sampled"""
         return round(math.fsum(node.hashes_done() for node in miners(sim)))
 
     @metric(is_share=True, cumulative=True)
-    def revenue_share(self, sim: Simulation) -> dict[str, float]:
+    def revenue_share(self, sim: PowRun) -> dict[str, float]:
         """each miner's share of the canonical blocks"""
         return {node.name: cluster.revenue_share(sim, [node.id]) for node in miners(sim)}
 
     @metric(theory="Eyal & Sirer 2014, equation 8, for a selfish miner", is_share=True, cumulative=True)
-    def attacker_revenue(self, sim: Simulation) -> float | None:
+    def attacker_revenue(self, sim: PowRun) -> float | None:
         """the attackers' share of the canonical blocks"""
         attackers = cluster.attackers(sim)
         return cluster.revenue_share(sim, attackers) if attackers and cluster.block_counts(sim).height else None
@@ -250,18 +250,18 @@ class PowMetrics(Scenario):
         is_share=True,
         cumulative=True,
     )
-    def rival_share(self, sim: Simulation) -> float | None:
+    def rival_share(self, sim: PowRun) -> float | None:
         """share of blocks after which another miner found a block within one network delay"""
         return cluster.rival_share(sim, round(self.params.latency * SECOND))
 
     refused_blocks = counter(notes.RefusedBlock, "rejections of invalid blocks, summed over nodes", unit="times")
     refused_transfers = counter(notes.RefusedTransfer, "rejections of transactions, summed over nodes", unit="times")
 
-    def sample(self, sim: Simulation) -> Mapping[str, float]:
+    def sample(self, sim: PowRun) -> Mapping[str, float]:
         """Return the sampled metrics. Counts stay integers, which the default would convert."""
         return {name: value for name, value in measure_sampled(self, sim).items() if isinstance(value, (int, float))}
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: PowRun) -> tuple[MetricView, ...]:
         """Return the rows. Those of an attack are secondary without one, and so is a constant difficulty."""
         rows = {row.name: row for row in super().metric_views(sim)}
         params = self.params
@@ -274,14 +274,14 @@ class PowMetrics(Scenario):
         return with_secondary(with_luck, [name for name in applies if not applies[name]])
 
 
-def _was_just_reported(sim: Simulation, reorg: notes.LeftBranch) -> bool:
+def _was_just_reported(sim: PowRun, reorg: notes.LeftBranch) -> bool:
     """Return whether a reorg between the same tips was reported within the last block interval."""
     since = sim.now - sim.params.interval * SECOND
     recent = (note.data for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)))
     return any(isinstance(one, notes.Reorg) and (one.left, one.joined) == (reorg.left, reorg.joined) for one in recent)
 
 
-def _count_reverted_blocks(sim: Simulation, node: Miner, depth: int) -> None:
+def _count_reverted_blocks(sim: PowRun, node: Miner, depth: int) -> None:
     """Count the blocks that the latest reorg of `node` has reverted, unless another node has reverted them before."""
     seen, records = sim.meters.tables.setdefault(REVERTED_BLOCKS, {}), node.tree.records
     branch = [records[node.reorgs[-1].left]]

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from itertools import takewhile
 
-from engine.simulation import Simulation
 from scenarios.pow import cluster
 from scenarios.pow.forks import found_at
 from scenarios.pow.miner import Miner
+from scenarios.pow.run import PowRun
 
 
-def missing_since(sim: Simulation, node: Miner) -> list[int]:
+def missing_since(sim: PowRun, node: Miner) -> list[int]:
     """Return when each canonical block that `node` lacks was mined (µs), newest first."""
     chain, tree = cluster.canonical_chain(sim), node.tree
     if chain.tip.id in tree.records:
@@ -19,6 +19,6 @@ def missing_since(sim: Simulation, node: Miner) -> list[int]:
     return [found_at(sim, block) for block in takewhile(lambda block: block.id not in tree.records, blocks)]
 
 
-def open_deliveries(sim: Simulation) -> list[int]:
+def open_deliveries(sim: PowRun) -> list[int]:
     """Return the times of `missing_since` for all running miners."""
     return [time for node in cluster.running_miners(sim) for time in missing_since(sim, node)]

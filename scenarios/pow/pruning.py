@@ -18,12 +18,12 @@ from engine.base.duration import SECOND
 from engine.declarations.decorators import hears
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.pow import cluster, notes
 from scenarios.pow.chain import BlockRecord
 from scenarios.pow.cluster import FoundBlock
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
+from scenarios.pow.run import PowRun
 
 DEMO_RETAIN = 288  # as many blocks as a pruned Bitcoin node keeps
 PRUNINGS_PER_WINDOW = 4  # attempts to prune while `retain` blocks are mined
@@ -35,7 +35,7 @@ class PowPruning(Scenario):
     params: PowParams
 
     @hears(notes.Mined)
-    def prune_old_blocks(self, sim: Simulation, noted: Noted[notes.Mined]) -> None:
+    def prune_old_blocks(self, sim: PowRun, noted: Noted[notes.Mined]) -> None:
         """Move the root of every node's block tree forward, and add the discarded blocks to the totals."""
         retain = self.params.retain
         if not retain or sim.meters.value("mined") % max(1, retain // PRUNINGS_PER_WINDOW):
@@ -57,19 +57,19 @@ class PowPruning(Scenario):
                     node.prune(root)
                 return
 
-    def can_be_root(self, sim: Simulation, record: BlockRecord) -> bool:
+    def can_be_root(self, sim: PowRun, record: BlockRecord) -> bool:
         """Return whether the ancestors of `record` may be discarded. A subclass can add conditions."""
         return True
 
     @hears("join")
-    def install_snapshot(self, sim: Simulation, noted: Noted) -> None:
+    def install_snapshot(self, sim: PowRun, noted: Noted) -> None:
         """Start a new node from the root block and its ledger, if its peers no longer have the earlier blocks."""
         peer = _present_nodes(sim)[0]
         if peer.tree.root.height:
             cluster.miner(sim, noted.agent).start_from_snapshot(peer)
 
 
-def _present_nodes(sim: Simulation) -> list[Miner]:
+def _present_nodes(sim: PowRun) -> list[Miner]:
     return [cluster.miner(sim, agent) for agent in sim.present()]
 
 

@@ -8,13 +8,13 @@ from msgspec.structs import replace
 
 from engine.base.viewdata.main_view import Chain, ChainBlock, ChainSide
 from engine.runtime.topology.connectivity import reachability
-from engine.simulation import Simulation
 from engine.views.faults import side_labels
 from engine.views.partitions import PartitionPeriod, partition_periods
 from scenarios.pow import cluster
+from scenarios.pow.run import PowRun
 
 
-def with_sides(sim: Simulation, chain: Chain, times: Sequence[int]) -> Chain:
+def with_sides(sim: PowRun, chain: Chain, times: Sequence[int]) -> Chain:
     """Add the sides of the latest partition to `chain`, whose blocks were mined at `times` (µs).
 
     After a heal, the sides remain until their fork has ended and its reorg is no longer recent.
@@ -36,7 +36,7 @@ def with_sides(sim: Simulation, chain: Chain, times: Sequence[int]) -> Chain:
     )
 
 
-def _sides_of(sim: Simulation, period: PartitionPeriod) -> list[tuple[int, ...]]:
+def _sides_of(sim: PowRun, period: PartitionPeriod) -> list[tuple[int, ...]]:
     """Return the agents on each side of `period`. Sides that a later partition split apart are adjacent."""
     members: dict[tuple[tuple[int, ...], ...], list[int]] = {}
     for agent in sim.present():
@@ -55,7 +55,7 @@ def _lasts_until(period: PartitionPeriod, time: int) -> bool:
 
 
 def _block_sides(
-    sim: Simulation,
+    sim: PowRun,
     period: PartitionPeriod,
     sides: Sequence[tuple[int, ...]],
     blocks: Sequence[ChainBlock],
@@ -84,7 +84,7 @@ def _block_sides(
     return side_of
 
 
-def _has_recent_fork(sim: Simulation, chain: Chain, side_of: dict[str, int]) -> bool:
+def _has_recent_fork(sim: PowRun, chain: Chain, side_of: dict[str, int]) -> bool:
     """Return whether a running node follows the branch of a losing side, or has recently left it."""
     winner = side_of.get(cluster.canonical_chain(sim).tip.id.hex(), -1)
     tips = [tip.block for tip in chain.tips if any(map(sim.lifecycle.is_up, tip.agents))]

@@ -10,10 +10,10 @@ import math
 
 from engine.base.viewdata.formatting import format_decimal, format_metric
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
-from engine.simulation import Simulation
 from scenarios.pow import cluster, formulas
 from scenarios.pow.chain import success_probability, target_for_bits
 from scenarios.pow.params import PowParams
+from scenarios.pow.run import PowRun
 
 LOAD_COMMANDS = ("pay",)
 TRACKED_COMMANDS = (*LOAD_COMMANDS, "hashpower", "crash", "latency")  # the fork theory restarts after these
@@ -40,7 +40,7 @@ NEGLIGIBLE_DELAY = 0.02  # as a fraction of the block interval; the attack formu
 RELAY_HOPS = 3  # message delays per relayed block: inv, get-data, block
 
 
-def theories(sim: Simulation) -> dict[str, Theory]:
+def theories(sim: PowRun) -> dict[str, Theory]:
     """Return the theoretical value of each metric that has one, by metric name."""
     constant = Theory(1.0 / success_probability(target_for_bits(sim.params.bits)))
     return {
@@ -54,9 +54,9 @@ def theories(sim: Simulation) -> dict[str, Theory]:
     }
 
 
-def rival_share(sim: Simulation) -> Theory:
+def rival_share(sim: PowRun) -> Theory:
     """Return the expected `rival_share`. It is exact, because mining is a Poisson process."""
-    params: PowParams = sim.params
+    params = sim.params
     assumptions = {
         "it assumes a constant delay": params.latency_model == "constant",
         "it assumes a constant difficulty": not params.retarget,
@@ -68,9 +68,9 @@ def rival_share(sim: Simulation) -> Theory:
     return Theory(formulas.rival_share(shares, params.latency / params.interval))
 
 
-def attacker_revenue(sim: Simulation) -> Theory:
+def attacker_revenue(sim: PowRun) -> Theory:
     """Return a selfish miner's expected share of the canonical blocks."""
-    params: PowParams = sim.params
+    params = sim.params
     if params.attacker != "selfish":
         return Theory(withheld="it assumes attacker=selfish" if cluster.attackers(sim) else "")
     withheld = _violated_attack_assumption(sim)
@@ -79,9 +79,9 @@ def attacker_revenue(sim: Simulation) -> Theory:
     return Theory(None if withheld else formulas.selfish_revenue(params.attacker_share, params.gamma), withheld)
 
 
-def double_spends_won(sim: Simulation) -> Theory:
+def double_spends_won(sim: PowRun) -> Theory:
     """Return the expected number of successes among the completed double-spend attempts."""
-    params: PowParams = sim.params
+    params = sim.params
     tried = sim.meters.value("double-spend")
     if params.attacker != "double-spend":
         return Theory(withheld="it assumes attacker=double-spend" if tried else "")
@@ -94,12 +94,12 @@ def double_spends_won(sim: Simulation) -> Theory:
     return Theory(value, words=format_metric(value) + estimate)
 
 
-def _fork_theories(sim: Simulation) -> list[Theory]:
+def _fork_theories(sim: PowRun) -> list[Theory]:
     """Return the expected stale rate, fraction of forked heights and block interval.
 
     They follow from the hash power shares, the mean time between finds, and the measured mean propagation delay.
     """
-    params: PowParams = sim.params
+    params = sim.params
     network = {
         "it assumes no message loss": not params.loss,
         "it assumes similar delays between all miners": params.relay == "direct" or params.topology == "mesh",
@@ -138,9 +138,9 @@ def _violated_retarget_assumption(params: PowParams) -> str:
     return "it assumes a difficulty that can fall" if params.retarget and params.bits < MIN_RETARGET_BITS else ""
 
 
-def _violated_attack_assumption(sim: Simulation) -> str:
+def _violated_attack_assumption(sim: PowRun) -> str:
     """Return the violated assumption of the attack formulas, or "". Each block must arrive before the next is found."""
-    params: PowParams = sim.params
+    params = sim.params
     median_delay = sim.meters.percentile("propagation", 0.5)
     if max(params.latency, (median_delay or 0.0) / RELAY_HOPS) > NEGLIGIBLE_DELAY * params.interval:
         return "it assumes negligible propagation delay"

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from engine.simulation import Simulation
 from scenarios.raft import transfer
 from scenarios.raft.cluster import last_entry, servers
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 
 MAX_TERM_LAG = 2
 
 
-def abstract_state(sim: Simulation) -> Hashable:
+def abstract_state(sim: RaftRun) -> Hashable:
     """Return the read mode, and the set of the servers' descriptions. Names and absolute numbers are left out."""
     cluster = servers(sim)
     term = max([server.term for server in cluster], default=0)

@@ -4,33 +4,33 @@ from __future__ import annotations
 
 from engine.base.commands.values import Constant, Uniform
 from engine.runtime.topology.latency import FileLatency
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.raft.params import timeout_advice
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY
 
 TOTAL_LOSS = 1_000_000  # A link's loss is in millionths.
 
 
-def servers(sim: Simulation) -> list[Server]:
+def servers(sim: RaftRun) -> list[Server]:
     """Return all servers that have not left the run."""
     return [agent for agent in sim.agents if isinstance(agent, Server) and agent.id not in sim.lifecycle.left]
 
 
 @memoize()
-def current_leader(sim: Simulation) -> Server | None:
+def current_leader(sim: RaftRun) -> Server | None:
     """Return the leader with the highest term that has not crashed, or None."""
     leaders = [server for server in servers(sim) if server.raft_state == "leader" and sim.lifecycle.is_alive(server.id)]
     return max(leaders, key=lambda leader: leader.term, default=None)
 
 
-def servers_ever(sim: Simulation) -> list[Server]:
+def servers_ever(sim: RaftRun) -> list[Server]:
     """Return all servers of the run, including those that have left it."""
     return [agent for agent in sim.agents if isinstance(agent, Server)]
 
 
-def running_candidates(sim: Simulation) -> list[Server]:
+def running_candidates(sim: RaftRun) -> list[Server]:
     """Return the running servers that have started an election. A pre-vote is not an election."""
     return [server for server in servers(sim) if server.raft_state == "candidate" and sim.lifecycle.is_up(server.id)]
 
@@ -46,7 +46,7 @@ def last_entry(server: Server) -> tuple[int, int]:
     return log.term_at(log.last), log.last
 
 
-def reachable_members(sim: Simulation, leader: Server) -> list[Server]:
+def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:
     """Return the running members that can exchange messages with `leader`, including the leader."""
     members = set(leader.members.servers)
     running = [server for server in servers(sim) if server.id in members and sim.lifecycle.is_up(server.id)]
@@ -60,35 +60,35 @@ def reachable_members(sim: Simulation, leader: Server) -> list[Server]:
     ]
 
 
-def reached_members(sim: Simulation, leader: Server) -> set[int]:
+def reached_members(sim: RaftRun, leader: Server) -> set[int]:
     """Return the ids of the running members that messages from `leader` can reach, including the leader."""
     running = filter(sim.lifecycle.is_up, leader.members.servers)
     return {member for member in running if member == leader.id or _is_open(sim, leader.id, member)}
 
 
-def _is_open(sim: Simulation, source: int, target: int) -> bool:
+def _is_open(sim: RaftRun, source: int, target: int) -> bool:
     """Return whether any message from `source` can reach `target`."""
     return not sim.network.blocks(source, target) and sim.network.link_settings(source, target).loss != TOTAL_LOSS
 
 
-def supporters(sim: Simulation, leader: Server) -> set[int]:
+def supporters(sim: RaftRun, leader: Server) -> set[int]:
     """Return the ids of the reachable members that would accept entries from `leader`."""
     return {server.id for server in reachable_members(sim, leader) if server.term <= leader.term}
 
 
-def can_commit(sim: Simulation, leader: Server) -> bool:
+def can_commit(sim: RaftRun, leader: Server) -> bool:
     """Return whether `leader` could accept and commit a new entry."""
     if not sim.lifecycle.is_up(leader.id) or leader.transfer_target != NOBODY:
         return False
     return leader.members.is_quorum(supporters(sim, leader))
 
 
-def is_recognized(sim: Simulation, leader: Server) -> bool:
+def is_recognized(sim: RaftRun, leader: Server) -> bool:
     """Return whether all reachable members know that `leader` is the leader."""
     return all(server.leader == leader.id for server in reachable_members(sim, leader))
 
 
-def slow_network_advice(sim: Simulation) -> str:
+def slow_network_advice(sim: RaftRun) -> str:
     """Return advice if elections time out before the votes can arrive, or else an empty string.
 
     Raft needs a round trip to take much less than the election timeout (§5.6), and does not adapt that timeout.
@@ -109,7 +109,7 @@ def slow_network_advice(sim: Simulation) -> str:
     return timeout_advice(max(round_trips.values()))
 
 
-def typical_delay(sim: Simulation, source: int, target: int) -> int:
+def typical_delay(sim: RaftRun, source: int, target: int) -> int:
     """Return the median delay in µs from `source` to `target`."""
     latency = sim.network.link_settings(source, target).latency
     if isinstance(latency, FileLatency):

@@ -6,8 +6,8 @@ from engine.base.duration import MILLISECOND, SECOND, format_duration, parse_ran
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.raft.run import RaftRun
 from scenarios.raft.stories.elections import LeaderCrash, LeaderCutOff
 from scenarios.raft.stories.followers import Rejoin
 from scenarios.raft.stories.outages import SlowNetwork
@@ -36,7 +36,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: RaftRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.params
     if len(names_of(sim, "server")) < 3:  # the followers have no majority

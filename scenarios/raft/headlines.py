@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from functools import partial
 
 from engine.base.viewdata.panes import Headline
-from engine.simulation import Simulation
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.stopped import running
 from scenarios.common.silence import can_exchange
@@ -23,6 +22,7 @@ from scenarios.raft.cluster import (
     supporters,
 )
 from scenarios.raft.membership import Membership, majority
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY, Client
 from scenarios.raft.views import vote_counts
@@ -35,12 +35,12 @@ WAITING_CLIENT_RANK = 40
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: RaftRun) -> Iterator[Headline]:
     """Yield the headlines of `explained_headlines` without their reasons."""
     return (explained.headline for explained in explained_headlines(sim))
 
 
-def explained_headlines(sim: Simulation) -> Iterator[ExplainedHeadline]:
+def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
     """Yield the status line: the leader's progress, or why the cluster cannot commit."""
     leader = current_leader(sim)
     if leader is not None and can_commit(sim, leader):
@@ -64,7 +64,7 @@ def explained_headlines(sim: Simulation) -> Iterator[ExplainedHeadline]:
         yield ExplainedHeadline(_no_quorum_headline(sim, leader), partial(status.no_quorum, leader=leader))
 
 
-def _waiting_client_headline(sim: Simulation, leader: Server) -> Iterator[ExplainedHeadline]:
+def _waiting_client_headline(sim: RaftRun, leader: Server) -> Iterator[ExplainedHeadline]:
     """Yield a headline if a client waits for a stopped or cut-off server, although `leader` can commit."""
     for client in running(sim, Client):
         if (
@@ -80,12 +80,12 @@ def _waiting_client_headline(sim: Simulation, leader: Server) -> Iterator[Explai
             return
 
 
-def _has_had_successor(sim: Simulation, leader: Server) -> bool:
+def _has_had_successor(sim: RaftRun, leader: Server) -> bool:
     """Return whether the leader of a later term has appended an entry."""
     return any(last_entry(server)[0] > leader.term for server in servers(sim))
 
 
-def _no_quorum_headline(sim: Simulation, leader: Server) -> Headline:
+def _no_quorum_headline(sim: RaftRun, leader: Server) -> Headline:
     """Say whether the leader lacks a majority for its requests, for their replies, or for its term."""
     supporting = supporters(sim, leader)
     has_new_majority = Membership(leader.members.voters).is_quorum(supporting)
@@ -106,7 +106,7 @@ def _no_quorum_headline(sim: Simulation, leader: Server) -> Headline:
     return Headline((f"{brief}: {cause}", brief), "warn", NO_QUORUM_RANK)
 
 
-def _no_leader_headline(sim: Simulation) -> Headline:
+def _no_leader_headline(sim: RaftRun) -> Headline:
     if advice := slow_network_advice(sim):
         texts = f"no leader · {advice}", advice, "no leader"
         return Headline(texts, "warn", ELECTION_RANK)
@@ -115,7 +115,7 @@ def _no_leader_headline(sim: Simulation) -> Headline:
     return Headline(("no leader",), "warn", ELECTION_RANK)
 
 
-def _election_headline(sim: Simulation, candidates: list[Server]) -> Headline:
+def _election_headline(sim: RaftRun, candidates: list[Server]) -> Headline:
     front_runner = leading_candidate(candidates)
     granted, _, needed = vote_counts(sim, front_runner)
     brief = f"{front_runner.name} is a candidate in term {front_runner.term}: {granted} of {needed} votes"

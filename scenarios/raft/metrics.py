@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import seconds
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.raft import notes
 from scenarios.raft.cluster import can_commit, current_leader, is_recognized
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 
 FAULT_NOTES = ("crash", "restart", "failed", "leave", "freeze", "thaw", "partition", "heal", "link")
@@ -23,22 +23,22 @@ PROTOCOL_NOTES = (  # These can also start or end an outage.
 AVAILABLE = -1  # in the gauge "unavailable since"
 
 
-def leaders_by_term(sim: Simulation) -> dict[int, tuple[int, ...]]:
+def leaders_by_term(sim: RaftRun) -> dict[int, tuple[int, ...]]:
     """Return a table that maps each term with an election to (its leader,) or (NOBODY,)."""
     return sim.meters.tables.setdefault("terms", {})
 
 
-def commits_by_term(sim: Simulation) -> dict[int, tuple[int, ...]]:
+def commits_by_term(sim: RaftRun) -> dict[int, tuple[int, ...]]:
     """Return a table that maps each term to the index and term of the last entry committed during it."""
     return sim.meters.tables.setdefault("commits", {})
 
 
-def record_append(sim: Simulation, noted: Noted) -> None:
+def record_append(sim: RaftRun, noted: Noted) -> None:
     """Record when a leader appended an entry, for the commit latency."""
     sim.meters.tables.setdefault("appended at", {})[noted.data.entry] = (noted.time,)
 
 
-def record_commit(sim: Simulation, server: Server, noted: Noted) -> None:
+def record_commit(sim: RaftRun, server: Server, noted: Noted) -> None:
     """Count the entries that `server` is the first to commit, and record their commit latency. There must be some."""
     meters = sim.meters
     last = noted.data.last
@@ -51,20 +51,20 @@ def record_commit(sim: Simulation, server: Server, noted: Noted) -> None:
     commits_by_term(sim)[noted.data.term] = last, server.log.term_at(last)
 
 
-def outage_start(sim: Simulation) -> int | None:
+def outage_start(sim: RaftRun) -> int | None:
     """Return the time (µs) since which no leader has been able to commit, or None if one can."""
     start = int(sim.meters.gauges.get("unavailable since", 0))
     return None if start == AVAILABLE else start
 
 
-def unavailable_seconds(sim: Simulation) -> float:
+def unavailable_seconds(sim: RaftRun) -> float:
     """Return the total length of all outages, including the current one."""
     start = outage_start(sim)
     current = 0 if start is None else sim.now - start
     return seconds(sim.meters.value("past outages") + current)
 
 
-def track_availability(sim: Simulation, noted: Noted) -> None:
+def track_availability(sim: RaftRun, noted: Noted) -> None:
     """Start or end an outage, and time the election that follows the failure of a leader."""
     gauges = sim.meters.gauges
     leader = current_leader(sim)

@@ -11,14 +11,14 @@ from engine.declarations.scenario import LazyMetrics
 from scenarios.raft.params import TIMEOUT_ROUND_TRIPS, timeout_range
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.raft.run import RaftRun
 
 MIN_ELECTIONS = 3
 TIMEOUT_DELAYS = 4  # two round trips, so that a vote and the first heartbeat arrive in time
 LATENCY_TOLERANCE = 0.25  # a measured median this close to the `latency` parameter confirms it
 
 
-def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendation]:
+def recommend(sim: RaftRun, observed: Observations) -> Iterator[Recommendation]:
     """Recommend a longer election timeout if messages are too slow for the current one."""
     shortest, _ = parse_range(sim.params.election_timeout)
     heartbeat = round(sim.params.heartbeat * SECOND)
@@ -40,7 +40,7 @@ def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendatio
     )
 
 
-def _round_trip(sim: Simulation, observed: Observations) -> int:
+def _round_trip(sim: RaftRun, observed: Observations) -> int:
     """Return the round trip in µs. Prefer the `latency` parameter, so that the advice matches its warning."""
     configured: int = round(2 * sim.params.latency * SECOND)
     measured = 2 * observed.latency_p50

@@ -14,9 +14,9 @@ from engine.declarations.decorators import one_of
 from engine.runtime.events import SENT, SOURCE
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.raft import notes
 from scenarios.raft.cluster import current_leader, last_entry, servers
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY, Answered, Asked
 
@@ -28,7 +28,7 @@ KEPT_STORES = 32
 KEPT_ANSWERS = 256
 
 
-def may_be_due(sim: Simulation, noted: Noted) -> bool:
+def may_be_due(sim: RaftRun, noted: Noted) -> bool:
     """Return whether any of the sampled checks may apply to the server that recorded `noted`."""
     server = sim.agents[noted.agent]
     assert isinstance(server, Server)
@@ -36,7 +36,7 @@ def may_be_due(sim: Simulation, noted: Noted) -> bool:
     return _is_due(sim, index) or server.last_applied != index
 
 
-def check_state_machine(sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+def check_state_machine(sim: RaftRun, noted: Noted, memory: dict[Any, Any]) -> str:
     """Compare a server's state machine and configuration with those of the first server at the same index."""
     server = one_of(Server, sim, noted.agent)
     store = server.store
@@ -60,7 +60,7 @@ def check_state_machine(sim: Simulation, noted: Noted, memory: dict[Any, Any]) -
     return _violation(sim, f"after entry {index}, the {part} of {server.name} differ from those of {first_name}")
 
 
-def check_possible_leaders(sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+def check_possible_leaders(sim: RaftRun, noted: Noted, memory: dict[Any, Any]) -> str:
     """Name a server that lacks the newest committed entry, although a quorum would vote for its log (§5.4.1)."""
     server = one_of(Server, sim, noted.agent)
     if not _is_due(sim, server.commit_index):
@@ -78,7 +78,7 @@ def check_possible_leaders(sim: Simulation, noted: Noted, memory: dict[Any, Any]
     return ""
 
 
-def check_quorums(sim: Simulation) -> str:
+def check_quorums(sim: RaftRun) -> str:
     """Name a server that could be elected by one quorum while the leader commits with another (§6)."""
     leader = current_leader(sim)
     if leader is None:
@@ -108,7 +108,7 @@ def _possible_winners(candidates: list[Server], voters: list[Server]) -> Iterato
             yield candidate, votes
 
 
-def check_match_indexes(sim: Simulation, noted: Noted) -> str:
+def check_match_indexes(sim: RaftRun, noted: Noted) -> str:
     """Compare a leader's match indexes with the logs of its followers, unless they have moved to a later term."""
     leader = one_of(Server, sim, noted.agent)
     if leader.raft_state != "leader" or not _is_due(sim, leader.commit_index):
@@ -122,7 +122,7 @@ def check_match_indexes(sim: Simulation, noted: Noted) -> str:
     return ""
 
 
-def check_votes(sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+def check_votes(sim: RaftRun, noted: Noted, memory: dict[Any, Any]) -> str:
     """Compare the term and vote of a server with those at the previous check. An election checks all servers."""
     for server in servers(sim) if isinstance(noted.data, notes.Elected) else [sim.agents[noted.agent]]:
         if not isinstance(server, Server):
@@ -136,7 +136,7 @@ def check_votes(sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
     return ""
 
 
-def record_answer(sim: Simulation, sender: int) -> None:
+def record_answer(sim: RaftRun, sender: int) -> None:
     """Record how many entries a server has applied when it sends a response, for `check_response`."""
     last_applied = one_of(Server, sim, sender).last_applied
     if _is_due(sim, last_applied):
@@ -146,7 +146,7 @@ def record_answer(sim: Simulation, sender: int) -> None:
             del applied[next(iter(applied))]
 
 
-def check_response(sim: Simulation, noted: Noted[Asked | Answered], memory: dict[Any, Any]) -> str:
+def check_response(sim: RaftRun, noted: Noted[Asked | Answered], memory: dict[Any, Any]) -> str:
     """Compare the entries behind a response with those that were committed before its request (thesis §6.4)."""
     if isinstance(noted.data, Asked):
         memory[noted.agent] = sim.meters.value("committed")
@@ -168,10 +168,10 @@ def _answer_key(server: int, time: int) -> int:
     return time << 32 | server
 
 
-def _is_due(sim: Simulation, index: int) -> bool:
+def _is_due(sim: RaftRun, index: int) -> bool:
     return index <= FIRST_ENTRIES or index % SAMPLE_INTERVAL == 0 or bool(sim.commands)
 
 
-def _violation(sim: Simulation, detail: str) -> str:
+def _violation(sim: RaftRun, detail: str) -> str:
     """Return `detail`, or an empty string if the run is outside Raft's fault model."""
     return "" if sim.lifecycle.misbehaved else detail

@@ -9,13 +9,13 @@ from engine.base.plural import noun_for
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
 from engine.protocols.store import Command
-from engine.simulation import Simulation
 from scenarios.raft.cluster import servers
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stores import Client, requests_given
 
 
-def describe_request(sim: Simulation, key: str) -> Words | None:
+def describe_request(sim: RaftRun, key: str) -> Words | None:
     """Say how far a request such as `request 7 of c-1` has come. Return None if `key` names no request of this run."""
     named = re.fullmatch(r"request (\d+) of (.+)", key)
     client = sim.agents[sim.ids[named[2]]] if named and named[2] in sim.ids else None
@@ -24,7 +24,7 @@ def describe_request(sim: Simulation, key: str) -> Words | None:
     return Words(key, (_state(sim, client, int(named[1])),))
 
 
-def _state(sim: Simulation, client: Client, serial: int) -> tuple[str, Tone]:
+def _state(sim: RaftRun, client: Client, serial: int) -> tuple[str, Tone]:
     if serial > client.serial:
         behind = f" behind request {client.serial}" if client.command else ""
         return f"not sent: it waits at {client.name}{behind}", "warn"

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.declarations.theory import Theory, broken_premise
-from engine.simulation import Simulation
+from scenarios.raft.run import RaftRun
 
 
-def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+def theories(sim: RaftRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """Expect one request and one response per follower and entry, given a stable leader and no message loss."""
     obstacle = (
         broken_premise(sim.disturbed, ("put", "get", "cas"))

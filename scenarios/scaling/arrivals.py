@@ -6,8 +6,8 @@ from copy import copy
 
 from engine.base.duration import SECOND
 from engine.runtime.observers.meters import TAIL_INTERVAL_US
-from engine.simulation import Simulation
 from scenarios.scaling import cluster
+from scenarios.scaling.run import ScalingRun
 
 ARRIVED = "arrived"
 """The key of the tasks that have arrived so far, in the tail of the series."""
@@ -15,7 +15,7 @@ RATE_STEPS = 12  # of the tail, which is nearly four seconds
 UPDATE_STEPS = 3  # a figure that changed at every step could not be read
 
 
-def measured_rate(sim: Simulation) -> tuple[float, int]:
+def measured_rate(sim: ScalingRun) -> tuple[float, int]:
     """Return the tasks per second that arrived in the last few seconds, and the length of that time in µs."""
     tail = sim.series.tail
     last = len(tail) - 1 - (tail[-1][0] // TAIL_INTERVAL_US % UPDATE_STEPS if tail else 0)
@@ -25,7 +25,7 @@ def measured_rate(sim: Simulation) -> tuple[float, int]:
     return (after[ARRIVED] - before[ARRIVED]) * SECOND / (end - start), end - start
 
 
-def capacity(sim: Simulation) -> float:
+def capacity(sim: ScalingRun) -> float:
     """Return the mean number of tasks per second that the ready workers can finish."""
     speed = sum([vars(sim.agents[record.id])["speed"] for record in cluster.ready_workers(sim)])
     return float(speed / 1000 * sim.params.service_rate)
@@ -35,7 +35,7 @@ def format_rate(rate: float) -> str:
     return f"{round(rate, 1):,.10g}"
 
 
-def has_periodic_spike(sim: Simulation, start: int, end: int) -> bool:
+def has_periodic_spike(sim: ScalingRun, start: int, end: int) -> bool:
     """Return whether a spike of `arrivals=spike` covers any time from `start` to `end` (µs)."""
     params = sim.params
     if params.arrivals != "spike" or params.loop != "open" or params.spike_factor <= 1 or not params.arrival_rate:

@@ -7,10 +7,10 @@ from engine.base.duration import SECOND
 from engine.base.viewdata.chart_guides import LINE_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
 from scenarios.scaling import arrivals, cluster
 from scenarios.scaling.params import ScalingParams
+from scenarios.scaling.run import ScalingRun
 from scenarios.scaling.stories.load import Burst, Overload
 from scenarios.scaling.stories.workers import SlowWorker, WorkerCrash
 
@@ -63,7 +63,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: ScalingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.current_params
     timeout, calm = MAX_LEASES * params.lease, _lead_in(params, _is_calm)
@@ -102,7 +102,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
         yield _overload(params, len(names_of(sim, "worker")))
 
 
-def _lead_in(params: ScalingParams, is_ready: Callable[[Simulation], bool]) -> LeadIn | None:
+def _lead_in(params: ScalingParams, is_ready: Callable[[ScalingRun], bool]) -> LeadIn | None:
     """Return the wait for a calm period, so that the effect of a fault is not that of a spike."""
     has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
     if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * params.lease:
@@ -113,18 +113,18 @@ def _lead_in(params: ScalingParams, is_ready: Callable[[Simulation], bool]) -> L
     return LeadIn(is_ready, timeout, "a steady load")
 
 
-def _is_calm(sim: Simulation) -> bool:
+def _is_calm(sim: ScalingRun) -> bool:
     """Return whether the pool is settled, and the stabilization window will keep it from shrinking for a while."""
     params, sizer = sim.current_params, cluster.managers(sim)[0].sizer
     return sizer.held_size < 0 and _is_settled(sim, SPARE_WORKERS, CALM_LEASES * params.lease)
 
 
-def _suits_burst(sim: Simulation) -> bool:
+def _suits_burst(sim: ScalingRun) -> bool:
     """Return whether the pool is too small for a burst, and the burst would end before the next periodic spike."""
     return _is_settled(sim, SPARE_WORKERS - 1, BURST_S)
 
 
-def _is_settled(sim: Simulation, spare_workers: int, seconds: float) -> bool:
+def _is_settled(sim: ScalingRun, spare_workers: int, seconds: float) -> bool:
     """Return whether the queue is empty, the pool has shrunk since the last spike, and none is due in `seconds`."""
     params = sim.current_params
     needed = max(params.min_workers, math.ceil(params.arrival_rate / (params.service_rate * params.target)))

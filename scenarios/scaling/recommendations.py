@@ -12,7 +12,7 @@ from engine.declarations.scenario import LazyMetrics
 from scenarios.scaling import cluster
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
+    from scenarios.scaling.run import ScalingRun
 
 MIN_QUEUE_PER_WORKER = 2
 # The upper limits of the parameters
@@ -20,7 +20,7 @@ LARGEST_POOL = 5_000
 LARGEST_BUDGET = 1e9
 
 
-def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendation]:
+def recommend(sim: ScalingRun, observed: Observations) -> Iterator[Recommendation]:
     """Recommend raising the limit that keeps a saturated pool from growing, while tasks still arrive."""
     params, metrics = sim.params, LazyMetrics(sim)
     are_tasks_arriving = params.continuous or sim.seconds < params.horizon
@@ -43,7 +43,7 @@ def recommend(sim: Simulation, observed: Observations) -> Iterator[Recommendatio
         yield Recommendation(parameter, value, "wait_mean", f"{problem}, and {queue:,} tasks are waiting", evidence)
 
 
-def _binding_limit(sim: Simulation, workers: int) -> tuple[str, float] | None:
+def _binding_limit(sim: ScalingRun, workers: int) -> tuple[str, float] | None:
     """Return the parameter that keeps the pool at `workers`, and a higher value for it; None if there is none."""
     params, coordinator = sim.params, cluster.coordinator(sim)
     if coordinator.sizer.policy == "budget":
@@ -61,6 +61,6 @@ def _binding_limit(sim: Simulation, workers: int) -> tuple[str, float] | None:
     return None
 
 
-def _is_about_to_shed(sim: Simulation, workers: int, queue: int) -> bool:
+def _is_about_to_shed(sim: ScalingRun, workers: int, queue: int) -> bool:
     """Return whether the queue is long enough for the pool to start rejecting tasks."""
     return cluster.coordinator(sim).sizer.policy != "fixed" and 0 < sim.params.shed * workers <= queue

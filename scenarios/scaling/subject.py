@@ -6,14 +6,14 @@ from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
-from engine.simulation import Simulation
+from scenarios.scaling.run import ScalingRun
 from scenarios.scaling.stories.workers import WorkerStory
 
 SUBJECT_TONE: Tone = "violet"
 TASK_GLYPH = "█"
 
 
-def followed_workers(sim: Simulation) -> list[int]:
+def followed_workers(sim: ScalingRun) -> list[int]:
     """Return the workers that the present story is about."""
     story = sim.fault_log.stories.current
     if not isinstance(story, WorkerStory):
@@ -22,7 +22,7 @@ def followed_workers(sim: Simulation) -> list[int]:
     return [story.worker, *[attempt.worker for attempt in story.attempts], *replacements]
 
 
-def with_subject(sim: Simulation, part: Lifelines) -> Lifelines:
+def with_subject(sim: ScalingRun, part: Lifelines) -> Lifelines:
     """Return `part` with the attempts at the story's task, and with each followed worker's role as its note."""
     story = sim.fault_log.stories.current
     if not isinstance(story, WorkerStory):
@@ -32,7 +32,7 @@ def with_subject(sim: Simulation, part: Lifelines) -> Lifelines:
     return replace(part, lines=lines, legend=(*part.legend, task), others=(*part.others, 0))
 
 
-def _marked_line(sim: Simulation, story: WorkerStory, line: Lifeline, state: int) -> Lifeline:
+def _marked_line(sim: ScalingRun, story: WorkerStory, line: Lifeline, state: int) -> Lifeline:
     spans = [
         StateSpan(attempt.start, sim.now if attempt.end is None else attempt.end, state, f"task {story.task}")
         for attempt in story.attempts
@@ -45,7 +45,7 @@ def _marked_line(sim: Simulation, story: WorkerStory, line: Lifeline, state: int
     return replace(line, stretches=tuple(stretches), note=role, tone=SUBJECT_TONE)
 
 
-def _role(sim: Simulation, story: WorkerStory, worker: int) -> str:
+def _role(sim: ScalingRun, story: WorkerStory, worker: int) -> str:
     """Return what `worker` has to do with the story, or an empty string."""
     if story.result and story.result.data.worker == worker:
         return f"finished task {story.task}"

@@ -6,8 +6,8 @@ import math
 from collections.abc import Mapping
 
 from engine.declarations.theory import Theory, approximately, broken_premise
-from engine.simulation import Simulation
 from scenarios.scaling import cluster
+from scenarios.scaling.run import ScalingRun
 
 MAX_TERMS = 200
 LARGE_POOL = 50  # from this size on, the limit for infinite pools is accurate
@@ -109,7 +109,7 @@ def share_with_tasks(tasks: int, choices: int, load: float) -> float:
 # Predictions for a run
 
 
-def theories(sim: Simulation, measured: Mapping[str, object]) -> dict[str, Theory]:
+def theories(sim: ScalingRun, measured: Mapping[str, object]) -> dict[str, Theory]:
     """Return the prediction for each metric, or the reason why its assumptions no longer hold."""
     expected = predicted_metrics(sim)
     broken = broken_premise(sim.disturbed)
@@ -121,7 +121,7 @@ def theories(sim: Simulation, measured: Mapping[str, object]) -> dict[str, Theor
     return {name: Theory(withheld=broken) if broken else theory for name, theory in expected.items()}
 
 
-def predicted_metrics(sim: Simulation, arrival_rate: float | None = None) -> dict[str, Theory]:
+def predicted_metrics(sim: ScalingRun, arrival_rate: float | None = None) -> dict[str, Theory]:
     """Return the predicted metrics, from the parameters and ignoring later commands.
 
     The result is empty unless the pool is fixed, the workers are identical, the load is open and steady, and no message

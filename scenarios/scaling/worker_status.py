@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.base.tone import Health, Tone
-from engine.simulation import Simulation
 from scenarios.scaling import cluster
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.notes import format_tenths
 from scenarios.scaling.records import WorkerRecord
+from scenarios.scaling.run import ScalingRun
 from scenarios.scaling.worker import Worker
 
 
@@ -20,7 +20,7 @@ class WorkerStatus(NamedTuple):
     category: str = ""  # as in `AgentRow`; the legend names a starting or draining worker by its health
 
 
-def worker_status(sim: Simulation, worker: Worker) -> WorkerStatus:
+def worker_status(sim: ScalingRun, worker: Worker) -> WorkerStatus:
     """Return a worker's status, from its own state and its manager's record."""
     if sim.lifecycle.is_up(worker.id):
         return running_status(sim, worker)
@@ -35,7 +35,7 @@ def worker_status(sim: Simulation, worker: Worker) -> WorkerStatus:
     return WorkerStatus(health, "suspected" if is_suspected else "undetected", "warn")
 
 
-def running_status(sim: Simulation, worker: Worker) -> WorkerStatus:
+def running_status(sim: ScalingRun, worker: Worker) -> WorkerStatus:
     """Return the status that a worker has while it runs. The selector `state:` also uses it for a frozen worker."""
     health = sim.health(worker.id)
     entry = cluster.find_record(sim, worker.id)
@@ -60,7 +60,7 @@ def running_status(sim: Simulation, worker: Worker) -> WorkerStatus:
     return WorkerStatus(health, f"busy, {len(worker.waiting)} queued" if worker.waiting else "busy", "good", "busy")
 
 
-def suspicion_level(sim: Simulation, manager: Manager, record: WorkerRecord) -> float | None:
+def suspicion_level(sim: ScalingRun, manager: Manager, record: WorkerRecord) -> float | None:
     """Return the failure detector's value for a worker, or None if the worker is starting or its manager stopped."""
     is_monitored = record.state != "starting" and sim.lifecycle.is_up(manager.id)
     return record.detector.suspicion(manager.ctx.steady) if is_monitored else None

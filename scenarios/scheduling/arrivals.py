@@ -6,10 +6,10 @@ from copy import deepcopy
 from typing import NamedTuple
 
 from engine.declarations.decorators import one_of
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.common.tasks import Task
 from scenarios.scheduling.messages import SCHEDULER
+from scenarios.scheduling.run import SchedulingRun
 from scenarios.scheduling.scheduler import Scheduler
 from scenarios.scheduling.workloads import Workload
 
@@ -38,10 +38,10 @@ class _Arrivals:
 
 
 @memoize(lambda sim: (sim.restores, len(sim.commands), sim.fault_log.spans.changes))
-def _arrivals(sim: Simulation) -> _Arrivals:
+def _arrivals(sim: SchedulingRun) -> _Arrivals:
     return _Arrivals(one_of(Scheduler, sim, SCHEDULER).workload)
 
 
-def unadmitted(sim: Simulation) -> Unadmitted:
+def unadmitted(sim: SchedulingRun) -> Unadmitted:
     """Count the tasks that the scheduler would admit if it resumed now."""
     return Unadmitted() if sim.lifecycle.is_up(SCHEDULER) else _arrivals(sim).count_until(sim.now)

@@ -8,13 +8,13 @@ from itertools import chain
 from engine.base.duration import brief_duration
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
-from engine.simulation import Simulation
 from scenarios.scheduling.gantt import KEY_PREFIX
 from scenarios.scheduling.metrics import scheduler_of
 from scenarios.scheduling.records import TaskRecord
+from scenarios.scheduling.run import SchedulingRun
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: SchedulingRun, key: str) -> Words | None:
     """Return the details of the task `key`, or None if the scheduler does not know it."""
     scheduler = scheduler_of(sim)
     records = chain(scheduler.tasks.values(), scheduler.completed.values())
@@ -22,7 +22,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return None if record is None else Words(key, tuple(_lines(sim, record)))
 
 
-def _lines(sim: Simulation, record: TaskRecord) -> Iterator[tuple[str, Tone]]:
+def _lines(sim: SchedulingRun, record: TaskRecord) -> Iterator[tuple[str, Tone]]:
     task = record.task
     if task.description:
         yield task.description, "plain"
@@ -42,7 +42,7 @@ def _lines(sim: Simulation, record: TaskRecord) -> Iterator[tuple[str, Tone]]:
         yield f"run time by worker: {', '.join(map(brief_duration, task.run_times))}", "dim"
 
 
-def _status(sim: Simulation, record: TaskRecord) -> tuple[str, Tone]:
+def _status(sim: SchedulingRun, record: TaskRecord) -> tuple[str, Tone]:
     task = record.task
     if task.assignee is None:
         return "waiting for a worker" if record.is_ready else "waiting for its arrival or its dependencies", "dim"

@@ -12,7 +12,6 @@ from engine.base.duration import SECOND, ceil_div
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
-from engine.simulation import Simulation
 from engine.views.stopped import running_periods, stopped_label
 from scenarios.common import busy_time
 from scenarios.common.tasks import Task
@@ -22,6 +21,7 @@ from scenarios.scheduling.messages import SCHEDULER
 from scenarios.scheduling.metrics import CHARTED_WORKERS, Outcome, scheduler_of
 from scenarios.scheduling.params import SchedulingParams, parse_periodic
 from scenarios.scheduling.records import TaskRecord
+from scenarios.scheduling.run import SchedulingRun
 from scenarios.scheduling.stories import LostTask
 from scenarios.scheduling.worker import RUN, Worker
 
@@ -36,7 +36,7 @@ TONES: tuple[Tone, ...] = ("blue", "violet", "accent", "rose")  # they only tell
 BarState = Literal["run", "planned", "lost"]
 
 
-def worker_status(sim: Simulation, worker: Worker) -> tuple[str, str, Tone]:
+def worker_status(sim: SchedulingRun, worker: Worker) -> tuple[str, str, Tone]:
     """Return what a worker is doing, or what the scheduler holds against it, with its row's category and tone."""
     record = scheduler_of(sim).workers.get(worker.id)
     if worker.id in sim.lifecycle.left:
@@ -48,7 +48,7 @@ def worker_status(sim: Simulation, worker: Worker) -> tuple[str, str, Tone]:
     return (f"runs {worker.task.id}", "runs", "plain") if worker.started_at is not None else ("fetching", "", "dim")
 
 
-def gantt_chart(sim: Simulation, window: int) -> Gantt:
+def gantt_chart(sim: SchedulingRun, window: int) -> Gantt:
     """Return a row for each worker or, with one worker and periodic tasks, for each of those tasks."""
     scheduler = scheduler_of(sim)
     now = metrics.elapsed(sim)
@@ -84,12 +84,12 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
     return Gantt(title, tuple(rows), start, start + window, now, len(sim.agents) - 1 - len(workers), SCHEDULER)
 
 
-def _lost_task(sim: Simulation) -> LostTask | None:
+def _lost_task(sim: SchedulingRun) -> LostTask | None:
     story = sim.fault_log.stories.current
     return story if isinstance(story, LostTask) else None
 
 
-def _count_late_results(sim: Simulation, since: int, now: int) -> int:
+def _count_late_results(sim: SchedulingRun, since: int, now: int) -> int:
     """Count the tasks that workers finished in time after `since` (µs), but that missed their deadlines anyway."""
     records = _records_by_number(sim)
     return len(
@@ -102,12 +102,12 @@ def _count_late_results(sim: Simulation, since: int, now: int) -> int:
     )
 
 
-def _records_by_number(sim: Simulation) -> dict[int, TaskRecord]:
+def _records_by_number(sim: SchedulingRun) -> dict[int, TaskRecord]:
     scheduler = scheduler_of(sim)
     return {record.number: record for record in scheduler.tasks.values()} | scheduler.completed
 
 
-def _is_known_in_advance(sim: Simulation) -> bool:
+def _is_known_in_advance(sim: SchedulingRun) -> bool:
     return sim.params.source in ("file", "dag", "assignment") and not sim.scenario.is_endless
 
 
@@ -125,7 +125,7 @@ def window_length(params: SchedulingParams, fleet: Fleet, file_tasks: Sequence[T
     return int(next(length for length in lengths if length >= wanted))
 
 
-def _bars(sim: Simulation, workers: list[Worker], since: int) -> dict[int, list[tuple[TaskRecord, GanttBar]]]:
+def _bars(sim: SchedulingRun, workers: list[Worker], since: int) -> dict[int, list[tuple[TaskRecord, GanttBar]]]:
     """Return the bars of each worker that end after `since`, with their tasks: past, current and then planned ones."""
     scheduler = scheduler_of(sim)
     records = _records_by_number(sim)
@@ -162,7 +162,7 @@ def _bars(sim: Simulation, workers: list[Worker], since: int) -> dict[int, list[
     return bars
 
 
-def _tone(sim: Simulation, record: TaskRecord) -> Tone:
+def _tone(sim: SchedulingRun, record: TaskRecord) -> Tone:
     """Return a task's colour. The jobs of a periodic task share one, and the subject of a story has its own."""
     if (story := _lost_task(sim)) and story.task_id == record.task.id:
         return "warn"
@@ -182,7 +182,7 @@ def _deadlines(records: list[TaskRecord], now: int) -> tuple[GanttDeadline, ...]
     return tuple(deadlines)
 
 
-def _periodic_rows(sim: Simulation, bars: list[tuple[TaskRecord, GanttBar]], now: int) -> tuple[GanttRow, ...]:
+def _periodic_rows(sim: SchedulingRun, bars: list[tuple[TaskRecord, GanttBar]], now: int) -> tuple[GanttRow, ...]:
     """Return a row for each periodic task, and one for the tasks that the user has submitted."""
     tasks = parse_periodic(sim.params.periodic)
     notes = {f"T{n}": f"{one.execution / SECOND:g}/{one.period / SECOND:g}" for n, one in enumerate(tasks, 1)}

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import BAR_CHART, GANTT_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.scheduling.run import SchedulingRun
 from scenarios.scheduling.stories import LostTask, is_half_done
 
 MAX_EXTRA_TASKS = 1000
@@ -29,11 +29,11 @@ GUIDE = Guide(
 )
 
 
-def _is_second_worker_half_done(sim: Simulation) -> bool:
+def _is_second_worker_half_done(sim: SchedulingRun) -> bool:
     return any(is_half_done(sim, sim.ids[name]) for name in names_of(sim, "worker")[1:2])
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: SchedulingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     workers = names_of(sim, "worker")
     if len(workers) > 1:

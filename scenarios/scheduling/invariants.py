@@ -14,19 +14,19 @@ from engine.declarations.work import Harm, Work
 from engine.protocols.sequences import Numbers
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.common.tasks import Task
 from scenarios.scheduling import metrics, notes
 from scenarios.scheduling.fleet import Fleet
 from scenarios.scheduling.messages import SCHEDULER
 from scenarios.scheduling.metrics import scheduler_of
+from scenarios.scheduling.run import SchedulingRun
 from scenarios.scheduling.scheduler import Scheduler
 from scenarios.scheduling.worker import Worker
 
 MAX_ADMISSION_DELAY = 10 * SECOND  # far more than a slow clock can explain
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: SchedulingRun) -> Work:
     """Count the tasks that are done or unfinished. Tasks also arrive while the scheduler is not running."""
     scheduler = scheduler_of(sim)
     is_blocked = scheduler.workload.next_time is not None and not sim.lifecycle.is_up(SCHEDULER)
@@ -41,14 +41,14 @@ class SchedulingInvariants(Scenario):
     fleet: Fleet
 
     @safety(notes.Completed)
-    def completed_once(self, sim: Simulation, noted: Noted[notes.Completed], memory: dict[Any, Any]) -> str:
+    def completed_once(self, sim: SchedulingRun, noted: Noted[notes.Completed], memory: dict[Any, Any]) -> str:
         """the scheduler accepts one result for each task"""
         if "completed" not in memory:
             memory["completed"] = Numbers()
         return "" if memory["completed"].add(noted.data.number) else f"{noted.data.task} was completed twice"
 
     @safety(notes.Started)
-    def capabilities_match(self, sim: Simulation, noted: Noted[notes.Started], memory: dict[Any, Any]) -> str:
+    def capabilities_match(self, sim: SchedulingRun, noted: Noted[notes.Started], memory: dict[Any, Any]) -> str:
         """a task runs only on a worker that has its required capabilities"""
         task = _running_task(sim, noted.agent)
         if not task.capabilities or self.fleet.spec(noted.agent).can_run(task):
@@ -56,7 +56,7 @@ class SchedulingInvariants(Scenario):
         return f"{sim.names[noted.agent]} runs {task.id}, which requires {'+'.join(task.capabilities)}"
 
     @safety(notes.Started)
-    def dependencies_first(self, sim: Simulation, noted: Noted[notes.Started], memory: dict[Any, Any]) -> str:
+    def dependencies_first(self, sim: SchedulingRun, noted: Noted[notes.Started], memory: dict[Any, Any]) -> str:
         """a task starts only after its dependencies are done"""
         task = _running_task(sim, noted.agent)
         for dependency, _ in task.dependencies:
@@ -66,7 +66,7 @@ class SchedulingInvariants(Scenario):
 
     @safety(notes.Finished, notes.Completed)
     def done_by_a_worker(
-        self, sim: Simulation, noted: Noted[notes.Finished | notes.Completed], memory: dict[Any, Any]
+        self, sim: SchedulingRun, noted: Noted[notes.Finished | notes.Completed], memory: dict[Any, Any]
     ) -> str:
         """a result is accepted only from a worker that has run the task to its end"""
         task = noted.data.task
@@ -78,7 +78,7 @@ class SchedulingInvariants(Scenario):
         return "" if worker in memory.pop(task, ()) else f"{task} is done, but {sim.names[worker]} never finished it"
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: SchedulingRun, agent: Agent) -> Iterator[str]:
         """the scheduler keeps its unfinished tasks and their dependencies in a crash"""
         if isinstance(agent, Scheduler):
             yield from [f"the task {task}" for task in agent.tasks]
@@ -86,7 +86,7 @@ class SchedulingInvariants(Scenario):
                 yield from [f"the dependency of {dependent} on {task}" for dependent in dependents]
 
     @liveness(work=measure_work)
-    def all_tasks_done(self, sim: Simulation) -> str:
+    def all_tasks_done(self, sim: SchedulingRun) -> str:
         """every task is eventually admitted and done; in an endless run, none is overdue"""
         scheduler = scheduler_of(sim)
         arrival = scheduler.workload.next_time
@@ -100,7 +100,7 @@ class SchedulingInvariants(Scenario):
         return f"{plural(unfinished, 'task')} unfinished" + (f"; the oldest is {oldest}" if oldest else "")
 
 
-def _running_task(sim: Simulation, agent: int) -> Task:
+def _running_task(sim: SchedulingRun, agent: int) -> Task:
     worker = sim.agents[agent]
     assert isinstance(worker, Worker) and worker.task is not None
     return worker.task

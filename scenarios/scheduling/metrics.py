@@ -7,11 +7,11 @@ from enum import IntEnum
 from typing import NamedTuple
 
 from engine.base.duration import SECOND
-from engine.simulation import Simulation
 from scenarios.common import busy_time
 from scenarios.scheduling.arrivals import unadmitted
 from scenarios.scheduling.fleet import Fleet
 from scenarios.scheduling.messages import SCHEDULER
+from scenarios.scheduling.run import SchedulingRun
 from scenarios.scheduling.scheduler import HISTORY, Scheduler
 
 CHARTED_WORKERS = 50  # the Gantt chart has rows for this many workers
@@ -35,20 +35,20 @@ class Run(NamedTuple):
     outcome: int
 
 
-def scheduler_of(sim: Simulation) -> Scheduler:
+def scheduler_of(sim: SchedulingRun) -> Scheduler:
     """Return the scheduler, even if it is down."""
     scheduler = sim.agents[SCHEDULER]
     assert isinstance(scheduler, Scheduler)
     return scheduler
 
 
-def start_run(sim: Simulation, worker: int, task_id: str) -> None:
+def start_run(sim: SchedulingRun, worker: int, task_id: str) -> None:
     """Record that a worker starts a task. A task that is already done gets the number 0."""
     record = scheduler_of(sim).tasks.get(task_id)
     busy_time.start(sim, worker, record.number if record else 0)
 
 
-def end_run(sim: Simulation, worker: int, outcome: Outcome, fleet: Fleet) -> None:
+def end_run(sim: SchedulingRun, worker: int, outcome: Outcome, fleet: Fleet) -> None:
     """Record the end and the cost of the worker's current run, if it has one."""
     if (row := busy_time.stop(sim, worker)) is None:
         return
@@ -63,39 +63,39 @@ def end_run(sim: Simulation, worker: int, outcome: Outcome, fleet: Fleet) -> Non
             del table[next(iter(table))]
 
 
-def recent_runs(sim: Simulation) -> list[Run]:
+def recent_runs(sim: SchedulingRun) -> list[Run]:
     """Return the latest runs that have ended, oldest first."""
     return [Run(*row) for row in sim.meters.tables.get("runs", {}).values()]
 
 
-def busy_time_of(sim: Simulation, worker: int) -> int:
+def busy_time_of(sim: SchedulingRun, worker: int) -> int:
     """Return how long a worker has been busy, including its current run."""
     current = busy_time.busy_since(sim).get(worker)
     return sim.meters.value(f"busy {worker}") + (sim.now - current[0] if current else 0)
 
 
-def total_cost(sim: Simulation, fleet: Fleet) -> float:
+def total_cost(sim: SchedulingRun, fleet: Fleet) -> float:
     """Return the price of all busy time so far, including work that was lost."""
     running = [fleet.spec(worker).price * (sim.now - row[0]) for worker, row in busy_time.busy_since(sim).items()]
     return math.fsum([sim.meters.gauges.get("cost", 0.0), *running]) / SECOND
 
 
-def elapsed(sim: Simulation) -> int:
+def elapsed(sim: SchedulingRun) -> int:
     """Return the time of the last completion if all tasks are done, and otherwise the current time."""
     return int(sim.meters.gauges.get("last completion", 0)) if scheduler_of(sim).is_finished else sim.now
 
 
-def unfinished(sim: Simulation) -> int:
+def unfinished(sim: SchedulingRun) -> int:
     """Return the number of tasks without a result, including those that wait for a stopped scheduler."""
     return len(scheduler_of(sim).tasks) + unadmitted(sim).tasks
 
 
-def overdue(sim: Simulation) -> int:
+def overdue(sim: SchedulingRun) -> int:
     """Return the number of unfinished tasks whose deadline has passed."""
     return sum(record.task.is_late(sim.now) for record in scheduler_of(sim).tasks.values()) + unadmitted(sim).overdue
 
 
-def not_yet_due(sim: Simulation) -> set[str]:
+def not_yet_due(sim: SchedulingRun) -> set[str]:
     """Return the ids of the unfinished tasks that have a deadline and can still meet it."""
     tasks = (record.task for record in scheduler_of(sim).tasks.values())
     return {task.id for task in tasks if task.deadline is not None and not task.is_late(sim.now)}

@@ -18,7 +18,6 @@ from engine.declarations.partitions import ProposedPartition, first_half, runnin
 from engine.declarations.recent import Ratio
 from engine.declarations.theory import Theory, broken_premise
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from engine.views.main_metrics import without_makespan
 from scenarios.common import busy_time
 from scenarios.common.tasks import Task, read_tasks
@@ -30,6 +29,7 @@ from scenarios.scheduling.messages import SCHEDULER, Assign, Cancel, Result
 from scenarios.scheduling.metrics import Outcome, scheduler_of
 from scenarios.scheduling.params import POLICIES, SchedulingParams, parse_periodic
 from scenarios.scheduling.protocol import PROTOCOL
+from scenarios.scheduling.run import SchedulingRun
 from scenarios.scheduling.scheduler import Scheduler
 from scenarios.scheduling.tutorials import EXPERIMENTS
 from scenarios.scheduling.worker import Worker
@@ -101,7 +101,7 @@ class Scheduling(SchedulingInvariants):
     phases = ("assign", "result")
     params: SchedulingParams
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: SchedulingParams | None = None) -> None:
         super().__init__(params)
         params = self.params
         if params.source == "assignment" and params.workers > MAX_ASSIGNMENT_SIZE:
@@ -147,7 +147,7 @@ class Scheduling(SchedulingInvariants):
     def create(self, name: str, role: str) -> Agent:
         return Scheduler(self.params, self.fleet) if role == "scheduler" else Worker(self.params)
 
-    def begin(self, sim: Simulation) -> None:
+    def begin(self, sim: SchedulingRun) -> None:
         if self.file_tasks:
             scheduler_of(sim).workload = FileTasks(self.params, self.fleet, sim.seed, self.file_tasks)
         else:
@@ -157,7 +157,7 @@ class Scheduling(SchedulingInvariants):
     def is_endless(self) -> bool:
         return self.params.source == "periodic" or (self.params.continuous and not self.params.tasks)
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: SchedulingRun) -> str:
         if SCHEDULER in sim.lifecycle.left:
             return "the scheduler has left, so no more tasks can be assigned"
         if not scheduler_of(sim).is_finished:
@@ -166,11 +166,11 @@ class Scheduling(SchedulingInvariants):
 
     # Commands
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: SchedulingRun) -> ProposedPartition:
         return ProposedPartition(first_half(running(sim, "worker")), "half of the workers lose the scheduler")
 
     @command("submit 6", count=arg("int", "the number of tasks", counts="task"))
-    def submit(self, sim: Simulation, count: int) -> None:
+    def submit(self, sim: SchedulingRun, count: int) -> None:
         """add random tasks that arrive now"""
         scheduler = self._running_scheduler(sim)
         if not 1 <= count <= MAX_SUBMITTED:
@@ -185,15 +185,15 @@ class Scheduling(SchedulingInvariants):
         sim.start_fault("submit", 0)
 
     @command("policy heft", name=arg("word", "the policy", *POLICIES))
-    def policy(self, sim: Simulation, name: str) -> None:
+    def policy(self, sim: SchedulingRun, name: str) -> None:
         """switch to another scheduling policy"""
         self._running_scheduler(sim).set_policy(name)
         sim.note(SCHEDULER, notes.PolicyChanged(name))
 
-    def apply_switch(self, sim: Simulation, parameter: str, value: Any) -> None:
+    def apply_switch(self, sim: SchedulingRun, parameter: str, value: Any) -> None:
         self._running_scheduler(sim).set_policy(value)
 
-    def _running_scheduler(self, sim: Simulation) -> Scheduler:
+    def _running_scheduler(self, sim: SchedulingRun) -> Scheduler:
         if SCHEDULER in sim.lifecycle.left:
             raise CommandError("the scheduler has left; reset the run")
         if not sim.lifecycle.is_alive(SCHEDULER):
@@ -203,49 +203,49 @@ class Scheduling(SchedulingInvariants):
     # Metrics
 
     @hears(notes.Started)
-    def record_start(self, sim: Simulation, noted: Noted[notes.Started]) -> None:
+    def record_start(self, sim: SchedulingRun, noted: Noted[notes.Started]) -> None:
         metrics.start_run(sim, noted.agent, noted.data.task)
 
     @hears(notes.Finished, notes.Preempted, notes.Abandoned, "crash", "leave", "failed")
-    def record_stop(self, sim: Simulation, noted: Noted) -> None:
+    def record_stop(self, sim: SchedulingRun, noted: Noted) -> None:
         metrics.end_run(sim, noted.agent, _OUTCOMES.get(noted.kind, Outcome.LOST), self.fleet)
 
     @hears(notes.Completed)
-    def record_completion(self, sim: Simulation, noted: Noted[notes.Completed]) -> None:
+    def record_completion(self, sim: SchedulingRun, noted: Noted[notes.Completed]) -> None:
         meters = sim.meters
         meters.count("done")
         meters.gauge("last completion", noted.time)
         meters.gauge("max response", max(noted.data.response, meters.gauges.get("max response", 0)))
 
     @hears(notes.FinishedLate)
-    def count_late(self, sim: Simulation, noted: Noted[notes.FinishedLate]) -> None:
+    def count_late(self, sim: SchedulingRun, noted: Noted[notes.FinishedLate]) -> None:
         sim.meters.count("late")
 
     @hears(notes.WorkerDead, notes.WorkerUnreachable, notes.WorkerSlow, notes.WorkerRestarted, notes.WorkerLeft)
-    def count_rebalanced(self, sim: Simulation, noted: Noted[notes.Rebalancing]) -> None:
+    def count_rebalanced(self, sim: SchedulingRun, noted: Noted[notes.Rebalancing]) -> None:
         sim.meters.count("rebalanced", noted.data.tasks)
 
     @sees(Assign, Cancel, Result)
-    def count_message(self, sim: Simulation, sender: int, message: Any) -> None:
+    def count_message(self, sim: SchedulingRun, sender: int, message: Any) -> None:
         sim.meters.count("work messages")
 
     @metric(unit="tasks", cumulative=True, counts_operations=True)
-    def done(self, sim: Simulation) -> int:
+    def done(self, sim: SchedulingRun) -> int:
         """tasks whose result the scheduler has accepted"""
         return sim.meters.value("done")
 
     @metric(unit="tasks", theory="none for a schedulable set of periodic tasks", cumulative=True)
-    def missed_deadlines(self, sim: Simulation) -> int:
+    def missed_deadlines(self, sim: SchedulingRun) -> int:
         """tasks that were completed late, or are unfinished after their deadline"""
         return sim.meters.value("late") + metrics.overdue(sim)
 
     @metric(unit="s", theory="the critical path and Graham's bound, for a task file")
-    def makespan(self, sim: Simulation) -> float | None:
+    def makespan(self, sim: SchedulingRun) -> float | None:
         """time from the start to the latest completion"""
         return sim.meters.gauges["last completion"] / SECOND if self.done(sim) else None
 
     @metric(theory="Σ 1/k² on average for an optimal assignment, Σ 1/k for a greedy one", cumulative=True)
-    def cost(self, sim: Simulation) -> float:
+    def cost(self, sim: SchedulingRun) -> float:
         """busy seconds times the worker's price, including lost work"""
         return metrics.total_cost(sim, self.fleet)
 
@@ -254,14 +254,14 @@ class Scheduling(SchedulingInvariants):
         is_share=True,
         recent=Ratio(lambda sim: busy_time.totals(sim, sim.params.workers, sim.now)),
     )
-    def utilisation(self, sim: Simulation) -> float | None:
+    def utilisation(self, sim: SchedulingRun) -> float | None:
         """share of the workers' time spent on tasks"""
         return busy_time.utilisation(sim, self.params.workers, metrics.elapsed(sim))
 
     rebalanced = counter("rebalanced", "tasks taken from workers that failed, left or were slow", unit="tasks")
 
     @metric(unit="s", theory="response-time analysis for fixed priorities", cumulative=True)
-    def max_response(self, sim: Simulation) -> float | None:
+    def max_response(self, sim: SchedulingRun) -> float | None:
         """longest time from a task's arrival to its completion"""
         return sim.meters.gauges["max response"] / SECOND if self.done(sim) else None
 
@@ -272,14 +272,14 @@ class Scheduling(SchedulingInvariants):
     def _predictions(self) -> dict[str, Theory]:
         return theory.predictions(self.params, self.fleet.specs(self.params.workers), self.file_tasks)
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: SchedulingRun) -> tuple[MetricView, ...]:
         """Return the rows of the metrics that apply to this run. With work stealing, `stolen` comes first."""
         rows = without_makespan(super().metric_views(sim), is_endless=self.is_endless)
         if self.params.policy == "work-stealing":
             return tuple(sorted(rows, key=lambda row: row.name != "stolen"))
         return rows
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
+    def theories(self, sim: SchedulingRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         if disturbance := broken_premise(sim.disturbed):
             return dict.fromkeys(self._predictions, Theory(withheld=disturbance))
         return self._predictions
@@ -290,10 +290,10 @@ class Scheduling(SchedulingInvariants):
     def _window(self) -> int:
         return gantt.window_length(self.params, self.fleet, self.file_tasks)
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: SchedulingRun) -> StageView:
         return views.main_view(sim, self.fleet, self._window)
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: SchedulingRun, agent: Agent) -> AgentRow:
         return views.agent_row(sim, agent, self.fleet)
 
     node_style = staticmethod(views.node_style)

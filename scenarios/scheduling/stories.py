@@ -5,19 +5,19 @@ from __future__ import annotations
 from engine.base.duration import SECOND, format_span
 from engine.base.errors import abbreviate
 from engine.declarations.stories import Stop, Story, Trigger, stage
-from engine.simulation import Simulation
 from scenarios.common import busy_time
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_crash
 from scenarios.scheduling import notes
 from scenarios.scheduling.metrics import Outcome, recent_runs, scheduler_of
 from scenarios.scheduling.records import TaskRecord
+from scenarios.scheduling.run import SchedulingRun
 from scenarios.scheduling.worker import Worker
 
 MAX_NAME_LENGTH = 10  # of a task from a file
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: SchedulingRun, trigger: Trigger) -> Story | None:
     """Return the story of a busy worker's crash, if no other fault is active and another worker can run its task."""
     worker, scheduler = sole_crash(sim, trigger), scheduler_of(sim)
     if not isinstance(worker, Worker) or worker.task is None or not (runs := recent_runs(sim)):
@@ -35,7 +35,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return LostTask(sim, worker, record, sim.now - run.start)
 
 
-def is_half_done(sim: Simulation, agent: int) -> bool:
+def is_half_done(sim: SchedulingRun, agent: int) -> bool:
     """Return whether the worker `agent` has done half of a task, so that a crash loses visible work."""
     worker, row = sim.agents[agent], busy_time.busy_since(sim).get(agent)
     return isinstance(worker, Worker) and row is not None and 2 * (sim.now - row[0]) >= worker.work
@@ -46,19 +46,19 @@ class LostTask(Story):
 
     hears = (notes.WorkerDead, notes.Started, notes.Completed)
 
-    def __init__(self, sim: Simulation, worker: Worker, record: TaskRecord, lost_work: int) -> None:
+    def __init__(self, sim: SchedulingRun, worker: Worker, record: TaskRecord, lost_work: int) -> None:
         super().__init__(sim)
         self.worker, self.worker_name = worker.id, worker.name
         self.task_id, self.task = record.task.id, abbreviate(record.task.id, MAX_NAME_LENGTH)
         self.lost_work = lost_work
         self.planned_end = scheduler_of(sim).workers[worker.id].free_at
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: SchedulingRun) -> None:
         """Forget the notes about other tasks, which would soon reach the limit in a large run."""
         for kind in (notes.Started, notes.Completed):
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.data.task == self.task_id]
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: SchedulingRun) -> Stop:
         crash = f"{self.worker_name} crashed {format_span(self.lost_work)} into {self.task}"
         return Stop(
             f"{crash}, and that work is lost. The scheduler gets no notice of a crash, so it leaves {self.task} with "
@@ -67,7 +67,7 @@ class LostTask(Story):
         )
 
     @stage("Wait for the timeout", "The scheduler did not declare {worker_name} dead")
-    def timeout(self, sim: Simulation) -> Stop | None:
+    def timeout(self, sim: SchedulingRun) -> Stop | None:
         dead = self.first(notes.WorkerDead, lambda note: note.data.worker == self.worker)
         if dead is None:
             return None
@@ -80,7 +80,7 @@ class LostTask(Story):
         )
 
     @stage("Wait for another worker", "No other worker started {task}")
-    def second_run(self, sim: Simulation) -> Stop | None:
+    def second_run(self, sim: SchedulingRun) -> Stop | None:
         started = self.first(notes.Started)
         if started is None:
             return None
@@ -92,7 +92,7 @@ class LostTask(Story):
         return Stop(f"{brief} The scheduler keeps each task until it has a result.{queued}", brief, started)
 
     @stage("Wait for the result", "No worker completed {task}")
-    def result(self, sim: Simulation) -> Stop | None:
+    def result(self, sim: SchedulingRun) -> Stop | None:
         completed = self.first(notes.Completed)
         if completed is None:
             return None

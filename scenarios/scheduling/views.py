@@ -13,7 +13,6 @@ from engine.base.viewdata.formatting import format_decimal, format_percent
 from engine.base.viewdata.main_view import BarRow, Bars, MainViewPart, StageView, Wait, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
@@ -28,6 +27,7 @@ from scenarios.scheduling.notes import Stole
 from scenarios.scheduling.params import parse_periodic
 from scenarios.scheduling.policies import ListScheduling
 from scenarios.scheduling.records import TaskRecord
+from scenarios.scheduling.run import SchedulingRun
 from scenarios.scheduling.worker import Worker
 
 LISTED_TASKS = 30
@@ -37,7 +37,7 @@ SILENT_RANK = 40
 OVERDUE_RANK = 25
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: SchedulingRun) -> Iterator[Headline]:
     """Yield a status line if the scheduler has stopped, a silent worker has a task, or tasks are overdue."""
     if stopped := stopped_label(sim, SCHEDULER):
         brief = f"The scheduler is {stopped.text}"
@@ -49,7 +49,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline((f"{brief}, of {metrics.unfinished(sim):,} unfinished", brief), "warn", OVERDUE_RANK)
 
 
-def _reassignment(sim: Simulation) -> Iterator[Headline]:
+def _reassignment(sim: SchedulingRun) -> Iterator[Headline]:
     """Yield the time until the scheduler declares dead the busy worker that has been silent for longest."""
     scheduler, params = scheduler_of(sim), sim.params
     busy = [worker for worker in scheduler.workers.values() if worker.task and worker.state != "dead"]
@@ -63,7 +63,7 @@ def _reassignment(sim: Simulation) -> Iterator[Headline]:
             yield Headline(status_texts(f"{sim.names[worker.id]} is silent", wait), "warn", SILENT_RANK)
 
 
-def agent_row(sim: Simulation, agent: Agent, fleet: Fleet) -> AgentRow:
+def agent_row(sim: SchedulingRun, agent: Agent, fleet: Fleet) -> AgentRow:
     """Return the agent's row in the Agents pane."""
     if not isinstance(agent, Worker):
         return row_of(sim, agent, f"{len(scheduler_of(sim).tasks):,} open", tone="accent", category="open")
@@ -79,14 +79,14 @@ def agent_row(sim: Simulation, agent: Agent, fleet: Fleet) -> AgentRow:
     return row_of(sim, agent, state, cells, tone=tone, category=category)
 
 
-def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
+def node_style(sim: SchedulingRun, agent: Agent) -> tuple[Tone, str]:
     """Return the agent's tone and label in the network diagram."""
     if not isinstance(agent, Worker):
         return "accent", ""
     return ("good", "") if agent.task else ("dim", "")
 
 
-def main_view(sim: Simulation, fleet: Fleet, window: int) -> StageView:
+def main_view(sim: SchedulingRun, fleet: Fleet, window: int) -> StageView:
     """Return the Gantt chart, above the queue and a part that suits the workload and the policy."""
     parts: tuple[MainViewPart, ...]
     if sim.params.source == "periodic" and theory.is_textbook_model(sim.params, fleet.specs(sim.params.workers)):
@@ -100,7 +100,7 @@ def main_view(sim: Simulation, fleet: Fleet, window: int) -> StageView:
     return StageView("Gantt chart", (gantt_chart(sim, window), *parts))
 
 
-def _costs(sim: Simulation, fleet: Fleet) -> Bars:
+def _costs(sim: SchedulingRun, fleet: Fleet) -> Bars:
     workers = sim.agents[1 : 1 + CHARTED_WORKERS]
     rows = []
     for worker in workers:
@@ -110,7 +110,7 @@ def _costs(sim: Simulation, fleet: Fleet) -> Bars:
     return Bars("cost by worker", tuple(rows), others=len(sim.agents) - 1 - len(workers))
 
 
-def _steals(sim: Simulation) -> Words:
+def _steals(sim: SchedulingRun) -> Words:
     """List the latest stolen tasks, newest first."""
     steals = ((note.time, note.data) for note in reversed(sim.trace.notes) if isinstance(note.data, Stole))
     lines: list[tuple[str, Tone]] = [
@@ -120,7 +120,7 @@ def _steals(sim: Simulation) -> Words:
     return Words("latest steals", tuple(lines) or (("none", "dim"),))
 
 
-def _run_times(sim: Simulation, fleet: Fleet) -> Words:
+def _run_times(sim: SchedulingRun, fleet: Fleet) -> Words:
     """Compare the run time of each worker's task with its run times on the other workers."""
     workers = running(sim, Worker)[:CHARTED_WORKERS]
     lines: list[tuple[str, Tone]] = []
@@ -135,7 +135,7 @@ def _run_times(sim: Simulation, fleet: Fleet) -> Words:
     return Words("run times of the assigned tasks", tuple(lines))
 
 
-def _queue(sim: Simulation) -> Words:
+def _queue(sim: SchedulingRun) -> Words:
     """List the ready tasks that have no worker, in the policy's order if it has one."""
     if not sim.lifecycle.is_up(SCHEDULER):
         return _waiting_for_scheduler(sim)
@@ -147,7 +147,7 @@ def _queue(sim: Simulation) -> Words:
     return Words(f"ready tasks: {len(ready):,}", tuple(lines) or (("none is waiting for a worker", "dim"),))
 
 
-def _waiting_for_scheduler(sim: Simulation) -> Words:
+def _waiting_for_scheduler(sim: SchedulingRun) -> Words:
     """Count the unfinished tasks of a scheduler that has stopped."""
     records = scheduler_of(sim).tasks.values()
     pending = sum([record.task.status == "pending" for record in records])
@@ -172,7 +172,7 @@ def _queue_line(record: TaskRecord, now: int) -> tuple[str, Tone]:
     return f"{task.id}: {', '.join(facts)}", "bad" if task.is_late(now) else "plain"
 
 
-def _analysis(sim: Simulation) -> Words:
+def _analysis(sim: SchedulingRun) -> Words:
     """Compare the periodic tasks' utilization with the bounds, and give their worst response times."""
     tasks = parse_periodic(sim.params.periodic)
     needed = float(theory.utilisation(tasks))

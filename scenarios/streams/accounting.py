@@ -13,11 +13,11 @@ from itertools import chain, takewhile
 from typing import Literal
 
 from engine.runtime.events import MESSAGE, SOURCE
-from engine.simulation import Simulation
 from scenarios.streams import notes
 from scenarios.streams.cluster import config_of, controller, latest_leaders, leader_log, replica_log
 from scenarios.streams.messages import Produce
 from scenarios.streams.records import Position
+from scenarios.streams.run import StreamsRun
 
 CHUNK = 1_024  # commands per row of a table of unfinished commands
 SEQUENCE_BITS = 48
@@ -29,18 +29,18 @@ Stage = Literal["consumed", "answered"]
 # The progress of commands
 
 
-def _unfinished(sim: Simulation, stage: Stage) -> dict[int, tuple[int, ...]]:
+def _unfinished(sim: StreamsRun, stage: Stage) -> dict[int, tuple[int, ...]]:
     """Return a table with a bit mask for each chunk of commands. A chunk is deleted when all have reached `stage`."""
     return sim.meters.tables.setdefault(f"not {stage}", {})
 
 
-def has_reached(sim: Simulation, command: int, stage: Stage) -> bool:
+def has_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
     """Return whether the command with this id has reached `stage` at any consumer."""
     chunk, bit = divmod(command, CHUNK)
     return chunk < sim.meters.value(f"{stage} chunks") and not _unfinished(sim, stage).get(chunk, (0,))[0] >> bit & 1
 
 
-def first_unfinished(sim: Simulation, stage: Stage) -> int:
+def first_unfinished(sim: StreamsRun, stage: Stage) -> int:
     """Return the lowest number of a command that has not reached `stage`. That command may not exist yet."""
     table = _unfinished(sim, stage)
     if not table:
@@ -49,7 +49,7 @@ def first_unfinished(sim: Simulation, stage: Stage) -> int:
     return chunk * CHUNK + (mask & -mask).bit_length() - 1
 
 
-def mark_reached(sim: Simulation, command: int, stage: Stage) -> bool:
+def mark_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
     """Record that a command has reached `stage`. Return whether this is the first time."""
     table, chunks = _unfinished(sim, stage), f"{stage} chunks"
     chunk, bit = divmod(command, CHUNK)
@@ -74,12 +74,12 @@ def _batch_key(producer: int, sequence: tuple[int, int]) -> int:
     return (producer << SEQUENCE_BITS | epoch) << SEQUENCE_BITS | number
 
 
-def _acknowledged(sim: Simulation, partition: str) -> dict[int, tuple[int, ...]]:
+def _acknowledged(sim: StreamsRun, partition: str) -> dict[int, tuple[int, ...]]:
     """Return a table of the acknowledged batches that are still retained: key → (end offset, size)."""
     return sim.meters.tables.setdefault(f"acknowledged in {partition}", {})
 
 
-def record_acknowledgement(sim: Simulation, producer: int, request: Produce, end: Position) -> None:
+def record_acknowledgement(sim: StreamsRun, producer: int, request: Produce, end: Position) -> None:
     """Remember an acknowledged batch, and forget those that retention has deleted."""
     partition = request.partition
     table = _acknowledged(sim, partition)
@@ -93,7 +93,7 @@ def record_acknowledgement(sim: Simulation, producer: int, request: Produce, end
             del table[key]
 
 
-def record_leader(sim: Simulation, broker: int, partition: str, epoch: int) -> None:
+def record_leader(sim: StreamsRun, broker: int, partition: str, epoch: int) -> None:
     """Make the log of `broker` the contents of `partition`, unless a later leader has already taken over."""
     leaders = latest_leaders(sim)
     index = config_of(sim).partition_index[partition]
@@ -103,32 +103,32 @@ def record_leader(sim: Simulation, broker: int, partition: str, epoch: int) -> N
         find_lost_records(sim, partition)
 
 
-def record_departure(sim: Simulation) -> None:
+def record_departure(sim: StreamsRun) -> None:
     """Report the records that have left the run with the last in-sync replica of their partition."""
     for partition in config_of(sim).partition_index:
         if _is_abandoned(sim, partition):
             find_lost_records(sim, partition)
 
 
-def record_offline(sim: Simulation, partitions: Iterable[str]) -> None:
+def record_offline(sim: StreamsRun, partitions: Iterable[str]) -> None:
     """Report the records that have left the run with the leader of one of `partitions`, which has no successor."""
     for partition in partitions:
         if _has_leader_left(sim, partition):
             find_lost_records(sim, partition)
 
 
-def _has_leader_left(sim: Simulation, partition: str) -> bool:
+def _has_leader_left(sim: StreamsRun, partition: str) -> bool:
     latest = latest_leaders(sim).get(config_of(sim).partition_index[partition])
     return latest is not None and latest[1] in sim.lifecycle.left
 
 
-def _is_abandoned(sim: Simulation, partition: str) -> bool:
+def _is_abandoned(sim: StreamsRun, partition: str) -> bool:
     """Return whether the leader of `partition` and all its in-sync replicas have left the run permanently."""
     isr = controller(sim).metadata.partitions[partition].isr
     return _has_leader_left(sim, partition) and all(replica in sim.lifecycle.left for replica in isr)
 
 
-def _stored_batches(sim: Simulation, partition: str) -> set[int]:
+def _stored_batches(sim: StreamsRun, partition: str) -> set[int]:
     """Return the keys of the batches in the leader's log or, if the leader has left, in any remaining replica."""
     logs = [leader_log(sim, partition)]
     if _has_leader_left(sim, partition):
@@ -137,12 +137,12 @@ def _stored_batches(sim: Simulation, partition: str) -> set[int]:
     return {_batch_key(batch.producer, batch.sequence) for log in logs for batch in log.batches}
 
 
-def _lost_batches(sim: Simulation, partition: str) -> dict[int, tuple[int, ...]]:
+def _lost_batches(sim: StreamsRun, partition: str) -> dict[int, tuple[int, ...]]:
     """Return a table of the acknowledged batches that are lost, in the format of `_acknowledged`."""
     return sim.meters.tables.setdefault(f"lost batches in {partition}", {})
 
 
-def _restore_returned_records(sim: Simulation, partition: str) -> None:
+def _restore_returned_records(sim: StreamsRun, partition: str) -> None:
     """Stop counting batches as lost if the new leader has them. A second unclean election can bring them back."""
     start = leader_log(sim, partition).start.offset
     lost = _lost_batches(sim, partition)
@@ -155,7 +155,7 @@ def _restore_returned_records(sim: Simulation, partition: str) -> None:
             del lost[key]
 
 
-def find_lost_records(sim: Simulation, partition: str) -> None:
+def find_lost_records(sim: StreamsRun, partition: str) -> None:
     """Report the acknowledged batches that are no longer stored, although retention spares them."""
     start = leader_log(sim, partition).start.offset
     table = _acknowledged(sim, partition)
@@ -166,13 +166,13 @@ def find_lost_records(sim: Simulation, partition: str) -> None:
     _report_loss(sim, partition, sum([size for _, size in batches.values()]))
 
 
-def _report_loss(sim: Simulation, partition: str, count: int) -> None:
+def _report_loss(sim: StreamsRun, partition: str, count: int) -> None:
     if count:
         _count_loss(sim, partition, count)
         sim.note(None, notes.RecordsLost(partition, count))
 
 
-def _count_loss(sim: Simulation, partition: str, count: int) -> None:
+def _count_loss(sim: StreamsRun, partition: str, count: int) -> None:
     sim.meters.count("lost", count)
     sim.meters.count(f"lost in {partition}", count)
 
@@ -180,12 +180,12 @@ def _count_loss(sim: Simulation, partition: str, count: int) -> None:
 # Batches that were sent with acks=0
 
 
-def _unappended(sim: Simulation) -> dict[int, tuple[int, ...]]:
+def _unappended(sim: StreamsRun) -> dict[int, tuple[int, ...]]:
     """Return a table of the batches that the leader has not appended: key → (partition index, size)."""
     return sim.meters.tables.setdefault("unappended", {})
 
 
-def record_unacknowledged_send(sim: Simulation, producer: int, request: Produce) -> None:
+def record_unacknowledged_send(sim: StreamsRun, producer: int, request: Produce) -> None:
     """Remember a batch until it is appended. At most once per tick, report the batches that never will be."""
     config = config_of(sim)
     table = _unappended(sim)
@@ -197,7 +197,7 @@ def record_unacknowledged_send(sim: Simulation, producer: int, request: Produce)
     table[_batch_key(producer, request.sequence)] = config.partition_index[request.partition], len(request.records)
 
 
-def record_unacknowledged_append(sim: Simulation, broker: int, producer: int, request: Produce) -> None:
+def record_unacknowledged_append(sim: StreamsRun, broker: int, producer: int, request: Produce) -> None:
     """Treat a batch as acknowledged if the latest leader has appended it. A replaced leader's copy is lost."""
     _, leader = latest_leaders(sim)[config_of(sim).partition_index[request.partition]]
     table, key = _unappended(sim), _batch_key(producer, request.sequence)
@@ -206,7 +206,7 @@ def record_unacknowledged_append(sim: Simulation, broker: int, producer: int, re
         record_acknowledgement(sim, producer, request, leader_log(sim, request.partition).end)
 
 
-def _dropped_batches(sim: Simulation) -> list[int]:
+def _dropped_batches(sim: StreamsRun) -> list[int]:
     """Return the key of each batch that is neither appended, nor in flight, nor queued for a frozen broker."""
     table = _unappended(sim)
     if not table:
@@ -219,17 +219,17 @@ def _dropped_batches(sim: Simulation) -> list[int]:
     return [key for key in table if key not in in_flight]
 
 
-def has_unappended_batches(sim: Simulation) -> bool:
+def has_unappended_batches(sim: StreamsRun) -> bool:
     """Return whether a batch that was sent with acks=0 may still reach its leader."""
     return len(_dropped_batches(sim)) < len(_unappended(sim))
 
 
-def lost_records(sim: Simulation) -> int:
+def lost_records(sim: StreamsRun) -> int:
     """Return the number of records that their producers take to be stored, and that are not."""
     return sim.meters.value("lost") + sum([_unappended(sim)[key][1] for key in _dropped_batches(sim)])
 
 
-def lost_results(sim: Simulation) -> int:
+def lost_results(sim: StreamsRun) -> int:
     """Return how many of the `lost_records` are results or dead letters."""
     config = config_of(sim)
     inputs = len(config.input_partitions)

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.streams.run import StreamsRun
 from scenarios.streams.stories import ConsumerCrash, has_lag
 
 LEAD_IN_TIMEOUT_S = 10
@@ -38,7 +38,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: StreamsRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     consumers, brokers = names_of(sim, "consumer"), names_of(sim, "broker")
     if len(consumers) > 1:

@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
-from engine.simulation import Simulation
 from engine.views.parts.countdowns import status_texts
 from scenarios.common.silence import silence_countdown
 from scenarios.streams import cluster
 from scenarios.streams.messages import NO_LEADER
 from scenarios.streams.node import TICK, Node
+from scenarios.streams.run import StreamsRun
 from scenarios.streams.views import group_status
 
 OFFLINE_RANK = 54
@@ -23,7 +23,7 @@ STEADY_RANK = 10
 LATE_TICKS = 3  # an agent that sends heartbeats is never silent for this long
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: StreamsRun) -> Iterator[Headline]:
     """Yield the status lines about the brokers, the consumer group and the other agents."""
     yield from _broker_headlines(sim)
     yield from _group_headlines(sim)
@@ -37,7 +37,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
             yield Headline((f"{brief}: {effect}", brief), "warn", OUTAGE_RANK)
 
 
-def _broker_headlines(sim: Simulation) -> Iterator[Headline]:
+def _broker_headlines(sim: StreamsRun) -> Iterator[Headline]:
     controller = cluster.controller(sim)
     states = controller.metadata.partitions
     if offline := [partition for partition, state in states.items() if state.leader == NO_LEADER]:
@@ -54,7 +54,7 @@ def _broker_headlines(sim: Simulation) -> Iterator[Headline]:
             yield Headline(status_texts(f"leader {sim.names[leader]} {problem}", wait), "warn", UNAVAILABLE_RANK)
 
 
-def _group_headlines(sim: Simulation) -> Iterator[Headline]:
+def _group_headlines(sim: StreamsRun) -> Iterator[Headline]:
     coordinator = cluster.coordinator(sim)
     group = coordinator.group
     if group.is_rebalancing and sim.lifecycle.is_up(coordinator.id):
@@ -76,14 +76,14 @@ def _group_headlines(sim: Simulation) -> Iterator[Headline]:
     yield Headline((f"{sizes}, {lag} · {work}", f"{sizes}, {lag}", lag), "dim", STEADY_RANK)
 
 
-def _silence(sim: Simulation, agent: int, silent_ticks: int) -> str:
+def _silence(sim: StreamsRun, agent: int, silent_ticks: int) -> str:
     """Say why the heartbeats of `agent` are missing, or return "" if they are not."""
     if not sim.lifecycle.is_up(agent):
         return "is not running"
     return "has missed heartbeats" if silent_ticks >= LATE_TICKS else ""
 
 
-def _session_timeout(sim: Simulation, observer: Node, silent_ticks: int, *texts: str) -> Wait | None:
+def _session_timeout(sim: StreamsRun, observer: Node, silent_ticks: int, *texts: str) -> Wait | None:
     """Return the wait until `observer` ends a session after `silent_ticks`, or None if it is not running."""
     config = cluster.config_of(sim)
     timer = silence_countdown(sim, observer, TICK, missed=silent_ticks, limit=config.session_ticks, period=config.tick)

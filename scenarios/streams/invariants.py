@@ -24,14 +24,15 @@ from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
 from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.streams import accounting, cluster, notes
 from scenarios.streams.broker import Broker
 from scenarios.streams.config import RESULTS, Config
 from scenarios.streams.controller import Controller
 from scenarios.streams.coordinator import Coordinator
 from scenarios.streams.orchestrator import Orchestrator
+from scenarios.streams.params import StreamsParams
 from scenarios.streams.records import Record
+from scenarios.streams.run import StreamsRun
 from scenarios.streams.schema_registry import Registry
 
 OVERDUE_TICKS = 4  # in an endless run, a command that is older than this and not committed is overdue
@@ -39,11 +40,11 @@ OVERDUE_TICKS = 4  # in an endless run, a command that is older than this and no
 OffsetMove = notes.Committed | notes.Skipped | notes.OffsetReset
 
 
-def _is_fully_replicated(sim: Simulation, noted: Noted) -> bool:
+def _is_fully_replicated(sim: StreamsRun, noted: Noted) -> bool:
     return sim.params.acks == "all" and not sim.params.unclean_election and not sim.lifecycle.misbehaved
 
 
-def _open_arrivals(sim: Simulation) -> list[int]:
+def _open_arrivals(sim: StreamsRun) -> list[int]:
     """Return when each unconsumed command in the orchestrator's outbox or in an input partition was created."""
     producer = cluster.orchestrator(sim).producer
     records = [record for queue in producer.queues.values() for record in queue]
@@ -57,7 +58,7 @@ def _open_arrivals(sim: Simulation) -> list[int]:
     return [time for command, time in created.items() if not accounting.has_reached(sim, command, "consumed")]
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: StreamsRun) -> Work:
     """Count the commands that were consumed and not dead-lettered, and those that were produced and still can be."""
     count = sim.meters.value
     waiting = max(0, cluster.orchestrator(sim).produced - count("consumed") - count("lost") - count("expired"))
@@ -84,10 +85,11 @@ def measure_work(sim: Simulation) -> Work:
 class StreamsInvariants(Scenario):
     """The guarantees of the log and of the consumer group."""
 
+    params: StreamsParams
     config: Config
 
     @safety(notes.RecordsLost)
-    def no_acknowledged_loss(self, sim: Simulation, noted: Noted[notes.RecordsLost], memory: dict[Any, Any]) -> str:
+    def no_acknowledged_loss(self, sim: StreamsRun, noted: Noted[notes.RecordsLost], memory: dict[Any, Any]) -> str:
         """an acknowledged record stays in its partition until retention deletes it; acks=1 and unclean elections give
         this up"""
         memory[noted.data.partition] = None  # The keys are the partitions that have lost records.
@@ -97,7 +99,7 @@ class StreamsInvariants(Scenario):
         return f"{text} that a leader had acknowledged"
 
     @safety(notes.Committed)
-    def in_sync_replicas_complete(self, sim: Simulation, noted: Noted[notes.Committed], memory: dict[Any, Any]) -> str:
+    def in_sync_replicas_complete(self, sim: StreamsRun, noted: Noted[notes.Committed], memory: dict[Any, Any]) -> str:
         """every in-sync replica has all the records below the leader's high watermark"""
         states = cluster.controller(sim).metadata.partitions
         leaders = cluster.latest_leaders(sim)
@@ -114,7 +116,7 @@ class StreamsInvariants(Scenario):
         return ""
 
     @safety(notes.Committed)
-    def ordered_without_duplicates(self, sim: Simulation, noted: Noted[notes.Committed], memory: dict[Any, Any]) -> str:
+    def ordered_without_duplicates(self, sim: StreamsRun, noted: Noted[notes.Committed], memory: dict[Any, Any]) -> str:
         """with idempotent producers, a partition has each command once, in the order in which they were created"""
         for partition in noted.data.partitions:
             checked, previous = memory.get(partition, (0, -1))
@@ -132,7 +134,7 @@ class StreamsInvariants(Scenario):
         return self._unless_unclean(text)
 
     @safety(notes.Acknowledged, only_if=_is_fully_replicated)
-    def replicated_before_ack(self, sim: Simulation, noted: Noted[notes.Acknowledged], memory: dict[Any, Any]) -> str:
+    def replicated_before_ack(self, sim: StreamsRun, noted: Noted[notes.Acknowledged], memory: dict[Any, Any]) -> str:
         """with acks=all, clean elections and honest agents, all in-sync replicas have each acknowledged batch"""
         partition, end = noted.data.request.partition, noted.data.end
         for replica in cluster.controller(sim).metadata.partitions[partition].isr:
@@ -142,7 +144,7 @@ class StreamsInvariants(Scenario):
         return ""
 
     @safety(notes.Acknowledged, only_if=_is_fully_replicated)
-    def results_appended_once(self, sim: Simulation, noted: Noted[notes.Acknowledged], memory: dict[Any, Any]) -> str:
+    def results_appended_once(self, sim: StreamsRun, noted: Noted[notes.Acknowledged], memory: dict[Any, Any]) -> str:
         """with the same settings, a retry by an idempotent producer never appends a batch of results again"""
         if noted.agent == self.config.orchestrator or not self.config.is_idempotent:
             return NOT_CHECKED
@@ -156,7 +158,7 @@ class StreamsInvariants(Scenario):
         return ""
 
     @safety(notes.Committed, notes.Skipped, notes.OffsetReset)
-    def no_skipped_records(self, sim: Simulation, noted: Noted[OffsetMove], memory: dict[Any, Any]) -> str:
+    def no_skipped_records(self, sim: StreamsRun, noted: Noted[OffsetMove], memory: dict[Any, Any]) -> str:
         """the group commits an offset only after it has consumed the earlier records, except after retention or seek"""
         for consumer, partition, offset, record in _newly_committed(sim, noted, memory):
             if not accounting.has_reached(sim, record.id, "consumed"):
@@ -164,7 +166,7 @@ class StreamsInvariants(Scenario):
         return "" if isinstance(noted.data, notes.Committed) else NOT_CHECKED
 
     @safety(notes.Committed, notes.Skipped, notes.OffsetReset)
-    def results_before_commit(self, sim: Simulation, noted: Noted[OffsetMove], memory: dict[Any, Any]) -> str:
+    def results_before_commit(self, sim: StreamsRun, noted: Noted[OffsetMove], memory: dict[Any, Any]) -> str:
         """the group commits a consumed command only after its result or dead letter is acknowledged"""
         for consumer, partition, offset, record in _newly_committed(sim, noted, memory):
             is_unanswered = not accounting.has_reached(sim, record.id, "answered")
@@ -178,7 +180,7 @@ class StreamsInvariants(Scenario):
         return Unpromised(f"{violation}; elections may be unclean") if self.params.unclean_election else violation
 
     @safety(notes.Assigned)
-    def single_owner(self, sim: Simulation, noted: Noted[notes.Assigned], memory: dict[Any, Any]) -> str:
+    def single_owner(self, sim: StreamsRun, noted: Noted[notes.Assigned], memory: dict[Any, Any]) -> str:
         """no two members of the group hold the same partition at the same time"""
         members = list(cluster.members(sim))
         if all(member.id != noted.agent for member in members):
@@ -190,7 +192,7 @@ class StreamsInvariants(Scenario):
         return ""
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: StreamsRun, agent: Agent) -> Iterator[str]:
         """a crash loses no log, election, group membership, committed offset, schema or unacknowledged command"""
         match agent:
             case Broker():
@@ -216,12 +218,12 @@ class StreamsInvariants(Scenario):
                 yield from [f"version {version} of the schema" for version in agent.versions]
 
     @liveness(work=measure_work)
-    def all_commands_consumed(self, sim: Simulation) -> str:
+    def all_commands_consumed(self, sim: StreamsRun) -> str:
         """every stored command is eventually consumed and committed, and the orchestrator reads the results"""
         return next(self._outstanding_work(sim), "")
 
     @liveness
-    def all_commands_answered(self, sim: Simulation) -> str:
+    def all_commands_answered(self, sim: StreamsRun) -> str:
         """in a finite run without lost, expired or skipped records, every command gets a result or a dead letter"""
         params, count = self.params, sim.meters.value
         if not params.records or params.acks != "all" or params.unclean_election:
@@ -231,7 +233,7 @@ class StreamsInvariants(Scenario):
         command = accounting.first_unfinished(sim, "answered")
         return f"command {command} has no result" if command < cluster.orchestrator(sim).produced else ""
 
-    def _outstanding_work(self, sim: Simulation) -> Iterator[str]:
+    def _outstanding_work(self, sim: StreamsRun) -> Iterator[str]:
         """Describe what a finite run still has to do, or what is overdue in an endless one."""
         config = self.config
         orchestrator = cluster.orchestrator(sim)
@@ -257,14 +259,14 @@ class StreamsInvariants(Scenario):
             yield "records are in flight"
 
 
-def _committed_records(sim: Simulation, partition: str, first: int) -> Iterator[tuple[int, Record]]:
+def _committed_records(sim: StreamsRun, partition: str, first: int) -> Iterator[tuple[int, Record]]:
     """Yield the offsets and records of `partition` from `first` up to the group's committed offset."""
     log = cluster.leader_log(sim, partition)
     return log.records(first, cluster.first_uncommitted(sim, partition, log))
 
 
 def _newly_committed(
-    sim: Simulation, noted: Noted[OffsetMove], checked: dict[str, int]
+    sim: StreamsRun, noted: Noted[OffsetMove], checked: dict[str, int]
 ) -> Iterator[tuple[str, str, int, Record]]:
     """Yield the consumer, partition, offset and record of each command that `noted` is the first to commit.
 

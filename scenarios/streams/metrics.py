@@ -10,9 +10,9 @@ from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.streams import accounting, cluster, notes, theory
 from scenarios.streams.config import Config
+from scenarios.streams.run import StreamsRun
 
 
 class OwnerChange(NamedTuple):
@@ -23,13 +23,13 @@ class OwnerChange(NamedTuple):
     time: int  # µs
 
 
-def latest_owner_change(sim: Simulation, partition: str) -> OwnerChange | None:
+def latest_owner_change(sim: StreamsRun, partition: str) -> OwnerChange | None:
     """Return the latest change of the owner of `partition`, or None if it has never been assigned."""
     row = _owner_changes(sim).get(cluster.config_of(sim).partition_index[partition])
     return None if row is None else OwnerChange(*row)
 
 
-def _owner_changes(sim: Simulation) -> dict[int, tuple[int, ...]]:
+def _owner_changes(sim: StreamsRun) -> dict[int, tuple[int, ...]]:
     """Return the table with the fields of each `OwnerChange`, by the index of its partition."""
     return sim.meters.tables.setdefault("ownership", {})
 
@@ -63,38 +63,38 @@ class StreamsMetrics(Scenario):
     # Observers
 
     @hears(notes.Acknowledged)
-    def track_acknowledgement(self, sim: Simulation, noted: Noted[notes.Acknowledged]) -> None:
+    def track_acknowledgement(self, sim: StreamsRun, noted: Noted[notes.Acknowledged]) -> None:
         accounting.record_acknowledgement(sim, noted.agent, noted.data.request, noted.data.end)
 
     @hears(notes.SentWithoutAck)
-    def track_send(self, sim: Simulation, noted: Noted[notes.SentWithoutAck]) -> None:
+    def track_send(self, sim: StreamsRun, noted: Noted[notes.SentWithoutAck]) -> None:
         accounting.record_unacknowledged_send(sim, noted.agent, noted.data.request)
 
     @hears(notes.Acknowledged, notes.SentWithoutAck)
-    def track_answers(self, sim: Simulation, noted: Noted[notes.Acknowledged | notes.SentWithoutAck]) -> None:
+    def track_answers(self, sim: StreamsRun, noted: Noted[notes.Acknowledged | notes.SentWithoutAck]) -> None:
         if not self.config.is_input(noted.data.request.partition):
             for record in noted.data.request.records:
                 accounting.mark_reached(sim, record.id, "answered")
 
     @hears(notes.AppendedWithoutAck)
-    def track_append(self, sim: Simulation, noted: Noted[notes.AppendedWithoutAck]) -> None:
+    def track_append(self, sim: StreamsRun, noted: Noted[notes.AppendedWithoutAck]) -> None:
         accounting.record_unacknowledged_append(sim, noted.agent, noted.data.producer, noted.data.request)
 
     @hears(notes.BecameLeader)
-    def track_leader(self, sim: Simulation, noted: Noted[notes.BecameLeader]) -> None:
+    def track_leader(self, sim: StreamsRun, noted: Noted[notes.BecameLeader]) -> None:
         accounting.record_leader(sim, noted.agent, noted.data.partition, noted.data.leader_epoch)
 
     @hears("leave")
-    def track_departure(self, sim: Simulation, noted: Noted) -> None:
+    def track_departure(self, sim: StreamsRun, noted: Noted) -> None:
         if noted.agent in self.config.brokers:
             accounting.record_departure(sim)
 
     @hears(notes.WentOffline)
-    def track_offline(self, sim: Simulation, noted: Noted[notes.WentOffline]) -> None:
+    def track_offline(self, sim: StreamsRun, noted: Noted[notes.WentOffline]) -> None:
         accounting.record_offline(sim, noted.data.partitions)
 
     @hears(notes.Consumed)
-    def count_consumed(self, sim: Simulation, noted: Noted[notes.Consumed]) -> None:
+    def count_consumed(self, sim: StreamsRun, noted: Noted[notes.Consumed]) -> None:
         meters = sim.meters
         if not accounting.mark_reached(sim, noted.data.record, "consumed"):
             meters.count("duplicates")
@@ -104,11 +104,11 @@ class StreamsMetrics(Scenario):
         meters.observe("latency", (noted.time - noted.data.created) / SECOND)
 
     @hears(notes.ResultsRead)
-    def count_results(self, sim: Simulation, noted: Noted[notes.ResultsRead]) -> None:
+    def count_results(self, sim: StreamsRun, noted: Noted[notes.ResultsRead]) -> None:
         sim.meters.count("results", noted.data.count)
 
     @hears(notes.Skipped, notes.OffsetReset)
-    def count_expired(self, sim: Simulation, noted: Noted[notes.Skipped | notes.OffsetReset]) -> None:
+    def count_expired(self, sim: StreamsRun, noted: Noted[notes.Skipped | notes.OffsetReset]) -> None:
         """Count each skipped offset once, and not at all if the group had passed it before a seek."""
         note = noted.data
         gauge = f"furthest offset in {note.partition}"
@@ -118,11 +118,11 @@ class StreamsMetrics(Scenario):
         sim.meters.gauge(gauge, max(furthest, note.new))
 
     @hears(notes.Revoked)
-    def count_revoked(self, sim: Simulation, noted: Noted[notes.Revoked]) -> None:
+    def count_revoked(self, sim: StreamsRun, noted: Noted[notes.Revoked]) -> None:
         sim.meters.count("revoked", len(noted.data.partitions))
 
     @hears(notes.Rebalanced)
-    def count_moves(self, sim: Simulation, noted: Noted[notes.Rebalanced]) -> None:
+    def count_moves(self, sim: StreamsRun, noted: Noted[notes.Rebalanced]) -> None:
         for consumer, member in cluster.coordinator(sim).group.members.items():
             for partition in member.assigned:
                 latest = latest_owner_change(sim, partition)
@@ -138,7 +138,7 @@ class StreamsMetrics(Scenario):
     # Metrics
 
     @metric(cumulative=True)
-    def produced(self, sim: Simulation) -> int:
+    def produced(self, sim: StreamsRun) -> int:
         """commands that the orchestrator has created"""
         return cluster.orchestrator(sim).produced
 
@@ -146,12 +146,12 @@ class StreamsMetrics(Scenario):
     duplicates = counter("duplicates", "times that a command was consumed again, after a retry, a failure or a seek")
 
     @metric(theory="0 with acks=all and clean elections", cumulative=True)
-    def lost(self, sim: Simulation) -> int:
+    def lost(self, sim: StreamsRun) -> int:
         """commands, results and dead letters that were acknowledged, or sent with acks=0, and are not stored"""
         return accounting.lost_records(sim)
 
     @metric(unit="records")
-    def lag(self, sim: Simulation) -> int:
+    def lag(self, sim: StreamsRun) -> int:
         """records in the input topics after the group's committed offsets"""
         return sum([cluster.lag_of(sim, partition) for partition in self.config.input_partitions])
 
@@ -159,12 +159,12 @@ class StreamsMetrics(Scenario):
     partitions_moved = counter("moved", "changes of a partition's owner after the first full assignment")
 
     @metric(unit="/s", cumulative=True)
-    def throughput(self, sim: Simulation) -> float:
+    def throughput(self, sim: StreamsRun) -> float:
         """distinct commands consumed per second, over the whole run"""
         return sim.meters.value("consumed") / sim.seconds if sim.now else 0.0
 
     @live_metric(unit="/s", replaces="throughput")
-    def current_throughput(self, sim: Simulation) -> float:
+    def current_throughput(self, sim: StreamsRun) -> float:
         """distinct commands consumed per second"""
         return sim.meters.rate("consumed", sim.now)
 
@@ -178,31 +178,31 @@ class StreamsMetrics(Scenario):
     results = counter("results", "results that the orchestrator has read, including duplicates")
 
     @metric(cumulative=True)
-    def lost_results(self, sim: Simulation) -> int:
+    def lost_results(self, sim: StreamsRun) -> int:
         """results and dead letters among the lost records"""
         return accounting.lost_results(sim)
 
     @metric()
-    def under_replicated(self, sim: Simulation) -> int:
+    def under_replicated(self, sim: StreamsRun) -> int:
         """partitions of all topics that have a replica outside the ISR"""
         states = cluster.controller(sim).metadata.partitions.values()
         return sum([len(state.isr) < len(state.replicas) for state in states])
 
     @metric()
-    def schema_version(self, sim: Simulation) -> int:
+    def schema_version(self, sim: StreamsRun) -> int:
         """latest version in the schema registry"""
         return cluster.registry(sim).latest
 
     schemas_rejected = counter(notes.SchemaRejected, "schemas that the registry rejected as incompatible")
 
     @metric()
-    def owners(self, sim: Simulation) -> dict[str, str]:
+    def owners(self, sim: StreamsRun) -> dict[str, str]:
         """the consumer that reads each partition"""
         owners = cluster.owners(sim)
         return {partition: owners[partition].name for partition in self.config.input_partitions if partition in owners}
 
     theories = staticmethod(theory.theories)
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: StreamsRun) -> tuple[MetricView, ...]:
         """Leave out `owners`, which the main view shows."""
         return tuple([view for view in super().metric_views(sim) if view.name != "owners"])

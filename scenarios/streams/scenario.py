@@ -22,7 +22,6 @@ from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, Title, arg, command
 from engine.declarations.partitions import ProposedPartition
-from engine.simulation import Simulation
 from scenarios.common.outcomes import with_failures
 from scenarios.streams import cluster, headlines, notes, stories, views
 from scenarios.streams.avro import SchemaError
@@ -39,6 +38,7 @@ from scenarios.streams.orchestrator import Orchestrator
 from scenarios.streams.params import StreamsParams
 from scenarios.streams.protocol import PROTOCOL
 from scenarios.streams.records import Position
+from scenarios.streams.run import StreamsRun
 from scenarios.streams.schema_input import CHANGE_SYNTAX, evolve
 from scenarios.streams.schema_registry import Registry
 from scenarios.streams.tutorials import EXPERIMENTS
@@ -49,7 +49,7 @@ CONSUMERS = Role("c-{}", Consumer, count="consumers", digits=2)
 MAX_KEY_CHARS = 200
 
 
-def _leads_first_partition(sim: Simulation, agent: Agent) -> bool:
+def _leads_first_partition(sim: StreamsRun, agent: Agent) -> bool:
     return cluster.controller(sim).metadata.partitions["t0-0"].leader == agent.id
 
 
@@ -129,7 +129,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
     hunt_variations = ("assignor", "idempotent", "brokers=2,3", "topics=1,2", "retention=2,500")
     experiments = EXPERIMENTS
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: StreamsParams | None = None) -> None:
         super().__init__(params)
         params = self.params
         self.config = Config(params)
@@ -161,7 +161,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
     def is_endless(self) -> bool:
         return not self.params.records
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: StreamsRun) -> str:
         if not self.params.records or not cluster.orchestrator(sim).is_done or self.all_commands_consumed(sim):
             return ""
         failures = {
@@ -172,7 +172,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
         }
         return with_failures("all commands are produced, and the lag is 0", failures, {"consumed": self.consumed(sim)})
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: StreamsRun) -> ProposedPartition:
         """Cut off the leader of the first partition, or else the first broker, together with the first consumer."""
         brokers = [broker for broker in sim.agents if isinstance(broker, Broker) and broker.id in sim.present()]
         brokers.sort(key=lambda broker: not _leads_first_partition(sim, broker))
@@ -182,17 +182,17 @@ class Streams(StreamsMetrics, StreamsInvariants):
     # Commands
 
     @command("produce foobar", key=arg("word", "the command's key"), topic=arg("word", "an input topic; default t0"))
-    def produce(self, sim: Simulation, key: str, topic: str = "t0") -> None:
+    def produce(self, sim: StreamsRun, key: str, topic: str = "t0") -> None:
         """produce one command, in the partition that its key hashes to"""
         self._produce(sim, key, topic, is_poison=False)
 
     @command("poison", key=arg("word", "the command's key"), topic=arg("word", "an input topic; default t0"))
-    def poison(self, sim: Simulation, key: str = "poison", topic: str = "t0") -> None:
+    def poison(self, sim: StreamsRun, key: str = "poison", topic: str = "t0") -> None:
         """produce a command that no consumer can process"""
         self._produce(sim, key, topic, is_poison=True)
         sim.start_fault("poison", 0)
 
-    def _produce(self, sim: Simulation, key: str, topic: str, *, is_poison: bool) -> None:
+    def _produce(self, sim: StreamsRun, key: str, topic: str, *, is_poison: bool) -> None:
         topics = self.config.input_topics
         if topic not in topics:
             raise CommandError(f"there is no input topic {abbreviate(topic)!r}{suggest(topic, topics) or '; try t0'}")
@@ -207,7 +207,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
         partitions=arg("word", "an input topic such as t0, a partition such as t0-2, or *"),
         offset=arg("word", "earliest, latest or an offset"),
     )
-    def seek(self, sim: Simulation, partitions: str, offset: str) -> None:
+    def seek(self, sim: StreamsRun, partitions: str, offset: str) -> None:
         """move the group's offset, to replay or skip records"""
         coordinator = _require_running(sim, cluster.coordinator(sim))
         positions = {
@@ -232,7 +232,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
         )
 
     @command("register-schema add priority int 0", change=arg("text", f"{CHANGE_SYNTAX}, or a schema as JSON"))
-    def register_schema(self, sim: Simulation, change: str = "") -> None:
+    def register_schema(self, sim: StreamsRun, change: str = "") -> None:
         """propose a new schema; if the registry accepts it, the orchestrator writes with it"""
         orchestrator = _require_running(sim, cluster.orchestrator(sim))
         if orchestrator.schema.proposed:
@@ -245,7 +245,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
             raise CommandError(f"cannot propose the schema: {error}") from None
 
     @command("upgrade c-01", consumers=arg("who", "the consumers to upgrade"))
-    def upgrade(self, sim: Simulation, consumers: Sequence[int]) -> None:
+    def upgrade(self, sim: StreamsRun, consumers: Sequence[int]) -> None:
         """make consumers read with the latest registered schema"""
         selected = [agent for agent in map(sim.agent, consumers) if isinstance(agent, Consumer)]
         if not selected:
@@ -266,7 +266,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
     headlines = staticmethod(headlines.headlines)
 
 
-def _require_running(sim: Simulation, agent: A) -> A:
+def _require_running(sim: StreamsRun, agent: A) -> A:
     """Return `agent`. Raise CommandError if it cannot act on a command."""
     if not sim.lifecycle.is_up(agent.id):
         raise CommandError(f"the {agent.name} is not running; restart or thaw it first")

@@ -7,15 +7,15 @@ from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_fault
 from scenarios.streams import cluster, notes
 from scenarios.streams.consumer import Consumer
+from scenarios.streams.run import StreamsRun
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: StreamsRun, trigger: Trigger) -> Story | None:
     """Return the story of the crash of a consumer that has partitions, if no other fault is active."""
     crash, group = sole_fault(sim, trigger, FaultKind.CRASH), cluster.coordinator(sim).group
     member = group.members.get(crash.target) if crash else None
@@ -24,7 +24,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return ConsumerCrash(sim, crash.target, member.assigned) if sim.params.rate else None
 
 
-def has_lag(sim: Simulation) -> bool:
+def has_lag(sim: StreamsRun) -> bool:
     """Return whether the first consumer has uncommitted records in a stable group."""
     consumer = one_of(Consumer, sim, sim.ids[names_of(sim, "consumer")[0]])
     is_stable = not cluster.coordinator(sim).group.is_rebalancing
@@ -36,7 +36,7 @@ class ConsumerCrash(Story):
 
     hears = (notes.Evicted, notes.Assigned, notes.Skipped, notes.OffsetReset)
 
-    def __init__(self, sim: Simulation, consumer: int, partitions: tuple[str, ...]) -> None:
+    def __init__(self, sim: StreamsRun, consumer: int, partitions: tuple[str, ...]) -> None:
         super().__init__(sim)
         self.consumer, self.name, self.partitions = consumer, sim.names[consumer], partitions
         self.partition = max(partitions, key=lambda partition: cluster.lag_of(sim, partition))
@@ -44,10 +44,10 @@ class ConsumerCrash(Story):
         self.backlog = 0  # the records after it at the takeover
         self.pause = 0  # µs from the crash to the takeover
 
-    def _committed(self, sim: Simulation) -> int:
+    def _committed(self, sim: StreamsRun) -> int:
         return cluster.first_uncommitted(sim, self.partition, cluster.leader_log(sim, self.partition))
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: StreamsRun) -> Stop:
         return Stop(
             f"{self.name} crashed while it owned {plural(len(self.partitions), 'partition')}. A partition has one "
             f"reader, so the records of {self.partition} wait until the coordinator notices the crash.",
@@ -55,7 +55,7 @@ class ConsumerCrash(Story):
         )
 
     @stage("Wait for the timeout", "The coordinator did not evict {name}")
-    def eviction(self, sim: Simulation) -> Stop | None:
+    def eviction(self, sim: StreamsRun) -> Stop | None:
         noted = self.first(notes.Evicted, lambda one: one.data.consumer == self.consumer)
         if noted is None:
             return None
@@ -69,7 +69,7 @@ class ConsumerCrash(Story):
         )
 
     @stage("Wait for the takeover", "No consumer took over {partition}")
-    def takeover(self, sim: Simulation) -> Stop | None:
+    def takeover(self, sim: StreamsRun) -> Stop | None:
         noted = self.first(
             notes.Assigned, lambda one: self.partition in one.data.partitions and one.agent != self.consumer
         )
@@ -85,7 +85,7 @@ class ConsumerCrash(Story):
         )
 
     @stage("Wait for the commit", "The group did not commit the waiting records of {partition}")
-    def catch_up(self, sim: Simulation) -> Stop | None:
+    def catch_up(self, sim: StreamsRun) -> Stop | None:
         skipped = [noted.data.partition for noted in self.notes(notes.Skipped)]
         if self.partition in skipped or self.first(notes.OffsetReset, lambda one: one.data.partition == self.partition):
             return Stop(f"Retention or a seek has moved the offset of {self.partition}.", tone="warn")
@@ -101,7 +101,7 @@ class ConsumerCrash(Story):
         )
 
 
-def followed_partition(sim: Simulation) -> str:
+def followed_partition(sim: StreamsRun) -> str:
     """Return the partition that the present story follows, or an empty string."""
     story = sim.fault_log.stories.current
     return story.partition if isinstance(story, ConsumerCrash) else ""

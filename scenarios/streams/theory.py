@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from engine.declarations.theory import Theory, broken_premise, first_broken
-from engine.simulation import Simulation
 from scenarios.streams.cluster import config_of
+from scenarios.streams.run import StreamsRun
 
 HARMLESS_COMMANDS = ("join", "produce", "poison", "seek", "register-schema", "upgrade")
 
@@ -35,7 +35,7 @@ def _range_owner(number: int, size: int, members: int) -> int:
     return (number - remainder) // share
 
 
-def record_group_size(sim: Simulation, size: int) -> None:
+def record_group_size(sim: StreamsRun, size: int) -> None:
     """Add the expected moves and revocations of a completed rebalance that has `size` members."""
     config = config_of(sim)
     before = int(sim.meters.gauges.get("group size", 0))
@@ -46,7 +46,7 @@ def record_group_size(sim: Simulation, size: int) -> None:
         sim.meters.count("expected revocations", moves if config.is_cooperative else len(config.input_partitions))
 
 
-def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+def theories(sim: StreamsRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """Expect the moves and revocations of the joins so far, and no loss if the parameters promise that."""
     params = sim.params
     obstacle = broken_premise(sim.disturbed, HARMLESS_COMMANDS) or first_broken(

@@ -23,7 +23,6 @@ from engine.base.viewdata.main_view import (
 from engine.base.viewdata.main_view.marked_items import MarkedStrip
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.parts.lifelines import lifelines
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
@@ -35,6 +34,7 @@ from scenarios.streams.coordinator import Coordinator
 from scenarios.streams.log import PartitionLog
 from scenarios.streams.metrics import latest_owner_change
 from scenarios.streams.orchestrator import Orchestrator
+from scenarios.streams.run import StreamsRun
 from scenarios.streams.schema_registry import FIRST_VERSION, Registry
 
 MAX_SHOWN_PARTITIONS = 200
@@ -71,7 +71,7 @@ BUSY, IDLE, REBALANCING, EVICTED, DOWN, FROZEN = range(1, 1 + len(CONSUMER_STATE
 # Agents
 
 
-def consumer_state(sim: Simulation, consumer: Consumer) -> int:
+def consumer_state(sim: StreamsRun, consumer: Consumer) -> int:
     """Return the consumer's state as a position in `CONSUMER_STATES`, counted from 1."""
     if not sim.lifecycle.is_alive(consumer.id):
         return DOWN
@@ -83,7 +83,7 @@ def consumer_state(sim: Simulation, consumer: Consumer) -> int:
     return REBALANCING if is_paused else IDLE
 
 
-def states(sim: Simulation) -> bytes:
+def states(sim: StreamsRun) -> bytes:
     """Return each agent's state for the timeline, or 0 if it is not a consumer."""
     result = bytearray(len(sim.agents))
     for consumer in cluster.consumers(sim):
@@ -91,7 +91,7 @@ def states(sim: Simulation) -> bytes:
     return bytes(result)
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: StreamsRun, agent: Agent) -> AgentRow:
     """Build the row of an agent in the Agents pane."""
     tone, _ = node_style(sim, agent)
     match agent:
@@ -114,7 +114,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, "active")
 
 
-def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
+def node_style(sim: StreamsRun, agent: Agent) -> tuple[Tone, str]:
     """Return the tone and label of an agent in the network view."""
     match agent:
         case Consumer():
@@ -129,7 +129,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 # The main view
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: StreamsRun) -> StageView:
     """Build the main view: the owner and the lag of each partition. With room, it has the timeline and offsets."""
     log, timeline = partitions(sim), _timeline(sim)
     brief = replace(log, outputs=(), is_brief=True)
@@ -143,7 +143,7 @@ def main_view(sim: Simulation) -> StageView:
     )
 
 
-def partitions(sim: Simulation) -> Partitions:
+def partitions(sim: StreamsRun) -> Partitions:
     """Build a strip for each partition of the input topics, followed by the results and the dead letters."""
     config = cluster.config_of(sim)
     owners = cluster.owners(sim)
@@ -158,7 +158,7 @@ def partitions(sim: Simulation) -> Partitions:
     )
 
 
-def group_status(sim: Simulation) -> tuple[str, Tone]:
+def group_status(sim: StreamsRun) -> tuple[str, Tone]:
     """Describe the state of the consumer group in a few words."""
     coordinator = cluster.coordinator(sim)
     if stopped := stopped_label(sim, coordinator.id):
@@ -172,7 +172,7 @@ def group_status(sim: Simulation) -> tuple[str, Tone]:
     return f"consumer group: generation {group.generation}", "dim"
 
 
-def _input_strip(sim: Simulation, partition: str, owners: Mapping[str, Consumer]) -> PartitionStrip:
+def _input_strip(sim: StreamsRun, partition: str, owners: Mapping[str, Consumer]) -> PartitionStrip:
     log = cluster.leader_log(sim, partition)
     committed = cluster.first_uncommitted(sim, partition, log)
     strip = _strip(sim, partition, log, committed)
@@ -193,7 +193,7 @@ def _input_strip(sim: Simulation, partition: str, owners: Mapping[str, Consumer]
     return strip
 
 
-def _output_strip(sim: Simulation, partition: str) -> PartitionStrip:
+def _output_strip(sim: StreamsRun, partition: str) -> PartitionStrip:
     log = cluster.leader_log(sim, partition)
     orchestrator = cluster.orchestrator(sim)
     position = orchestrator.result_positions.get(partition)
@@ -203,7 +203,7 @@ def _output_strip(sim: Simulation, partition: str) -> PartitionStrip:
     return replace(_strip(sim, partition, log, read), owner_name=orchestrator.name)
 
 
-def _strip(sim: Simulation, partition: str, log: PartitionLog, committed: int) -> PartitionStrip:
+def _strip(sim: StreamsRun, partition: str, log: PartitionLog, committed: int) -> PartitionStrip:
     """Build the strip of a partition as if it had no owner."""
     state = cluster.controller(sim).metadata.partitions[partition]
     replicas = [
@@ -228,7 +228,7 @@ def _strip(sim: Simulation, partition: str, log: PartitionLog, committed: int) -
     )
 
 
-def _timeline(sim: Simulation) -> Lifelines:
+def _timeline(sim: StreamsRun) -> Lifelines:
     consumers = cluster.consumers(sim)[-MAX_SHOWN_CONSUMERS:]
     has_versions = cluster.registry(sim).latest > FIRST_VERSION
     counts = Counter([owner.id for owner in cluster.owners(sim).values()])
@@ -240,7 +240,7 @@ def _timeline(sim: Simulation) -> Lifelines:
     return lifelines(sim, "Consumers", CONSUMER_STATES, list(notes), TIMELINE_WINDOW, notes)
 
 
-def _reader_line(sim: Simulation, name: str) -> tuple[str, Tone]:
+def _reader_line(sim: StreamsRun, name: str) -> tuple[str, Tone]:
     if not name:
         return "no consumer reads it", "warn"
     if stopped := stopped_label(sim, sim.ids[name]):
@@ -248,7 +248,7 @@ def _reader_line(sim: Simulation, name: str) -> tuple[str, Tone]:
     return f"read by {name}", "plain"
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: StreamsRun, key: str) -> Words | None:
     """Describe a selected partition, such as `partition t0-3`: its offsets, its replicas and its newest records."""
     config = cluster.config_of(sim)
     kind, _, partition = key.partition(" ")

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import BAR_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.voting.run import VotingRun
 from scenarios.voting.stories import NoQuorum, has_poll_just_opened
 
 LEAD_IN_POLLS = 10
@@ -36,7 +36,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: VotingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, voters = sim.params, names_of(sim, "voter")
     if not names_of(sim, "chair"):

@@ -13,16 +13,16 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.voting import messages as m
 from scenarios.voting import notes, views
 from scenarios.voting.params import Electorate, VotingParams
 from scenarios.voting.roles import CLOSING_MARGIN_US, Chair, Voter, chair_of
+from scenarios.voting.run import VotingRun
 
 MAX_REMEMBERED_POLLS = 256  # limits the memory of the right-winner invariant
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: VotingRun) -> Work:
     """Count the polls that have a winner. Repeated polls are continuous work."""
     params = sim.params
     waiting = None if params.poll_gap else int(not chair_of(sim).poll.counted)
@@ -37,7 +37,7 @@ class VotingInvariants(Scenario):
     electorate: Electorate
 
     @safety(notes.Decided, notes.Lapsed)
-    def one_vote_each(self, sim: Simulation, noted: Noted[notes.Decided | notes.Lapsed], memory: dict[Any, Any]) -> str:
+    def one_vote_each(self, sim: VotingRun, noted: Noted[notes.Decided | notes.Lapsed], memory: dict[Any, Any]) -> str:
         """every counted voter is counted once, with its own weight"""
         counted = Counter[int]()
         weights = dict(enumerate(self.electorate.weights, 1))
@@ -51,7 +51,7 @@ class VotingInvariants(Scenario):
     @safety(notes.Opened, notes.Cast, notes.Accepted, notes.Decided, notes.Lapsed)
     def true_tally(
         self,
-        sim: Simulation,
+        sim: VotingRun,
         noted: Noted[notes.Opened | notes.Cast | notes.Accepted | notes.Decided | notes.Lapsed],
         memory: dict[Any, Any],
     ) -> str:
@@ -73,7 +73,7 @@ class VotingInvariants(Scenario):
         return ""
 
     @safety(notes.Decided)
-    def quorum_met(self, sim: Simulation, noted: Noted[notes.Decided], memory: dict[Any, Any]) -> str:
+    def quorum_met(self, sim: VotingRun, noted: Noted[notes.Decided], memory: dict[Any, Any]) -> str:
         """no decision is made without a quorum"""
         tally = views.current_tally(sim)
         quorum = self.params.quorum_of(tally.weight)
@@ -85,7 +85,7 @@ class VotingInvariants(Scenario):
 
     @safety(notes.Opened, notes.Accepted, notes.Decided)
     def deadline_kept(
-        self, sim: Simulation, noted: Noted[notes.Opened | notes.Accepted | notes.Decided], memory: dict[Any, Any]
+        self, sim: VotingRun, noted: Noted[notes.Opened | notes.Accepted | notes.Decided], memory: dict[Any, Any]
     ) -> str:
         """no ballot is accepted and nothing is decided after the deadline, by the chair's clock"""
         now = chair_of(sim).ctx.steady
@@ -96,9 +96,7 @@ class VotingInvariants(Scenario):
         return f"{noted.kind} {format_duration(late)} after the deadline" if late > 0 else ""
 
     @safety(notes.Decided, notes.Informed)
-    def right_winner(
-        self, sim: Simulation, noted: Noted[notes.Decided | notes.Informed], memory: dict[Any, Any]
-    ) -> str:
+    def right_winner(self, sim: VotingRun, noted: Noted[notes.Decided | notes.Informed], memory: dict[Any, Any]) -> str:
         """the winner that the chair declares and that voters receive is the one that the rule elects"""
         if isinstance(noted.data, notes.Decided):
             memory[noted.data.poll] = views.current_tally(sim).result.winner
@@ -113,7 +111,7 @@ class VotingInvariants(Scenario):
         return f"the announced winner is {announced or 'none'}, but the rule elects {elected or 'no candidate'}"
 
     @safety(notes.Decided, notes.Lapsed)
-    def closed_once(self, sim: Simulation, noted: Noted[notes.Decided | notes.Lapsed], memory: dict[Any, Any]) -> str:
+    def closed_once(self, sim: VotingRun, noted: Noted[notes.Decided | notes.Lapsed], memory: dict[Any, Any]) -> str:
         """a poll closes once, at the deadline or with all ballots; it lapses only if it is late, or lacks a quorum or a
         winner"""
         chair = chair_of(sim)
@@ -130,7 +128,7 @@ class VotingInvariants(Scenario):
         return f"poll {number} lapses, although it elects {tally.result.winner}" if is_valid else ""
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: VotingRun, agent: Agent) -> Iterator[str]:
         """the chair keeps its poll, ballots and result in a crash, and a voter its ballot"""
         if isinstance(agent, Chair):
             poll = agent.poll
@@ -144,11 +142,11 @@ class VotingInvariants(Scenario):
                 yield f"its ballot in poll {agent.ballot.poll}"
 
     @hears(notes.Decided, notes.Lapsed)
-    def count_decision(self, sim: Simulation, noted: Noted[notes.Decided | notes.Lapsed]) -> None:
+    def count_decision(self, sim: VotingRun, noted: Noted[notes.Decided | notes.Lapsed]) -> None:
         sim.meters.count(noted.kind)
 
     @liveness(work=measure_work)
-    def all_informed(self, sim: Simulation) -> str:
+    def all_informed(self, sim: VotingRun) -> str:
         """the poll eventually closes, and every voter that received the proposal learns the result"""
         if not chair_of(sim).poll.counted:
             return "the poll is still open"

@@ -13,7 +13,6 @@ from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.declarations.display import AgentDisplay, Field
-from engine.simulation import Simulation
 from scenarios.voting import messages as m
 from scenarios.voting import notes
 from scenarios.voting.choice.cultures import impartial
@@ -21,6 +20,7 @@ from scenarios.voting.choice.delegation import resolve_delegations
 from scenarios.voting.choice.profiles import Ranking, is_valid, restrict_ranking
 from scenarios.voting.choice.tally import CastVote, PollVotes
 from scenarios.voting.params import VotingParams
+from scenarios.voting.run import VotingRun
 
 CHAIR = 0
 REMINDER_PERCENTS = (60, 70, 80, 90)  # of the time until the deadline; voters take at most 50% to decide
@@ -237,6 +237,6 @@ class Voter(Agent):
             self.ctx.note(notes.Informed(result.poll, result.winner))
 
 
-def chair_of(sim: Simulation) -> Chair:
+def chair_of(sim: VotingRun) -> Chair:
     """Return the chair of a run. This is for observers; agents must not call it."""
     return one_of(Chair, sim, CHAIR)

@@ -6,13 +6,13 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import violation_stop
 from scenarios.voting import notes
 from scenarios.voting.roles import CHAIR, Voter, chair_of
+from scenarios.voting.run import VotingRun
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: VotingRun, trigger: Trigger) -> Story | None:
     """Return the story if the only faults are crashed voters, and the others are too few for a quorum."""
     poll, active = chair_of(sim).poll, sim.fault_log.spans.active()
     if not trigger.started or any(span.kind is not FaultKind.CRASH or span.target == CHAIR for span in active):
@@ -24,22 +24,22 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return NoQuorum(sim, poll.proposal.poll + 1) if sim.params.poll_gap else None
 
 
-def has_poll_just_opened(sim: Simulation) -> bool:
+def has_poll_just_opened(sim: VotingRun) -> bool:
     """Return whether the poll is open, and no voter has cast a ballot in it."""
     return chair_of(sim).poll.counted is None and not any(_has_voted(sim, voter) for voter in sim.alive(Voter))
 
 
-def _has_crashed_voter_voted(sim: Simulation) -> bool:
+def _has_crashed_voter_voted(sim: VotingRun) -> bool:
     """Return whether a voter that is down has cast a ballot in the current poll. That ballot still counts."""
     voters = [agent for agent in sim.agents if isinstance(agent, Voter)]
     return any(sim.lifecycle.is_down(voter.id) and _has_voted(sim, voter) for voter in voters)
 
 
-def _has_voted(sim: Simulation, voter: Voter) -> bool:
+def _has_voted(sim: VotingRun, voter: Voter) -> bool:
     return voter.ballot is not None and voter.ballot.poll == chair_of(sim).poll.proposal.poll
 
 
-def _running_votes(sim: Simulation) -> int:
+def _running_votes(sim: VotingRun) -> int:
     return sum([weight for voter, weight in chair_of(sim).poll.roll.items() if sim.lifecycle.is_up(voter)])
 
 
@@ -48,17 +48,17 @@ class NoQuorum(Story):
 
     hears = (notes.Lapsed,)
 
-    def __init__(self, sim: Simulation, number: int) -> None:
+    def __init__(self, sim: VotingRun, number: int) -> None:
         super().__init__(sim)
         self.poll = number
         self.quorum = chair_of(sim).poll.quorum
         self.votes = _running_votes(sim)
 
-    def patience(self, sim: Simulation) -> int:
+    def patience(self, sim: VotingRun) -> int:
         polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
         return max(super().patience(sim), polls)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: VotingRun) -> Stop:
         voters = len(chair_of(sim).poll.roll)
         down = f"{voters - len(sim.alive(Voter)):,} of {plural(voters, 'voter')}"
         return Stop(
@@ -68,7 +68,7 @@ class NoQuorum(Story):
         )
 
     @stage("Wait for the ballots", "Not every running voter voted in poll {poll}")
-    def ballots(self, sim: Simulation) -> Stop | None:
+    def ballots(self, sim: VotingRun) -> Stop | None:
         poll = chair_of(sim).poll
         if poll.proposal.poll != self.poll or any(voter.id not in poll.box for voter in sim.alive(Voter)):
             return None
@@ -81,7 +81,7 @@ class NoQuorum(Story):
         )
 
     @stage("Wait for the deadline", "Poll {poll} did not lapse")
-    def deadline(self, sim: Simulation) -> Stop | None:
+    def deadline(self, sim: VotingRun) -> Stop | None:
         lapsed = self.first(notes.Lapsed, lambda note: note.data.poll == self.poll)
         if lapsed is None:
             return None

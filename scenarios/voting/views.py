@@ -13,7 +13,6 @@ from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.theory import Theory, broken_premise
-from engine.simulation import Simulation
 from engine.views.headline import NEWS
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
@@ -25,6 +24,7 @@ from scenarios.voting.choice.profiles import format_ranking
 from scenarios.voting.choice.tally import PollVotes
 from scenarios.voting.choice.theory import paradox_probability, quorum_availability
 from scenarios.voting.roles import CHAIR, Voter, chair_of
+from scenarios.voting.run import VotingRun
 
 MAIN_VIEW_HEIGHT = 10
 OPEN_RANK = 15  # this headline ranks below those about recent events and partitions
@@ -34,28 +34,28 @@ MAX_LIFELINES = 32  # agents in the sequence diagram
 MIN_DEADLINE_LATENCIES = 40  # with a deadline of at least this many latencies, no ballot needs a reminder
 
 
-def _tally_key(sim: Simulation) -> object:
+def _tally_key(sim: VotingRun) -> object:
     """Return a cache key that changes whenever the tally does."""
     poll = chair_of(sim).poll
     return sim.restores, poll.proposal, len(poll.box), poll.counted
 
 
 @memoize(_tally_key)
-def current_tally(sim: Simulation) -> PollVotes:
+def current_tally(sim: VotingRun) -> PollVotes:
     """Return the final tally of a closed poll, or the tally of the ballots received so far."""
     poll = chair_of(sim).poll
     return poll.counted or poll.tally(poll.box)
 
 
 @memoize(_tally_key)
-def sincere_tally(sim: Simulation) -> PollVotes:
+def sincere_tally(sim: VotingRun) -> PollVotes:
     """Return the current tally with every ballot replaced by the voter's true preference."""
     return current_tally(sim).with_rankings(
         {agent.id: agent.sincere for agent in sim.agents if isinstance(agent, Voter)}
     )
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: VotingRun) -> StageView:
     """Return the main view: the result under three rules. Zoomed, it has all rules, the rankings and the messages."""
     poll = chair_of(sim).poll
     tally = current_tally(sim)
@@ -77,7 +77,7 @@ def main_view(sim: Simulation) -> StageView:
     )
 
 
-def _down_warning(sim: Simulation) -> tuple[str, ...]:
+def _down_warning(sim: VotingRun) -> tuple[str, ...]:
     """Return a warning if voters are down, or else (). The ballots that they have cast still count, and hide that."""
     poll = chair_of(sim).poll
     down = [voter for voter in poll.roll if sim.lifecycle.is_down(voter)]
@@ -87,7 +87,7 @@ def _down_warning(sim: Simulation) -> tuple[str, ...]:
     return (brief,) if down else ()
 
 
-def _poll_status(sim: Simulation) -> str:
+def _poll_status(sim: VotingRun) -> str:
     chair = chair_of(sim)
     if chair.poll.winner:
         return f"“{chair.poll.winner}” declared{' after a tie' if current_tally(sim).result.is_tied else ''}"
@@ -98,12 +98,12 @@ def _poll_status(sim: Simulation) -> str:
     return f"{format_remaining(chair.time_left)} left" if chair.time_left > 0 else "overdue"
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: VotingRun, key: str) -> Words | None:
     """Return the details of the selected rule, whose name is `key`."""
     return tally_views.rule_details(current_tally(sim), key)
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: VotingRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     poll = chair_of(sim).poll
     if not isinstance(agent, Voter):
@@ -123,7 +123,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return replace(row, selector_state=state, category=category)
 
 
-def describe_outcome(sim: Simulation) -> str:
+def describe_outcome(sim: VotingRun) -> str:
     """Describe the result of a closed poll."""
     winner = chair_of(sim).poll.winner
     tally = current_tally(sim)
@@ -132,7 +132,7 @@ def describe_outcome(sim: Simulation) -> str:
     return f"the chair declared “{winner}” the winner" if winner else "the poll closed without a decision"
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: VotingRun) -> Iterator[Headline]:
     """Yield the status line: why the poll cannot be decided, or the leader or winner under each rule."""
     poll = chair_of(sim).poll
     tally = current_tally(sim)
@@ -152,7 +152,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline(tally_views.outcome_texts(tally, "wins" if poll.winner else "leads", shown), "accent", rank)
 
 
-def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+def theories(sim: VotingRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """Return the expected number of messages, and the probabilities of a quorum and of Condorcet's paradox."""
     params = sim.params
     poll = chair_of(sim).poll

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from typing import cast
 
-from engine.simulation import Simulation
 from scenarios.workflow.messages import ORCHESTRATOR, SERVICE
 from scenarios.workflow.orchestrator import Orchestrator
+from scenarios.workflow.run import WorkflowRun
 from scenarios.workflow.service import Service
 
 
-def orchestrator_of(sim: Simulation) -> Orchestrator:
+def orchestrator_of(sim: WorkflowRun) -> Orchestrator:
     """Return the orchestrator. While it is down, it has the state that it had when it crashed."""
     return cast(Orchestrator, sim.agents[ORCHESTRATOR])
 
 
-def service_of(sim: Simulation) -> Service:
+def service_of(sim: WorkflowRun) -> Service:
     """Return the service."""
     return cast(Service, sim.agents[SERVICE])

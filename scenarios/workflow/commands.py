@@ -9,7 +9,6 @@ from engine.base.commands.specs import ArgSpec
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import abbreviate_list
 from engine.declarations.decorators import arg, command
-from engine.simulation import Simulation
 from scenarios.workflow.asl.compiler import definition_from_text
 from scenarios.workflow.asl.execution import Execution, TaskRequest, execution_name, execution_of
 from scenarios.workflow.asl.json_reader import parse_json
@@ -21,6 +20,7 @@ from scenarios.workflow.invariants import WorkflowInvariants
 from scenarios.workflow.messages import ORCHESTRATOR
 from scenarios.workflow.mocks import Outcome
 from scenarios.workflow.orchestrator import Orchestrator
+from scenarios.workflow.run import WorkflowRun
 
 
 class FileContents(ArgSpec, frozen=True):
@@ -45,7 +45,7 @@ class WorkflowCommands(WorkflowInvariants):
         file=arg("word", "a definition file, or a built-in definition"),
         contents=FileContents("", "text", "the definition as JSON; by default it is read from the file"),
     )
-    def redefine(self, sim: Simulation, file: str, contents: str = "") -> None:
+    def redefine(self, sim: WorkflowRun, file: str, contents: str = "") -> None:
         """move the running executions to another definition, and start new ones with it"""
         orchestrator = _available_orchestrator(sim)
         definition = definition_from_text(contents, machine_name(file)) if contents else load_definition(file)
@@ -61,20 +61,20 @@ class WorkflowCommands(WorkflowInvariants):
             sim.warn(f"{abbreviate_list(names, 10)} cannot move to {definition.name}: {each}{reason}")
 
     @command("cancel-execution e-1", id=arg("word", "an execution, such as e-1"))
-    def cancel_execution(self, sim: Simulation, id: str) -> None:
+    def cancel_execution(self, sim: WorkflowRun, id: str) -> None:
         """stop a running execution; nothing is compensated"""
         orchestrator = _available_orchestrator(sim)
         orchestrator.cancel(_running_execution(orchestrator, id))
 
     @command("send-task-success e-1", token=_TOKEN, output=arg("text", "the result as JSON; by default {}"))
-    def send_task_success(self, sim: Simulation, token: str, output: str = "{}") -> None:
+    def send_task_success(self, sim: WorkflowRun, token: str, output: str = "{}") -> None:
         """send the callback for a task that waits for its token"""
         orchestrator = _available_orchestrator(sim)
         task = _waiting_task(orchestrator, token, self.params.callback_time)
         orchestrator.call_back(task, Outcome(parse_json(output, "OUTPUT").value))
 
     @command("send-task-failure e-1 Declined", token=_TOKEN, error=arg("word", "the name of the error"))
-    def send_task_failure(self, sim: Simulation, token: str, error: str) -> None:
+    def send_task_failure(self, sim: WorkflowRun, token: str, error: str) -> None:
         """fail a task that waits for its token"""
         orchestrator = _available_orchestrator(sim)
         if not error:
@@ -83,7 +83,7 @@ class WorkflowCommands(WorkflowInvariants):
         orchestrator.call_back(task, Outcome(error=error, cause="the callback failed"))
 
 
-def _available_orchestrator(sim: Simulation) -> Orchestrator:
+def _available_orchestrator(sim: WorkflowRun) -> Orchestrator:
     lifecycle = sim.lifecycle
     if ORCHESTRATOR in lifecycle.left:
         raise CommandError("the orchestrator has left the run")

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.simulation import Simulation
 from scenarios.workflow import notes
 from scenarios.workflow.asl.model import Transition
 from scenarios.workflow.cluster import orchestrator_of
+from scenarios.workflow.run import WorkflowRun
 
 
 class Unreached(NamedTuple):
@@ -21,23 +21,23 @@ def _counter(source: str, target: str, is_catch: bool) -> str:
     return f"{'caught' if is_catch else 'moved'} {source}\n{target}"
 
 
-def count_transition(sim: Simulation, note: notes.StateEntered) -> None:
+def count_transition(sim: WorkflowRun, note: notes.StateEntered) -> None:
     """Count the transition by which a state was entered."""
     if note.previous:
         sim.meters.count(_counter(note.previous, note.state, note.is_catch))
 
 
-def was_entered(sim: Simulation, state: str) -> bool:
+def was_entered(sim: WorkflowRun, state: str) -> bool:
     """Return whether any execution has entered `state`."""
     return sim.meters.value(f"entered {state}") > 0
 
 
-def was_taken(sim: Simulation, transition: Transition) -> bool:
+def was_taken(sim: WorkflowRun, transition: Transition) -> bool:
     """Return whether any execution has taken `transition`."""
     return sim.meters.value(_counter(*transition)) > 0
 
 
-def unreached(sim: Simulation) -> Unreached:
+def unreached(sim: WorkflowRun) -> Unreached:
     """Return what no execution has reached so far."""
     states = orchestrator_of(sim).definition.states
     return Unreached(

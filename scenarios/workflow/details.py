@@ -10,7 +10,6 @@ from engine.base.errors import abbreviate
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
-from engine.simulation import Simulation
 from scenarios.workflow.asl import history, model
 from scenarios.workflow.asl.execution import SUCCEEDED, Execution, Thread
 from scenarios.workflow.asl.values import to_text
@@ -21,6 +20,7 @@ from scenarios.workflow.notes import long_duration
 from scenarios.workflow.orchestrator import Orchestrator
 from scenarios.workflow.report import duration_of
 from scenarios.workflow.results import Summary
+from scenarios.workflow.run import WorkflowRun
 
 MAX_LINES = 12
 LIST_WIDTH = 56  # the title is padded to it, so that the history beside the list does not move
@@ -35,7 +35,7 @@ def _brief(value: object) -> str:
     return abbreviate(text, MAX_VALUE_LENGTH)
 
 
-def activity(sim: Simulation, execution: Execution, thread: Thread) -> str:
+def activity(sim: WorkflowRun, execution: Execution, thread: Thread) -> str:
     """Describe what `thread` is doing, as a phrase that follows the name of its state."""
     orchestrator = orchestrator_of(sim)
     if (stopped := stopped_agent(sim, thread)) is not None:
@@ -53,7 +53,7 @@ def activity(sim: Simulation, execution: Execution, thread: Thread) -> str:
     return "is queued"
 
 
-def execution_list(sim: Simulation) -> Words:
+def execution_list(sim: WorkflowRun) -> Words:
     """List what was never reached, the running executions, oldest first, and then the latest that have ended."""
     orchestrator = orchestrator_of(sim)
     lines = _unreached_lines(sim) if orchestrator.ended else []
@@ -65,13 +65,13 @@ def execution_list(sim: Simulation) -> Words:
     return Words(f"Executions: {len(orchestrator.running):,} {state}".ljust(LIST_WIDTH), tuple(lines))
 
 
-def _unreached_lines(sim: Simulation) -> list[_Line]:
+def _unreached_lines(sim: WorkflowRun) -> list[_Line]:
     states, transitions = unreached(sim)
     counts = [plural(len(found), noun) for noun, found in (("state", states), ("transition", transitions)) if found]
     return [(f"Never reached: {', '.join(counts)}", "dim")] if counts else []
 
 
-def _running_line(sim: Simulation, execution: Execution) -> _Line:
+def _running_line(sim: WorkflowRun, execution: Execution) -> _Line:
     threads = list(active_threads(execution))
     parts = [f"{thread.state} {activity(sim, execution, thread)}" for thread in threads[:2]]
     more = f" and {len(threads) - 2:,} more" if len(threads) > 2 else ""
@@ -94,7 +94,7 @@ def _ended_line(summary: Summary, duration: int) -> _Line:
     return f"✗ {summary.name}  {status_text(summary)} after {took}{error}", "bad"
 
 
-def history_list(sim: Simulation) -> Words:
+def history_list(sim: WorkflowRun) -> Words:
     """List the latest history events of the oldest running execution, or else the result of the latest execution."""
     orchestrator = orchestrator_of(sim)
     if not orchestrator.histories:
@@ -131,7 +131,7 @@ def _tone(event: history.HistoryEvent) -> Tone:
     return "warn" if isinstance(event, history.TaskFailed) else "plain"
 
 
-def _describe(sim: Simulation, event: history.HistoryEvent) -> str:
+def _describe(sim: WorkflowRun, event: history.HistoryEvent) -> str:
     match event:
         case history.ExecutionStarted() | history.ExecutionRedefined():
             detail = event.definition.name
@@ -148,7 +148,7 @@ def _describe(sim: Simulation, event: history.HistoryEvent) -> str:
     return f"{type(event).__name__} {detail}"
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: WorkflowRun, key: str) -> Words | None:
     """Return the counts, the executions and the fields of the selected state."""
     orchestrator = orchestrator_of(sim)
     names = {f"state {position + 1}": name for name, position in outline_of(orchestrator.definition).positions.items()}
@@ -174,7 +174,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(f"{state.name} ({state.type})", tuple(lines))
 
 
-def _generated_outcome(sim: Simulation, state: model.State) -> str:
+def _generated_outcome(sim: WorkflowRun, state: model.State) -> str:
     """Describe the first outcome of a task in the latest execution."""
     orchestrator = orchestrator_of(sim)
     number = max(1, orchestrator.started)

@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import GraphEdge, GraphNode, GraphToken, StateGraph, TokenStatus
-from engine.simulation import Simulation
 from scenarios.workflow.asl import model
 from scenarios.workflow.asl.compiler import Definition
 from scenarios.workflow.asl.execution import SUCCEEDED, Execution, Thread
@@ -17,6 +16,7 @@ from scenarios.workflow.asl.model import Transition
 from scenarios.workflow.asl.resources import APPROVE
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.coverage import was_entered, was_taken
+from scenarios.workflow.run import WorkflowRun
 from scenarios.workflow.theory import ideal_execution
 
 PAGE_STATES = 40  # a larger definition is shown one page at a time
@@ -56,7 +56,7 @@ def _targets(definition: Definition, state: model.State) -> Iterator[tuple[str, 
     yield from ((catcher.next, True) for catcher in state.catchers if catcher.next not in normal)
 
 
-def critical_path(sim: Simulation) -> tuple[str, ...]:
+def critical_path(sim: WorkflowRun) -> tuple[str, ...]:
     """Return the critical path of the latest successful execution or, if there is none, of the ideal execution."""
     orchestrator = orchestrator_of(sim)
     for summary in islice(reversed(orchestrator.ended.values()), RECENT_SUMMARIES):
@@ -70,14 +70,14 @@ def active_threads(execution: Execution) -> Iterator[Thread]:
     return (thread for thread in execution.threads.values() if thread.fork is None)
 
 
-def stopped_agent(sim: Simulation, thread: Thread) -> int | None:
+def stopped_agent(sim: WorkflowRun, thread: Thread) -> int | None:
     """Return the id of the stopped orchestrator or worker for which `thread` waits, or None."""
     orchestrator = orchestrator_of(sim)
     needed = orchestrator.id, orchestrator.holders.get(thread.token)
     return next((agent for agent in needed if agent is not None and not sim.lifecycle.is_up(agent)), None)
 
 
-def thread_status(sim: Simulation, thread: Thread) -> TokenStatus:
+def thread_status(sim: WorkflowRun, thread: Thread) -> TokenStatus:
     """Return what `thread` is doing in its state."""
     if stopped_agent(sim, thread) is not None:
         return "waiting"
@@ -88,7 +88,7 @@ def thread_status(sim: Simulation, thread: Thread) -> TokenStatus:
     return "waiting" if "wait" in thread.timers or "callback" in thread.timers else "running"
 
 
-def state_graph(sim: Simulation) -> StateGraph:
+def state_graph(sim: WorkflowRun) -> StateGraph:
     """Return the graph of the current definition, with a token for every thread of every running execution."""
     orchestrator = orchestrator_of(sim)
     definition = orchestrator.definition
@@ -135,7 +135,7 @@ def state_graph(sim: Simulation) -> StateGraph:
     return StateGraph(title, tuple(nodes), tuple(edges), focus - first, len(outline.positions) - len(page))
 
 
-def _was_followed(sim: Simulation, definition: Definition, edge: Transition) -> bool:
+def _was_followed(sim: WorkflowRun, definition: Definition, edge: Transition) -> bool:
     """Return whether an execution has followed an edge, which may also lead into a branch or out of one."""
     source, target = definition.states[edge.source], definition.states[edge.target]
     if target.parent == source.name:

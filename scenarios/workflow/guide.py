@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.workflow.run import WorkflowRun
 from scenarios.workflow.stories import LostStep, runs_later_step
 
 LEAD_IN_TASKS = 90  # the task times for which `N` waits for the worker to run a suitable step
@@ -41,11 +41,11 @@ GUIDE = Guide(
 )
 
 
-def _is_first_worker_at_later_step(sim: Simulation) -> bool:
+def _is_first_worker_at_later_step(sim: WorkflowRun) -> bool:
     return any(runs_later_step(sim, sim.ids[name]) for name in names_of(sim, "worker")[:1])
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: WorkflowRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     workers = names_of(sim, "worker")
     if len(workers) > 1:

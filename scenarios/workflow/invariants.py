@@ -14,18 +14,18 @@ from engine.protocols.sequences import Numbers
 from engine.runtime.events import TIME
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.workflow import notes
 from scenarios.workflow.asl.execution import NO_THREAD, Execution, execution_name
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.messages import ORCHESTRATOR
 from scenarios.workflow.orchestrator import Orchestrator
+from scenarios.workflow.run import WorkflowRun
 
 LONG_WAIT = 60 * SECOND
 MAX_UNSETTLED = 1_000  # ended executions whose tasks may still have a first effect
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: WorkflowRun) -> Work:
     """Count the tasks that workers have completed, and those that are queued or running.
 
     An execution may rightly wait for days, for a timer or a callback, so executions are not the unit.
@@ -42,7 +42,7 @@ class WorkflowInvariants(Scenario):
     """The invariants, as a base class of the scenario."""
 
     @safety(notes.EffectApplied, *notes.ENDINGS)
-    def effect_once(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+    def effect_once(self, sim: WorkflowRun, noted: Noted, memory: dict[Any, Any]) -> str:
         """a task has its effect at most once, however often it is retried"""
         note = noted.data
         if "effects" not in memory:
@@ -57,7 +57,7 @@ class WorkflowInvariants(Scenario):
         return ""
 
     @safety(notes.EffectApplied, notes.TaskCompleted, *notes.ENDINGS)
-    def result_has_effect(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+    def result_has_effect(self, sim: WorkflowRun, noted: Noted, memory: dict[Any, Any]) -> str:
         """a task counts as successful only if the service has applied its effect"""
         note = noted.data
         applied = _facts(sim, noted, memory)
@@ -72,7 +72,7 @@ class WorkflowInvariants(Scenario):
         return ""
 
     @safety("crash", notes.Recovered)
-    def replay_restores_state(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+    def replay_restores_state(self, sim: WorkflowRun, noted: Noted, memory: dict[Any, Any]) -> str:
         """after a restart, every execution has the states, data, tasks and timers that it had before the crash"""
         if noted.agent != ORCHESTRATOR:
             return NOT_CHECKED
@@ -85,14 +85,14 @@ class WorkflowInvariants(Scenario):
         return f"the replay of {execution_name(changed[0])} differs from its state before the crash" if changed else ""
 
     @safety(notes.ExecutionStarted, *notes.ENDINGS)
-    def execution_once(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+    def execution_once(self, sim: WorkflowRun, noted: Noted, memory: dict[Any, Any]) -> str:
         """each execution starts once and ends at most once"""
         verb = "started" if isinstance(noted.data, notes.ExecutionStarted) else "ended"
         is_first = memory.setdefault(verb, Numbers()).add(noted.data.execution)
         return "" if is_first else f"e-{noted.data.execution} {verb} twice"
 
     @safety(notes.Voted, notes.Approved, *notes.ENDINGS)
-    def approval_has_quorum(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+    def approval_has_quorum(self, sim: WorkflowRun, noted: Noted, memory: dict[Any, Any]) -> str:
         """a step is approved only if a quorum of distinct workers has voted yes"""
         note = noted.data
         approvals = _facts(sim, noted, memory)
@@ -106,7 +106,7 @@ class WorkflowInvariants(Scenario):
         return ""
 
     @liveness(work=measure_work)
-    def executions_end(self, sim: Simulation) -> str:
+    def executions_end(self, sim: WorkflowRun) -> str:
         """every execution eventually ends, unless it is waiting for a timer that is more than a minute away; in an
         endless run, none is overdue
         """
@@ -160,7 +160,7 @@ def _task_visits(orchestrator: Orchestrator, number: int) -> set[int]:
     return {visit for visit, name in enumerate(summary.states) if name not in states or states[name].task_resource}
 
 
-def _facts(sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> set[Any]:
+def _facts(sim: WorkflowRun, noted: Noted, memory: dict[Any, Any]) -> set[Any]:
     """Return the set that an invariant keeps for the execution of a note. It is discarded when the execution ends."""
     number = noted.data.execution
     if number not in orchestrator_of(sim).histories:
@@ -174,7 +174,7 @@ def _fingerprint(execution: Execution) -> str:
     return repr((execution.definition, execution.states, execution.threads, execution.tasks, execution.timers))
 
 
-def _is_asleep(sim: Simulation, execution: Execution) -> bool:
+def _is_asleep(sim: WorkflowRun, execution: Execution) -> bool:
     """Return whether `execution` needs no worker, and all its timers are set and far away."""
     if not all(task.is_submitted for task in execution.tasks.values()):
         return False

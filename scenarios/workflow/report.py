@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import seconds
-from engine.simulation import Simulation
 from scenarios.workflow.asl.analysis.advice import filter_hint
 from scenarios.workflow.asl.execution import ABORTED, RUNNING, SUCCEEDED
 from scenarios.workflow.cluster import orchestrator_of
@@ -13,13 +12,14 @@ from scenarios.workflow.coverage import unreached
 from scenarios.workflow.data import plan_of
 from scenarios.workflow.inputs import BUILT_IN
 from scenarios.workflow.results import Summary, summarize
+from scenarios.workflow.run import WorkflowRun
 
 MAX_ROWS = 12  # of states, and of transitions
 
 _TIMES = "execution times"  # a table of the meters: the start of each execution and, once it has ended, its end
 
 
-def record_start(sim: Simulation, number: int) -> None:
+def record_start(sim: WorkflowRun, number: int) -> None:
     """Record that an execution starts now, and discard the times of those that are no longer listed."""
     times = sim.meters.tables.setdefault(_TIMES, {})
     times[number] = (sim.now,)
@@ -29,7 +29,7 @@ def record_start(sim: Simulation, number: int) -> None:
             del times[old]
 
 
-def record_end(sim: Simulation, number: int) -> None:
+def record_end(sim: WorkflowRun, number: int) -> None:
     """Record that an execution ends now. For the evidence of the run, it is an operation."""
     times = sim.meters.tables[_TIMES]
     times[number] = times[number][0], sim.now
@@ -39,13 +39,13 @@ def record_end(sim: Simulation, number: int) -> None:
         operations.evaluation_error = f"{summary.name}: {next(iter(summary.failed_fields.values()))}"
 
 
-def duration_of(sim: Simulation, number: int) -> int:
+def duration_of(sim: WorkflowRun, number: int) -> int:
     """Return the duration of an execution that has ended, in µs."""
     times = sim.meters.tables[_TIMES][number]
     return times[-1] - times[0]
 
 
-def execution_records(sim: Simulation) -> list[dict[str, Any]]:
+def execution_records(sim: WorkflowRun) -> list[dict[str, Any]]:
     """Return the entries of `executions`, in the order in which they started.
 
     `run --json` lists `executions`, and so does `sim.result_tables()` in Python. With the parameter `executions=0`, the
@@ -67,7 +67,7 @@ def execution_records(sim: Simulation) -> list[dict[str, Any]]:
     return [_record(sim, number, summaries[number]) for number in sorted(summaries)]
 
 
-def _record(sim: Simulation, number: int, summary: Summary) -> dict[str, Any]:
+def _record(sim: WorkflowRun, number: int, summary: Summary) -> dict[str, Any]:
     """Return one entry. An execution that is still running has neither `output` nor `error`."""
     record: dict[str, Any] = {"id": summary.name, "status": summary.status, "states": list(summary.states)}
     if summary.status == SUCCEEDED:
@@ -88,7 +88,7 @@ def _record(sim: Simulation, number: int, summary: Summary) -> dict[str, Any]:
     return {**record, "definition": summary.definition, "started": seconds(times[0]), "ended": ended}
 
 
-def unreached_records(sim: Simulation) -> list[dict[str, str]]:
+def unreached_records(sim: WorkflowRun) -> list[dict[str, str]]:
     """Return the entries of `unreached`: the states, and then the transitions.
 
     `unreached` lists what no execution has reached in the current definition. An entry has the `type` `state`,
@@ -104,7 +104,7 @@ def unreached_records(sim: Simulation) -> list[dict[str, str]]:
     ]
 
 
-def unreached_rows(sim: Simulation) -> list[tuple[str, str]]:
+def unreached_rows(sim: WorkflowRun) -> list[tuple[str, str]]:
     """Return the text of `unreached`, with a hint on how to reach more."""
     states, transitions = unreached(sim)
     arrows = [f"{source} → {target}{' (Catch)' if is_catch else ''}" for source, target, is_catch in transitions]

@@ -13,7 +13,6 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, Title, counter, hears, metric
 from engine.declarations.partitions import ProposedPartition, first_half, running
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from engine.views.main_metrics import without_makespan
 from scenarios.common.outcomes import list_outcomes
 from scenarios.workflow import coverage, details, notes, report, stories, theory, views
@@ -24,6 +23,7 @@ from scenarios.workflow.messages import ORCHESTRATOR
 from scenarios.workflow.orchestrator import Orchestrator
 from scenarios.workflow.params import WorkflowParams
 from scenarios.workflow.protocol import PROTOCOL
+from scenarios.workflow.run import WorkflowRun
 from scenarios.workflow.service import Service
 from scenarios.workflow.tutorials import EXPERIMENTS
 from scenarios.workflow.worker import Worker
@@ -99,7 +99,7 @@ class Workflow(WorkflowCommands):
     phases = ("assign", "call", "response", "result")
     params: WorkflowParams
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: WorkflowParams | None = None) -> None:
         super().__init__(params)
         self.setup = self.params.load()
         self._stall = round((STALL_S + 10 * (self.params.task_time + self.params.heartbeat)) * SECOND)
@@ -115,11 +115,11 @@ class Workflow(WorkflowCommands):
     def is_endless(self) -> bool:
         return not self.params.executions
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: WorkflowRun) -> tuple[MetricView, ...]:
         """Return the rows of the metrics that apply to this run."""
         return without_makespan(super().metric_views(sim), is_endless=self.is_endless)
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: WorkflowRun) -> str:
         orchestrator = orchestrator_of(sim)
         if not orchestrator.histories and orchestrator.has_started_all:
             return f"{plural(orchestrator.started, 'execution')} ended; {self._count_executions(sim)}"
@@ -127,11 +127,11 @@ class Workflow(WorkflowCommands):
             return f"no execution has advanced for {notes.long_duration(self._stall)}; {self._count_executions(sim)}"
         return ""
 
-    def _count_executions(self, sim: Simulation) -> str:
+    def _count_executions(self, sim: WorkflowRun) -> str:
         endings = {"succeeded": self.succeeded(sim), "failed": self.failed(sim), "cancelled": self.cancelled(sim)}
         return list_outcomes({**endings, "unfinished": len(orchestrator_of(sim).histories)})
 
-    def _is_stalled(self, sim: Simulation) -> bool:
+    def _is_stalled(self, sim: WorkflowRun) -> bool:
         """Return whether a finite run has long been without progress, and no timer will change that."""
         orchestrator = orchestrator_of(sim)
         if self.is_endless or orchestrator.ctx.steady <= orchestrator.recorded_at + self._stall:
@@ -139,43 +139,43 @@ class Workflow(WorkflowCommands):
         has_timers = any(execution.timers for execution in orchestrator.running.values())
         return not sim.lifecycle.is_up(ORCHESTRATOR) or (orchestrator.has_started_all and not has_timers)
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: WorkflowRun) -> ProposedPartition:
         return ProposedPartition(first_half(running(sim, "worker")), "half of the workers lose the orchestrator")
 
-    def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+    def result_tables(self, sim: WorkflowRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         return {"executions": report.execution_records(sim), "unreached": report.unreached_records(sim)}
 
-    def result_rows(self, sim: Simulation) -> Mapping[str, Sequence[Sequence[str]]]:
+    def result_rows(self, sim: WorkflowRun) -> Mapping[str, Sequence[Sequence[str]]]:
         return {"unreached": report.unreached_rows(sim)}
 
     # Metrics
 
     @hears(notes.StateEntered)
-    def count_visit(self, sim: Simulation, noted: Noted[notes.StateEntered]) -> None:
+    def count_visit(self, sim: WorkflowRun, noted: Noted[notes.StateEntered]) -> None:
         name = f"entered {noted.data.state}"
         sim.meters.count(name)
         sim.meters.gauge(name, noted.index)
         coverage.count_transition(sim, noted.data)
 
     @hears(notes.Retrying, notes.Caught)
-    def count_error(self, sim: Simulation, noted: Noted[notes.Retrying | notes.Caught]) -> None:
+    def count_error(self, sim: WorkflowRun, noted: Noted[notes.Retrying | notes.Caught]) -> None:
         sim.meters.count(f"errors {noted.data.state}")
 
     @hears(notes.Retrying, notes.WorkerLost)
-    def count_retry(self, sim: Simulation, noted: Noted[notes.Retrying | notes.WorkerLost]) -> None:
+    def count_retry(self, sim: WorkflowRun, noted: Noted[notes.Retrying | notes.WorkerLost]) -> None:
         sim.meters.count("retries")
 
     @hears(notes.TaskCompleted)
-    def count_completion(self, sim: Simulation, noted: Noted[notes.TaskCompleted]) -> None:
+    def count_completion(self, sim: WorkflowRun, noted: Noted[notes.TaskCompleted]) -> None:
         sim.meters.count("completed")
         sim.meters.count(f"completed by {noted.data.worker}")
 
     @hears(notes.ExecutionStarted)
-    def record_start(self, sim: Simulation, noted: Noted[notes.ExecutionStarted]) -> None:
+    def record_start(self, sim: WorkflowRun, noted: Noted[notes.ExecutionStarted]) -> None:
         report.record_start(sim, noted.data.execution)
 
     @hears(*notes.ENDINGS)
-    def record_ending(self, sim: Simulation, noted: Noted) -> None:
+    def record_ending(self, sim: WorkflowRun, noted: Noted) -> None:
         report.record_end(sim, noted.data.execution)
         sim.meters.gauge("makespan", seconds(noted.time))
 
@@ -190,17 +190,17 @@ class Workflow(WorkflowCommands):
     recoveries = counter(notes.Recovered, "restarts of the orchestrator, each with a replay of the histories")
 
     @metric(unit="s", theory="the last start plus the critical path; a Map takes ⌈n/c⌉·t")
-    def makespan(self, sim: Simulation) -> float | None:
+    def makespan(self, sim: WorkflowRun) -> float | None:
         """time from the start of the run to the latest end of an execution"""
         return sim.meters.gauges.get("makespan")
 
     @metric()
-    def running(self, sim: Simulation) -> int:
+    def running(self, sim: WorkflowRun) -> int:
         """executions that have started and not ended"""
         return len(orchestrator_of(sim).histories)
 
     @metric()
-    def queued(self, sim: Simulation) -> int:
+    def queued(self, sim: WorkflowRun) -> int:
         """tasks that wait for a worker"""
         return len(orchestrator_of(sim).queue.tasks)
 

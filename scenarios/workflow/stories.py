@@ -5,20 +5,20 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.stories import Stop, Story, Trigger, stage
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
 from scenarios.common.sole_fault import sole_crash
 from scenarios.workflow import notes
 from scenarios.workflow.asl.execution import Execution, TaskRequest
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.orchestrator import MISSED_HEARTBEATS
+from scenarios.workflow.run import WorkflowRun
 from scenarios.workflow.worker import Worker
 
 MAX_NAME_LENGTH = 18  # of a state in a user's definition
 MAX_NAMED_STEPS = 2
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: WorkflowRun, trigger: Trigger) -> Story | None:
     """Return the story of a worker's crash, if no other fault is active and its step has just had its effect."""
     worker = sole_crash(sim, trigger)
     task = _unreported_task(sim, worker) if isinstance(worker, Worker) else None
@@ -27,7 +27,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return LostStep(sim, worker.id, task)
 
 
-def runs_later_step(sim: Simulation, agent: int) -> bool:
+def runs_later_step(sim: WorkflowRun, agent: int) -> bool:
     """Return whether the worker `agent` runs a step that follows finished ones, and that no other branch can cancel."""
     worker = sim.agents[agent]
     task = _unreported_task(sim, worker) if isinstance(worker, Worker) else None
@@ -37,7 +37,7 @@ def runs_later_step(sim: Simulation, agent: int) -> bool:
     return sum([thread.fork is None for thread in execution.threads.values()]) == 1 and bool(_finished_steps(execution))
 
 
-def _unreported_task(sim: Simulation, worker: Worker) -> TaskRequest | None:
+def _unreported_task(sim: WorkflowRun, worker: Worker) -> TaskRequest | None:
     """Return the task of `worker`, if the service has applied its effect and its result will complete the step."""
     lease = orchestrator_of(sim).leases.get(worker.id)
     if lease is None or not worker.is_running(lease.task.token) or worker.outcome is None:
@@ -58,7 +58,7 @@ class LostStep(Story):
 
     hears = (notes.WorkerLost, notes.Deduplicated, notes.TaskCompleted)
 
-    def __init__(self, sim: Simulation, worker: int, task: TaskRequest) -> None:
+    def __init__(self, sim: WorkflowRun, worker: int, task: TaskRequest) -> None:
         super().__init__(sim)
         execution = orchestrator_of(sim).running[task.execution]
         self.worker, self.worker_name = worker, sim.names[worker]
@@ -68,19 +68,19 @@ class LostStep(Story):
         names = [abbreviate(name, MAX_NAME_LENGTH) for name in _finished_steps(execution)]
         self.finished = " and ".join(names) if len(names) <= MAX_NAMED_STEPS else f"the {len(names):,} earlier steps"
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: WorkflowRun) -> None:
         """Forget the notes about other executions, which would soon reach the limit in a large run."""
         for kind in self.hears:
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.data.execution == self.execution]
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: WorkflowRun) -> Stop:
         crash = f"{self.worker_name} crashed during {self.step}."
         text = f"{crash} The service has applied that step's effect, but its result is lost."
         kept = f" The history records {self.finished} as done." if self.finished else ""
         return Stop(fitting_text(text + kept, text), fitting_brief(f"{crash} Its result is lost.", crash))
 
     @stage("Wait for the timeout", "The orchestrator did not declare {worker_name} dead")
-    def timeout(self, sim: Simulation) -> Stop | None:
+    def timeout(self, sim: WorkflowRun) -> Stop | None:
         lost = self.first(notes.WorkerLost, lambda note: note.data.worker == self.worker)
         if lost is None:
             return self._cancellation(sim)
@@ -93,7 +93,7 @@ class LostStep(Story):
         )
 
     @stage("Wait for the second run", "No other worker ran {step}")
-    def second_run(self, sim: Simulation) -> Stop | None:
+    def second_run(self, sim: WorkflowRun) -> Stop | None:
         holder = orchestrator_of(sim).holders.get(self.token)
         repeat = self.first(
             notes.Deduplicated, lambda note: note.data.state == self.state and holder in (None, note.data.worker)
@@ -110,7 +110,7 @@ class LostStep(Story):
         )
 
     @stage("Wait for the result", "No worker completed {step}")
-    def result(self, sim: Simulation) -> Stop | None:
+    def result(self, sim: WorkflowRun) -> Stop | None:
         completed = self.first(notes.TaskCompleted, lambda note: note.data.visit == self.visit)
         if completed is None:
             return self._cancellation(sim)
@@ -129,7 +129,7 @@ class LostStep(Story):
             "good",
         )
 
-    def _cancellation(self, sim: Simulation) -> Stop | None:
+    def _cancellation(self, sim: WorkflowRun) -> Stop | None:
         """Return the last stop if the step's attempt has ended without a result."""
         is_completed = self.first(notes.TaskCompleted, lambda note: note.data.visit == self.visit)
         if is_completed or orchestrator_of(sim).find_task(self.token) is not None:

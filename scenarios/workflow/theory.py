@@ -7,7 +7,6 @@ from typing import Any
 
 from engine.base.duration import SECOND, seconds
 from engine.declarations.theory import Theory, broken_premise, first_broken
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.workflow.asl import history
 from scenarios.workflow.asl.compiler import Definition
@@ -19,6 +18,7 @@ from scenarios.workflow.data import RunData
 from scenarios.workflow.dry_run import DryRun
 from scenarios.workflow.mocks import Outcome
 from scenarios.workflow.params import WorkflowParams
+from scenarios.workflow.run import WorkflowRun
 
 MAX_EVENTS = 4_000
 TASK_HOPS = 4  # assign, call, response and result
@@ -66,15 +66,15 @@ class IdealExecution(DryRun):
 
 
 @memoize(lambda sim: orchestrator_of(sim).definition.text)
-def ideal_execution(sim: Simulation) -> IdealExecution:
+def ideal_execution(sim: WorkflowRun) -> IdealExecution:
     """Return the ideal execution of the current definition."""
     orchestrator = orchestrator_of(sim)
     return IdealExecution(orchestrator.definition, sim.params, orchestrator.data, sim.seed)
 
 
-def theories(sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
+def theories(sim: WorkflowRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
     """Return the makespan and the retries of a run in which every execution is ideal."""
-    params: WorkflowParams = sim.params
+    params = sim.params
     withheld = broken_premise(sim.disturbed) or first_broken(
         {
             "the run has no end": params.executions > 0,

@@ -11,7 +11,6 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Countdown, StageView, StateGraph, Wait, at_least
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
@@ -20,6 +19,7 @@ from scenarios.workflow import details
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.graph import state_graph
 from scenarios.workflow.messages import ORCHESTRATOR, SERVICE
+from scenarios.workflow.run import WorkflowRun
 from scenarios.workflow.stories import LostStep
 from scenarios.workflow.worker import Worker
 
@@ -29,7 +29,7 @@ OLDER_DEFINITION_RANK = 40
 WAITING_RANK = 25
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: WorkflowRun) -> StageView:
     """Return the state graph, with the executions and one history below it."""
     return StageView(
         "State machine",
@@ -38,7 +38,7 @@ def main_view(sim: Simulation) -> StageView:
     )
 
 
-def _with_subject(sim: Simulation, graph: StateGraph) -> StateGraph:
+def _with_subject(sim: WorkflowRun, graph: StateGraph) -> StateGraph:
     """Return `graph` with the step that a story follows in its title, in a colour of its own, and in view."""
     story = sim.fault_log.stories.current
     if not isinstance(story, LostStep):
@@ -58,7 +58,7 @@ def _with_subject(sim: Simulation, graph: StateGraph) -> StateGraph:
     return replace(graph, title=title, nodes=tuple(nodes), focus=focus)
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: WorkflowRun, agent: Agent) -> AgentRow:
     """Return the agent's row in the Agents pane."""
     orchestrator = orchestrator_of(sim)
     done = sim.meters.value(f"completed by {agent.id}")
@@ -77,14 +77,14 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, task.state, {"execution": f"e-{task.execution}", "done": done})
 
 
-def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
+def node_style(sim: WorkflowRun, agent: Agent) -> tuple[Tone, str]:
     """Return the agent's tone in the network diagram."""
     if not isinstance(agent, Worker):
         return "accent", ""
     return "dim" if agent.assignment is None else "good", ""
 
 
-def _lease_headline(sim: Simulation, worker: int) -> Iterator[Headline]:
+def _lease_headline(sim: WorkflowRun, worker: int) -> Iterator[Headline]:
     """Yield the time until the orchestrator takes back the task of the silent `worker`."""
     orchestrator = orchestrator_of(sim)
     lease = orchestrator.leases[worker]
@@ -100,7 +100,7 @@ def _lease_headline(sim: Simulation, worker: int) -> Iterator[Headline]:
     yield Headline(status_texts(f"{sim.names[worker]} is silent", wait), "warn", OUTAGE_RANK)
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: WorkflowRun) -> Iterator[Headline]:
     """Yield what keeps the executions from advancing, if anything does."""
     orchestrator = orchestrator_of(sim)
     running, queued = len(orchestrator.running), len(orchestrator.queue.tasks)

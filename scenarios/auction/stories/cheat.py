@@ -7,12 +7,12 @@ from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, stage
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.auction import cluster, notes
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.faults import UNDERCUT_RATIO
 from scenarios.auction.manager import FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR, Manager
 from scenarios.auction.reasons import RoundReasons, format_trust
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.stories import sentences
 from scenarios.auction.stories.followed_task import FollowedTask, TaskStory, unfinished_award
 
@@ -22,7 +22,7 @@ class Cheat(TaskStory):
 
     hears = (notes.Awarded,)
 
-    def __init__(self, sim: Simulation, cheats: list[int]) -> None:
+    def __init__(self, sim: AuctionRun, cheats: list[int]) -> None:
         super().__init__(sim)
         self.cheats = cheats
         self.cheat = cheats[0]
@@ -30,7 +30,7 @@ class Cheat(TaskStory):
         self._awards_read = 0
         self._lost_bid: tuple[str, Stop] | None = None  # the task, and the stop about it
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         who = (
             f"{self.name} is now a cheat. It"
             if len(self.cheats) == 1
@@ -42,7 +42,7 @@ class Cheat(TaskStory):
             f"{bids}, and never delivers.",
         )
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: AuctionRun) -> None:
         super().follow(sim)
         awards = self.notes(notes.Awarded)
         if self.followed and self.followed.first(notes.TrustLowered):
@@ -52,7 +52,7 @@ class Cheat(TaskStory):
         self._awards_read = len(awards)
 
     @stage("Wait for its first award", "No task went to {name}")
-    def award(self, sim: Simulation) -> Stop | None:
+    def award(self, sim: AuctionRun) -> Stop | None:
         record = next(filter(None, [unfinished_award(sim, cheat) for cheat in self.cheats]), None)
         if record is None or record.overdue or not cluster.running_task(sim, record.winner, record.task.id):
             return None
@@ -71,7 +71,7 @@ class Cheat(TaskStory):
         )
 
     @stage("Watch the fake work", "The promised time for {task} did not pass")
-    def fake_work(self, sim: Simulation) -> Stop | None:
+    def fake_work(self, sim: AuctionRun) -> Stop | None:
         subject = self.subject
         lease = subject.leases[0]
         if early := self._early_ending(sim):
@@ -87,7 +87,7 @@ class Cheat(TaskStory):
         )
 
     @stage("Wait until it is overdue", "{task} did not become overdue")
-    def overdue(self, sim: Simulation) -> Stop | None:
+    def overdue(self, sim: AuctionRun) -> Stop | None:
         record, manager = self.subject.record(sim), self.subject.manager(sim)
         if record is None or not record.overdue:
             return self._early_ending(sim)
@@ -101,7 +101,7 @@ class Cheat(TaskStory):
         )
 
     @stage("Let the lease expire", "The lease of {name} on {task} did not expire")
-    def trust_falls(self, sim: Simulation) -> Stop | None:
+    def trust_falls(self, sim: AuctionRun) -> Stop | None:
         lowered = self.subject.first(notes.TrustLowered)
         if lowered is None:
             return None
@@ -114,14 +114,14 @@ class Cheat(TaskStory):
         )
 
     @stage("Wait until its bid loses", "No lowest bid of {name} lost")
-    def bid_loses(self, sim: Simulation) -> Stop | None:
+    def bid_loses(self, sim: AuctionRun) -> Stop | None:
         if self._lost_bid is None:
             return None
         self.other_round, stop = self._lost_bid
         return stop
 
     @stage("Check the payment", "{task} did not end")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: AuctionRun) -> Stop | None:
         subject = self.subject
         if not sentences.is_settled(sim, subject):
             return None
@@ -139,7 +139,7 @@ class Cheat(TaskStory):
             tone="good",
         )
 
-    def _early_ending(self, sim: Simulation) -> Stop | None:
+    def _early_ending(self, sim: AuctionRun) -> Stop | None:
         """Return the ending for a cheat that has lost its task before that became overdue."""
         lowered = self.subject.first(notes.TrustLowered)
         if lowered is None:
@@ -148,7 +148,7 @@ class Cheat(TaskStory):
         cause = "no report renewed its lease in time" if self.subject.leases[0].has_expired else "it returned the task"
         return Stop(f"{lost}: {cause}. Its trust falls to {trust}.", f"{lost}. Its trust is {trust}.", is_ending=True)
 
-    def _describe_lost_bid(self, sim: Simulation, award: Noted[notes.Awarded]) -> Stop | None:
+    def _describe_lost_bid(self, sim: AuctionRun, award: Noted[notes.Awarded]) -> Stop | None:
         """Return the stop about `award` if the cheat's bid was the lowest, and has lost because of its trust."""
         manager = one_of(Manager, sim, award.agent)
         record = manager.tasks[award.data.task]
@@ -180,15 +180,15 @@ class Cheat(TaskStory):
 class CheatStops(Story):
     """A defaulter becomes honest. The manager's trust in it does not change."""
 
-    def __init__(self, sim: Simulation, contractor: int) -> None:
+    def __init__(self, sim: AuctionRun, contractor: int) -> None:
         super().__init__(sim)
         self.contractor = contractor
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         manager = min(cluster.acting_managers(sim), key=lambda one: cluster.next_trust(one, self.contractor))
         text, brief = sentences.trust_effect(sim, manager, self.contractor)
         name = sim.names[self.contractor]
         return Stop(f"{name} is honest again, but no manager is told. {text}", f"{name} is honest again. {brief}")
 
-    def restate(self, sim: Simulation) -> Stop:
+    def restate(self, sim: AuctionRun) -> Stop:
         return self.open(sim)

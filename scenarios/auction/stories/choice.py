@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from engine.declarations.stories import Story, Trigger
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
-from engine.simulation import Simulation
 from scenarios.auction import cluster, waiting
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.faults import FAKES_WORK
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.stories.cheat import Cheat, CheatStops
 from scenarios.auction.stories.contractors import ContractorRestart, IdleCrash, WinnerCrash, WinnerRestart
 from scenarios.auction.stories.followed_task import FollowedTask, unfinished_award
@@ -19,7 +19,7 @@ _TOLD_KINDS = (*DOWN_KINDS, FaultKind.BYZANTINE)
 _UNTOLD_CAUSES = (FaultKind.PARTITION, FaultKind.FREEZE)  # of a failover, which a story would attribute to a crash
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: AuctionRun, trigger: Trigger) -> Story | None:
     """Return the story of a crash, of a defaulter, or of the repair of either. Any other fault ends the story."""
     changes = trigger.started or trigger.ended
     if sim.params.is_sale or sim.params.is_peer_trading or sim.lifecycle.left:
@@ -39,27 +39,27 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return None
 
 
-def _can_award(sim: Simulation) -> bool:
+def _can_award(sim: AuctionRun) -> bool:
     """Return whether each market has a leader that reaches a contractor. Otherwise the status line says why not."""
     leaders = [waiting.working_leader(sim, managers) for managers in waiting.managers_by_market(sim)]
     workers = cluster.workers(sim)
     return all(leader and any(can_exchange(sim, leader.id, one.id) for one in workers) for leader in leaders)
 
 
-def _crash_story(sim: Simulation, contractors: list[int]) -> Story:
+def _crash_story(sim: AuctionRun, contractors: list[int]) -> Story:
     for contractor in contractors:
         if record := unfinished_award(sim, contractor):
             return WinnerCrash(sim, FollowedTask(sim, record))
     return IdleCrash(sim, contractors[0])
 
 
-def _restart_story(sim: Simulation, contractors: list[int], previous: Story | None) -> Story:
+def _restart_story(sim: AuctionRun, contractors: list[int], previous: Story | None) -> Story:
     if isinstance(previous, WinnerCrash) and previous.contractor in contractors and previous.subject.record(sim):
         return WinnerRestart(sim, previous)
     return ContractorRestart(sim, contractors[0])
 
 
-def _voter_story(sim: Simulation, agents: list[int], *, is_repair: bool) -> Story | None:
+def _voter_story(sim: AuctionRun, agents: list[int], *, is_repair: bool) -> Story | None:
     """Return the story of managers or a witness that have crashed or restarted, if they belong to one market."""
     markets = {agent.market for agent in cluster.managers(sim) if agent.id in agents}
     managers = [agent for agent in cluster.managers(sim) if agent.market in markets or not markets]  # w-1 is in all

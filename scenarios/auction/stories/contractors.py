@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from engine.base.duration import format_span
 from engine.declarations.stories import Stage, Stop, Story, stage
-from engine.simulation import Simulation
 from scenarios.auction import cluster, notes
 from scenarios.auction.manager import FAILURE_TRUST_FACTOR
 from scenarios.auction.reasons import format_trust
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.stories import sentences
 from scenarios.auction.stories.followed_task import FollowedTask, TaskStory
 
@@ -17,13 +17,13 @@ from scenarios.auction.stories.followed_task import FollowedTask, TaskStory
 class LostTask(TaskStory):
     """The way of a task from a contractor that has lost it to the next one."""
 
-    def __init__(self, sim: Simulation, followed: FollowedTask) -> None:
+    def __init__(self, sim: AuctionRun, followed: FollowedTask) -> None:
         super().__init__(sim, followed)
         self.contractor = followed.leases[0].holder
         self.name = sim.names[self.contractor]
 
     @stage("Let the lease expire", "The lease of {name} on {task} did not expire")
-    def lease_ends(self, sim: Simulation) -> Stop | None:
+    def lease_ends(self, sim: AuctionRun) -> Stop | None:
         lowered = self.subject.first(notes.TrustLowered)
         if lowered is None:
             return sentences.failed_task(sim, self.subject)
@@ -40,7 +40,7 @@ class LostTask(TaskStory):
         return Stop(f"{returned} {fall}", brief, self.subject.first(notes.GivenBack))
 
     @stage("Wait for the new auction", "No contractor won {task}")
-    def new_award(self, sim: Simulation) -> Stop | None:
+    def new_award(self, sim: AuctionRun) -> Stop | None:
         award, record = self.subject.latest(notes.Awarded), self.subject.record(sim)
         if award is None or record is None:
             return sentences.failed_task(sim, self.subject)
@@ -57,7 +57,7 @@ class LostTask(TaskStory):
 class WinnerCrash(LostTask):
     """A contractor crashes while it has a lease, and another completes its task."""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         manager = self.subject.manager(sim)
         lease = format_span(manager.leases.length)
         return Stop(
@@ -67,7 +67,7 @@ class WinnerCrash(LostTask):
         )
 
     @stage("Let the winner finish", "No contractor completed {task}")
-    def result(self, sim: Simulation) -> Stop | None:
+    def result(self, sim: AuctionRun) -> Stop | None:
         subject = self.subject
         paid, delivered = subject.first(notes.Paid), subject.first(notes.Delivered)
         if (failure := sentences.failed_task(sim, subject)) or paid is None or delivered is None:
@@ -89,7 +89,7 @@ class WinnerCrash(LostTask):
 class WinnerRestart(LostTask):
     """The contractor of a `WinnerCrash` restarts. If that is early, its task has yet to go to another."""
 
-    def __init__(self, sim: Simulation, crash: WinnerCrash) -> None:
+    def __init__(self, sim: AuctionRun, crash: WinnerCrash) -> None:
         super().__init__(sim, crash.subject)
         self.follow(sim)
         self._lost_work = crash.start - self.subject.leases[0].start
@@ -99,7 +99,7 @@ class WinnerRestart(LostTask):
     def stages(self) -> Sequence[Stage]:
         return [*[self.lease_ends] * self._has_lease, *[self.new_award] * self._needs_award, self.outcome]
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         if self._has_lease:
             return Stop(
                 f"{self.name} restarts with no memory of {self.task}. It sends no report, so the restart does not "
@@ -110,7 +110,7 @@ class WinnerRestart(LostTask):
         return Stop(f"{self.name} restarts with no memory of {self.task}. {text}", f"{self.name} restarts. {brief}")
 
     @stage("Check the payment", "No contractor was paid for {task}")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: AuctionRun) -> Stop | None:
         if (failure := sentences.failed_task(sim, self.subject)) or not sentences.is_settled(sim, self.subject):
             return failure
         done, paid = len(sentences.doers(sim, self.task)), len(sentences.payees(sim, self.task))
@@ -128,12 +128,12 @@ class IdleCrash(Story):
 
     hears = (notes.Announced, notes.Awarded)
 
-    def __init__(self, sim: Simulation, contractor: int) -> None:
+    def __init__(self, sim: AuctionRun, contractor: int) -> None:
         super().__init__(sim)
         self.contractor = contractor
         self.name = sim.names[contractor]
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         return Stop(
             f"{self.name} crashes while it holds no unfinished task. "
             "The manager is not told, and still asks it for bids.",
@@ -141,7 +141,7 @@ class IdleCrash(Story):
         )
 
     @stage("Wait for the next award", "No task was announced and awarded")
-    def next_award(self, sim: Simulation) -> Stop | None:
+    def next_award(self, sim: AuctionRun) -> Stop | None:
         for award in self.notes(notes.Awarded):
             task, manager = award.data.task, sim.names[award.agent]
             if award.data.to == self.contractor:
@@ -162,15 +162,15 @@ class IdleCrash(Story):
 class ContractorRestart(Story):
     """A contractor restarts, and no story follows a task that it has lost."""
 
-    def __init__(self, sim: Simulation, contractor: int) -> None:
+    def __init__(self, sim: AuctionRun, contractor: int) -> None:
         super().__init__(sim)
         self.contractor = contractor
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         manager = min(cluster.acting_managers(sim), key=lambda one: cluster.next_trust(one, self.contractor))
         text, brief = sentences.trust_effect(sim, manager, self.contractor)
         name = sim.names[self.contractor]
         return Stop(f"{name} restarts, and answers calls for bids again. {text}", f"{name} restarts. {brief}")
 
-    def restate(self, sim: Simulation) -> Stop:
+    def restate(self, sim: AuctionRun) -> Stop:
         return self.open(sim)

@@ -12,10 +12,10 @@ from engine.base.duration import NEVER
 from engine.declarations.stories import NoteT, Story
 from engine.runtime.events import MESSAGE, SENT, TIME
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.auction import cluster, messages, notes
 from scenarios.auction.manager import Manager
 from scenarios.auction.records import TaskRecord
+from scenarios.auction.run import AuctionRun
 
 _LEASE_ENDINGS = (notes.Awarded, notes.GivenBack, notes.Paid)
 _KEPT_NOTES = (notes.Delivered, notes.LeaseLost, notes.TrustLowered, *_LEASE_ENDINGS)
@@ -35,7 +35,7 @@ class HeldLease(Struct):
 class FollowedTask:
     """The history of one task, from the award that it has when the story first looks at it."""
 
-    def __init__(self, sim: Simulation, record: TaskRecord) -> None:
+    def __init__(self, sim: AuctionRun, record: TaskRecord) -> None:
         self.name = record.task.id
         self.market = record.task.market
         awarded = sim.now - (self.manager(sim).ctx.steady - record.awarded)
@@ -48,21 +48,21 @@ class FollowedTask:
         self._event = next((index for index, event in sim.trace.ring.newest() if event[TIME] < awarded), 0)
         self.update(sim)
 
-    def manager(self, sim: Simulation) -> Manager:
+    def manager(self, sim: AuctionRun) -> Manager:
         """Return the acting manager of the task's market."""
         return cluster.acting_manager(sim, self.market)
 
-    def record(self, sim: Simulation) -> TaskRecord | None:
+    def record(self, sim: AuctionRun) -> TaskRecord | None:
         """Return the manager's record of the task, or None if it has none, as for a task that ended long ago."""
         return self.manager(sim).tasks.get(self.name)
 
-    def is_award_pending(self, sim: Simulation) -> bool:
+    def is_award_pending(self, sim: AuctionRun) -> bool:
         """Return whether the latest award is still in flight, so that the timeline has no bar for it yet."""
         lease = self.leases[-1]
         is_running = cluster.running_task(sim, lease.holder, self.name) is not None
         return lease.end == NEVER and not is_running and not lease.renewals
 
-    def current_leases(self, sim: Simulation) -> list[HeldLease]:
+    def current_leases(self, sim: AuctionRun) -> list[HeldLease]:
         """Return the leases up to the present without changing the history, which a finished story does not update."""
         if self.first(notes.Paid):
             return self.leases
@@ -79,7 +79,7 @@ class FollowedTask:
         """Return the latest note of this class about the task, or None."""
         return next((note for note in reversed(self._notes) if isinstance(note.data, kind)), None)
 
-    def update(self, sim: Simulation) -> None:
+    def update(self, sim: AuctionRun) -> None:
         """Read the notes and the renewals since the last call."""
         for note in sim.trace.notes.after_serial(self._serial, unless=lambda kind: kind not in _KEPT_NOTES):
             if note.data.task == self.name:
@@ -106,7 +106,7 @@ class FollowedTask:
 class TaskStory(Story):
     """A story whose subject is a task."""
 
-    def __init__(self, sim: Simulation, followed: FollowedTask | None = None) -> None:
+    def __init__(self, sim: AuctionRun, followed: FollowedTask | None = None) -> None:
         super().__init__(sim)
         self.followed: FollowedTask | None = None
         """None until the story has found its task."""
@@ -126,12 +126,12 @@ class TaskStory(Story):
         """Make `followed` the subject."""
         self.followed, self.task = followed, followed.name
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: AuctionRun) -> None:
         if self.followed is not None:
             self.followed.update(sim)
 
 
-def unfinished_award(sim: Simulation, contractor: int) -> TaskRecord | None:
+def unfinished_award(sim: AuctionRun, contractor: int) -> TaskRecord | None:
     """Return the record of a task on which `contractor` has a lease and no result yet, or None."""
     delivered = next(one.delivered for one in cluster.workers(sim) if one.id == contractor)
     for manager in cluster.acting_managers(sim):

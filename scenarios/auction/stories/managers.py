@@ -10,9 +10,9 @@ from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stage, Stop, Story, stage
 from engine.runtime.events import SOURCE
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.auction import cluster, notes, waiting
 from scenarios.auction.manager import Manager, partner_timeout
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.stories import sentences
 from scenarios.auction.stories.followed_task import FollowedTask, TaskStory
 from scenarios.auction.witness import Witness
@@ -20,14 +20,14 @@ from scenarios.auction.witness import Witness
 MAX_NAMED_TASKS = 3
 
 
-def _with_guarantee(sim: Simulation, event: str, cost: str, brief_cost: str) -> Stop:
+def _with_guarantee(sim: AuctionRun, event: str, cost: str, brief_cost: str) -> Stop:
     """Return the last stop of a story about leadership, with the result of the invariant `one-manager`."""
     is_broken = sentences.is_broken(sim, "one-manager")
     guarantee = "Two managers have led at once." if is_broken else "Two managers never led at once."
     return Stop(f"{event} {guarantee} {cost}", f"{guarantee} {brief_cost}", tone="bad" if is_broken else "good")
 
 
-def _describe_role(sim: Simulation, voter: int) -> str:
+def _describe_role(sim: AuctionRun, voter: int) -> str:
     """Return the role and the name of a voter that does not lead."""
     return f"The {'standby' if isinstance(sim.agents[voter], Manager) else 'witness'} {sim.names[voter]}"
 
@@ -37,13 +37,13 @@ class Failover(TaskStory):
 
     hears = (notes.TookOver, notes.Awarded)
 
-    def __init__(self, sim: Simulation, market: int, voter: int) -> None:
+    def __init__(self, sim: AuctionRun, market: int, voter: int) -> None:
         super().__init__(sim)
         self.market = market
         self.voter = voter
         self.leader = ""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         name = sim.names[self.voter]
         if sim.lifecycle.is_up(self.voter):
             return Stop(
@@ -61,7 +61,7 @@ class Failover(TaskStory):
         )
 
     @stage("Wait for the election", "No standby won an election")
-    def vote(self, sim: Simulation) -> Stop | None:
+    def vote(self, sim: AuctionRun) -> Stop | None:
         takeover = self._takeover()
         grant = sim.trace.raw_event(takeover.index) if takeover else None
         if takeover is None or grant is None:
@@ -76,7 +76,7 @@ class Failover(TaskStory):
         )
 
     @stage("See why it waits", "{leader} did not start to lead")
-    def old_leases(self, sim: Simulation) -> Stop:
+    def old_leases(self, sim: AuctionRun) -> Stop:
         manager = cluster.acting_manager(sim, self.market)
         held, wait = [one.task.id for one in waiting.held_back_tasks(manager)], format_span(manager.takeover_delay)
         if not held:
@@ -93,7 +93,7 @@ class Failover(TaskStory):
         )
 
     @stage("Wait for its first award", "{leader} awarded no task")
-    def first_award(self, sim: Simulation) -> Stop | None:
+    def first_award(self, sim: AuctionRun) -> Stop | None:
         award, takeover = self._first_award(), self._takeover()
         if award is None or takeover is None:
             return None
@@ -109,7 +109,7 @@ class Failover(TaskStory):
         return Stop(f"{task} {reason}. {first}", f"{first} {task} can have no old lease.", award)
 
     @stage("Let old leases expire", "The old leases did not expire")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: AuctionRun) -> Stop | None:
         manager, award = cluster.acting_manager(sim, self.market), self._first_award()
         if award is None or manager.ctx.steady < manager.old_leases_expiry:
             return None
@@ -136,7 +136,7 @@ class VoterCrash(Story):
 
     hears = (notes.Delivered, notes.Paid)
 
-    def __init__(self, sim: Simulation, leader: Manager, voter: int) -> None:
+    def __init__(self, sim: AuctionRun, leader: Manager, voter: int) -> None:
         super().__init__(sim)
         self.leader = leader.id
         self.voter = voter
@@ -145,7 +145,7 @@ class VoterCrash(Story):
     def stages(self) -> Sequence[Stage]:
         return [self.payment] if self._is_standby else []
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         leader = one_of(Manager, sim, self.leader)
         other = next(sim.names[voter] for voter in leader.voters if voter != self.voter)
         crash = f"{_describe_role(sim, self.voter)} crashes."
@@ -156,7 +156,7 @@ class VoterCrash(Story):
         )
 
     @stage("Wait for a payment", "The manager paid for no task")
-    def payment(self, sim: Simulation) -> Stop | None:
+    def payment(self, sim: AuctionRun) -> Stop | None:
         paid = self.first(notes.Paid, lambda note: note.agent == self.leader and note.data.alone)
         if paid is None:
             return None
@@ -175,7 +175,7 @@ class VoterCrash(Story):
 class VoterRestart(Story):
     """A manager or the witness restarts while `leader` is the acting manager."""
 
-    def __init__(self, sim: Simulation, leader: Manager, voter: int) -> None:
+    def __init__(self, sim: AuctionRun, leader: Manager, voter: int) -> None:
         super().__init__(sim)
         self.market = leader.market
         self.voter = voter
@@ -185,7 +185,7 @@ class VoterRestart(Story):
     def stages(self) -> Sequence[Stage]:
         return [self.caught_up] if self._is_manager else []
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         if not self._is_manager:
             brief = f"The witness {self.name} restarts, and acks heartbeats again."
             return Stop(f"{brief} Its promised term was on disk, so it cannot vote twice in one term.", brief)
@@ -195,7 +195,7 @@ class VoterRestart(Story):
         )
 
     @stage("Let it catch up", "{name} got no copy of the records")
-    def caught_up(self, sim: Simulation) -> Stop | None:
+    def caught_up(self, sim: AuctionRun) -> Stop | None:
         standby, leader = one_of(Manager, sim, self.voter), cluster.acting_manager(sim, self.market)
         if standby.stale or standby.acting:
             return None
@@ -213,11 +213,11 @@ class NoMajority(Story):
 
     MAJORITY = 2
 
-    def __init__(self, sim: Simulation, running: int, voters: int) -> None:
+    def __init__(self, sim: AuctionRun, running: int, voters: int) -> None:
         super().__init__(sim)
         self._count = f"Only {running} of {voters} voters runs" if running else f"None of the {voters} voters runs"
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: AuctionRun) -> Stop:
         rule = f"{self._count}. A leader needs {self.MAJORITY} votes"
         return Stop(
             f"{rule} to win or renew its lease, and no task is awarded without that lease.",
@@ -225,5 +225,5 @@ class NoMajority(Story):
             tone="warn",
         )
 
-    def lasts(self, sim: Simulation) -> bool:
+    def lasts(self, sim: AuctionRun) -> bool:
         return True

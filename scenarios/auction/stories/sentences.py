@@ -5,20 +5,20 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import join_with_and
 from engine.declarations.stories import Stop
-from engine.simulation import Simulation
 from scenarios.auction import cluster
 from scenarios.auction.manager import MIN_TRUST, SUCCESS_TRUST_FACTOR, Manager
 from scenarios.auction.reasons import RoundReasons, format_trust
 from scenarios.auction.records import TaskRecord
+from scenarios.auction.run import AuctionRun
 from scenarios.auction.stories.followed_task import FollowedTask
 
 
-def is_broken(sim: Simulation, invariant: str) -> bool:
+def is_broken(sim: AuctionRun, invariant: str) -> bool:
     """Return whether the run has violated the safety invariant with this name."""
     return invariant in sim.invariant_checker.broken
 
 
-def how_won(sim: Simulation, record: TaskRecord) -> str:
+def how_won(sim: AuctionRun, record: TaskRecord) -> str:
     """Say who has won the latest round of `record`, and where the price comes from."""
     reasons, winner = RoundReasons(record, sim.params, sim.name_of), sim.names[record.winner]
     if not reasons.has_winner:
@@ -32,7 +32,7 @@ def how_won(sim: Simulation, record: TaskRecord) -> str:
     return f"{winner} {win}. The price is {article}{reasons.price_source()}."
 
 
-def trust_effect(sim: Simulation, manager: Manager, contractor: int) -> tuple[str, str]:
+def trust_effect(sim: AuctionRun, manager: Manager, contractor: int) -> tuple[str, str]:
     """Say how `manager` treats the next bid of `contractor`, in full and briefly."""
     trust, name = cluster.next_trust(manager, contractor), manager.name
     percent = format_trust(trust)
@@ -51,23 +51,23 @@ def trust_effect(sim: Simulation, manager: Manager, contractor: int) -> tuple[st
     )
 
 
-def doers(sim: Simulation, task: str) -> list[str]:
+def doers(sim: AuctionRun, task: str) -> list[str]:
     """Return the names of the contractors that have completed `task`."""
     return [one.name for one in cluster.workers(sim) if task in one.delivered]
 
 
-def payees(sim: Simulation, task: str) -> list[str]:
+def payees(sim: AuctionRun, task: str) -> list[str]:
     """Return the names of the contractors that a manager has paid for `task`."""
     return [one.name for one in cluster.workers(sim) if sim.meters.value(f"paid {task} {one.id}")]
 
 
-def is_settled(sim: Simulation, followed: FollowedTask) -> bool:
+def is_settled(sim: AuctionRun, followed: FollowedTask) -> bool:
     """Return whether the task has ended and, if it was done, has been paid for."""
     record = followed.record(sim)
     return record is not None and record.has_ended and (record.paid or record.state != "done")
 
 
-def failed_task(sim: Simulation, followed: FollowedTask) -> Stop | None:
+def failed_task(sim: AuctionRun, followed: FollowedTask) -> Stop | None:
     """Return the ending for a task that has expired or was refused, or for one that was paid for without a result."""
     record, task = followed.record(sim), followed.name
     if record is None or not is_settled(sim, followed):

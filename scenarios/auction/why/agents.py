@@ -29,12 +29,12 @@ from scenarios.common.silence import can_exchange
 
 if TYPE_CHECKING:
     from engine.declarations.agent import Agent
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import MessageFate
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.auction.run import AuctionEvidence
 
 
-def running_agent(evidence: RunEvidence, agent: Agent) -> Points:
+def running_agent(evidence: AuctionEvidence, agent: Agent) -> Points:
     """Yield what `agent` waits for, or why its row reads as it does."""
     if isinstance(agent, Manager):
         yield from _manager(evidence, agent)
@@ -46,7 +46,7 @@ def running_agent(evidence: RunEvidence, agent: Agent) -> Points:
         yield from trading.running_trader(evidence, agent)
 
 
-def stopped_agent(evidence: RunEvidence, agent: Agent) -> Points:
+def stopped_agent(evidence: AuctionEvidence, agent: Agent) -> Points:
     """Yield what the others do about `agent`, which is down or frozen."""
     stops = faults_of(evidence, agent.id, evidence.sim.now, *STOP_KINDS)
     since = stops[0].start.time if stops else evidence.sim.now
@@ -61,7 +61,7 @@ def stopped_agent(evidence: RunEvidence, agent: Agent) -> Points:
 # Managers and the witness
 
 
-def _manager(evidence: RunEvidence, manager: Manager) -> Points:
+def _manager(evidence: AuctionEvidence, manager: Manager) -> Points:
     if manager.acting and not waiting.working_leader(evidence.sim, [manager]):
         yield from leadership.unrenewed_leadership(evidence, manager)
         return
@@ -77,7 +77,7 @@ def _manager(evidence: RunEvidence, manager: Manager) -> Points:
     yield leadership.leadership_lease(evidence, manager)
 
 
-def _held_payments(evidence: RunEvidence, leader: Manager) -> Points:
+def _held_payments(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield why `leader` holds back payments, if it cannot reach its standby."""
     records = [leader.tasks[name] for name in leader.replicator.unreplicated]
     unpaid = [record for record in records if record.state == "done" and not record.paid]
@@ -90,7 +90,7 @@ def _held_payments(evidence: RunEvidence, leader: Manager) -> Points:
         )
 
 
-def _witness(evidence: RunEvidence, witness: Witness) -> Points:
+def _witness(evidence: AuctionEvidence, witness: Witness) -> Points:
     markets = [managers[0].market for managers in waiting.managers_by_market(evidence.sim) if len(managers) > 1]
     market = max(markets, key=witness.time_since_heartbeat, default=0)
     yield leadership.witness_vote(evidence, witness, market)
@@ -101,7 +101,7 @@ def _witness(evidence: RunEvidence, witness: Witness) -> Points:
         yield beats
 
 
-def _stopped_voter(evidence: RunEvidence, voter: Agent, since: int) -> Points:
+def _stopped_voter(evidence: AuctionEvidence, voter: Agent, since: int) -> Points:
     """Yield how the markets of a manager or the witness continue without it, since it stopped at `since` (µs)."""
     sim = evidence.sim
     markets = [one for one in waiting.managers_by_market(sim) if voter in one or not isinstance(voter, Manager)]
@@ -126,7 +126,7 @@ def _only_names(point: object, stopped: Agent) -> bool:
 # Contractors
 
 
-def _stopped_contractor(evidence: RunEvidence, contractor: Contractor, since: int) -> Points:
+def _stopped_contractor(evidence: AuctionEvidence, contractor: Contractor, since: int) -> Points:
     """Yield what became of the tasks of a `contractor` that stopped at `since` (µs), and how rounds wait for it."""
     sim = evidence.sim
     leaders = [one for one in cluster.acting_managers(sim) if one.is_leader and sim.lifecycle.is_up(one.id)]
@@ -140,7 +140,7 @@ def _stopped_contractor(evidence: RunEvidence, contractor: Contractor, since: in
         yield by_rule(rounds.window_rule(leader.bid_window), facts)
 
 
-def _contractor(evidence: RunEvidence, contractor: Contractor) -> Points:
+def _contractor(evidence: AuctionEvidence, contractor: Contractor) -> Points:
     for job in sorted(contractor.jobs.values(), key=lambda job: -job.unanswered)[:1]:
         yield from _running_job(evidence, contractor, job)
     for job in [one for one in contractor.unpaid.values() if one.unanswered > 1][:1]:
@@ -156,7 +156,7 @@ def _contractor(evidence: RunEvidence, contractor: Contractor) -> Points:
     yield from idle
 
 
-def _running_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Points:
+def _running_job(evidence: AuctionEvidence, contractor: Contractor, job: Job) -> Points:
     name = job.task.id
     end = "lasts until" if contractor.holds(name) else "ended at"
     yield by_rule(
@@ -172,7 +172,7 @@ def _running_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Poi
         yield from leases.missing_renewals(evidence, award, job.started if confirmed is None else confirmed + 1)
 
 
-def _unpaid_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Points:
+def _unpaid_job(evidence: AuctionEvidence, contractor: Contractor, job: Job) -> Points:
     award = leases.TaskAward(job.task.id, contractor.id, job.round)
     rule = "A contractor resends a result until it is paid."
     yield by_rule(rule, f"{contractor.name} has no payment for {award.task} yet.")
@@ -183,7 +183,7 @@ def _unpaid_job(evidence: RunEvidence, contractor: Contractor, job: Job) -> Poin
             yield from _held_payments(evidence, leader)
 
 
-def _trust(evidence: RunEvidence, contractor: Contractor) -> Points:
+def _trust(evidence: AuctionEvidence, contractor: Contractor) -> Points:
     """Yield why a manager ignores or weights the bids of `contractor`, if one does."""
     for manager in cluster.acting_managers(evidence.sim):
         failures = leases.latest_failures(evidence, manager.id, contractor.id)
@@ -200,7 +200,7 @@ def _trust(evidence: RunEvidence, contractor: Contractor) -> Points:
             return
 
 
-def _open_bid(evidence: RunEvidence, contractor: Contractor, name: str) -> Points:
+def _open_bid(evidence: AuctionEvidence, contractor: Contractor, name: str) -> Points:
     bid = contractor.open_bids[name]
     effect = "is binding" if contractor.params.is_sale else "holds a slot"
     yield by_rule(
@@ -218,7 +218,7 @@ def _open_bid(evidence: RunEvidence, contractor: Contractor, name: str) -> Point
             yield from rounds.open_round(evidence, manager, record)
 
 
-def _idle(evidence: RunEvidence, contractor: Contractor) -> Points:
+def _idle(evidence: AuctionEvidence, contractor: Contractor) -> Points:
     """Yield why the latest calls for proposals have brought `contractor` no task."""
     sim, name = evidence.sim, contractor.name
     step = latest_note(evidence, (notes.GaveUp, notes.Began), lambda one: one.agent == contractor.id)
@@ -237,7 +237,7 @@ def _idle(evidence: RunEvidence, contractor: Contractor) -> Points:
     yield from islice(filter(is_disturbed, (calls, sent_from(replies, since))), 1)
 
 
-def _last_reply(evidence: RunEvidence, contractor: Contractor, last: MessageFate) -> str:
+def _last_reply(evidence: AuctionEvidence, contractor: Contractor, last: MessageFate) -> str:
     """Return a clause about the `last` reply of `contractor`, and the outcome of that round."""
     reply, time = last.message, format_moment(last.sent)
     if isinstance(reply, messages.Refusal):

@@ -13,11 +13,11 @@ from scenarios.auction.why import leases, rounds, trading
 
 if TYPE_CHECKING:
     from engine.declarations.agent import Agent
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.auction.run import AuctionEvidence
 
 
-def attack(evidence: RunEvidence, agent: Agent) -> Points:
+def attack(evidence: AuctionEvidence, agent: Agent) -> Points:
     """Yield how the mode of `agent` works. A mode that does not suit its role has no explanation."""
     yield describe_mode(agent, agent.mode)
     if isinstance(agent, Manager) and agent.mode == "shill":

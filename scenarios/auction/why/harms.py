@@ -27,10 +27,11 @@ from scenarios.common.reason_facts import (
 if TYPE_CHECKING:
     from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
+    from engine.tools.explanation.reasons.evidence import Kinds
     from engine.tools.explanation.reasons.fates import Fates, MessageFate
     from engine.tools.explanation.reasons.harms import HarmPeriod
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.auction.run import AuctionEvidence
 
 MAX_FAILED_AWARDS = 2  # that one answer explains
 AGENT_FAULTS = (*STOP_KINDS, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
@@ -41,7 +42,7 @@ DELAY_RULE = "A task starts only after its call for proposals, the replies and t
 FAILURE_NOTES = {EXPIRED_TASKS: notes.Expired, REFUSED_TASKS: notes.Untaken}
 
 
-def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def harm(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield how the faults have done the harm of `period`."""
     kind = period.harm.kind
     if period.harm.measure is Measure.VIOLATION:
@@ -66,7 +67,7 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield from present or _past_obstacles(evidence, period)
 
 
-def _ended_task(evidence: RunEvidence, end: Noted[Any], period: HarmPeriod) -> Statement | Noted[Any]:
+def _ended_task(evidence: AuctionEvidence, end: Noted[Any], period: HarmPeriod) -> Statement | Noted[Any]:
     """Return the `end` of a task. If the status line also reports a failed award, return only its deadline.
 
     The answer then has no room for the details, which would take a second seek.
@@ -78,7 +79,7 @@ def _ended_task(evidence: RunEvidence, end: Noted[Any], period: HarmPeriod) -> S
     return end
 
 
-def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _violation(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield the attack, or the clock, that has let an invariant fail."""
     sim = evidence.sim
     modes = {"within-capacity": "greedy", "paid-for-results": "pretender"}
@@ -94,14 +95,14 @@ def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
         )[-1:]
 
 
-def _cheats(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _cheats(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield how each Byzantine mode of a contractor or trader in `period` works."""
     cheats = {span.value: span.target for span in period.faults if span.kind is FaultKind.BYZANTINE}
     for mode, agent in cheats.items():
         yield attacks.describe_mode(evidence.sim.agents[agent], mode)
 
 
-def _present_obstacles(evidence: RunEvidence) -> Points:
+def _present_obstacles(evidence: AuctionEvidence) -> Points:
     for managers in waiting.managers_by_market(evidence.sim):
         if leader := waiting.working_leader(evidence.sim, managers):
             if waiting.held_back_tasks(leader):
@@ -111,7 +112,7 @@ def _present_obstacles(evidence: RunEvidence) -> Points:
             yield from leadership.no_leader(evidence, managers)
 
 
-def _past_obstacles(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _past_obstacles(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield what has delayed tasks in `period`, the longest kinds of delay first."""
     takeovers, failures = _takeovers(evidence, period), _failed_awards(evidence, period, rounds.FAILED_AWARDS)
     if not takeovers:
@@ -126,11 +127,11 @@ def _past_obstacles(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield from _slow_rounds(evidence, period)
 
 
-def _takeovers(evidence: RunEvidence, period: HarmPeriod) -> list[Noted[Any]]:
+def _takeovers(evidence: AuctionEvidence, period: HarmPeriod) -> list[Noted[Any]]:
     return evidence.notes(notes.TookOver, period.start, period.end)[-1:]
 
 
-def _failed_awards(evidence: RunEvidence, period: HarmPeriod, kinds: Kinds) -> list[Noted[Any]]:
+def _failed_awards(evidence: AuctionEvidence, period: HarmPeriod, kinds: Kinds) -> list[Noted[Any]]:
     """Return the latest failed awards of `period`, one for each combination of faults of their winners."""
     by_faults: dict[frozenset[FaultKind], Noted[Any]] = {}
     for note in evidence.notes(kinds, period.start, period.end):
@@ -146,7 +147,7 @@ def _during(fates: Fates, period: HarmPeriod) -> Fates:
     return fates._replace(messages=[message for message in fates.messages if message.sent <= period.end])
 
 
-def _lapsed_leadership(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _lapsed_leadership(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield the longest time in `period` for which a leader that kept its role could not act."""
     sim = evidence.sim
     lease = sim.params.leadership_lease
@@ -172,7 +173,7 @@ def _lapsed_leadership(evidence: RunEvidence, period: HarmPeriod) -> Points:
         )
 
 
-def _slow_work(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _slow_work(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield the task whose work a slow or frozen contractor has delayed the most."""
     starts = {(one.agent, one.data.task): one for one in evidence.notes(notes.Began, until=period.end)}
     delays = []
@@ -186,7 +187,7 @@ def _slow_work(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield by_rule(SPEED_RULE, f"{evidence.names([agent])} took {took}.")
 
 
-def _slow_rounds(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _slow_rounds(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield how missing or late replies have lengthened the rounds of `period`."""
     window = evidence.sim.params.reply_timeout
     calls = _during(evidence.fates(messages.Call, since=period.start), period)
@@ -216,24 +217,24 @@ def _is_absent(message: MessageFate, window: int) -> bool:
     return message.outcome not in (*DELIVERED, MessageOutcome.IN_FLIGHT, MessageOutcome.SLOW)
 
 
-def _window_rule(evidence: RunEvidence) -> str:
+def _window_rule(evidence: AuctionEvidence) -> str:
     windows = [manager.bid_window for manager in cluster.acting_managers(evidence.sim)]
     return rounds.window_rule(max(windows, default=evidence.sim.params.reply_timeout))
 
 
-def _window_growth(evidence: RunEvidence) -> str:
+def _window_growth(evidence: AuctionEvidence) -> str:
     limits = [manager.leadership_lease for manager in cluster.acting_managers(evidence.sim)]
     limit = max(limits, default=evidence.sim.params.leadership_lease)
     return f"That time doubles if all replies are late, up to {brief_duration(limit)}."
 
 
-def no_harm(evidence: RunEvidence) -> Points:
+def no_harm(evidence: AuctionEvidence) -> Points:
     """Yield the rule that meets each kind of fault that the question is about."""
     for span in {span.kind: span for span in evidence.active_faults()}.values():
         yield from _effect(evidence, span)
 
 
-def _effect(evidence: RunEvidence, span: FaultSpan) -> Points:
+def _effect(evidence: AuctionEvidence, span: FaultSpan) -> Points:
     """Yield the rule that meets the fault `span`, whichever other faults the run has."""
     sim, kind = evidence.sim, span.kind
     if kind is FaultKind.BYZANTINE:
@@ -261,7 +262,7 @@ def _effect(evidence: RunEvidence, span: FaultSpan) -> Points:
         yield by_rule(_window_rule(evidence), "" if sim.params.window else _window_growth(evidence))
 
 
-def _partition(evidence: RunEvidence) -> Points:
+def _partition(evidence: AuctionEvidence) -> Points:
     """Yield which contractors a partition separates from a leader, or why the market has none."""
     sim = evidence.sim
     for managers in waiting.managers_by_market(sim):

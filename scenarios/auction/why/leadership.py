@@ -29,8 +29,8 @@ from scenarios.common.silence import can_exchange
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.auction.run import AuctionEvidence
 
 ACK_RULE = "A leader needs the acks of only its standby or the witness."
 
@@ -40,12 +40,12 @@ def lease_rule(lease: int) -> str:
     return f"A manager leads for {brief_duration(lease)} from each heartbeat that its standby or the witness acks."
 
 
-def silence_start(evidence: RunEvidence, voter: Witness, market: int) -> int:
+def silence_start(evidence: AuctionEvidence, voter: Witness, market: int) -> int:
     """Return the time (µs) from which `voter` counts the silence of the leader of `market`."""
     return true_time(evidence, voter, voter.last_heartbeat.get(market, voter.started))
 
 
-def describe_silence(evidence: RunEvidence, voter: Witness, market: int) -> str:
+def describe_silence(evidence: AuctionEvidence, voter: Witness, market: int) -> str:
     """Say since when `voter` has had no heartbeat from the leader of `market`."""
     start = format_moment(silence_start(evidence, voter, market))
     if market not in voter.last_heartbeat:
@@ -54,19 +54,19 @@ def describe_silence(evidence: RunEvidence, voter: Witness, market: int) -> str:
     return f"{voter.name} last heard from {sender} at {start}."
 
 
-def witness_vote(evidence: RunEvidence, witness: Witness, market: int) -> Statement:
+def witness_vote(evidence: AuctionEvidence, witness: Witness, market: int) -> Statement:
     """State when `witness` votes for the standby of `market`."""
     rule = f"The witness votes for a standby only after {brief_duration(witness.leadership_lease)} without a heartbeat."
     return by_rule(rule, describe_silence(evidence, witness, market))
 
 
-def slowdown(evidence: RunEvidence, sender: int, since: int, delayed: str) -> str:
+def slowdown(evidence: AuctionEvidence, sender: int, since: int, delayed: str) -> str:
     """Say that a slowdown of the running `sender` since the time `since` (µs) delays some messages, or return ""."""
     fault = own_fault(evidence, sender, since, FaultKind.SLOWDOWN)
     return f"{fault}, which also delays its {delayed}." if fault and evidence.sim.lifecycle.is_up(sender) else ""
 
 
-def no_leader(evidence: RunEvidence, managers: list[Manager]) -> Points:
+def no_leader(evidence: AuctionEvidence, managers: list[Manager]) -> Points:
     """Yield why a market has no working leader now, and what its election waits for."""
     sim = evidence.sim
     running = [one for one in managers if sim.lifecycle.is_up(one.id)]
@@ -83,7 +83,7 @@ def no_leader(evidence: RunEvidence, managers: list[Manager]) -> Points:
         yield from unrenewed_leadership(evidence, first) if first.acting else standby(evidence, first)
 
 
-def _earlier_stops(evidence: RunEvidence, manager: Manager) -> Points:
+def _earlier_stops(evidence: AuctionEvidence, manager: Manager) -> Points:
     """Yield the stops of the voters of `manager`, if one that has ended makes up most of the time without a leader."""
     now = evidence.sim.now
     since = _lease_start(evidence, manager) if manager.acting else silence_start(evidence, manager, manager.market)
@@ -95,7 +95,7 @@ def _earlier_stops(evidence: RunEvidence, manager: Manager) -> Points:
         )
 
 
-def _deaf_leader(evidence: RunEvidence, running: list[Manager]) -> Manager | None:
+def _deaf_leader(evidence: AuctionEvidence, running: list[Manager]) -> Manager | None:
     """Return the acting manager whose heartbeats still keep a voter from electing its standby, or None."""
     for manager in running:
         is_heard = any(
@@ -113,7 +113,7 @@ def _renew_deadline_rule(manager: Manager) -> str:
     return f"Heartbeats prevent an election, so a leader stops renewing its lease after {deadline} without an ack."
 
 
-def unrenewed_leadership(evidence: RunEvidence, manager: Manager) -> Points:
+def unrenewed_leadership(evidence: AuctionEvidence, manager: Manager) -> Points:
     """Yield when the lease of the acting `manager` ends, and why no ack has renewed it."""
     yield leadership_lease(evidence, manager)
     yield from missing_acks(evidence, manager)
@@ -123,13 +123,13 @@ def unrenewed_leadership(evidence: RunEvidence, manager: Manager) -> Points:
         yield by_rule(_renew_deadline_rule(manager))
 
 
-def _lease_start(evidence: RunEvidence, manager: Manager) -> int:
+def _lease_start(evidence: AuctionEvidence, manager: Manager) -> int:
     """Return when `manager` sent the heartbeat or claim from which its latest leadership lease counts (µs)."""
     lease = manager.params.leadership_lease + manager.granted_extension
     return true_time(evidence, manager, manager.lease_expiry - lease)
 
 
-def missing_acks(evidence: RunEvidence, manager: Manager) -> Points:
+def missing_acks(evidence: AuctionEvidence, manager: Manager) -> Points:
     """Yield what became of the heartbeats that `manager` has sent since the start of its lease, and of their acks."""
     since = _lease_start(evidence, manager) + 1
     yield slowdown(evidence, manager.id, since, "heartbeats")
@@ -138,7 +138,7 @@ def missing_acks(evidence: RunEvidence, manager: Manager) -> Points:
     yield from filter(is_disturbed, [acks])
 
 
-def _missing_heartbeats(evidence: RunEvidence, standby: Manager, since: int) -> Points:
+def _missing_heartbeats(evidence: AuctionEvidence, standby: Manager, since: int) -> Points:
     """Yield why no heartbeat has reached `standby` after the time `since` (µs)."""
     partner = one_of(Manager, evidence.sim, standby.partner)
     stop = latest_note(evidence, notes.StoppedRenewing, lambda one: one.agent == partner.id)
@@ -151,7 +151,7 @@ def _missing_heartbeats(evidence: RunEvidence, standby: Manager, since: int) -> 
         yield slowdown(evidence, partner.id, since, "heartbeats") or beats._replace(messages=missed)
 
 
-def standby(evidence: RunEvidence, manager: Manager) -> Points:
+def standby(evidence: AuctionEvidence, manager: Manager) -> Points:
     """Yield how long the standby `manager` waits for a heartbeat, and why its claims have not won."""
     since = silence_start(evidence, manager, manager.market)
     yield by_rule(
@@ -166,7 +166,7 @@ def standby(evidence: RunEvidence, manager: Manager) -> Points:
         yield from _missing_heartbeats(evidence, manager, since)
 
 
-def _failed_claims(evidence: RunEvidence, manager: Manager, since: int) -> Points:
+def _failed_claims(evidence: AuctionEvidence, manager: Manager, since: int) -> Points:
     """Yield why the claims of `manager` from the time `since` (µs) on have brought no vote."""
     sim = evidence.sim
     claims = evidence.fates(messages.Claim, since=since, senders=[manager.id])
@@ -182,7 +182,7 @@ def _failed_claims(evidence: RunEvidence, manager: Manager, since: int) -> Point
     yield to_disturbed_receivers(claims)
 
 
-def held_back(evidence: RunEvidence, leader: Manager) -> Points:
+def held_back(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield why a new `leader` does not announce its old tasks yet, if it has any."""
     if held := waiting.held_back_tasks(leader):
         yield by_rule(
@@ -193,7 +193,7 @@ def held_back(evidence: RunEvidence, leader: Manager) -> Points:
         )
 
 
-def leadership_lease(evidence: RunEvidence, manager: Manager) -> Statement:
+def leadership_lease(evidence: AuctionEvidence, manager: Manager) -> Statement:
     """State until when the acting `manager` may lead."""
     if manager.lease_expiry >= NEVER:
         return by_rule("A manager without a standby leads without a lease.")
@@ -204,7 +204,7 @@ def leadership_lease(evidence: RunEvidence, manager: Manager) -> Statement:
     )
 
 
-def latest_decision(evidence: RunEvidence, manager: Manager) -> Points:
+def latest_decision(evidence: AuctionEvidence, manager: Manager) -> Points:
     """Yield how `manager` got its present role, unless it has had that role from the start."""
     note = latest_note(evidence, (notes.TookOver, notes.SteppedDown), lambda one: one.agent == manager.id)
     crashes = faults_of(evidence, manager.id, note.time if note else 0, *DOWN_KINDS)
@@ -220,7 +220,7 @@ def latest_decision(evidence: RunEvidence, manager: Manager) -> Points:
 # Rules
 
 
-def takeover(evidence: RunEvidence, note: Noted[notes.TookOver]) -> Points:
+def takeover(evidence: AuctionEvidence, note: Noted[notes.TookOver]) -> Points:
     """Give the rule of the election, why the heartbeats were missing, and the wait that followed."""
     manager = one_of(Manager, evidence.sim, note.agent)
     since = silence_start(evidence, manager, manager.market)
@@ -235,7 +235,7 @@ def takeover(evidence: RunEvidence, note: Noted[notes.TookOver]) -> Points:
     yield from held_back(evidence, manager)
 
 
-def stopped_renewing(evidence: RunEvidence, note: Noted[notes.StoppedRenewing]) -> Points:
+def stopped_renewing(evidence: AuctionEvidence, note: Noted[notes.StoppedRenewing]) -> Points:
     """Give the rule of the renew deadline, and why the acks were missing."""
     manager = one_of(Manager, evidence.sim, note.agent)
     yield by_rule(
@@ -246,7 +246,7 @@ def stopped_renewing(evidence: RunEvidence, note: Noted[notes.StoppedRenewing]) 
     yield from missing_acks(evidence, manager)
 
 
-def step_down(evidence: RunEvidence, note: Noted[notes.SteppedDown]) -> Points:
+def step_down(evidence: AuctionEvidence, note: Noted[notes.SteppedDown]) -> Points:
     """Give the rule by which a leader became the standby, and why its partner could replace it."""
     manager, event = one_of(Manager, evidence.sim, note.agent), evidence.event(note.index)
     term, time = note.data.term, format_moment(note.time)

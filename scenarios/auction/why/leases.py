@@ -35,11 +35,12 @@ from scenarios.common.reason_facts import (
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
+    from engine.tools.explanation.reasons.evidence import Kinds
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.params import AuctionParams
     from scenarios.auction.records import TaskRecord
+    from scenarios.auction.run import AuctionEvidence
 
 MAX_LISTED_FAILURES = 2
 REPORTS = (messages.Progress, messages.Result)
@@ -54,7 +55,7 @@ class TaskAward(NamedTuple):
     holder: int
     round: int
 
-    def fates(self, evidence: RunEvidence, kinds: Kinds, **route: Any) -> Fates:
+    def fates(self, evidence: AuctionEvidence, kinds: Kinds, **route: Any) -> Fates:
         """Return what became of this award's messages of these `kinds`. `route` has their `senders`, or `to`."""
 
         def is_about_award(message: messages.ToManager | messages.ToContractor) -> bool:
@@ -86,7 +87,9 @@ def bar_rule(manager: Manager) -> str:
 # At the manager
 
 
-def unrenewed_lease(evidence: RunEvidence, manager: Manager, record: TaskRecord, award: TaskAward, end: str) -> Points:
+def unrenewed_lease(
+    evidence: AuctionEvidence, manager: Manager, record: TaskRecord, award: TaskAward, end: str
+) -> Points:
     """Yield why the lease of `award` was not renewed. `end` is a clause such as `it expired at t=5s`."""
     if record.overdue:
         yield from _overdue_work(evidence, manager, record, award, end)
@@ -121,7 +124,9 @@ def unrenewed_lease(evidence: RunEvidence, manager: Manager, record: TaskRecord,
     yield from _missing_reports(evidence, manager, award, since)
 
 
-def _overdue_work(evidence: RunEvidence, manager: Manager, record: TaskRecord, award: TaskAward, end: str) -> Points:
+def _overdue_work(
+    evidence: AuctionEvidence, manager: Manager, record: TaskRecord, award: TaskAward, end: str
+) -> Points:
     """Yield the rule for work that takes too long, and the holder's fault."""
     holder = one_of(Contractor, evidence.sim, award.holder)
     start = true_time(evidence, manager, record.awarded)
@@ -134,7 +139,7 @@ def _overdue_work(evidence: RunEvidence, manager: Manager, record: TaskRecord, a
     yield from delayed_work(evidence, award.holder, start)
 
 
-def delayed_work(evidence: RunEvidence, holder: int, since: int) -> Points:
+def delayed_work(evidence: AuctionEvidence, holder: int, since: int) -> Points:
     """Yield the fault that has kept `holder` from finishing the work that it began at `since` (µs)."""
     attacks = faults_of(evidence, holder, since, FaultKind.BYZANTINE)
     if attacks and attacks[-1].value == "defaulter":
@@ -146,7 +151,7 @@ def delayed_work(evidence: RunEvidence, holder: int, since: int) -> Points:
         yield f"{fault}, but its bids promise its normal speed."
 
 
-def _missing_reports(evidence: RunEvidence, manager: Manager, award: TaskAward, since: int) -> Points:
+def _missing_reports(evidence: AuctionEvidence, manager: Manager, award: TaskAward, since: int) -> Points:
     """Yield why no report from the time `since` (µs) on has renewed the lease of `award`."""
     holder, step = award.holder, _latest_step(evidence, award)
     if fault := own_fault(evidence, holder, step.time if step else since, *DOWN_KINDS):
@@ -167,7 +172,7 @@ def _missing_reports(evidence: RunEvidence, manager: Manager, award: TaskAward, 
         yield reports
 
 
-def late_lease(evidence: RunEvidence, leader: Manager, record: TaskRecord) -> Points:
+def late_lease(evidence: AuctionEvidence, leader: Manager, record: TaskRecord) -> Points:
     """Yield why the lease on the task of `record` is about to expire."""
     name = record.task.id
     expiry = clock_moment(evidence, leader, leader.leases.held[name].expires)
@@ -182,7 +187,7 @@ def _failed_award(record: TaskRecord) -> TaskAward:
     return TaskAward(record.task.id, holder, round)
 
 
-def lost_lease(evidence: RunEvidence, note: Noted[notes.LeaseLost]) -> Points:
+def lost_lease(evidence: AuctionEvidence, note: Noted[notes.LeaseLost]) -> Points:
     """Give the rule by which a manager ended a lease, and why no report had renewed it."""
     manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
     partner, record = one_of(Manager, evidence.sim, manager.partner), manager.tasks[name]
@@ -206,7 +211,7 @@ def lost_lease(evidence: RunEvidence, note: Noted[notes.LeaseLost]) -> Points:
         yield f"Only the stale record of {manager.name} changed, because {partner.name} had taken over."
 
 
-def _circumstance(evidence: RunEvidence, manager: Manager, award: TaskAward) -> str:
+def _circumstance(evidence: AuctionEvidence, manager: Manager, award: TaskAward) -> str:
     """Return a suffix with what happened to the holder of `award` during its last lease, if anything did."""
     sim, holder = evidence.sim, award.holder
     since = sim.now - manager.leases.length
@@ -217,13 +222,13 @@ def _circumstance(evidence: RunEvidence, manager: Manager, award: TaskAward) -> 
     )
 
 
-def _latest_step(evidence: RunEvidence, award: TaskAward) -> Noted[Any] | None:
+def _latest_step(evidence: AuctionEvidence, award: TaskAward) -> Noted[Any] | None:
     """Return the note in which the holder of `award` last started or abandoned its task, or None."""
     steps = (notes.Began, notes.GaveUp)
     return latest_note(evidence, steps, lambda one: (one.agent, one.data.task) == (award.holder, award.task))
 
 
-def returned_task(evidence: RunEvidence, note: Noted[notes.GivenBack]) -> Points:
+def returned_task(evidence: AuctionEvidence, note: Noted[notes.GivenBack]) -> Points:
     """Give the rule by which a winner returned its award."""
     manager, winner = one_of(Manager, evidence.sim, note.agent), one_of(Contractor, evidence.sim, note.data.by)
     record = manager.tasks[note.data.task]
@@ -244,7 +249,7 @@ def returned_task(evidence: RunEvidence, note: Noted[notes.GivenBack]) -> Points
         yield f"As an overbidder, {winner.name} underbid for every task, even without a free slot or the skill."
 
 
-def _expired_bid(evidence: RunEvidence, manager: Manager, award: TaskAward) -> Points:
+def _expired_bid(evidence: AuctionEvidence, manager: Manager, award: TaskAward) -> Points:
     """Yield why the winner had no open bid when it got `award`."""
     bids = award.fates(evidence, messages.Bid, senders=[award.holder]).messages
     awards = award.fates(evidence, messages.Award, to=award.holder)
@@ -273,14 +278,14 @@ def _missing_skill(winner: str, task: str) -> Statement:
     return by_rule(rule, f"{winner} bid for {task} without its skill, and failed at the end.")
 
 
-def lowered_trust(evidence: RunEvidence, note: Noted[notes.TrustLowered]) -> Points:
+def lowered_trust(evidence: AuctionEvidence, note: Noted[notes.TrustLowered]) -> Points:
     """Give the rule of trust, and the failure that led to it."""
     yield by_rule(bar_rule(one_of(Manager, evidence.sim, note.agent)))
     if failure := latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == note.data.task):
         yield failure
 
 
-def bar(evidence: RunEvidence, note: Noted[notes.Barred]) -> Points:
+def bar(evidence: AuctionEvidence, note: Noted[notes.Barred]) -> Points:
     """Give the rule of the bar, and the awards that had failed."""
     barred = note.data.contractor
     failures = latest_failures(evidence, note.agent, barred)
@@ -290,12 +295,12 @@ def bar(evidence: RunEvidence, note: Noted[notes.Barred]) -> Points:
     yield from failures[-1:]
 
 
-def failures_of(evidence: RunEvidence, winner: int) -> list[Noted[Any]]:
+def failures_of(evidence: AuctionEvidence, winner: int) -> list[Noted[Any]]:
     """Return the notes about the failed awards of `winner`, oldest first."""
     return [note for note in evidence.notes(FAILED_AWARDS) if failed_winner(note) == winner]
 
 
-def latest_failures(evidence: RunEvidence, manager: int, winner: int) -> list[Noted[Any]]:
+def latest_failures(evidence: AuctionEvidence, manager: int, winner: int) -> list[Noted[Any]]:
     """Return the latest failed awards for which `manager` itself has lowered its trust in `winner`, oldest first."""
     return [note for note in failures_of(evidence, winner) if note.agent == manager][-MAX_LISTED_FAILURES:]
 
@@ -303,7 +308,7 @@ def latest_failures(evidence: RunEvidence, manager: int, winner: int) -> list[No
 # At the contractor
 
 
-def abandoned_task(evidence: RunEvidence, note: Noted[notes.GaveUp]) -> Points:
+def abandoned_task(evidence: AuctionEvidence, note: Noted[notes.GaveUp]) -> Points:
     """Give the rule by which a contractor stopped working on a task."""
     name, why, worker = note.data.task, note.data.why, evidence.names([note.agent])
     began = latest_note(evidence, notes.Began, lambda one: (one.agent, one.data.task) == (note.agent, name))
@@ -325,7 +330,7 @@ def abandoned_task(evidence: RunEvidence, note: Noted[notes.GaveUp]) -> Points:
         yield from _expired_at_contractor(evidence, note, began)
 
 
-def _cancelled_award(evidence: RunEvidence, note: Noted[notes.GaveUp], began: Noted[notes.Began]) -> Points:
+def _cancelled_award(evidence: AuctionEvidence, note: Noted[notes.GaveUp], began: Noted[notes.Began]) -> Points:
     """Yield why a manager has cancelled the work that `began`."""
     event, name = evidence.event(note.index), note.data.task
     if event is None:
@@ -342,7 +347,7 @@ def _cancelled_award(evidence: RunEvidence, note: Noted[notes.GaveUp], began: No
     yield from failures[-1:]
 
 
-def _expired_at_contractor(evidence: RunEvidence, note: Noted[notes.GaveUp], began: Noted[notes.Began]) -> Points:
+def _expired_at_contractor(evidence: AuctionEvidence, note: Noted[notes.GaveUp], began: Noted[notes.Began]) -> Points:
     """Yield why the lease on the work that `began` has expired by the contractor's own clock."""
     worker, name = one_of(Contractor, evidence.sim, note.agent), note.data.task
     award, length = TaskAward(name, worker.id, began.data.round), lease_length(worker.params)
@@ -360,14 +365,14 @@ def _expired_at_contractor(evidence: RunEvidence, note: Noted[notes.GaveUp], beg
     yield from missing_renewals(evidence, award, began.time if confirmed is None else confirmed + 1)
 
 
-def last_confirmed_report(evidence: RunEvidence, award: TaskAward) -> int | None:
+def last_confirmed_report(evidence: AuctionEvidence, award: TaskAward) -> int | None:
     """Return when the holder of `award` sent the last report whose renewal has reached it (µs), or None."""
     holder = one_of(Contractor, evidence.sim, award.holder)
     renewals = award.fates(evidence, messages.Renewed, to=holder.id).with_outcome(*DELIVERED)
     return max([true_time(evidence, holder, one.message.sent) for one in renewals], default=None)
 
 
-def missing_renewals(evidence: RunEvidence, award: TaskAward, since: int) -> Points:
+def missing_renewals(evidence: AuctionEvidence, award: TaskAward, since: int) -> Points:
     """Yield why the reports that the holder of `award` has sent from the time `since` (µs) on brought no renewal."""
     reports = sent_from(award.fates(evidence, messages.Progress, senders=[award.holder]), since)
     if not reports.messages:
@@ -382,7 +387,7 @@ def missing_renewals(evidence: RunEvidence, award: TaskAward, since: int) -> Poi
         yield by_rule(RENEWAL_RULE, f"The reports reached only {evidence.names(receivers)}, which did not lead.")
 
 
-def completed_task(evidence: RunEvidence, note: Noted[notes.Delivered]) -> Points:
+def completed_task(evidence: AuctionEvidence, note: Noted[notes.Delivered]) -> Points:
     """Say how long a task waited and ran."""
     name, worker = note.data.task, evidence.names([note.agent])
     if began := latest_note(evidence, notes.Began, lambda one: (one.agent, one.data.task) == (note.agent, name)):

@@ -29,11 +29,11 @@ from scenarios.common.reason_facts import (
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.params import AuctionParams
     from scenarios.auction.records import TaskRecord
+    from scenarios.auction.run import AuctionEvidence
 
 REPLIES = (messages.Bid, messages.Refusal)
 FAILED_AWARDS = (notes.LeaseLost, notes.GivenBack)
@@ -44,7 +44,7 @@ def window_rule(window: int) -> str:
     return f"A round stays open until all contractors have replied, or for {brief_duration(window)}."
 
 
-def _window_from(evidence: RunEvidence, manager: Manager, task: str, start: int) -> int:
+def _window_from(evidence: AuctionEvidence, manager: Manager, task: str, start: int) -> int:
     """Return the µs that `manager` allowed for the replies about `task` that it requested at the time `start` (µs).
 
     Its window may have changed since then, so the present one counts only if the trace lacks the timer.
@@ -55,7 +55,7 @@ def _window_from(evidence: RunEvidence, manager: Manager, task: str, start: int)
     return manager.bid_window
 
 
-def _latest_window(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> int:
+def _latest_window(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) -> int:
     """Return the µs that `manager` allowed for the open price step of `record`, or else for its latest round."""
     timer = manager.ctx.timers.get(("close", record.task.id))
     start = timer[SENT] if timer else true_time(evidence, manager, record.announced_at)
@@ -96,7 +96,7 @@ def _price(manager: Manager, record: TaskRecord, reasons: RoundReasons) -> State
     return by_rule(rule, f"Here that is {reasons.price_source()}.")
 
 
-def _describe_replies(evidence: RunEvidence, record: TaskRecord) -> str:
+def _describe_replies(evidence: AuctionEvidence, record: TaskRecord) -> str:
     """Return a clause such as `3 had no free slot and c-04 did not reply in time`, about those that did not bid."""
     refusals = record.refusals.values()
     counts = {
@@ -113,7 +113,9 @@ def failed_winner(note: Noted[notes.LeaseLost | notes.GivenBack]) -> int:
     return note.data.holder if isinstance(note.data, notes.LeaseLost) else note.data.by
 
 
-def _round_fates(evidence: RunEvidence, task: str, round: int, since: int, bidders: list[int] | None) -> list[Fates]:
+def _round_fates(
+    evidence: AuctionEvidence, task: str, round: int, since: int, bidders: list[int] | None
+) -> list[Fates]:
     """Return what became of the calls and the replies of one `round`. Without `bidders`, all contractors count."""
     about = f"for {task}"
     return [
@@ -130,7 +132,7 @@ def _round_fates(evidence: RunEvidence, task: str, round: int, since: int, bidde
     ]
 
 
-def missing_replies(evidence: RunEvidence, manager: Manager, record: TaskRecord, round: int, since: int) -> Points:
+def missing_replies(evidence: AuctionEvidence, manager: Manager, record: TaskRecord, round: int, since: int) -> Points:
     """Yield what the faults did to the calls and replies that a `round` from `since` (µs) did not get."""
     calls, replies = _round_fates(evidence, record.task.id, round, since, None)
     end = since + _window_from(evidence, manager, record.task.id, since)
@@ -144,7 +146,7 @@ def missing_replies(evidence: RunEvidence, manager: Manager, record: TaskRecord,
     yield from blocked or [from_disturbed_senders(replies._replace(messages=missing))]
 
 
-def _slots_held_by_lost_bids(evidence: RunEvidence, manager: Manager, bidders: set[int], time: int) -> Points:
+def _slots_held_by_lost_bids(evidence: AuctionEvidence, manager: Manager, bidders: set[int], time: int) -> Points:
     """Yield why the `bidders` had no free slot at `time` (µs), if their earlier bids had been lost."""
     validity = bid_validity(manager)
     bids = evidence.fates(messages.Bid, since=max(0, time - validity), senders=bidders, to=manager.id)
@@ -154,14 +156,14 @@ def _slots_held_by_lost_bids(evidence: RunEvidence, manager: Manager, bidders: s
         yield bids._replace(messages=[one for one in bids.messages if one.sender in lost], senders=sorted(lost))
 
 
-def _missing_in_latest_round(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:
+def _missing_in_latest_round(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) -> Points:
     name = record.task.id
     announced = latest_note(evidence, notes.Announced, lambda one: (one.agent, one.data.task) == (manager.id, name))
     if announced and record.awaiting and not record.step:
         yield from missing_replies(evidence, manager, record, record.round, announced.time)
 
 
-def open_round(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:
+def open_round(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) -> Points:
     """Yield whose replies the open round of `record` waits for."""
     name, waits = record.task.id, f"waits for {evidence.names(record.awaiting)}"
     window = _latest_window(evidence, manager, record)
@@ -180,7 +182,7 @@ def _is_beyond_limit(manager: Manager, record: TaskRecord, amount: float) -> boo
     return amount < limit if manager.params.is_sale else amount > limit
 
 
-def round_without_award(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:
+def round_without_award(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) -> Points:
     """Yield why the latest round of `record`, which has closed, had no winner."""
     round = f"the round for {record.task.id} at {clock_moment(evidence, manager, record.announced_at)}"
     if record.valid_bids:
@@ -200,7 +202,7 @@ def round_without_award(evidence: RunEvidence, manager: Manager, record: TaskRec
     yield from _missing_in_latest_round(evidence, manager, record)
 
 
-def unawarded_task(evidence: RunEvidence, manager: Manager, record: TaskRecord) -> Points:
+def unawarded_task(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) -> Points:
     """Yield why the open task of `record` has no winner now."""
     if record.state == "bidding":
         yield from open_round(evidence, manager, record)
@@ -211,13 +213,13 @@ def unawarded_task(evidence: RunEvidence, manager: Manager, record: TaskRecord) 
 # Rules
 
 
-def no_winner(evidence: RunEvidence, note: Noted[notes.Nobody]) -> Points:
+def no_winner(evidence: AuctionEvidence, note: Noted[notes.Nobody]) -> Points:
     """Give the rule by which the first round of a task had no winner."""
     manager = one_of(Manager, evidence.sim, note.agent)
     yield from round_without_award(evidence, manager, manager.tasks[note.data.task])
 
 
-def award(evidence: RunEvidence, note: Noted[notes.Awarded]) -> Points:
+def award(evidence: AuctionEvidence, note: Noted[notes.Awarded]) -> Points:
     """Give the pricing rule, the weighting of bids, and the wait for missing replies."""
     manager = one_of(Manager, evidence.sim, note.agent)
     record = manager.tasks[note.data.task]
@@ -235,7 +237,7 @@ def award(evidence: RunEvidence, note: Noted[notes.Awarded]) -> Points:
         yield failure
 
 
-def repeated_announcement(evidence: RunEvidence, note: Noted[notes.Announced]) -> Points:
+def repeated_announcement(evidence: AuctionEvidence, note: Noted[notes.Announced]) -> Points:
     """Give the rule by which a task was announced again: a failed award, a takeover, or a round without a winner."""
     manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
 
@@ -259,7 +261,7 @@ def repeated_announcement(evidence: RunEvidence, note: Noted[notes.Announced]) -
         yield from missing_replies(evidence, manager, record, record.round - 1, earlier.time)
 
 
-def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
+def late_bid(evidence: AuctionEvidence, note: Noted[notes.Late]) -> Points:
     """Give the rule by which a bid came too late, and where its time went."""
     manager, event = one_of(Manager, evidence.sim, note.agent), evidence.event(note.index)
     if event is None:
@@ -283,7 +285,7 @@ def late_bid(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
         yield from filter(is_disturbed, (calls, bids))
 
 
-def duplicate_bid(evidence: RunEvidence, note: Noted[notes.Duplicate]) -> Points:
+def duplicate_bid(evidence: AuctionEvidence, note: Noted[notes.Duplicate]) -> Points:
     """Give the rule by which a second bid is ignored."""
     agent = evidence.sim.agents[note.agent]
     period = "step" if isinstance(agent, Manager) and agent.tasks[note.data.task].rule == "english" else "round"
@@ -293,7 +295,7 @@ def duplicate_bid(evidence: RunEvidence, note: Noted[notes.Duplicate]) -> Points
     )
 
 
-def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
+def refused_task(evidence: AuctionEvidence, note: Noted[notes.Untaken]) -> Points:
     """Give the rule by which a manager gave up on a task at once."""
     manager = one_of(Manager, evidence.sim, note.agent)
     task, params = manager.tasks[note.data.task].task, manager.params
@@ -306,7 +308,7 @@ def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
         )
 
 
-def missed_deadline(evidence: RunEvidence, note: Noted[notes.Expired], record: TaskRecord) -> Statement:
+def missed_deadline(evidence: AuctionEvidence, note: Noted[notes.Expired], record: TaskRecord) -> Statement:
     """State the rule by which the task of `record` expired in `note`, which may be long ago."""
     task = record.task
     failure = latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == task.id)
@@ -318,7 +320,7 @@ def missed_deadline(evidence: RunEvidence, note: Noted[notes.Expired], record: T
     )
 
 
-def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
+def expired_task(evidence: AuctionEvidence, note: Noted[notes.Expired]) -> Points:
     """Give the rule of the deadline, and what had kept the task from being done."""
     manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
     record = manager.tasks[name]

@@ -11,14 +11,14 @@ from scenarios.auction.why import leadership, leases, rounds, trading
 if TYPE_CHECKING:
     from engine.declarations.notes import Note
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points, Rule
+    from scenarios.auction.run import AuctionEvidence
 
 
 def _by_mode(of_manager: Rule, of_trader: Rule) -> Rule:
     """Return a rule that chooses by the mode of the run."""
 
-    def rule(evidence: RunEvidence, note: Noted[Any]) -> Points:
+    def rule(evidence: AuctionEvidence, note: Noted[Any]) -> Points:
         return (of_trader if evidence.sim.params.is_peer_trading else of_manager)(evidence, note)
 
     return rule

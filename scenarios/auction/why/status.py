@@ -14,13 +14,13 @@ from scenarios.auction.why import leadership, leases, rounds
 from scenarios.common.reason_facts import is_disturbed, latest_note, true_time
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.manager import Manager
     from scenarios.auction.records import TaskRecord
+    from scenarios.auction.run import AuctionEvidence
 
 
-def no_contractor(evidence: RunEvidence, leader: Manager) -> Points:
+def no_contractor(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield why a `leader` that reaches no contractor keeps its role, and what becomes of its rounds."""
     spans = evidence.sim.fault_log.spans.active(FaultKind.PARTITION, *STOP_KINDS)
     since = max([span.start.time for span in spans], default=0)
@@ -30,7 +30,7 @@ def no_contractor(evidence: RunEvidence, leader: Manager) -> Points:
     yield calls if is_disturbed(calls) else evidence.fates(rounds.REPLIES, since=since, to=leader.id)
 
 
-def failed_award(evidence: RunEvidence, leader: Manager, record: TaskRecord) -> Points:
+def failed_award(evidence: AuctionEvidence, leader: Manager, record: TaskRecord) -> Points:
     """Yield why the earlier award of `record` failed, and why the task has no new winner yet."""
     if failure := latest_note(evidence, rounds.FAILED_AWARDS, lambda one: one.data.task == record.task.id):
         yield failure
@@ -42,7 +42,7 @@ def failed_award(evidence: RunEvidence, leader: Manager, record: TaskRecord) -> 
         yield from islice(rounds.unawarded_task(evidence, leader, record), 1)
 
 
-def obstacles(evidence: RunEvidence, leader: Manager) -> Points:
+def obstacles(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield what holds up the tasks of `leader` now, the most serious first."""
     yield from leadership.held_back(evidence, leader)
     for task, _ in list(waiting.late_leases(evidence.sim, leader))[:1]:
@@ -54,7 +54,7 @@ def obstacles(evidence: RunEvidence, leader: Manager) -> Points:
         yield from leases.delayed_work(evidence, record.winner, start)
 
 
-def unassigned_task(evidence: RunEvidence, leader: Manager) -> Points:
+def unassigned_task(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield why the newest task that waits for another round has found no contractor."""
     held = waiting.held_back_tasks(leader)
     repeated = [one for one in leader.open if one.state == "waiting" and one not in held]
@@ -62,7 +62,7 @@ def unassigned_task(evidence: RunEvidence, leader: Manager) -> Points:
         yield from rounds.unawarded_task(evidence, leader, record)
 
 
-def _slowest_award(evidence: RunEvidence, leader: Manager) -> TaskRecord | None:
+def _slowest_award(evidence: AuctionEvidence, leader: Manager) -> TaskRecord | None:
     """Return the oldest task whose winner keeps its lease, although the promised time has passed."""
     late = dict(waiting.late_leases(evidence.sim, leader))
     for record in leader.open:

@@ -22,10 +22,10 @@ from scenarios.common.reason_facts import (
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import MessageFate
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.params import AuctionParams
+    from scenarios.auction.run import AuctionEvidence
     from scenarios.auction.trader import HeldTask
 
 TRADE_RULE = "A trader passes a task to the neighbour with the lowest quote, if that is below its own cost."
@@ -41,7 +41,7 @@ def quote_rule(params: AuctionParams) -> str:
     return f"A trader waits up to {window} for the quotes of its neighbours, and then decides without the rest."
 
 
-def running_trader(evidence: RunEvidence, trader: Trader) -> Points:
+def running_trader(evidence: AuctionEvidence, trader: Trader) -> Points:
     """Yield what `trader` does with each kind of task that it holds."""
     by_state = {held.state: held for held in reversed(trader.held.values())}
     if "giving" in by_state:
@@ -68,14 +68,14 @@ def running_trader(evidence: RunEvidence, trader: Trader) -> Points:
             yield sent_from(offers, max(delivered, default=0))
 
 
-def _is_missed(evidence: RunEvidence, message: MessageFate) -> bool:
+def _is_missed(evidence: AuctionEvidence, message: MessageFate) -> bool:
     """Return whether a fault has lost or held `message`, or has made its round trip longer than a trader waits."""
     if message.outcome in (MessageOutcome.LATE, MessageOutcome.SLOW):
         return bool(2 * message.delay > evidence.sim.params.reply_timeout)
     return message.outcome not in (MessageOutcome.ARRIVED, MessageOutcome.IN_FLIGHT, MessageOutcome.INTERCEPTED)
 
 
-def unanswered_transfer(evidence: RunEvidence, trader: Trader, held: HeldTask) -> Points:
+def unanswered_transfer(evidence: AuctionEvidence, trader: Trader, held: HeldTask) -> Points:
     """Yield why the transfer of the task `held` has not ended."""
     name, since = held.task.id, held.task.released
     rule = "A trader cannot use a task until the receiver answers its handover."
@@ -95,13 +95,13 @@ def unanswered_transfer(evidence: RunEvidence, trader: Trader, held: HeldTask) -
     yield from filter(is_disturbed, (transfers, answers))
 
 
-def stopped_trader(evidence: RunEvidence, trader: Trader) -> Points:
+def stopped_trader(evidence: AuctionEvidence, trader: Trader) -> Points:
     """Yield what happens to the tasks of a `trader` that is down or frozen."""
     yield by_rule(STOP_RULE, f"{trader.name} holds {abbreviate_list(list(trader.held))}." if trader.held else "")
     yield by_rule(quote_rule(trader.params))
 
 
-def obstacles(evidence: RunEvidence) -> Points:
+def obstacles(evidence: AuctionEvidence) -> Points:
     """Yield what holds up the traders' tasks now."""
     traders = [agent for agent in evidence.sim.agents if isinstance(agent, Trader)]
     for trader in traders:
@@ -113,7 +113,7 @@ def obstacles(evidence: RunEvidence) -> Points:
                 return
 
 
-def faulty_traders(evidence: RunEvidence, since: int) -> Points:
+def faulty_traders(evidence: AuctionEvidence, since: int) -> Points:
     """Yield how each kind of fault of a trader, and then the network, has delayed tasks since `since` (µs)."""
     for kinds, rule in ((STOP_KINDS, STOP_RULE), ((FaultKind.SLOWDOWN,), SPEED_RULE)):
         if spans := evidence.sim.fault_log.spans.between(since, evidence.sim.now, *kinds):
@@ -129,20 +129,20 @@ def faulty_traders(evidence: RunEvidence, since: int) -> Points:
 # Rules
 
 
-def trade(evidence: RunEvidence, note: Noted[notes.Traded]) -> Points:
+def trade(evidence: AuctionEvidence, note: Noted[notes.Traded]) -> Points:
     """Give the rule of a trade, and the attack that may have won it."""
     fault = own_fault(evidence, note.data.to, note.time, FaultKind.BYZANTINE)
     yield by_rule(TRADE_RULE, fault and f"{fault}.")
 
 
-def distrust(evidence: RunEvidence, note: Noted[notes.Distrusts]) -> Points:
+def distrust(evidence: AuctionEvidence, note: Noted[notes.Distrusts]) -> Points:
     """Give the rule by which an owner stops trading with a neighbour."""
     yield by_rule(f"{DISTRUST_RULE} Each completed task cancels one failure.")
     if end := latest_note(evidence, (notes.Expired, notes.Untaken), lambda one: one.data.task == note.data.task):
         yield end
 
 
-def late_quote(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
+def late_quote(evidence: AuctionEvidence, note: Noted[notes.Late]) -> Points:
     """Give the rule by which a quote came too late."""
     name, bidder = note.data.task, note.data.bidder
     yield by_rule(quote_rule(evidence.sim.params))
@@ -156,14 +156,14 @@ def late_quote(evidence: RunEvidence, note: Noted[notes.Late]) -> Points:
     )
 
 
-def refused_task(evidence: RunEvidence, note: Noted[notes.Untaken]) -> Points:
+def refused_task(evidence: AuctionEvidence, note: Noted[notes.Untaken]) -> Points:
     """Give the rule by which the last holder of a task refused it."""
     order = one_of(Trader, evidence.sim, note.agent).tasks[note.data.task]
     rule = "A trader that lacks a task's skill refuses the task if no neighbour takes it."
     yield by_rule(rule, f"{evidence.names([order.by])} found none to {order.task.needs} for {order.task.id}.")
 
 
-def expired_task(evidence: RunEvidence, note: Noted[notes.Expired]) -> Points:
+def expired_task(evidence: AuctionEvidence, note: Noted[notes.Expired]) -> Points:
     """Give the rule by which a task expired at its holder, or its owner stopped waiting."""
     owner = one_of(Trader, evidence.sim, note.agent)
     order = owner.tasks[note.data.task]

@@ -8,10 +8,10 @@ from engine.base.commands.values import MILLION
 from engine.declarations.stories import Story, Trigger
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.simulation import Simulation
 from scenarios.gossip import cluster
 from scenarios.gossip.faults import Falsifier, holders_of_false_text
 from scenarios.gossip.propagation import PERIODIC_KEY
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.faults import Crash, Loss, Partition
 from scenarios.gossip.stories.lies import Lie, LieEnded
 from scenarios.gossip.stories.repairs import Heal, LossEnded, Restart
@@ -21,7 +21,7 @@ from scenarios.gossip.tally import Tracked, tally_of
 MAX_AGENTS = 100  # a stage reads every agent
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: GossipRun, trigger: Trigger) -> Story | None:
     """Return the story of the change. The stories describe anti-entropy in a mesh, under the faults that they know."""
     params = sim.params
     if (params.protocol, params.topology) != ("anti-entropy", "mesh") or len(sim.agents) > MAX_AGENTS:
@@ -46,7 +46,7 @@ def _is_known(span: FaultSpan) -> bool:
     return span.kind is FaultKind.CRASH
 
 
-def _choose_for_fault(sim: Simulation, trigger: Trigger) -> Story | None:
+def _choose_for_fault(sim: GossipRun, trigger: Trigger) -> Story | None:
     if attackers := trigger.started_of(FaultKind.BYZANTINE):
         return Lie(sim, [span.target for span in attackers])
     kind: type[Partition | Crash | Loss]
@@ -59,7 +59,7 @@ def _choose_for_fault(sim: Simulation, trigger: Trigger) -> Story | None:
     return kind(sim, update, awaits_update=update is None)
 
 
-def _choose_for_repair(sim: Simulation, trigger: Trigger) -> Story | None:
+def _choose_for_repair(sim: GossipRun, trigger: Trigger) -> Story | None:
     live = live_ids(sim)
     if attackers := [span.target for span in trigger.ended_of(FaultKind.BYZANTINE) if span.target in live]:
         return _choose_after_lies(sim, attackers)
@@ -74,20 +74,20 @@ def _choose_for_repair(sim: Simulation, trigger: Trigger) -> Story | None:
     return LossEnded(sim, update) if is_for_all_links else None
 
 
-def _choose_after_lies(sim: Simulation, attackers: list[int]) -> Story | None:
+def _choose_after_lies(sim: GossipRun, attackers: list[int]) -> Story | None:
     """Follow the first version of f1 that has no false copy."""
     misled = holders_of_false_text(sim, PERIODIC_KEY)
     if not misled or sim.fault_log.spans.active(FaultKind.BYZANTINE):
         return None
 
-    def is_true(sim: Simulation, update: Tracked) -> bool:
+    def is_true(sim: GossipRun, update: Tracked) -> bool:
         return update.version.key == PERIODIC_KEY and misled.isdisjoint(update.receipts) and _can_spread(sim, update)
 
     update = _find_update(sim, is_true)
     return LieEnded(sim, update, attackers, awaits_update=update is None and bool(sim.params.update_interval))
 
 
-def _find_update(sim: Simulation, accepts: Callable[[Simulation, Tracked], bool]) -> Tracked | None:
+def _find_update(sim: GossipRun, accepts: Callable[[GossipRun, Tracked], bool]) -> Tracked | None:
     """Return the previous story's update, or else the newest that `accepts` takes, but no replaced version."""
     previous = latest_story(sim)
     kept = [previous.update] if previous and previous.update and not previous.rival else []
@@ -95,14 +95,14 @@ def _find_update(sim: Simulation, accepts: Callable[[Simulation, Tracked], bool]
     return next((update for update in candidates if not update.is_superseded and accepts(sim, update)), None)
 
 
-def _can_spread(sim: Simulation, update: Tracked) -> bool:
+def _can_spread(sim: GossipRun, update: Tracked) -> bool:
     return not within_reach(sim, update.receipts) <= update.receipts.keys()
 
 
-def _is_confined(sim: Simulation, update: Tracked) -> bool:
+def _is_confined(sim: GossipRun, update: Tracked) -> bool:
     return 0 < len(within_reach(sim, update.receipts)) < cluster.live_count(sim)
 
 
-def _is_in_agreement(sim: Simulation) -> bool:
+def _is_in_agreement(sim: GossipRun) -> bool:
     first, *others = cluster.live_agents(sim)
     return all(agent.facts == first.facts for agent in others)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.declarations.stories import Stage, Stop, stage
-from engine.simulation import Simulation
 from scenarios.gossip import cluster
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.spreading import Spreading
 from scenarios.gossip.stories.wording import brief_rule, exchange_rule, loss_rate, who
 from scenarios.gossip.tally import Tracked
@@ -17,7 +17,7 @@ class Partition(Spreading):
 
     cause = "the partition"
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GossipRun) -> Stop:
         sizes = [len(group) for group in sim.reachability().groups]
         sides = f"sides of {sizes[0]} and {sizes[1]}" if len(sizes) == 2 else f"{len(sizes)} sides"
         return Stop(
@@ -32,11 +32,11 @@ class Crash(Spreading):
     cause = "the crash"
     conclusion = "Any agent that has an update can pass it on, so no single agent is needed."
 
-    def __init__(self, sim: Simulation, update: Tracked | None, *, awaits_update: bool) -> None:
+    def __init__(self, sim: GossipRun, update: Tracked | None, *, awaits_update: bool) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)
         self.crashed = [agent for agent in sim.present() if not sim.lifecycle.is_alive(agent)]
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GossipRun) -> Stop:
         down = f"{who(sim, self.crashed)} {'is' if len(self.crashed) == 1 else 'are'} down"
         return Stop(
             f"{down}. {exchange_rule(sim)} If that peer is down, the agent loses only that exchange.",
@@ -50,11 +50,11 @@ class Loss(Spreading):
     cause = "the fault"
     conclusion = "Later exchanges made up for the lost messages."
 
-    def __init__(self, sim: Simulation, update: Tracked | None, *, awaits_update: bool) -> None:
+    def __init__(self, sim: GossipRun, update: Tracked | None, *, awaits_update: bool) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)
         self.starts_below_half = update is None or 2 * len(self.holders(sim)) < cluster.live_count(sim)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GossipRun) -> Stop:
         return Stop(
             f"The network loses {loss_rate(sim)} of the messages, and no agent resends one. {exchange_rule(sim)}",
             f"{loss_rate(sim)} of messages are lost. Agents try {brief_rule(sim)}.",
@@ -64,7 +64,7 @@ class Loss(Spreading):
         return [Loss.half] * self.starts_below_half
 
     @stage("Wait for half to have it", "The update did not reach half of the agents")
-    def half(self, sim: Simulation) -> Stop | None:
+    def half(self, sim: GossipRun) -> Stop | None:
         if ending := self.ending(sim):
             return ending
         holders, live = self.holders(sim), cluster.live_count(sim)

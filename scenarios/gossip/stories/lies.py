@@ -8,10 +8,10 @@ from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Stop, stage
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.gossip import notes
 from scenarios.gossip.faults import LIE_SEPARATOR, holders_of_false_text
 from scenarios.gossip.propagation import PERIODIC_KEY
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.spreading import Spreading
 from scenarios.gossip.stories.wording import who
 from scenarios.gossip.subject import SubjectStory, copy_of, live_ids, within_reach
@@ -23,11 +23,11 @@ class Lie(SubjectStory):
 
     hears = (notes.Heard,)
 
-    def __init__(self, sim: Simulation, attackers: Sequence[int]) -> None:
+    def __init__(self, sim: GossipRun, attackers: Sequence[int]) -> None:
         super().__init__(sim)
         self.attackers = tuple(attackers)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GossipRun) -> Stop:
         attackers, verb = who(sim, self.attackers), "alters" if len(self.attackers) == 1 else "alter"
         return Stop(
             f"{attackers} now {verb} the text of each update, but not its version. Updates are not signed, so a peer "
@@ -36,7 +36,7 @@ class Lie(SubjectStory):
         )
 
     @stage("Wait for the first lie", "The attack failed: no honest agent accepted a false text")
-    def first_lie(self, sim: Simulation) -> Stop | None:
+    def first_lie(self, sim: GossipRun) -> Stop | None:
         tracked = {one.version: one for one in tally_of(sim).tracked}
         note = next((one for one in self._lies(sim) if _version_of(one) in tracked), None)
         if note is None or note.agent is None:
@@ -52,7 +52,7 @@ class Lie(SubjectStory):
         )
 
     @stage("Let the lie spread", "The false text did not reach every honest agent")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: GossipRun) -> Stop | None:
         assert self.update is not None
         version = self.update.version
         lies = [one for one in self._lies(sim) if _version_of(one) == version]
@@ -70,7 +70,7 @@ class Lie(SubjectStory):
             tone="bad",
         )
 
-    def _lies(self, sim: Simulation) -> list[Noted[notes.Heard]]:
+    def _lies(self, sim: GossipRun) -> list[Noted[notes.Heard]]:
         """Return the false texts of the attackers that honest agents have accepted."""
         endings = tuple([LIE_SEPARATOR + sim.names[attacker] for attacker in self.attackers])
         return [
@@ -87,12 +87,12 @@ class LieEnded(Spreading):
     conclusion = "It replaced the false text, but the earlier violation stands."
 
     def __init__(
-        self, sim: Simulation, update: Tracked | None, attackers: Sequence[int], *, awaits_update: bool
+        self, sim: GossipRun, update: Tracked | None, attackers: Sequence[int], *, awaits_update: bool
     ) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)
         self.attackers = tuple(attackers)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GossipRun) -> Stop:
         misled = holders_of_false_text(sim, PERIODIC_KEY)
         honest = f"{who(sim, self.attackers)} {'is' if len(self.attackers) == 1 else 'are'} honest again"
         state = f"{honest}, but {who(sim, misled)} still {'holds' if len(misled) == 1 else 'hold'} a false text"

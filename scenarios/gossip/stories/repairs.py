@@ -7,8 +7,8 @@ from collections.abc import Callable, Sequence
 from engine.base.duration import format_span
 from engine.declarations.stories import Stage, Stop, stage
 from engine.runtime.topology.connectivity import Cut
-from engine.simulation import Simulation
 from scenarios.gossip import cluster
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.spreading import Spreading
 from scenarios.gossip.stories.wording import everyone, exchange_rule, loss_rate, who
 from scenarios.gossip.tally import NO_SENDER, Tracked
@@ -17,11 +17,11 @@ from scenarios.gossip.tally import NO_SENDER, Tracked
 class Repair(Spreading):
     """Follows an update that some agents have missed. It has none only if all live agents agree."""
 
-    def open_in_agreement(self, sim: Simulation, repair: str) -> Stop:
+    def open_in_agreement(self, sim: GossipRun, repair: str) -> Stop:
         """Return the only stop of a `repair` that leaves nothing to catch up on."""
         return Stop(f"{repair}. {everyone(sim).capitalize()} hold the same updates.", tone="good")
 
-    def mark_receipt(self, sim: Simulation, accepts: Callable[[int, int], bool]) -> tuple[str, str, str, str] | None:
+    def mark_receipt(self, sim: GossipRun, accepts: Callable[[int, int], bool]) -> tuple[str, str, str, str] | None:
         """Mark the first receipt since the repair whose sender and receiver `accepts` takes.
 
         Return the sender, the receiver, the version that arrived, and the time since the repair.
@@ -43,11 +43,11 @@ class Heal(Repair):
     marked_meaning = "first across"
     conclusion = "No agent had to detect the partition or the heal."
 
-    def __init__(self, sim: Simulation, update: Tracked | None, cuts: Sequence[Cut]) -> None:
+    def __init__(self, sim: GossipRun, update: Tracked | None, cuts: Sequence[Cut]) -> None:
         super().__init__(sim, update)
         self.cuts = tuple(cuts)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GossipRun) -> Stop:
         healed = "One partition is healed" if sim.network.cuts else "The partition is healed"
         if self.update is None:
             return self.open_in_agreement(sim, healed)
@@ -61,7 +61,7 @@ class Heal(Repair):
         return [Heal.crossing]
 
     @stage("Wait for it to cross", "No exchange carried the update across")
-    def crossing(self, sim: Simulation) -> Stop | None:
+    def crossing(self, sim: GossipRun) -> Stop | None:
         found = self.mark_receipt(sim, lambda sender, agent: any(cut.blocks(sender, agent) for cut in self.cuts))
         if found is None:
             return self.ending(sim)
@@ -80,11 +80,11 @@ class Restart(Repair):
     marked_meaning = "catch-up"
     conclusion = "Gossip needs no separate recovery protocol."
 
-    def __init__(self, sim: Simulation, update: Tracked | None, restarted: Sequence[int]) -> None:
+    def __init__(self, sim: GossipRun, update: Tracked | None, restarted: Sequence[int]) -> None:
         super().__init__(sim, update)
         self.restarted = tuple(restarted)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GossipRun) -> Stop:
         if self.update is None:
             return self.open_in_agreement(sim, f"{who(sim, self.restarted)} restarted")
         version = self.update.version
@@ -109,7 +109,7 @@ class Restart(Repair):
         return [Restart.catch_up] * is_behind
 
     @stage("Wait for it to catch up", "No restarted agent received the update")
-    def catch_up(self, sim: Simulation) -> Stop | None:
+    def catch_up(self, sim: GossipRun) -> Stop | None:
         found = self.mark_receipt(sim, lambda _, agent: agent in self.restarted)
         if found is None:
             return self.ending(sim)
@@ -126,7 +126,7 @@ class LossEnded(Repair):
     cause = "the repair"
     conclusion = "No lost message had to be resent."
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: GossipRun) -> Stop:
         repaired = f"The loss is back to {loss_rate(sim)}"
         if self.update is None:
             return self.open_in_agreement(sim, repaired)

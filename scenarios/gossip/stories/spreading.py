@@ -7,9 +7,9 @@ from typing import ClassVar
 
 from engine.base.duration import format_span
 from engine.declarations.stories import Stage, Stop, stage
-from engine.simulation import Simulation
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.faults import holders_of_false_text
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.wording import count_having, everyone, who
 from scenarios.gossip.subject import SubjectStory, live_ids, within_reach
 from scenarios.gossip.tally import Tracked
@@ -42,12 +42,12 @@ class Spreading(SubjectStory):
         """Return the stages between the publication and the outcome."""
         return []
 
-    def holders(self, sim: Simulation) -> set[int]:
+    def holders(self, sim: GossipRun) -> set[int]:
         """Return the live agents that have the update."""
         return live_ids(sim) & self.subject.receipts.keys()
 
     @stage("Wait for the next update", "No agent published an update")
-    def publication(self, sim: Simulation) -> Stop | None:
+    def publication(self, sim: GossipRun) -> Stop | None:
         if self.update is None:
             return None
         version = self.update.version
@@ -60,10 +60,10 @@ class Spreading(SubjectStory):
         )
 
     @stage("Let the update spread", "The update did not reach every agent")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: GossipRun) -> Stop | None:
         return self.ending(sim)
 
-    def ending(self, sim: Simulation) -> Stop | None:
+    def ending(self, sim: GossipRun) -> Stop | None:
         """Return the last stop, once the update can get no further."""
         if sim.meters.value("deletions"):
             return Stop(f"An agent deleted an update while {self.subject.version.name} was spreading.", is_ending=True)
@@ -75,10 +75,10 @@ class Spreading(SubjectStory):
         is_complete = len(holders) == cluster.live_count(sim)
         return self._completion(sim, holders) if is_complete else self._confinement(sim, holders)
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: GossipRun) -> Stop | None:
         return self._rivalry(sim) if self.rival else None
 
-    def _completion(self, sim: Simulation, holders: set[int]) -> Stop:
+    def _completion(self, sim: GossipRun, holders: set[int]) -> Stop:
         update = self.subject
         outcome = f"had {self.name} {self.describe_duration(holders)}"
         result = f"{everyone(sim).capitalize()} {outcome}"
@@ -91,7 +91,7 @@ class Spreading(SubjectStory):
             conclusion = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
         return Stop(f"{result}. {conclusion}".rstrip(), f"All {len(holders)} {outcome}.", tone="good", is_ending=True)
 
-    def _confinement(self, sim: Simulation, holders: set[int]) -> Stop:
+    def _confinement(self, sim: GossipRun, holders: set[int]) -> Stop:
         version, others = self.subject.version, live_ids(sim) - holders
         held = {entry and entry.version for entry in cluster.entries_of(sim, others, version.key)}
         older = held.pop() if len(held) == 1 else None
@@ -105,7 +105,7 @@ class Spreading(SubjectStory):
             is_ending=True,
         )
 
-    def _rivalry(self, sim: Simulation) -> Stop:
+    def _rivalry(self, sim: GossipRun) -> Stop:
         assert self.rival is not None
         own, rival = self.subject.version, self.rival
         publisher = sim.names[rival.origin]
@@ -127,6 +127,6 @@ class Spreading(SubjectStory):
         since = "its publication" if published >= self.start else self.cause
         return f"within {format_span(max(0, last - max(published, self.start)))} of {since}"
 
-    def describe_progress(self, sim: Simulation) -> str:
+    def describe_progress(self, sim: GossipRun) -> str:
         """Return how many agents have the update, without a full stop."""
         return f"{count_having(sim, len(self.holders(sim)))} {self.name}"

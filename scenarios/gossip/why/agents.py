@@ -20,13 +20,13 @@ from scenarios.gossip.why.obstacles import describe_earlier_obstacles, describe_
 from scenarios.gossip.why.trust import describe_stopped_peer, explain_distrust
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.gossip.run import GossipEvidence
 
 CERTIFICATE_RULE = "A death certificate replaces the deleted version, and spreads like an update."
 
 
-def explain_gossiper(evidence: RunEvidence, agent: Gossiper) -> Points:
+def explain_gossiper(evidence: GossipEvidence, agent: Gossiper) -> Points:
     """Yield why the row of the running `agent` reads as it does."""
     sim = evidence.sim
     update = propagation.followed(sim)
@@ -48,7 +48,7 @@ def explain_gossiper(evidence: RunEvidence, agent: Gossiper) -> Points:
             yield from explain_distrust(evidence, other.id, agent.id)
 
 
-def _explain_lack(evidence: RunEvidence, agent: Gossiper, update: Tracked) -> Points:
+def _explain_lack(evidence: GossipEvidence, agent: Gossiper, update: Tracked) -> Points:
     sim, key = evidence.sim, update.version.key
     discard = latest_note(evidence, notes.Discarded, lambda one: (one.agent, one.data.key) == (agent.id, key))
     if discard and not agent.has_received(key):
@@ -71,7 +71,7 @@ def _explain_lack(evidence: RunEvidence, agent: Gossiper, update: Tracked) -> Po
     yield from _explain_requests(evidence, agent, update) if agent.pulls and not deliveries else deliveries
 
 
-def _explain_requests(evidence: RunEvidence, agent: Gossiper, update: Tracked) -> Points:
+def _explain_requests(evidence: GossipEvidence, agent: Gossiper, update: Tracked) -> Points:
     """Yield why the exchanges that `agent` has started since the publication have not brought `update`."""
     requests = exchanges.requests(evidence, agent.id, propagation.publication_time(update.receipts))
     delivered = requests.with_outcome(*DELIVERED)
@@ -89,7 +89,7 @@ def _explain_requests(evidence: RunEvidence, agent: Gossiper, update: Tracked) -
         yield f"Since {format_moment(requests.since)}, its requests have reached only {peers}, which lacked it."
 
 
-def _explain_receipt(evidence: RunEvidence, agent: Gossiper, update: Tracked) -> Points:
+def _explain_receipt(evidence: GossipEvidence, agent: Gossiper, update: Tracked) -> Points:
     sim, key = evidence.sim, update.version.key
     receipt = _describe_receipt(evidence, agent, update)
     if key in agent.deferred:
@@ -103,7 +103,7 @@ def _explain_receipt(evidence: RunEvidence, agent: Gossiper, update: Tracked) ->
         yield from describe_earlier_obstacles(evidence, update, agent.id)
 
 
-def _describe_receipt(evidence: RunEvidence, agent: Gossiper, update: Tracked) -> str:
+def _describe_receipt(evidence: GossipEvidence, agent: Gossiper, update: Tracked) -> str:
     sim, receipt = evidence.sim, update.receipts[agent.id]
     label = update.version._replace(version=receipt.later_version or update.version.version).label
     time = format_moment(receipt.received_at)
@@ -113,7 +113,7 @@ def _describe_receipt(evidence: RunEvidence, agent: Gossiper, update: Tracked) -
     return f"{agent.name} received {label} from {sim.names[receipt.sender]} at {time}."
 
 
-def _describe_interest(evidence: RunEvidence, agent: Gossiper, key: str) -> Statement:
+def _describe_interest(evidence: GossipEvidence, agent: Gossiper, key: str) -> Statement:
     """Say why `agent` still spreads the rumour `key`, or has stopped."""
     sim = evidence.sim
     rule = exchanges.interest_rule(sim)
@@ -132,7 +132,7 @@ def _describe_interest(evidence: RunEvidence, agent: Gossiper, key: str) -> Stat
     return Statement(f"{agent.name} does not spread {key}.")
 
 
-def explain_stopped_gossiper(evidence: RunEvidence, agent: Gossiper) -> Points:
+def explain_stopped_gossiper(evidence: GossipEvidence, agent: Gossiper) -> Points:
     """Yield what the stop of `agent` means for the updates and for its peers."""
     sim = evidence.sim
     update = propagation.followed(sim)

@@ -17,14 +17,14 @@ from scenarios.gossip.why.exchanges import SILENCE_RULE
 from scenarios.gossip.why.trust import describe_avoidance
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.gossip.run import GossipEvidence
 
 UNSIGNED_RULE = "Updates are not signed, so an agent stores and forwards whatever is new to it."
 TEXT_RULE = "Of two texts for one version, an agent keeps the later in alphabetical order, which is the extended one."
 
 
-def explain_attack(evidence: RunEvidence, agent: Gossiper) -> Points:
+def explain_attack(evidence: GossipEvidence, agent: Gossiper) -> Points:
     """Yield what the mode of the running Byzantine `agent` has achieved."""
     sim = evidence.sim
     others = [other for other in cluster.live_agents(sim) if other is not agent]
@@ -50,7 +50,7 @@ def explain_attack(evidence: RunEvidence, agent: Gossiper) -> Points:
         )
 
 
-def describe_false_updates(evidence: RunEvidence, start: int, end: int, invariant: str = "") -> Iterator[Statement]:
+def describe_false_updates(evidence: GossipEvidence, start: int, end: int, invariant: str = "") -> Iterator[Statement]:
     """Yield how a false update has reached an agent between `start` and `end` (µs).
 
     It is the one that violated `invariant`, if that is given, and otherwise the first.

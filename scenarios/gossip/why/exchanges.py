@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.message_words import words_of
-from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import Fates
 from scenarios.common.reason_facts import is_disturbed
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.messages import Answer, Checksum, Pull, Push
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.tally import Tracked, Version
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from scenarios.gossip.run import GossipEvidence
 
 CARRIERS = (Push, Answer)
 """The messages that carry updates."""
@@ -28,7 +28,7 @@ HEAL_RULE = "A heal sends nothing, so updates cross only in later exchanges."
 ACTIONS = {"push": "pushes its {} to", "pull": "pulls {} from", "push-pull": "exchanges {} with"}
 
 
-def current_mode(sim: Simulation) -> str:
+def current_mode(sim: GossipRun) -> str:
     """Return the direction of the exchanges, which `switch` may have changed."""
     mode: str = sim.switches.params.mode
     return mode
@@ -39,12 +39,12 @@ def format_seconds(seconds: float) -> str:
     return brief_duration(round(seconds * SECOND))
 
 
-def _format_cycle(sim: Simulation) -> str:
+def _format_cycle(sim: GossipRun) -> str:
     """Return a phrase such as `every 1s`."""
     return f"every {format_seconds(sim.params.interval)}{' on average' if sim.params.timing == 'poisson' else ''}"
 
 
-def exchange_rule(sim: Simulation) -> str:
+def exchange_rule(sim: GossipRun) -> str:
     """Return the rule by which agents spread updates."""
     params = sim.params
     action = ACTIONS[current_mode(sim)].format("hot rumours" if params.protocol == "rumour" else "updates")
@@ -52,12 +52,12 @@ def exchange_rule(sim: Simulation) -> str:
     return f"Each agent {action} {peers} {_format_cycle(sim)}."
 
 
-def loss_rule(sim: Simulation) -> str:
+def loss_rule(sim: GossipRun) -> str:
     """Return the rule by which agents make up for a lost message."""
     return f"A lost message is not sent again. The next try is a new exchange with a random peer, {_format_cycle(sim)}."
 
 
-def interest_rule(sim: Simulation) -> str:
+def interest_rule(sim: GossipRun) -> str:
     """Return the rule by which an agent stops spreading a rumour."""
     params = sim.params
     has_rounds = params.timing == "rounds"
@@ -74,13 +74,13 @@ def interest_rule(sim: Simulation) -> str:
     return f"An agent stops spreading a rumour {when}.{exception}"
 
 
-def expiry_rule(sim: Simulation) -> str:
+def expiry_rule(sim: GossipRun) -> str:
     """Return the rule by which an agent forgets a deletion."""
     ttl = format_seconds(sim.params.certificate_ttl)
     return f"An agent discards or refuses a death certificate {ttl} after the deletion, by its own clock."
 
 
-def describe_publication(sim: Simulation, update: Tracked) -> str:
+def describe_publication(sim: GossipRun, update: Tracked) -> str:
     """Return a clause such as `a-03 published version 2 of update f1 at t=6s`."""
     version, receipt = update.version, update.receipts.get(update.version.origin)
     is_known = receipt is not None and receipt.received_at == propagation.publication_time(update.receipts)
@@ -88,12 +88,12 @@ def describe_publication(sim: Simulation, update: Tracked) -> str:
     return f"{sim.names[version.origin]} published {version.label}{when}"
 
 
-def lacking(sim: Simulation, update: Tracked) -> list[int]:
+def lacking(sim: GossipRun, update: Tracked) -> list[int]:
     """Return the live agents that lack `update`."""
     return [agent.id for agent in cluster.live_agents(sim) if agent.id not in update.receipts]
 
 
-def deliveries(evidence: RunEvidence, update: Tracked, to: Collection[int]) -> Fates:
+def deliveries(evidence: GossipEvidence, update: Tracked, to: Collection[int]) -> Fates:
     """Return the fates of the messages that have carried `update` `to` these agents."""
     since = propagation.publication_time(update.receipts)
 
@@ -104,13 +104,13 @@ def deliveries(evidence: RunEvidence, update: Tracked, to: Collection[int]) -> F
     return _with_used_label(fates)
 
 
-def disturbed_deliveries(evidence: RunEvidence, update: Tracked, to: Collection[int]) -> list[Fates]:
+def disturbed_deliveries(evidence: GossipEvidence, update: Tracked, to: Collection[int]) -> list[Fates]:
     """Return the `deliveries` in a list if any was lost, held or delayed, and otherwise an empty list."""
     fates = deliveries(evidence, update, to)
     return [fates] if is_disturbed(fates) else []
 
 
-def requests(evidence: RunEvidence, agent: int, since: int, to: int | None = None) -> Fates:
+def requests(evidence: GossipEvidence, agent: int, since: int, to: int | None = None) -> Fates:
     """Return the fates of the messages with which `agent` has started exchanges from the time `since` (µs) on."""
     return _with_used_label(evidence.fates((Push, Pull, Checksum), since=since, senders=[agent], to=to))
 

@@ -9,11 +9,11 @@ from engine.base.duration import NEVER, format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.simulation import Simulation
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip import cluster, notes, propagation
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.tally import Tracked, Version, tally_of
 from scenarios.gossip.why import exchanges
 from scenarios.gossip.why.attacks import describe_false_updates
@@ -21,8 +21,8 @@ from scenarios.gossip.why.obstacles import describe_obstacles
 from scenarios.gossip.why.status import describe_progress
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.gossip.run import GossipEvidence
 
 OBSTACLE_KINDS = (*DOWN_KINDS, FaultKind.FREEZE, FaultKind.PARTITION)
 """The faults that `describe_obstacles` names while they keep an update from an agent."""
@@ -36,7 +36,7 @@ class _Spread(NamedTuple):
     received: dict[int, int]
 
 
-def explain_harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def explain_harm(evidence: GossipEvidence, period: HarmPeriod) -> Points:
     """Yield how the faults of `period` have done its harm."""
     if period.harm.measure in (Measure.VIOLATION, Measure.FAILURES):
         yield from describe_false_updates(evidence, period.start, period.end, period.harm.invariant)
@@ -59,14 +59,14 @@ def _is_catching_up(update: Tracked, faults: Sequence[FaultSpan]) -> bool:
     return propagation.publication_time(update.receipts) < repaired < NEVER
 
 
-def _newest_missing_update(sim: Simulation) -> Tracked | None:
+def _newest_missing_update(sim: GossipRun) -> Tracked | None:
     """Return the followed update, or the version that supersedes it, or else any other that a live agent lacks."""
     followed, tracked = propagation.followed(sim), tally_of(sim).tracked[::-1]
     candidates = [followed, *tracked] if followed and not followed.is_superseded else tracked
     return next((update for update in candidates if exchanges.lacking(sim, update)), None)
 
 
-def _explain_faults(evidence: RunEvidence, faults: Sequence[FaultSpan]) -> Iterator[Statement]:
+def _explain_faults(evidence: GossipEvidence, faults: Sequence[FaultSpan]) -> Iterator[Statement]:
     """Yield the rule by which each kind of the `faults` holds updates back."""
     sim = evidence.sim
 
@@ -97,7 +97,7 @@ def _explain_faults(evidence: RunEvidence, faults: Sequence[FaultSpan]) -> Itera
         yield by_rule(exchanges.SILENCE_RULE, describe_spans(evidence, silent))
 
 
-def _explain_worst_spread(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _explain_worst_spread(evidence: GossipEvidence, period: HarmPeriod) -> Points:
     """Yield a rumour that died out in `period`, or else the version for which the agents waited longest in total."""
     sim = evidence.sim
     if cold := [one for one in evidence.notes(notes.Cold, period.start, period.end) if one.data.left]:
@@ -123,7 +123,7 @@ def _explain_worst_spread(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield by_rule(rule, start, f"By {format_moment(period.end)}, it had reached {count}.")
 
 
-def _spreads(evidence: RunEvidence, period: HarmPeriod) -> list[_Spread]:
+def _spreads(evidence: GossipEvidence, period: HarmPeriod) -> list[_Spread]:
     """Return the versions that were published or received in `period`, oldest first."""
     spreads: dict[Version, _Spread] = {}
     for noted in evidence.notes((notes.Rumour, notes.Heard), until=period.end):
@@ -136,7 +136,7 @@ def _spreads(evidence: RunEvidence, period: HarmPeriod) -> list[_Spread]:
     return [one for one in spreads.values() if max([one.published, *one.received.values()]) >= period.start]
 
 
-def explain_tolerance(evidence: RunEvidence) -> Points:
+def explain_tolerance(evidence: GossipEvidence) -> Points:
     """Yield the rules by which updates spread despite the active faults, and how far the newest update has come."""
     sim, spans = evidence.sim, evidence.active_faults()
     update = _newest_missing_update(sim)

@@ -8,21 +8,21 @@ from typing import TYPE_CHECKING
 from engine.base.duration import format_moment
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.topology.connectivity import Cut, reachability
-from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS, running
 from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip import propagation
 from scenarios.gossip.gossiper import Gossiper
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.tally import Tracked
 from scenarios.gossip.why import exchanges
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
+    from scenarios.gossip.run import GossipEvidence
 
 
-def describe_obstacles(evidence: RunEvidence, update: Tracked, agents: Collection[int]) -> Iterator[Statement]:
+def describe_obstacles(evidence: GossipEvidence, update: Tracked, agents: Collection[int]) -> Iterator[Statement]:
     """Yield why `update` cannot reach the `agents`, which lack it, while the run stays as it is."""
     sim = evidence.sim
     awake = [agent for agent in agents if sim.lifecycle.is_up(agent)]
@@ -34,7 +34,7 @@ def describe_obstacles(evidence: RunEvidence, update: Tracked, agents: Collectio
         yield by_rule(exchanges.FREEZE_RULE, describe_spans(evidence, frozen), lack)
 
 
-def _describe_missing_source(evidence: RunEvidence, update: Tracked, agents: Sequence[int]) -> Iterator[Statement]:
+def _describe_missing_source(evidence: GossipEvidence, update: Tracked, agents: Sequence[int]) -> Iterator[Statement]:
     """Yield why no agent can pass `update` to some of the running `agents`."""
     sim, key = evidence.sim, update.version.key
     holders = [agent for agent in running(sim, Gossiper) if agent.id in update.receipts]
@@ -56,13 +56,13 @@ def _describe_missing_source(evidence: RunEvidence, update: Tracked, agents: Seq
         yield by_rule(exchanges.SOURCE_RULE, f"No running agent has {update.label}.", describe_spans(evidence, stops))
 
 
-def _is_in_flight(evidence: RunEvidence, update: Tracked) -> bool:
+def _is_in_flight(evidence: GossipEvidence, update: Tracked) -> bool:
     """Return whether a message with `update` is in flight to an agent that lacks it."""
     fates = exchanges.deliveries(evidence, update, exchanges.lacking(evidence.sim, update))
     return bool(fates.with_outcome(MessageOutcome.IN_FLIGHT, MessageOutcome.SLOW))
 
 
-def _cut_off(sim: Simulation, cuts: Sequence[Cut], sources: Sequence[int], agents: Sequence[int]) -> list[int]:
+def _cut_off(sim: GossipRun, cuts: Sequence[Cut], sources: Sequence[int], agents: Sequence[int]) -> list[int]:
     """Return those of the `agents` that no update can reach from the `sources`. A pull needs both directions."""
     reach = reachability([agent.id for agent in running(sim, Gossiper)], sim.topology, cuts)
     by_group = {reach.group_of(source): source for source in sources}
@@ -73,7 +73,7 @@ def _cut_off(sim: Simulation, cuts: Sequence[Cut], sources: Sequence[int], agent
 
 
 def _describe_separation(
-    evidence: RunEvidence, update: Tracked, sources: Sequence[int], cut_off: Sequence[int]
+    evidence: GossipEvidence, update: Tracked, sources: Sequence[int], cut_off: Sequence[int]
 ) -> Statement:
     """Say what separates the `sources` of `update` from the agents `cut_off`: a gap in the topology, or a partition."""
     sim = evidence.sim
@@ -94,7 +94,7 @@ def _describe_separation(
     )
 
 
-def describe_earlier_obstacles(evidence: RunEvidence, update: Tracked, agent: int) -> Iterator[Statement]:
+def describe_earlier_obstacles(evidence: GossipEvidence, update: Tracked, agent: int) -> Iterator[Statement]:
     """Yield the stop and the partition that kept `update` from `agent`, if they ended before it received that."""
     sim, publisher = evidence.sim, update.version.origin
     since = propagation.publication_time(update.receipts)

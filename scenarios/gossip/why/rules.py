@@ -22,15 +22,15 @@ from scenarios.gossip.why.obstacles import describe_earlier_obstacles
 from scenarios.gossip.why.trust import WARNING_RULE, explain_distrust
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points, Rule
+    from scenarios.gossip.run import GossipEvidence
 
 RESURRECTION_RULE = "Without a death certificate, an agent takes a deleted update for a new one."
 
 # Spreading
 
 
-def _published(evidence: RunEvidence, noted: Noted[notes.Rumour]) -> Points:
+def _published(evidence: GossipEvidence, noted: Noted[notes.Rumour]) -> Points:
     sim, event = evidence.sim, evidence.event(noted.index)
     if event is not None and event[KIND] == Kind.TIMER:
         yield by_rule(
@@ -40,11 +40,11 @@ def _published(evidence: RunEvidence, noted: Noted[notes.Rumour]) -> Points:
     yield by_rule(exchanges.exchange_rule(sim), f"At first, only {sim.names[noted.agent]} had this one.")
 
 
-def _reached_some(evidence: RunEvidence, noted: Noted[notes.Known]) -> Points:
+def _reached_some(evidence: GossipEvidence, noted: Noted[notes.Known]) -> Points:
     yield by_rule(exchanges.exchange_rule(evidence.sim), "So each receiver also passes the update on.")
 
 
-def _reached_all(evidence: RunEvidence, noted: Noted[Any]) -> Points:
+def _reached_all(evidence: GossipEvidence, noted: Noted[Any]) -> Points:
     """Yield how the last agent has received the update of `noted`, and what has delayed that."""
     sim, key, version = evidence.sim, noted.data.key, noted.data.version
     name, rule = sim.names[noted.agent], exchanges.exchange_rule(sim)
@@ -66,18 +66,18 @@ def _reached_all(evidence: RunEvidence, noted: Noted[Any]) -> Points:
     yield from earlier or exchanges.disturbed_deliveries(evidence, update, [noted.agent])
 
 
-def _sender_of(evidence: RunEvidence, noted: Noted[Any]) -> str:
+def _sender_of(evidence: GossipEvidence, noted: Noted[Any]) -> str:
     """Return a suffix with the sender of the message that led to `noted`, if a message did."""
     event = evidence.event(noted.index)
     return f", from {evidence.sim.names[event[SOURCE]]}" if event and event[KIND] == Kind.DELIVER else ""
 
 
-def _interrupted(evidence: RunEvidence, noted: Noted[notes.Interrupted]) -> Points:
+def _interrupted(evidence: GossipEvidence, noted: Noted[notes.Interrupted]) -> Points:
     interval = exchanges.format_seconds(evidence.sim.params.update_interval)
     yield by_rule(f"A new version replaces the rumour every {interval}, even while it still spreads.")
 
 
-def _died_out(evidence: RunEvidence, noted: Noted[notes.Cold]) -> Points:
+def _died_out(evidence: GossipEvidence, noted: Noted[notes.Cold]) -> Points:
     sim, cold, time = evidence.sim, noted.data, format_moment(noted.time)
     if sim.lifecycle.is_alive(noted.agent):
         end = f"By {time}, no live agent was spreading {cold.key}, and no message carried it."
@@ -93,7 +93,7 @@ def _died_out(evidence: RunEvidence, noted: Noted[notes.Cold]) -> Points:
             yield by_rule("Agents choose their peers at random.", f"No agent had sent it to {evidence.names(missing)}.")
 
 
-def _concurrent_version(evidence: RunEvidence, noted: Noted[notes.ConcurrentVersion]) -> Points:
+def _concurrent_version(evidence: GossipEvidence, noted: Noted[notes.ConcurrentVersion]) -> Points:
     author, rival = evidence.sim.names[noted.agent], evidence.sim.names[noted.data.publisher]
     rule = "An agent numbers a new version after the one that it holds."
     yield by_rule(rule, f"{author} had not received the version of {rival}.")
@@ -103,7 +103,7 @@ def _concurrent_version(evidence: RunEvidence, noted: Noted[notes.ConcurrentVers
 # Deletion
 
 
-def _deleted(evidence: RunEvidence, noted: Noted[notes.Deleted]) -> Points:
+def _deleted(evidence: GossipEvidence, noted: Noted[notes.Deleted]) -> Points:
     if noted.data.has_certificate:
         yield by_rule(CERTIFICATE_RULE)
     else:
@@ -111,17 +111,17 @@ def _deleted(evidence: RunEvidence, noted: Noted[notes.Deleted]) -> Points:
         yield by_rule(RESURRECTION_RULE, f"{holders} still had it.")
 
 
-def _deleted_everywhere(evidence: RunEvidence, noted: Noted[notes.DeletedEverywhere]) -> Points:
+def _deleted_everywhere(evidence: GossipEvidence, noted: Noted[notes.DeletedEverywhere]) -> Points:
     name = evidence.sim.names[noted.agent]
     yield by_rule(CERTIFICATE_RULE, f"{name} was the last to store it{_sender_of(evidence, noted)}.")
 
 
-def _certificate_expired(evidence: RunEvidence, noted: Noted[notes.CertificateExpired]) -> Points:
+def _certificate_expired(evidence: GossipEvidence, noted: Noted[notes.CertificateExpired]) -> Points:
     last = f"{evidence.sim.names[noted.agent]} was the last to discard it, at {format_moment(noted.time)}."
     yield by_rule(exchanges.expiry_rule(evidence.sim), last)
 
 
-def _resurrected(evidence: RunEvidence, noted: Noted[notes.Resurrected]) -> Points:
+def _resurrected(evidence: GossipEvidence, noted: Noted[notes.Resurrected]) -> Points:
     sim, key = evidence.sim, noted.data.key
     discards = [one for one in evidence.notes(notes.Discarded) if one.agent == noted.agent and one.data.key == key]
     what = "its expired certificate" if sim.params.death_certificates else "its copy"
@@ -136,22 +136,22 @@ def _resurrected(evidence: RunEvidence, noted: Noted[notes.Resurrected]) -> Poin
 # Membership and trust
 
 
-def _discovered(evidence: RunEvidence, noted: Noted[notes.Newcomer | notes.WellKnown]) -> Points:
+def _discovered(evidence: GossipEvidence, noted: Noted[notes.Newcomer | notes.WellKnown]) -> Points:
     yield by_rule(
         f"A new agent greets up to {INITIAL_GREETINGS} neighbours at once, and then another in each cycle. Each agent "
         f"that hears of it forwards its record {ADVERT_FORWARDS} times before any older record."
     )
 
 
-def _distrusted(evidence: RunEvidence, noted: Noted[notes.FirstDistrust | notes.Shunned]) -> Points:
+def _distrusted(evidence: GossipEvidence, noted: Noted[notes.FirstDistrust | notes.Shunned]) -> Points:
     yield from explain_distrust(evidence, noted.agent, noted.data.other)
 
 
-def _warned(evidence: RunEvidence, noted: Noted[notes.Warned]) -> Points:
+def _warned(evidence: GossipEvidence, noted: Noted[notes.Warned]) -> Points:
     yield from explain_distrust(evidence, noted.agent, noted.data.peer)
 
 
-def _warnings_believed(evidence: RunEvidence, noted: Noted[notes.WarningsBelieved]) -> Points:
+def _warnings_believed(evidence: GossipEvidence, noted: Noted[notes.WarningsBelieved]) -> Points:
     names, data = evidence.sim.names, noted.data
     yield by_rule(
         WARNING_RULE, f"The second warning, from {names[data.second]}, arrived at {format_moment(noted.time)}."

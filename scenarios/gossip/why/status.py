@@ -19,11 +19,11 @@ from scenarios.gossip.why.obstacles import describe_obstacles
 from scenarios.gossip.why.trust import explain_distrust
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.gossip.run import GossipEvidence
 
 
-def explain_spread(evidence: RunEvidence, update: Tracked) -> Points:
+def explain_spread(evidence: GossipEvidence, update: Tracked) -> Points:
     """Yield why some live agents lack `update`."""
     sim = evidence.sim
     missing = exchanges.lacking(sim, update)
@@ -39,7 +39,7 @@ def explain_spread(evidence: RunEvidence, update: Tracked) -> Points:
             yield from exchanges.disturbed_deliveries(evidence, update, missing)
 
 
-def describe_progress(evidence: RunEvidence, update: Tracked) -> Statement:
+def describe_progress(evidence: GossipEvidence, update: Tracked) -> Statement:
     """Return the rule by which `update` spreads, and the number of agents that it has yet to reach."""
     sim = evidence.sim
     rule = exchanges.loss_rule if sim.fault_log.spans.active(FaultKind.LOSS) else exchanges.exchange_rule
@@ -48,13 +48,13 @@ def describe_progress(evidence: RunEvidence, update: Tracked) -> Statement:
     return by_rule(rule(sim), f"{exchanges.describe_publication(sim, update)}, and it has yet to reach {agents}.")
 
 
-def explain_silence(evidence: RunEvidence, agent: int, update: Tracked) -> Points:
+def explain_silence(evidence: GossipEvidence, agent: int, update: Tracked) -> Points:
     """Yield what the silent `agent` does, and how `update` spreads without it."""
     yield from explain_attack(evidence, one_of(Gossiper, evidence.sim, agent))
     yield from explain_spread(evidence, update)
 
 
-def explain_avoidance(evidence: RunEvidence, peer: int) -> Points:
+def explain_avoidance(evidence: GossipEvidence, peer: int) -> Points:
     """Yield why one agent avoids `peer` after warnings, and why the first witness sent its warning."""
     sim = evidence.sim
     for agent in [one for one in running(sim, Gossiper) if peer in cluster.active_warnings(one)][:1]:

@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.gossip import cluster, notes
@@ -18,11 +17,12 @@ from scenarios.gossip.membership import (
     reply_rate_of,
 )
 from scenarios.gossip.messages import Answer
+from scenarios.gossip.run import GossipRun
 from scenarios.gossip.why.exchanges import SILENCE_RULE, current_mode, requests
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.gossip.run import GossipEvidence
 
 WARNING_RULE = f"An agent avoids a peer if two others warn within {DISTRUST_TICKS} cycles that it does not reply."
 CONFLICT_RULE = (
@@ -31,7 +31,7 @@ CONFLICT_RULE = (
 )
 
 
-def explain_distrust(evidence: RunEvidence, agent: int, peer: int) -> Points:
+def explain_distrust(evidence: GossipEvidence, agent: int, peer: int) -> Points:
     """Yield why `agent` avoids `peer`."""
     sim = evidence.sim
     gossiper, name = one_of(Gossiper, sim, agent), sim.names[peer]
@@ -59,7 +59,7 @@ def describe_avoidance(peer: Gossiper, count: int) -> Statement:
     )
 
 
-def describe_stopped_peer(sim: Simulation, peer: Gossiper) -> Statement:
+def describe_stopped_peer(sim: GossipRun, peer: Gossiper) -> Statement:
     """Say whether agents still choose `peer`, which is down, is frozen or has left."""
     if peer.id in sim.lifecycle.left:
         return by_rule("Agents do not choose a peer that has left.")
@@ -71,14 +71,14 @@ def describe_stopped_peer(sim: Simulation, peer: Gossiper) -> Statement:
     return by_rule("In this run, agents do not count missed replies, so they keep choosing a stopped peer.")
 
 
-def _expects_replies(sim: Simulation) -> bool:
+def _expects_replies(sim: GossipRun) -> bool:
     """Return whether agents send requests that always get a reply: the pulls and checksums of anti-entropy."""
     if sim.params.protocol == "rumour":
         return False
     return current_mode(sim) != "push" or any(agent.ctx.protocol_version > 1 for agent in cluster.live_agents(sim))
 
 
-def _explain_missed_replies(evidence: RunEvidence, agent: int, peer: int, missed: int) -> Points:
+def _explain_missed_replies(evidence: GossipEvidence, agent: int, peer: int, missed: int) -> Points:
     latest = requests(evidence, agent, 0, to=peer).messages[-missed:]
     if not latest:
         return

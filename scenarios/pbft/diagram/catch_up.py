@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from engine.base.viewdata.main_view.phase_diagram import LaneState, LogEntry, PhaseColumn
 from engine.runtime.events import TARGET
-from engine.simulation import Simulation
 from engine.views.parts.replicated import LABEL_DIGITS, execution_at
 from scenarios.pbft import cluster
 from scenarios.pbft import messages as m
 from scenarios.pbft.diagram.traffic import Traffic, arrows, own
 from scenarios.pbft.replica import Replica
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories.repair import CatchUp
 
 MAX_MISSED_ENTRIES = 12
 
 
-def phases(sim: Simulation, traffic: Traffic, story: CatchUp) -> tuple[PhaseColumn, ...]:
+def phases(sim: PbftRun, traffic: Traffic, story: CatchUp) -> tuple[PhaseColumn, ...]:
     """Return the columns of the `story`."""
     asked = [one for one in own(traffic.of(m.Status)) if one.source == story.replica]
     copies = [*traffic.of(m.Committed, lambda message: message.seq <= story.goal), *traffic.of(m.State)]

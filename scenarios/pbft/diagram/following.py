@@ -6,8 +6,8 @@ from typing import NamedTuple
 
 from engine.base.duration import NEVER
 from engine.declarations.stories import screen_time
-from engine.simulation import Simulation
 from scenarios.pbft import cluster, notes, waiting
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories.group import RequestId
 
 HOLD_S = 0.25  # on the screen, from the result of one request to the choice of the next
@@ -22,7 +22,7 @@ class Followed(NamedTuple):
     answered: int
 
 
-def requests_since(sim: Simulation, start: int) -> list[Followed]:
+def requests_since(sim: PbftRun, start: int) -> list[Followed]:
     """Return the requests that running clients wait for, and those answered after `start` (µs), oldest first."""
     requests = [
         Followed(RequestId(client.id, client.timestamp), client.sent_at, NEVER)
@@ -39,12 +39,12 @@ def requests_since(sim: Simulation, start: int) -> list[Followed]:
     return sorted(requests, key=lambda request: (request.sent, request.id))
 
 
-def find_request(sim: Simulation, request: RequestId, start: int) -> Followed | None:
+def find_request(sim: PbftRun, request: RequestId, start: int) -> Followed | None:
     """Return the times of a `request` that was still open at `start` (µs), or None if the trace has lost them."""
     return next((one for one in requests_since(sim, start - 1) if one.id == request), None)
 
 
-def followed_request(sim: Simulation) -> Followed | None:
+def followed_request(sim: PbftRun) -> Followed | None:
     """Follow a request to its result, hold it briefly, and go on to the oldest late request or else to the newest.
 
     The newest has the most votes still to collect. The choice depends only on the run, so a rewind repeats it.

@@ -10,7 +10,6 @@ from engine.base.duration import NEVER
 from engine.base.viewdata.main_view import FALSE_MESSAGE
 from engine.base.viewdata.main_view.phase_diagram import LaneState, PhaseColumn
 from engine.protocols.replicated import Request
-from engine.simulation import Simulation
 from engine.views.parts.replicated import execution_at
 from scenarios.pbft import cluster
 from scenarios.pbft import messages as m
@@ -19,6 +18,7 @@ from scenarios.pbft.diagram.following import Followed
 from scenarios.pbft.diagram.traffic import Sent, Traffic, arrows, own
 from scenarios.pbft.faults import FORGED_RESULT
 from scenarios.pbft.replica import Replica
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories.group import RequestId
 from scenarios.pbft.versions import Versions
 
@@ -26,7 +26,7 @@ from scenarios.pbft.versions import Versions
 class NormalCase:
     """The phases of `request` in the latest view that proposed it before its result."""
 
-    def __init__(self, sim: Simulation, traffic: Traffic, request: Followed | None, versions: Versions) -> None:
+    def __init__(self, sim: PbftRun, traffic: Traffic, request: Followed | None, versions: Versions) -> None:
         self._sim, self._traffic, self._request = sim, traffic, request
         self._id = request.id if request else None
         self._all_proposals = _proposals(traffic)

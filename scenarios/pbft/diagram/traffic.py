@@ -10,8 +10,8 @@ from msgspec.structs import replace
 
 from engine.base.viewdata.main_view.phase_diagram import PhaseArrow
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event, Kind
-from engine.simulation import Simulation
 from engine.views.messages.traffic import FATES, to_passage
+from scenarios.pbft.run import PbftRun
 
 
 class Sent(NamedTuple):
@@ -34,7 +34,7 @@ class Sent(NamedTuple):
 class Traffic:
     """The messages that were sent from the time `start` (µs) on."""
 
-    def __init__(self, sim: Simulation, start: int) -> None:
+    def __init__(self, sim: PbftRun, start: int) -> None:
         self._by_type: defaultdict[type, list[tuple[int, Event]]] = defaultdict(list)
         for entry in sim.trace.ring.newest():
             if entry[1][TIME] < start:

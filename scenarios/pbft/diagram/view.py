@@ -7,7 +7,6 @@ from engine.base.viewdata.main_view.phase_diagram import DiagramLane, DiagramSub
 from engine.protocols.replicated import Request
 from engine.runtime.events import NOBODY
 from engine.runtime.topology.connectivity import reachability
-from engine.simulation import Simulation
 from engine.views.parts.replicated import payee_of
 from engine.views.stopped import stopped_state
 from scenarios.pbft import cluster, waiting
@@ -17,6 +16,7 @@ from scenarios.pbft.diagram import catch_up, view_change
 from scenarios.pbft.diagram.following import Followed, find_request, followed_request
 from scenarios.pbft.diagram.normal_case import NormalCase
 from scenarios.pbft.diagram.traffic import Traffic
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories import group
 from scenarios.pbft.stories.group import RequestId
 from scenarios.pbft.stories.repair import CatchUp
@@ -26,7 +26,7 @@ from scenarios.pbft.versions import Versions
 MAX_CHAIN_ENTRIES = 24
 
 
-def titled_diagram(sim: Simulation, versions: Versions) -> tuple[str, PhaseDiagram]:
+def titled_diagram(sim: PbftRun, versions: Versions) -> tuple[str, PhaseDiagram]:
     """Return the title of the main view, and the diagram of the story's subject or else of a recent request."""
     log = sim.fault_log.stories
     story = log.current
@@ -45,7 +45,7 @@ def titled_diagram(sim: Simulation, versions: Versions) -> tuple[str, PhaseDiagr
     return story.title, _normal_case(sim, traffic, request, NormalCase(sim, traffic, request, versions))
 
 
-def _figure(sim: Simulation, story: RequestStory, elapsed: int) -> Figure:
+def _figure(sim: PbftRun, story: RequestStory, elapsed: int) -> Figure:
     """Return the figure of the latest stop, which was `elapsed` µs ago, or that of the next once the run heads there.
 
     A view change begins with a wait, for the first part of which the votes stay on display.
@@ -57,7 +57,7 @@ def _figure(sim: Simulation, story: RequestStory, elapsed: int) -> Figure:
     return coming if elapsed > delay else story.figure(story.stops)
 
 
-def _without_subject(sim: Simulation, versions: Versions) -> PhaseDiagram:
+def _without_subject(sim: PbftRun, versions: Versions) -> PhaseDiagram:
     """Return the phases of a recent request, or the view change that it waits for."""
     request = followed_request(sim)
     traffic = Traffic(sim, request.sent if request else NEVER)
@@ -70,7 +70,7 @@ def _without_subject(sim: Simulation, versions: Versions) -> PhaseDiagram:
     return _normal_case(sim, traffic, request, case)
 
 
-def _normal_case(sim: Simulation, traffic: Traffic, request: Followed | None, case: NormalCase) -> PhaseDiagram:
+def _normal_case(sim: PbftRun, traffic: Traffic, request: Followed | None, case: NormalCase) -> PhaseDiagram:
     subjects = [_subject(sim, traffic, request)]
     if request and case.letters:
         rivals = [(case.letters.get(digest, ""), one) for digest, one in case.rivals.items()]
@@ -83,7 +83,7 @@ def _normal_case(sim: Simulation, traffic: Traffic, request: Followed | None, ca
     return PhaseDiagram(tuple(subjects), _facts(place, request), lanes, case.phases(), _chain(sim, case.seq))
 
 
-def _view_change(sim: Simulation, traffic: Traffic, request: Followed, started: int | None) -> PhaseDiagram:
+def _view_change(sim: PbftRun, traffic: Traffic, request: Followed, started: int | None) -> PhaseDiagram:
     view, current = view_change.target_view(sim, started), cluster.current_view(sim)
     is_changing = view > current and any(one.view == view for one in waiting.changing_replicas(sim))
     shown = min(view, current)
@@ -92,14 +92,14 @@ def _view_change(sim: Simulation, traffic: Traffic, request: Followed, started: 
     return PhaseDiagram((_subject(sim, traffic, request),), facts, lanes, phases, _chain(sim))
 
 
-def _logs(sim: Simulation, story: CatchUp) -> PhaseDiagram:
+def _logs(sim: PbftRun, story: CatchUp) -> PhaseDiagram:
     view = cluster.current_view(sim)
     subject = DiagramSubject((f"{story.name} missed {story.describe_missed()}",))
     phases = catch_up.phases(sim, Traffic(sim, story.start), story)
     return PhaseDiagram((subject,), (f"view {view}",), _lanes(sim, None, view), phases, _chain(sim))
 
 
-def _subject(sim: Simulation, traffic: Traffic, request: Followed | None) -> DiagramSubject:
+def _subject(sim: PbftRun, traffic: Traffic, request: Followed | None) -> DiagramSubject:
     if request is None:
         return DiagramSubject(("No request yet",))
     name = request.id.describe(sim)
@@ -108,7 +108,7 @@ def _subject(sim: Simulation, traffic: Traffic, request: Followed | None) -> Dia
     return DiagramSubject((*payments, name), name)
 
 
-def _version(sim: Simulation, letter: str, proposal: m.PrePrepare, start: int) -> DiagramSubject:
+def _version(sim: PbftRun, letter: str, proposal: m.PrePrepare, start: int) -> DiagramSubject:
     """Return one of several versions. It is old if its client had a result before `start` (µs)."""
     if not proposal.batch:
         return DiagramSubject(("no request",), version=letter)
@@ -119,7 +119,7 @@ def _version(sim: Simulation, letter: str, proposal: m.PrePrepare, start: int) -
     return DiagramSubject((f"{name}: {_payment(sim, proposal.batch[0])}", name), name, letter)
 
 
-def _payment(sim: Simulation, request: Request) -> str:
+def _payment(sim: PbftRun, request: Request) -> str:
     return f"pay {request.transfer.amount:,} to {payee_of(sim, request)}"
 
 
@@ -131,7 +131,7 @@ def _facts(place: str, request: Followed | None) -> tuple[str, ...]:
     return f"answered at {moment}, after {latency}; {place}", f"answered at {moment}; {place}", place
 
 
-def _lanes(sim: Simulation, client: int | None, view: int) -> tuple[DiagramLane, ...]:
+def _lanes(sim: PbftRun, client: int | None, view: int) -> tuple[DiagramLane, ...]:
     """Return the lanes by side of the partition. The client is first, unless the first replica is on another side."""
     sides: dict[int, int] = {}
     if sim.network.cuts:
@@ -153,13 +153,13 @@ def _lanes(sim: Simulation, client: int | None, view: int) -> tuple[DiagramLane,
     return tuple(lanes)
 
 
-def _lane(sim: Simulation, agent: int, role: str, side: int) -> DiagramLane:
+def _lane(sim: PbftRun, agent: int, role: str, side: int) -> DiagramLane:
     stopped, is_honest = stopped_state(sim, agent), sim.agents[agent].mode == "honest"
     word = "left" if agent not in sim.present() else stopped.text if stopped else role if is_honest else "faulty"
     return DiagramLane(agent, sim.names[agent], word, sim.health(agent), role == "primary", side)
 
 
-def _chain(sim: Simulation, followed: int = 0) -> tuple[LogEntry, ...]:
+def _chain(sim: PbftRun, followed: int = 0) -> tuple[LogEntry, ...]:
     """Return the latest sequence numbers that a correct replica has executed."""
     newest = max([replica.last_executed for replica in cluster.correct_replicas(sim)])
     shown = range(1, newest + 1)[-MAX_CHAIN_ENTRIES:]

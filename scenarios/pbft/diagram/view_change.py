@@ -7,18 +7,18 @@ from collections.abc import Iterator
 from engine.base.duration import NEVER, format_span
 from engine.base.viewdata.main_view.phase_diagram import LaneState, PhaseColumn
 from engine.protocols.replicated import Request
-from engine.simulation import Simulation
 from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import request_timeout
 from scenarios.pbft.diagram.following import Followed
 from scenarios.pbft.diagram.traffic import Traffic, arrows, own
 from scenarios.pbft.replica import Replica
+from scenarios.pbft.run import PbftRun
 
 TIMER_CELLS = 13  # a bar and the remaining time
 
 
-def target_view(sim: Simulation, started: int | None) -> int:
+def target_view(sim: PbftRun, started: int | None) -> int:
     """Return the view that replicas are changing to. `started` is the latest one that the story has seen start."""
     current = cluster.current_view(sim)
     changing = [replica for replica in waiting.changing_replicas(sim) if replica.view > current]
@@ -27,7 +27,7 @@ def target_view(sim: Simulation, started: int | None) -> int:
     return waiting.most_wanted_view(changing) if changing else current + 1
 
 
-def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> tuple[PhaseColumn, ...]:
+def phases(sim: PbftRun, traffic: Traffic, request: Followed, view: int) -> tuple[PhaseColumn, ...]:
     """Return the columns of the change to `view`."""
     params, heir = sim.params, cluster.primary_of(sim, view)
     everyone = tuple(range(params.replicas))
@@ -74,7 +74,7 @@ def phases(sim: Simulation, traffic: Traffic, request: Followed, view: int) -> t
     )
 
 
-def _timers(sim: Simulation, replicas: list[Replica], view: int, first_vote: int) -> Iterator[LaneState]:
+def _timers(sim: PbftRun, replicas: list[Replica], view: int, first_vote: int) -> Iterator[LaneState]:
     """Yield each replica's timer, or the reason for which it voted for `view`."""
     reasons: dict[int, bool] = {}
     for note in reversed(sim.trace.notes):

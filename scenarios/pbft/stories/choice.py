@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from engine.declarations.stories import Stop, Story, Trigger
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.simulation import Simulation
 from scenarios.pbft import cluster, waiting
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories import group
 from scenarios.pbft.stories.group import RequestId
 from scenarios.pbft.stories.lie import Lie
@@ -21,7 +21,7 @@ REPLICA_FAULTS = (*DOWN_KINDS, FaultKind.FREEZE, FaultKind.DEPARTURE, FaultKind.
 REPAIR_VERBS = {FaultKind.FREEZE: "thawed", FaultKind.BYZANTINE: "turned honest"}
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: PbftRun, trigger: Trigger) -> Story | None:
     """Return the story of a change to the faults. A missing quorum comes first, then a new fault, then a repair.
 
     A fault of a link or a client has no story. Neither has any attack but silence and a single lying primary.
@@ -40,7 +40,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return _choose_for_repair(sim, side, ended, previous) if ended else None
 
 
-def _of_replicas(sim: Simulation, spans: Sequence[FaultSpan]) -> list[FaultSpan]:
+def _of_replicas(sim: PbftRun, spans: Sequence[FaultSpan]) -> list[FaultSpan]:
     """Return the partitions, and the faults that can keep a replica from voting."""
     return [
         span
@@ -50,7 +50,7 @@ def _of_replicas(sim: Simulation, spans: Sequence[FaultSpan]) -> list[FaultSpan]
 
 
 def _choose_without_quorum(
-    sim: Simulation, sides: list[tuple[int, ...]], previous: RequestStory | None, *, has_changed: bool
+    sim: PbftRun, sides: list[tuple[int, ...]], previous: RequestStory | None, *, has_changed: bool
 ) -> Story:
     request = previous.open_request(sim) if previous else None
     if isinstance(previous, NoQuorum) and not has_changed and request == previous.request:
@@ -59,14 +59,14 @@ def _choose_without_quorum(
     return kind(sim, sides[0], request)
 
 
-def _starts_lie(sim: Simulation, started: list[FaultSpan], side: tuple[int, ...], attackers: list[int]) -> bool:
+def _starts_lie(sim: PbftRun, started: list[FaultSpan], side: tuple[int, ...], attackers: list[int]) -> bool:
     """Return whether the primary has begun to equivocate, and the honest replicas are a quorum."""
     primary = cluster.primary_of(sim, cluster.current_view(sim))
     is_new = any(span.target == primary and span.value == "equivocator" for span in started)
     return is_new and attackers == [primary] and len(side) > sim.params.quorum and not waiting.changing_replicas(sim)
 
 
-def _held_up_request(sim: Simulation, side: tuple[int, ...], previous: RequestStory | None) -> RequestId | None:
+def _held_up_request(sim: PbftRun, side: tuple[int, ...], previous: RequestStory | None) -> RequestId | None:
     """Return the request that the `previous` story was waiting for, or else the oldest that it left waiting."""
     if previous is None or isinstance(previous, (LostBackup, CatchUp)):
         return None
@@ -77,7 +77,7 @@ def _held_up_request(sim: Simulation, side: tuple[int, ...], previous: RequestSt
 
 
 def _choose_for_loss(
-    sim: Simulation, side: tuple[int, ...], started: list[FaultSpan], previous: RequestStory | None
+    sim: PbftRun, side: tuple[int, ...], started: list[FaultSpan], previous: RequestStory | None
 ) -> Story | None:
     absent = [one for one in range(sim.params.replicas) if one not in side]
     targets = [span.agent for span in started]
@@ -92,7 +92,7 @@ def _choose_for_loss(
 
 
 def _choose_for_repair(
-    sim: Simulation, side: tuple[int, ...], ended: list[FaultSpan], previous: RequestStory | None
+    sim: PbftRun, side: tuple[int, ...], ended: list[FaultSpan], previous: RequestStory | None
 ) -> Story | None:
     back = sorted({span.target for span in ended if span.agent in side})
     is_heal = any(span.kind is FaultKind.PARTITION for span in ended)
@@ -113,7 +113,7 @@ def _choose_for_repair(
     return CatchUp(sim, side, replica, cause)
 
 
-def _describe_return(sim: Simulation, side: tuple[int, ...], cause: str, request: RequestId | None) -> Stop:
+def _describe_return(sim: PbftRun, side: tuple[int, ...], cause: str, request: RequestId | None) -> Stop:
     count = f"{len(side)} of {sim.params.replicas} replicas"
     waits = f"{request.describe(sim).capitalize()} still waits" if request else "No request waits for them"
     return Stop(

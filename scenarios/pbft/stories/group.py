@@ -9,13 +9,13 @@ from engine.base.plural import join_with_and, plural
 from engine.declarations.stories import Stop
 from engine.protocols.replicated import Request
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from engine.simulation import Simulation
 from scenarios.common.silence import can_exchange
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import Client
 from scenarios.pbft.log import Slot
 from scenarios.pbft.replica import Replica
+from scenarios.pbft.run import PbftRun
 
 MAX_NAMES = 3
 SETTLING_TIMEOUT_SHARE = 0.25  # the longest that a stop waits for its messages to arrive
@@ -32,19 +32,19 @@ class RequestId(NamedTuple):
         """Return the request that `message` is or answers."""
         return cls(message.client, message.timestamp)
 
-    def describe(self, sim: Simulation) -> str:
+    def describe(self, sim: PbftRun) -> str:
         """Return a name such as `request 3 of c-1`."""
         return f"request {self.timestamp} of {sim.names[self.client]}"
 
 
-def list_replicas(sim: Simulation, ids: Collection[int]) -> str:
+def list_replicas(sim: PbftRun, ids: Collection[int]) -> str:
     """Return `r1, r2 and r3`, or `5 replicas` if there are too many to name."""
     if len(ids) > MAX_NAMES:
         return plural(len(ids), "replica")
     return join_with_and([sim.names[one] for one in sorted(ids)])
 
 
-def sides(sim: Simulation) -> list[tuple[int, ...]] | None:
+def sides(sim: PbftRun) -> list[tuple[int, ...]] | None:
     """Return the groups of running replicas that exchange messages, largest first. A silent replica is in none.
 
     Return None if the partitions do not divide them into such groups, as when a cut has only one direction.
@@ -59,7 +59,7 @@ def sides(sim: Simulation) -> list[tuple[int, ...]] | None:
     return sorted(set(heard.values()), key=lambda side: (-len(side), side)) or [()]
 
 
-def describe_absence(sim: Simulation, replica: int) -> str:
+def describe_absence(sim: PbftRun, replica: int) -> str:
     """Return why `replica` is not on the largest side, as a predicate such as `has crashed`."""
     if replica not in sim.present():
         return "has left"
@@ -70,7 +70,7 @@ def describe_absence(sim: Simulation, replica: int) -> str:
     return "is silent" if replica in waiting.silent_replicas(sim) else "is cut off"
 
 
-def clients_of(sim: Simulation, replicas: Collection[int]) -> list[Client]:
+def clients_of(sim: PbftRun, replicas: Collection[int]) -> list[Client]:
     """Return the running honest clients that can exchange messages with all `replicas`."""
     clients = [one for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) and one.mode == "honest"]
     if not sim.network.cuts:
@@ -84,7 +84,7 @@ def oldest_request(clients: Collection[Client]) -> RequestId | None:
     return RequestId(oldest.id, oldest.timestamp) if oldest else None
 
 
-def is_pending(sim: Simulation, request: RequestId) -> bool:
+def is_pending(sim: PbftRun, request: RequestId) -> bool:
     """Return whether the client of `request` still waits for its result."""
     client = sim.agents[request.client]
     return isinstance(client, Client) and client.pending is not None and client.timestamp == request.timestamp
@@ -99,12 +99,12 @@ def _has(proposal: m.PrePrepare, request: RequestId) -> bool:
     return any(RequestId.of(one) == request for one in proposal.batch)
 
 
-def is_in_flight(sim: Simulation, test: Callable[[Any], bool]) -> bool:
+def is_in_flight(sim: PbftRun, test: Callable[[Any], bool]) -> bool:
     """Return whether a message that passes `test` is in flight."""
     return any(event[KIND] in IN_FLIGHT and test(event[MESSAGE]) for event in sim.calendar)
 
 
-def is_moving(sim: Simulation, request: RequestId) -> bool:
+def is_moving(sim: PbftRun, request: RequestId) -> bool:
     """Return whether `request`, a proposal of it, a vote for it or a reply to it is in flight."""
     digests = {slot.digest for replica in cluster.replicas(sim) if (slot := slot_of(replica, request))}
 
@@ -118,12 +118,12 @@ def is_moving(sim: Simulation, request: RequestId) -> bool:
     return is_in_flight(sim, is_about_request)
 
 
-def has_settled(sim: Simulation, since: int, is_moving: bool) -> bool:
+def has_settled(sim: PbftRun, since: int, is_moving: bool) -> bool:
     """Return whether the messages of a step at `since` (µs) have arrived, or have had enough time for that."""
     return not is_moving or bool(sim.now - since > SETTLING_TIMEOUT_SHARE * sim.params.timeout_us)
 
 
-def with_guarantee(sim: Simulation, text: str, brief: str) -> Stop:
+def with_guarantee(sim: PbftRun, text: str, brief: str) -> Stop:
     """Return a last stop, which adds the result of the safety checks in this run to `text` and `brief`."""
     broken = sim.invariant_checker.broken
     if "agreement" in broken:

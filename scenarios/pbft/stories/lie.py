@@ -6,9 +6,9 @@ from engine.declarations.stories import Stop, stage
 from engine.protocols.replicated import Batch
 from engine.runtime.events import MESSAGE, SENT, TARGET
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft import messages as m
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories import group
 from scenarios.pbft.stories.group import RequestId
 from scenarios.pbft.stories.subject import Figure, RequestStory
@@ -22,7 +22,7 @@ class Lie(RequestStory):
     hears = (*RequestStory.hears, notes.Equivocates)
     title = "The primary lies"
 
-    def __init__(self, sim: Simulation, side: tuple[int, ...]) -> None:
+    def __init__(self, sim: PbftRun, side: tuple[int, ...]) -> None:
         super().__init__(sim, side)
         self.primary_name = sim.names[self.primary]
         self.lie: Noted[notes.Equivocates] | None = None
@@ -40,23 +40,23 @@ class Lie(RequestStory):
     def figure(self, stop: int) -> Figure:
         return Figure.VIEW_CHANGE if stop == NEW_VIEW_STOP else Figure.PHASES
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PbftRun) -> Stop:
         return Stop(
             f"The primary {self.primary_name} is now Byzantine. It will propose two different requests with the same "
             "sequence number, to make the backups disagree.",
             f"The primary {self.primary_name} will propose two requests with one sequence number.",
         )
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: PbftRun) -> Stop | None:
         return self.describe_new_view(sim) if self.stops == NEW_VIEW_STOP and not self.is_over else None
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: PbftRun) -> None:
         lies = [note for note in self.heard.pop(notes.Equivocates, []) if note.agent == self.primary]
         if lies and self.lie is None:
             self._record_lie(sim, lies[0])
         super().follow(sim)
 
-    def _record_lie(self, sim: Simulation, lie: Noted[notes.Equivocates]) -> None:
+    def _record_lie(self, sim: PbftRun, lie: Noted[notes.Equivocates]) -> None:
         self.lie, self.seq = lie, lie.data.seq
         events = [event for event in (*sim.trace.ring.after(lie.index), *sim.calendar) if event]
         for event in sorted([event for event in events if event[SENT] == lie.time], key=lambda event: event[TARGET]):
@@ -69,11 +69,11 @@ class Lie(RequestStory):
         other = self.batches["B"][0]
         self.is_replay = cluster.replicas(sim)[self.primary].bank.last_timestamp(other.client) >= other.timestamp
 
-    def _is_in_flight(self, sim: Simulation, *kinds: type[m.PrePrepare | m.Prepare | m.Commit]) -> bool:
+    def _is_in_flight(self, sim: PbftRun, *kinds: type[m.PrePrepare | m.Prepare | m.Commit]) -> bool:
         return group.is_in_flight(sim, lambda message: isinstance(message, kinds) and message.seq == self.seq)
 
     @stage("Wait for the lie", "{primary_name} sent no conflicting proposals")
-    def equivocate(self, sim: Simulation) -> Stop | None:
+    def equivocate(self, sim: PbftRun) -> Stop | None:
         if self.lie is None:
             replaced = f"{self.primary_name} was replaced before it could lie."
             return group.with_guarantee(sim, replaced, replaced) if self.new_view else None
@@ -89,7 +89,7 @@ class Lie(RequestStory):
         )
 
     @stage("Count the votes", "The votes did not arrive")
-    def count_votes(self, sim: Simulation) -> Stop | None:
+    def count_votes(self, sim: PbftRun) -> Stop | None:
         assert self.lie is not None
         if not group.has_settled(sim, self.lie.time, self._is_in_flight(sim, m.PrePrepare, m.Prepare, m.Commit)):
             return None
@@ -107,11 +107,11 @@ class Lie(RequestStory):
         )
 
     @stage("Wait for the vote", "No new view started")
-    def change_view(self, sim: Simulation) -> Stop | None:
+    def change_view(self, sim: PbftRun) -> Stop | None:
         return self.find_new_view(sim)
 
     @stage("See what it proposes", "The new view executed nothing")
-    def propose_again(self, sim: Simulation) -> Stop | None:
+    def propose_again(self, sim: PbftRun) -> Stop | None:
         assert self.new_view is not None
         message = cluster.replicas(sim)[self.new_view.agent].new_view
         assert message is not None
@@ -139,5 +139,5 @@ class Lie(RequestStory):
         )
 
     @stage("Wait for the result", "The request was not answered")
-    def commit(self, sim: Simulation) -> Stop | None:
+    def commit(self, sim: PbftRun) -> Stop | None:
         return self.find_answer(sim)

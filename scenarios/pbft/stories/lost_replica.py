@@ -5,9 +5,9 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, stage
-from engine.simulation import Simulation
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft.client import Client, request_timeout
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories import group
 from scenarios.pbft.stories.group import RequestId
 from scenarios.pbft.stories.subject import Figure, RequestStory
@@ -15,7 +15,7 @@ from scenarios.pbft.stories.subject import Figure, RequestStory
 NEW_VIEW_STOP = 4
 
 
-def describe_loss(sim: Simulation, side: tuple[int, ...], lost: list[int]) -> Stop:
+def describe_loss(sim: PbftRun, side: tuple[int, ...], lost: list[int]) -> Stop:
     """Say that the `lost` replicas no longer take part, and that the `side` is still a quorum."""
     params, names = sim.params, group.list_replicas(sim, lost)
     cause = f"{names} {group.describe_absence(sim, lost[0])}" if len(lost) == 1 else f"{names} take no part"
@@ -32,15 +32,15 @@ class LostBackup(RequestStory):
 
     title = "A backup is missing"
 
-    def __init__(self, sim: Simulation, side: tuple[int, ...], lost: list[int]) -> None:
+    def __init__(self, sim: PbftRun, side: tuple[int, ...], lost: list[int]) -> None:
         super().__init__(sim, side)
         self.lost = lost
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PbftRun) -> Stop:
         return describe_loss(sim, self.side, self.lost)
 
     @stage("Follow the next request", "No new request was answered")
-    def commit(self, sim: Simulation) -> Stop | None:
+    def commit(self, sim: PbftRun) -> Stop | None:
         if self.request is None:
             clients = [one for one in group.clients_of(sim, self.side) if one.sent_at >= self.start]
             self.choose_request(group.oldest_request(clients))
@@ -55,7 +55,7 @@ class LostPrimary(RequestStory):
     def figure(self, stop: int) -> Figure:
         return Figure.VIEW_CHANGE if stop <= NEW_VIEW_STOP else Figure.PHASES
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PbftRun) -> Stop:
         cause = f"The primary {sim.names[self.primary]} {group.describe_absence(sim, self.primary)}"
         if not group.clients_of(sim, self.side):
             return Stop(
@@ -70,11 +70,11 @@ class LostPrimary(RequestStory):
             f"{cause}. Only a timeout can tell the others.",
         )
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: PbftRun) -> Stop | None:
         return self.describe_new_view(sim) if self.stops == NEW_VIEW_STOP and not self.is_over else None
 
     @stage("Wait for a request", "No request was held up")
-    def lose_request(self, sim: Simulation) -> Stop | None:
+    def lose_request(self, sim: PbftRun) -> Stop | None:
         if self.open_request(sim) is None:
             self.choose_request(group.oldest_request(group.clients_of(sim, self.side)))
         request = self.request
@@ -92,13 +92,13 @@ class LostPrimary(RequestStory):
         stuck = f"{client} sent request {request.timestamp} only to {addressee}, so {fate}."
         return Stop(f"{stuck} {rule}", stuck)
 
-    def _knows(self, sim: Simulation, replica: int, request: RequestId) -> bool:
+    def _knows(self, sim: PbftRun, replica: int, request: RequestId) -> bool:
         agent = cluster.replicas(sim)[replica]
         queued = agent.pending_requests.get(request.client)
         return request.timestamp <= max(agent.bank.last_timestamp(request.client), queued.timestamp if queued else 0)
 
     @stage("Wait for the client", "The client did not resend its request")
-    def start_timers(self, sim: Simulation) -> Stop | None:
+    def start_timers(self, sim: PbftRun) -> Stop | None:
         assert self.request is not None
         if self.answer and not self.new_view:
             return self.find_answer(sim)
@@ -123,13 +123,13 @@ class LostPrimary(RequestStory):
         )
 
     @stage("Wait for the vote", "No new view started")
-    def change_view(self, sim: Simulation) -> Stop | None:
+    def change_view(self, sim: PbftRun) -> Stop | None:
         return self.find_new_view(sim) if self.new_view else self.find_answer(sim)
 
     @stage("Follow the request", "The request was not answered")
-    def commit(self, sim: Simulation) -> Stop | None:
+    def commit(self, sim: PbftRun) -> Stop | None:
         return self.find_answer(sim, without=group.list_replicas(sim, self.absent))
 
 
-def _timeout(sim: Simulation) -> str:
+def _timeout(sim: PbftRun) -> str:
     return format_span(request_timeout(sim.params))

@@ -5,10 +5,10 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, stage
-from engine.simulation import Simulation
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import Client
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories import group
 from scenarios.pbft.stories.group import RequestId
 from scenarios.pbft.stories.subject import Figure, RequestStory
@@ -22,15 +22,15 @@ class NoQuorum(RequestStory):
     def figure(self, stop: int) -> Figure:
         return Figure.PHASES if stop < VOTE_STOP else Figure.VIEW_CHANGE
 
-    def lasts(self, sim: Simulation) -> bool:
+    def lasts(self, sim: PbftRun) -> bool:
         return True
 
-    def describe_shortage(self, sim: Simulation) -> str:
+    def describe_shortage(self, sim: PbftRun) -> str:
         """Say in a few words why no replica can have more votes."""
         raise NotImplementedError
 
     @stage("Follow a request", "No request was held up")
-    def count_votes(self, sim: Simulation) -> Stop | None:
+    def count_votes(self, sim: PbftRun) -> Stop | None:
         if self.open_request(sim) is None:
             is_up = sim.lifecycle.is_up(self.primary)
             clients = (is_up and group.clients_of(sim, [self.primary])) or group.clients_of(sim, ())
@@ -41,7 +41,7 @@ class NoQuorum(RequestStory):
         rule = f"A replica executes a request only after {sim.params.quorum} prepare votes and as many commits."
         return Stop(f"{stuck} {self.describe_shortage(sim)}. {rule}", stuck)
 
-    def _describe_progress(self, sim: Simulation, request: RequestId) -> str:
+    def _describe_progress(self, sim: PbftRun, request: RequestId) -> str:
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
         if any(one.bank.last_timestamp(request.client) >= request.timestamp for one in running):
             replies = len(one_of(Client, sim, request.client).results)
@@ -55,7 +55,7 @@ class NoQuorum(RequestStory):
         return f"has only {votes} of the {sim.params.quorum} {'commits' if is_prepared else 'prepare votes'} it needs"
 
     @stage("Wait for the timers", "No replica asked for a new view")
-    def fail_view_change(self, sim: Simulation) -> Stop | None:
+    def fail_view_change(self, sim: PbftRun) -> Stop | None:
         if self.answer:
             return self.find_answer(sim)
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
@@ -65,11 +65,11 @@ class NoQuorum(RequestStory):
             return None
         return self._describe_stall(sim)
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: PbftRun) -> Stop | None:
         is_stalled = self.stops == VOTE_STOP and self.open_request(sim) and waiting.changing_replicas(sim)
         return self._describe_stall(sim) if is_stalled else None
 
-    def _describe_stall(self, sim: Simulation) -> Stop:
+    def _describe_stall(self, sim: PbftRun) -> Stop:
         assert self.request is not None
         client, quorum = one_of(Client, sim, self.request.client), sim.params.quorum
         shortage = self.describe_shortage(sim)
@@ -86,13 +86,13 @@ class TooFewReplicas(NoQuorum):
 
     title = "Too few replicas"
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PbftRun) -> Stop:
         params = sim.params
         brief = f"{self.describe_shortage(sim)}. A quorum needs {params.quorum}."
         rule = f"PBFT tolerates f = {params.f} faulty of 3f+1 replicas. With more, it commits no new request."
         return Stop(f"{brief} {rule}", brief, tone="warn", is_ending=not self.side)
 
-    def describe_shortage(self, sim: Simulation) -> str:
+    def describe_shortage(self, sim: PbftRun) -> str:
         silent = waiting.silent_replicas(sim)
         count = sum(map(sim.lifecycle.is_up, range(sim.params.replicas))) - len(silent)
         verb = "send" if silent else "run"
@@ -106,11 +106,11 @@ class Split(NoQuorum):
 
     title = "A partition"
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PbftRun) -> Stop:
         params = sim.params
         brief = f"The network is split. No side has a quorum: {params.quorum} of the {params.replicas} replicas."
         rule = "Any two quorums share a replica, so two sides can never commit different requests."
         return Stop(f"{brief} {rule}", brief, tone="warn")
 
-    def describe_shortage(self, sim: Simulation) -> str:
+    def describe_shortage(self, sim: PbftRun) -> str:
         return f"No side has {sim.params.quorum} replicas"

@@ -6,9 +6,9 @@ from engine.base.duration import format_span
 from engine.declarations.stories import Stop, stage
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft import messages as m
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories import group
 from scenarios.pbft.stories.group import RequestId
 from scenarios.pbft.stories.subject import Figure, RequestStory
@@ -21,7 +21,7 @@ class Recovery(RequestStory):
 
     title = "A waiting request"
 
-    def __init__(self, sim: Simulation, side: tuple[int, ...], request: RequestId | None, opening: Stop) -> None:
+    def __init__(self, sim: PbftRun, side: tuple[int, ...], request: RequestId | None, opening: Stop) -> None:
         super().__init__(sim, side, request)
         self.opening = opening
         self.needs_view = self.primary not in side or len(waiting.changing_replicas(sim)) > sim.params.f
@@ -30,18 +30,18 @@ class Recovery(RequestStory):
         is_changing_view = self.new_view or (self.needs_view and not self.execution)
         return Figure.VIEW_CHANGE if is_changing_view and stop <= RESUME_STOP else Figure.PHASES
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PbftRun) -> Stop:
         return self.opening._replace(is_ending=self.request is None)
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: PbftRun) -> None:
         super().follow(sim)
         self.needs_view = self.needs_view or len(waiting.changing_replicas(sim)) > sim.params.f
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: PbftRun) -> Stop | None:
         return self.describe_new_view(sim) if self.new_view and self.stops == RESUME_STOP and not self.is_over else None
 
     @stage("Wait for the votes", "The replicas made no progress")
-    def resume(self, sim: Simulation) -> Stop | None:
+    def resume(self, sim: PbftRun) -> Stop | None:
         if self.new_view or not (self.execution or self.answer):
             return self.find_new_view(sim)
         assert self.request is not None
@@ -50,7 +50,7 @@ class Recovery(RequestStory):
         return Stop(f"{executed} {rule}", executed)
 
     @stage("Follow the request", "The request was not answered")
-    def commit(self, sim: Simulation) -> Stop | None:
+    def commit(self, sim: PbftRun) -> Stop | None:
         return self.find_answer(sim)
 
 
@@ -60,7 +60,7 @@ class CatchUp(RequestStory):
     hears = (notes.CatchesUp,)
     title = "A replica catches up"
 
-    def __init__(self, sim: Simulation, side: tuple[int, ...], replica: int, cause: str) -> None:
+    def __init__(self, sim: PbftRun, side: tuple[int, ...], replica: int, cause: str) -> None:
         super().__init__(sim, side)
         self.replica, self.cause, self.name = replica, cause, sim.names[replica]
         self.had = cluster.replicas(sim)[replica].last_executed
@@ -73,7 +73,7 @@ class CatchUp(RequestStory):
     def figure(self, stop: int) -> Figure:
         return Figure.LOGS if self.goal > self.had else Figure.PHASES
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PbftRun) -> Stop:
         if self.goal <= self.had:
             text = f"{self.cause}, and there is no executed request to catch up on."
             return group.with_guarantee(sim, text, f"{self.cause}.")
@@ -89,7 +89,7 @@ class CatchUp(RequestStory):
         """Return the sequence numbers that it missed, as in `seq 5 to 9`."""
         return f"seq {self.goal}" if self.goal == self.had + 1 else f"seq {self.had + 1} to {self.goal}"
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: PbftRun) -> None:
         for event in sim.trace.ring.after(self._read_events):
             message = event[MESSAGE] if event and event[KIND] == Kind.DELIVER else None
             if isinstance(message, m.Committed) and event[TARGET] == self.replica:
@@ -97,7 +97,7 @@ class CatchUp(RequestStory):
         self._read_events = sim.events
 
     @stage("Let {name} catch up", "{name} did not catch up")
-    def copy(self, sim: Simulation) -> Stop | None:
+    def copy(self, sim: PbftRun) -> Stop | None:
         replica, enough = cluster.replicas(sim)[self.replica], sim.params.f + 1
         if replica.last_executed < self.goal:
             return None
@@ -116,7 +116,7 @@ class CatchUp(RequestStory):
             f"{copied} ({enough} must match).",
         )
 
-    def _describe_transfer(self, sim: Simulation, note: Noted[notes.CatchesUp]) -> Stop:
+    def _describe_transfer(self, sim: PbftRun, note: Noted[notes.CatchesUp]) -> Stop:
         copied = f"{self.name} copied the state at checkpoint {note.data.seq} from {sim.names[note.data.source]}"
         rest = ", and then the later batches" if note.data.seq < self.goal else ""
         enough = sim.params.f + 1
@@ -127,7 +127,7 @@ class CatchUp(RequestStory):
         )
 
     @stage("Compare the logs", "{name} did not join the current view")
-    def rejoin(self, sim: Simulation) -> Stop | None:
+    def rejoin(self, sim: PbftRun) -> Stop | None:
         replica = cluster.replicas(sim)[self.replica]
         if replica.view < cluster.current_view(sim):
             return None

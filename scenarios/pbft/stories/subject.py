@@ -9,9 +9,9 @@ from engine.base.duration import format_span
 from engine.declarations.notes import Note
 from engine.declarations.stories import Stop, Story
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.pbft import cluster, notes
 from scenarios.pbft import messages as m
+from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories import group
 from scenarios.pbft.stories.group import RequestId
 
@@ -33,7 +33,7 @@ class RequestStory(Story):
     title: ClassVar[str]
     """The title of the main view."""
 
-    def __init__(self, sim: Simulation, side: tuple[int, ...], request: RequestId | None = None) -> None:
+    def __init__(self, sim: PbftRun, side: tuple[int, ...], request: RequestId | None = None) -> None:
         super().__init__(sim)
         self.side = side
         self.absent = [one for one in range(sim.params.replicas) if one not in side]
@@ -54,10 +54,10 @@ class RequestStory(Story):
         """Return the picture on the way to the stop with this number, and at that stop."""
         return Figure.PHASES
 
-    def patience(self, sim: Simulation) -> int:
+    def patience(self, sim: PbftRun) -> int:
         return max(super().patience(sim), MAX_WAIT_TIMEOUTS * int(sim.params.timeout_us))
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: PbftRun) -> None:
         """Keep the notes about the request, and discard the others, which a heavy load produces in great numbers."""
         for note in self.heard.pop(notes.NewView, []):
             message = cluster.replicas(sim)[note.agent].new_view
@@ -74,7 +74,7 @@ class RequestStory(Story):
             if (note.agent, note.data.timestamp) == self.request:
                 self.answer = note
 
-    def open_request(self, sim: Simulation) -> RequestId | None:
+    def open_request(self, sim: PbftRun) -> RequestId | None:
         """Return the request, if its client runs and still waits for it."""
         request = self.request
         return request if request and sim.lifecycle.is_up(request.client) and group.is_pending(sim, request) else None
@@ -83,7 +83,7 @@ class RequestStory(Story):
         """Follow another request. A story does so only until a stop has named one."""
         self.request, self.resend, self.execution, self.answer = request, None, None, None
 
-    def find_new_view(self, sim: Simulation) -> Stop | None:
+    def find_new_view(self, sim: PbftRun) -> Stop | None:
         """Return the stop at a new view, once its new-view messages have arrived."""
         note = self.new_view
         if note is None:
@@ -91,7 +91,7 @@ class RequestStory(Story):
         is_moving = group.is_in_flight(sim, lambda message: isinstance(message, m.NewView))
         return self.describe_new_view(sim) if group.has_settled(sim, note.time, is_moving) else None
 
-    def describe_new_view(self, sim: Simulation) -> Stop:
+    def describe_new_view(self, sim: PbftRun) -> Stop:
         """Say how the latest view started."""
         assert self.new_view is not None
         view, heir, params = self.new_view.data.view, sim.names[self.new_view.agent], sim.params
@@ -104,7 +104,7 @@ class RequestStory(Story):
             self.new_view,
         )
 
-    def find_answer(self, sim: Simulation, without: str = "") -> Stop | None:
+    def find_answer(self, sim: PbftRun, without: str = "") -> Stop | None:
         """Return the last stop, once the client has its result. `without` names the replicas that took no part."""
         answer, request = self.answer, self.request
         if answer is None or request is None or not group.has_settled(sim, answer.time, group.is_moving(sim, request)):

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from engine.declarations.stories import Story, Trigger
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.pow import cluster
 from scenarios.pow.faults import DoubleSpender
+from scenarios.pow.run import PowRun
 from scenarios.pow.stories.double_spend import DoubleSpend
 from scenarios.pow.stories.hash_power import HashPower
 from scenarios.pow.stories.partition import Heal, Partition, sides_of
 from scenarios.pow.stories.slow_network import RestoredNetwork, SlowNetwork
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: PowRun, trigger: Trigger) -> Story | None:
     """Return the story of the faults that have changed. A partition outranks an attack, which outranks the others."""
     if not cluster.hash_power_shares(sim) or any(node.eclipsed_by for node in cluster.miners(sim)):
         return None
@@ -30,18 +30,18 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return None if _attackers(sim) else _among_honest_miners(sim, trigger)
 
 
-def _attackers(sim: Simulation) -> set[int]:
+def _attackers(sim: PowRun) -> set[int]:
     return {span.target for span in sim.fault_log.spans.active(FaultKind.BYZANTINE)}
 
 
-def _leaves_attack(sim: Simulation, trigger: Trigger, attack: DoubleSpend) -> bool:
+def _leaves_attack(sim: PowRun, trigger: Trigger, attack: DoubleSpend) -> bool:
     """Return whether the story of `attack` continues. An attacker turns honest by itself when its one attempt ends."""
     if attack.is_over:
         return not trigger.started and trigger.ended == trigger.ended_of(FaultKind.BYZANTINE)
     return attack.can_continue(sim) and not trigger.started_of(FaultKind.BYZANTINE)
 
 
-def _during_partition(sim: Simulation, trigger: Trigger) -> Story | None:
+def _during_partition(sim: PowRun, trigger: Trigger) -> Story | None:
     """Return the story of a partition into two sides, each of which has running miners, and only honest ones."""
     sides, previous = sides_of(sim, sim.network.cuts), trigger.previous
     if sides is None or _attackers(sim):
@@ -51,7 +51,7 @@ def _during_partition(sim: Simulation, trigger: Trigger) -> Story | None:
     return previous if isinstance(previous, Partition) and previous.sides == sides else None
 
 
-def _among_honest_miners(sim: Simulation, trigger: Trigger) -> Story | None:
+def _among_honest_miners(sim: PowRun, trigger: Trigger) -> Story | None:
     """Return the story of a change in a network that has no partition and no attacker."""
     previous, spans = trigger.previous, sim.fault_log.spans
     if healed := trigger.ended_of(FaultKind.PARTITION):

@@ -9,11 +9,11 @@ from typing import NamedTuple
 
 from engine.base.plural import plural
 from engine.protocols.ledger import Transfer
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.pow import cluster
 from scenarios.pow.chain import BlockRecord
 from scenarios.pow.miner import Miner
+from scenarios.pow.run import PowRun
 
 MAX_LIST_CELLS = 12  # of the numbers of a side's miners
 
@@ -51,7 +51,7 @@ class Branch(NamedTuple):
         """Return the transfers in its blocks, oldest first."""
         return [transfer for block in self.blocks for transfer in block.body.transfers]
 
-    def followers(self, sim: Simulation) -> list[Miner]:
+    def followers(self, sim: PowRun) -> list[Miner]:
         """Return the running miners whose active chain has its first block."""
         return [node for node in cluster.running_miners(sim) if self.blocks and node.tree.is_active(self.blocks[0])]
 
@@ -60,7 +60,7 @@ Branches = tuple[Branch, Branch]
 
 
 @memoize(lambda sim: (sim.restores, sim.meters.value("mined")))
-def mined_records(sim: Simulation) -> dict[bytes, BlockRecord]:
+def mined_records(sim: PowRun) -> dict[bytes, BlockRecord]:
     """Return every block that has not been pruned by id, with each parent before its children."""
     nodes = cluster.miners(sim)
     records = [node.tree.root for node in nodes]
@@ -69,7 +69,7 @@ def mined_records(sim: Simulation) -> dict[bytes, BlockRecord]:
     return {record.id: record for record in sorted(records, key=attrgetter("height"))}
 
 
-def branches_to(sim: Simulation, first: BlockRecord, second: BlockRecord) -> Branches | None:
+def branches_to(sim: PowRun, first: BlockRecord, second: BlockRecord) -> Branches | None:
     """Return the branches that end in two tips, or None if their last common block has been pruned."""
     records = mined_records(sim)
     tips = [first, second]
@@ -83,7 +83,7 @@ def branches_to(sim: Simulation, first: BlockRecord, second: BlockRecord) -> Bra
     return Branch(tips[0], tuple(blocks[0][::-1])), Branch(tips[0], tuple(blocks[1][::-1]))
 
 
-def descendants(sim: Simulation, root: BlockRecord) -> dict[bytes, BlockRecord]:
+def descendants(sim: PowRun, root: BlockRecord) -> dict[bytes, BlockRecord]:
     """Return `root` and all blocks that build on it, by id."""
     found = {root.id: root}
     for record in mined_records(sim).values():
@@ -92,7 +92,7 @@ def descendants(sim: Simulation, root: BlockRecord) -> dict[bytes, BlockRecord]:
     return found
 
 
-def best_tip(sim: Simulation, records: Iterable[BlockRecord]) -> BlockRecord:
+def best_tip(sim: PowRun, records: Iterable[BlockRecord]) -> BlockRecord:
     """Return the one of `records` with the most work. In a tie, that is the tip of most running miners."""
     candidates = list(records)
     most = max([record.work for record in candidates])
@@ -103,7 +103,7 @@ def best_tip(sim: Simulation, records: Iterable[BlockRecord]) -> BlockRecord:
     return max(best, key=lambda record: tips.count(record.id))
 
 
-def name_miners(sim: Simulation, agents: Sequence[int]) -> str:
+def name_miners(sim: PowRun, agents: Sequence[int]) -> str:
     """Name `agents`, which are in ascending order: `miner-3`, `miners 1,2,4–8`, or `12 miners` if that is too long."""
     if len(agents) == 1:
         return sim.names[agents[0]]
@@ -115,7 +115,7 @@ def name_miners(sim: Simulation, agents: Sequence[int]) -> str:
     return f"miners {listed}" if len(listed) <= MAX_LIST_CELLS else plural(len(agents), "miner")
 
 
-def name_running(sim: Simulation) -> str:
+def name_running(sim: PowRun) -> str:
     """Name the running miners as the subject of a sentence, as in `All 8 miners`."""
     count = len(cluster.running_miners(sim))
     if count < len(sim.present()):

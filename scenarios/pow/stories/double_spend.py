@@ -9,12 +9,12 @@ from engine.base.plural import plural
 from engine.base.viewdata.main_view.followed_fork import BranchState, FollowedBranch, FollowedFork, MarkedPayment
 from engine.declarations.stories import Stage, Stop, stage
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.pow import cluster, notes
 from scenarios.pow.chain import BlockRecord
 from scenarios.pow.faults import PRICE, DoubleSpender
 from scenarios.pow.formulas import double_spend_probability
 from scenarios.pow.miner import Miner
+from scenarios.pow.run import PowRun
 from scenarios.pow.stories.base import MiningStory, unless_violated
 from scenarios.pow.stories.branches import Branches, best_tip, branches_to, descendants, mined_records
 
@@ -33,7 +33,7 @@ class DoubleSpend(MiningStory):
         notes.Defrauded,
     )
 
-    def __init__(self, sim: Simulation, attacker: Miner, attack: DoubleSpender) -> None:
+    def __init__(self, sim: PowRun, attacker: Miner, attack: DoubleSpender) -> None:
         super().__init__(sim)
         self.attacker, self.merchant, self.confirmations = attacker.id, attack.merchant, attack.confirmations
         self.attacker_name, self.merchant_name = attacker.name, sim.names[attack.merchant]
@@ -50,11 +50,11 @@ class DoubleSpend(MiningStory):
         self.lost_blocks = 0
         """The number of blocks in the branch that lost."""
 
-    def can_continue(self, sim: Simulation) -> bool:
+    def can_continue(self, sim: PowRun) -> bool:
         """Return whether the attacker and its victim both run."""
         return self.attacker != self.merchant and all(map(sim.lifecycle.is_up, (self.attacker, self.merchant)))
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PowRun) -> Stop:
         self.follow(sim)
         attacker, merchant = self.attacker_name, self.merchant_name
         start = "It mines a secret block before it pays." if sim.params.premined else "It mines in secret from now on."
@@ -68,7 +68,7 @@ class DoubleSpend(MiningStory):
         second = DoubleSpend.ends_race if self.is_shipped_first else DoubleSpend.ships
         return DoubleSpend.pays, DoubleSpend.ships_or_ends_race, second, DoubleSpend.settles, DoubleSpend.concludes
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: PowRun) -> None:
         if not self.is_racing:
             return
         attacker = cluster.miner(sim, self.attacker)
@@ -92,7 +92,7 @@ class DoubleSpend(MiningStory):
     def _about_payment(self, kind: type[notes.Shipped | notes.Defrauded | notes.DoubleSpendEnds]) -> Noted[Any] | None:
         return self.first(kind, lambda note: note.data.transfer == self.payment)
 
-    def _branches(self, sim: Simulation) -> Branches | None:
+    def _branches(self, sim: PowRun) -> Branches | None:
         """Return the public branch and the attacker's. The attacker's has no block before the refund is mined."""
         if self.refund is None:
             attacker = cluster.miner(sim, self.attacker)
@@ -110,11 +110,11 @@ class DoubleSpend(MiningStory):
         abandoned = self._about_payment(notes.DoubleSpendEnds)
         return not abandoned and bool(self.first(notes.Revealed, lambda note: note.agent == self.attacker))
 
-    def _has_merchant_switched(self, sim: Simulation) -> bool:
+    def _has_merchant_switched(self, sim: PowRun) -> bool:
         return self.refund is not None and cluster.miner(sim, self.merchant).tree.is_active(self.refund)
 
     @stage("Wait for the payment", "No public block had the payment")
-    def pays(self, sim: Simulation) -> Stop | None:
+    def pays(self, sim: PowRun) -> Stop | None:
         branches = self._branches(sim) if self.payment else None
         block = branches and branches[0].block_with(self.payment)
         if not block:
@@ -133,14 +133,14 @@ class DoubleSpend(MiningStory):
         )
 
     @stage("Follow the race", "The merchant did not ship, and the race did not end")
-    def ships_or_ends_race(self, sim: Simulation) -> Stop | None:
+    def ships_or_ends_race(self, sim: PowRun) -> Stop | None:
         if self._about_payment(notes.Shipped):
             return DoubleSpend.ships.find(self, sim)
         self.is_shipped_first = self.is_racing
         return DoubleSpend.ends_race.find(self, sim)
 
     @stage("Wait for the merchant", "The merchant did not ship")
-    def ships(self, sim: Simulation) -> Stop | None:
+    def ships(self, sim: PowRun) -> Stop | None:
         merchant = self.merchant_name
         if shipped := self._about_payment(notes.Shipped):
             count = plural(shipped.data.confirmations, "confirmation")
@@ -160,7 +160,7 @@ class DoubleSpend(MiningStory):
         )
 
     @stage("Wait for the attacker", "{attacker_name} neither published nor gave up")
-    def ends_race(self, sim: Simulation) -> Stop | None:
+    def ends_race(self, sim: PowRun) -> Stop | None:
         if self.is_racing:
             return None
         attacker, branches = self.attacker_name, self._branches(sim)
@@ -185,7 +185,7 @@ class DoubleSpend(MiningStory):
         )
 
     @stage("Wait for the outcome", "The miners did not agree on a branch")
-    def settles(self, sim: Simulation) -> Stop | None:
+    def settles(self, sim: PowRun) -> Stop | None:
         running, branches = cluster.running_miners(sim), self._branches(sim)
         switched = [node for node in running if self.refund and node.tree.is_active(self.refund)]
         fraud = self._about_payment(notes.Defrauded)
@@ -209,7 +209,7 @@ class DoubleSpend(MiningStory):
         )
 
     @stage("Check the guarantee", "The attack had no outcome")
-    def concludes(self, sim: Simulation) -> Stop:
+    def concludes(self, sim: PowRun) -> Stop:
         share = f"{self.share:.0%}"
         if self.is_reverted:
             outcome = "succeeded"
@@ -230,7 +230,7 @@ class DoubleSpend(MiningStory):
         stop = Stop(f"The double spend {outcome}. {rule} {cost}", f"The attack {outcome}: {brief}.")
         return unless_violated(sim, stop._replace(tone="bad" if self.is_reverted else "good"))
 
-    def followed_fork(self, sim: Simulation) -> FollowedFork | None:
+    def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches(sim)
         if branches is None:
             return None
@@ -253,7 +253,7 @@ class DoubleSpend(MiningStory):
         upper = FollowedBranch(public.keys, honest, "followed" if others else "reverted", self._marked(sim, branches))
         return FollowedFork(public.base.id.hex(), (upper, FollowedBranch(own.keys, followers, state, refund)))
 
-    def _marked(self, sim: Simulation, branches: Branches) -> tuple[MarkedPayment, ...]:
+    def _marked(self, sim: PowRun, branches: Branches) -> tuple[MarkedPayment, ...]:
         """Return the mark of the payment as the merchant sees it, or () if no public block has it."""
         block, merchant = branches[0].block_with(self.payment), cluster.miner(sim, self.merchant)
         if block is None:

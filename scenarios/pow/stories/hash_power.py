@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.declarations.stories import Stop, stage
-from engine.simulation import Simulation
 from scenarios.pow import cluster, notes
+from scenarios.pow.run import PowRun
 from scenarios.pow.stories.base import MiningStory, unless_violated
 
 COUNTED_BLOCKS = 10
@@ -16,7 +16,7 @@ class HashPower(MiningStory):
 
     hears = (notes.Hashpower, notes.Mined)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PowRun) -> Stop:
         change = self.notes(notes.Hashpower)[-1]
         self.miner = change.agent
         self.share = cluster.hash_power_shares(sim).get(self.miner, 0.0)
@@ -27,7 +27,7 @@ class HashPower(MiningStory):
         return Stop(f"{has}, which is its chance of finding each block.", f"{has}: its chance at each block.", change)
 
     @stage("Count the next blocks", f"The miners did not find {COUNTED_BLOCKS} blocks")
-    def counts(self, sim: Simulation) -> Stop | None:
+    def counts(self, sim: PowRun) -> Stop | None:
         mined = self.notes(notes.Mined)[:COUNTED_BLOCKS]
         if len(mined) < COUNTED_BLOCKS:
             return None

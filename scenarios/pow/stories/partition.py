@@ -12,10 +12,10 @@ from engine.base.viewdata.main_view.followed_fork import FollowedBranch, Followe
 from engine.declarations.stories import Stage, Stop, Story, stage
 from engine.protocols.ledger import Transfer, account_of
 from engine.runtime.topology.connectivity import Cut, reachability
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.pow import cluster
 from scenarios.pow.forks import competing_trees, found_at
+from scenarios.pow.run import PowRun
 from scenarios.pow.stories.base import MiningStory, unless_violated
 from scenarios.pow.stories.branches import (
     Branch,
@@ -33,7 +33,7 @@ Sides = tuple[tuple[int, ...], ...]
 """The ids of the miners on each of two sides."""
 
 
-def sides_of(sim: Simulation, cuts: Sequence[Cut]) -> Sides | None:
+def sides_of(sim: PowRun, cuts: Sequence[Cut]) -> Sides | None:
     """Return the sides of `cuts`, or None unless there are two, both have a running miner, and nothing crosses."""
     reach = reachability(sim.present(), sim.topology, cuts)
     sides = tuple(sorted([tuple(sorted(group)) for group in reach.groups]))
@@ -46,20 +46,20 @@ def sides_of(sim: Simulation, cuts: Sequence[Cut]) -> Sides | None:
 class _TwoSides(MiningStory):
     """Follows the branch of each side, and one payment in it that the other side has not seen."""
 
-    def __init__(self, sim: Simulation, sides: Sides) -> None:
+    def __init__(self, sim: PowRun, sides: Sides) -> None:
         super().__init__(sim)
         self.sides = sides
         self.names = [name_miners(sim, side) for side in sides]
         self.payments: list[Transfer | None] = [None, None]
 
-    def _branches_of_sides(self, sim: Simulation) -> Branches | None:
+    def _branches_of_sides(self, sim: PowRun) -> Branches | None:
         tips = [
             best_tip(sim, [cluster.miner(sim, agent).tree.tip for agent in side if sim.lifecycle.is_up(agent)])
             for side in self.sides
         ]
         return branches_to(sim, *tips)
 
-    def _choose_payments(self, sim: Simulation, branches: Branches) -> None:
+    def _choose_payments(self, sim: PowRun, branches: Branches) -> None:
         for own, other in ((0, 1), (1, 0)):
             if self.payments[own] is None and (transfers := branches[own].transfers()):
                 known = {transfer.id for transfer in branches[other].transfers()}
@@ -70,7 +70,7 @@ class _TwoSides(MiningStory):
 class Partition(_TwoSides):
     """Each side mines its own branch, and confirms payments that the other side does not have."""
 
-    def __init__(self, sim: Simulation, sides: Sides) -> None:
+    def __init__(self, sim: PowRun, sides: Sides) -> None:
         super().__init__(sim, sides)
         self.has_payments = bool(sim.params.transactions)
         self.has_confirmed = False
@@ -78,7 +78,7 @@ class Partition(_TwoSides):
         self.branches: Branches | None = None
         """The branches that end in the `tips` of the running miners, as of the latest test of a stage."""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PowRun) -> Stop:
         first, second = self.names
         shares = cluster.hash_power_shares(sim)
         share = math.fsum([shares.get(agent, 0.0) for agent in self.sides[0]])
@@ -91,7 +91,7 @@ class Partition(_TwoSides):
     def stages(self) -> Sequence[Stage]:
         return (Partition.forks, Partition.confirms) if self.has_payments else (Partition.forks,)
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: PowRun) -> None:
         tips = [node.tree.tip.id for node in cluster.running_miners(sim)]
         if tips != self.tips:
             self.tips, self.branches = tips, self._branches_of_sides(sim)
@@ -99,7 +99,7 @@ class Partition(_TwoSides):
                 self._choose_payments(sim, self.branches)
 
     @stage("Wait for the fork", "The two sides did not both mine a block")
-    def forks(self, sim: Simulation) -> Stop | None:
+    def forks(self, sim: PowRun) -> Stop | None:
         branches = self.branches
         if not branches or not all(one.blocks and found_at(sim, one.tip) >= self.start for one in branches):
             return None
@@ -111,12 +111,12 @@ class Partition(_TwoSides):
         )
 
     @stage("Wait for two payments", "The two sides did not both confirm a payment")
-    def confirms(self, sim: Simulation) -> Stop | None:
+    def confirms(self, sim: PowRun) -> Stop | None:
         stop = self._describe_payments(self.branches, min(MIN_CONFIRMATIONS, sim.params.confirmations))
         self.has_confirmed = stop is not None
         return stop
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: PowRun) -> Stop | None:
         if self.stops == 1:  # a crash changes the shares
             return self.open(sim)
         return self._describe_payments(self._branches_of_sides(sim), 1) if self.has_confirmed else None
@@ -137,7 +137,7 @@ class Partition(_TwoSides):
             tone="warn",
         )
 
-    def followed_fork(self, sim: Simulation) -> FollowedFork | None:
+    def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches_of_sides(sim)
         if branches is None:
             return None
@@ -151,7 +151,7 @@ class Partition(_TwoSides):
 class Heal(_TwoSides):
     """The side with less work reverts its branch, and the payment in that branch is mined again."""
 
-    def __init__(self, sim: Simulation, sides: Sides, previous: Story | None) -> None:
+    def __init__(self, sim: PowRun, sides: Sides, previous: Story | None) -> None:
         super().__init__(sim, sides)
         branches = self._branches_of_sides(sim)
         self.at_heal = branches if branches and all(branch.blocks for branch in branches) else None
@@ -167,7 +167,7 @@ class Heal(_TwoSides):
                 self.payments = [one if one and branch.block_with(one.id) else None for branch, one in pairs]
             self._choose_payments(sim, self.at_heal)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PowRun) -> Stop:
         if self.at_heal is None:
             return Stop("The network is healed before the chain has forked.")
         first, second = self.at_heal
@@ -183,11 +183,11 @@ class Heal(_TwoSides):
         has_payment = self.payments[self.loser] if self.reverted else any(self.payments)
         return (Heal.reverts, Heal.mines_again, Heal.concludes) if has_payment else (Heal.reverts, Heal.concludes)
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: PowRun) -> None:
         if self.agreed_at is None and len(competing_trees(sim)) == 1:
             self.agreed_at = sim.now
 
-    def _branches(self, sim: Simulation) -> Branches | None:
+    def _branches(self, sim: PowRun) -> Branches | None:
         """Return the branches of the heal, with the blocks that were added to each since."""
         if self.at_heal is None:
             return None
@@ -195,14 +195,14 @@ class Heal(_TwoSides):
         return branches_to(sim, *tips)
 
     @stage("Wait for the miners", "The miners did not reach the same tip")
-    def catches_up(self, sim: Simulation) -> Stop | None:
+    def catches_up(self, sim: PowRun) -> Stop | None:
         if len({node.tree.tip.id for node in cluster.running_miners(sim)}) > 1:
             return None
         text = f"{name_running(sim)} have the same tip, {format_span(sim.now - self.start)} after the heal."
         return unless_violated(sim, Stop(text, tone="good"))
 
     @stage("Wait for the reorg", "Neither side left its branch")
-    def reverts(self, sim: Simulation) -> Stop | None:
+    def reverts(self, sim: PowRun) -> Stop | None:
         assert self.at_heal
         is_followed = [bool(branch.followers(sim)) for branch in self.at_heal]
         if all(is_followed):
@@ -221,7 +221,7 @@ class Heal(_TwoSides):
         )
 
     @stage("Follow the payment", "The reverted payment was not mined again")
-    def mines_again(self, sim: Simulation) -> Stop | None:
+    def mines_again(self, sim: PowRun) -> Stop | None:
         payment, chain = self.payments[self.loser], cluster.canonical_chain(sim)
         assert payment and self.reverted
         blocks = chain.miner.tree.ancestors(chain.tip, chain.tip.height - self.reverted.base.height)
@@ -236,7 +236,7 @@ class Heal(_TwoSides):
         )
 
     @stage("Check the guarantee", "The miners did not agree on one chain")
-    def concludes(self, sim: Simulation) -> Stop | None:
+    def concludes(self, sim: PowRun) -> Stop | None:
         assert self.reverted
         if self.agreed_at is None:
             return None
@@ -252,14 +252,14 @@ class Heal(_TwoSides):
         )
         return unless_violated(sim, stop)
 
-    def followed_fork(self, sim: Simulation) -> FollowedFork | None:
+    def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches(sim)
         if branches is None:
             return None
         first, second = [self._followed_branch(sim, branches, side) for side in (0, 1)]
         return FollowedFork(branches[0].base.id.hex(), (first, second), "healed")
 
-    def _followed_branch(self, sim: Simulation, branches: Branches, side: int) -> FollowedBranch:
+    def _followed_branch(self, sim: PowRun, branches: Branches, side: int) -> FollowedBranch:
         branch, payment = branches[side], self.payments[side]
         followers = tuple([node.id for node in branch.followers(sim)])
         if not followers:
@@ -268,16 +268,12 @@ class Heal(_TwoSides):
         return FollowedBranch(branch.keys, followers, payments=(*again, *_confirmed(sim, branch, payment)))
 
 
-def _confirmed(
-    sim: Simulation, branch: Branch, payment: Transfer | None, prefix: str = ""
-) -> tuple[MarkedPayment, ...]:
+def _confirmed(sim: PowRun, branch: Branch, payment: Transfer | None, prefix: str = "") -> tuple[MarkedPayment, ...]:
     count = branch.confirmations(payment.id) if payment else 0
     return _marked(sim, branch, payment, prefix + plural(count, "confirmation"), "good")
 
 
-def _marked(
-    sim: Simulation, branch: Branch, payment: Transfer | None, state: str, tone: Tone
-) -> tuple[MarkedPayment, ...]:
+def _marked(sim: PowRun, branch: Branch, payment: Transfer | None, state: str, tone: Tone) -> tuple[MarkedPayment, ...]:
     """Return the mark of `payment`, or () if `branch` lacks it."""
     block = payment and branch.block_with(payment.id)
     if not (payment and block):
@@ -288,5 +284,5 @@ def _marked(
 
 
 @memoize(lambda sim: (sim.seed, len(sim.agents)))
-def _account_names(sim: Simulation) -> dict[str, str]:
+def _account_names(sim: PowRun) -> dict[str, str]:
     return {account_of(sim.seed, name): name for name in sim.names}

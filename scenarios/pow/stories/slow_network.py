@@ -9,9 +9,9 @@ from engine.base.plural import plural
 from engine.declarations.stories import Stop, stage
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.latency import quantiles
-from engine.simulation import Simulation
 from scenarios.pow import cluster, notes
 from scenarios.pow.forks import competing_trees
+from scenarios.pow.run import PowRun
 from scenarios.pow.stories.base import MiningStory, unless_violated
 from scenarios.pow.stories.branches import name_running
 
@@ -23,12 +23,12 @@ class SlowNetwork(MiningStory):
 
     hears = (notes.Fork, notes.Mined)
 
-    def __init__(self, sim: Simulation, fault: FaultSpan) -> None:
+    def __init__(self, sim: PowRun, fault: FaultSpan) -> None:
         super().__init__(sim)
         self.delay = median_low(quantiles(fault.value))
         self.height = max([node.tree.tip.height for node in cluster.miners(sim)])
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PowRun) -> Stop:
         delay = format_span(self.delay)
         return Stop(
             f"A message now takes about {delay}, and the block interval is set to "
@@ -38,7 +38,7 @@ class SlowNetwork(MiningStory):
         )
 
     @stage("Wait for a fork", "The chain did not fork")
-    def forks(self, sim: Simulation) -> Stop | None:
+    def forks(self, sim: PowRun) -> Stop | None:
         fork = self.first(notes.Fork)
         if fork is None:
             return None
@@ -52,7 +52,7 @@ class SlowNetwork(MiningStory):
         )
 
     @stage("Count the wasted blocks", f"The miners did not find {COUNTED_BLOCKS} blocks")
-    def counts(self, sim: Simulation) -> Stop | None:
+    def counts(self, sim: PowRun) -> Stop | None:
         mined = self.notes(notes.Mined)
         if len(mined) < COUNTED_BLOCKS:
             return None
@@ -70,11 +70,11 @@ class SlowNetwork(MiningStory):
 class RestoredNetwork(MiningStory):
     """The miners hear of the branch with the most work, and all switch to it."""
 
-    def __init__(self, sim: Simulation, fault: FaultSpan) -> None:
+    def __init__(self, sim: PowRun, fault: FaultSpan) -> None:
         super().__init__(sim)
         self.slow_since = fault.start.time
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: PowRun) -> Stop:
         count = len(competing_trees(sim))
         branches = f"{count} branches" if count > 1 else "one branch"
         return Stop(
@@ -84,7 +84,7 @@ class RestoredNetwork(MiningStory):
         )
 
     @stage("Wait for one chain", "The miners did not reach the same tip")
-    def agrees(self, sim: Simulation) -> Stop | None:
+    def agrees(self, sim: PowRun) -> Stop | None:
         if len({node.tree.tip.id for node in cluster.running_miners(sim)}) > 1:
             return None
         chain = cluster.canonical_chain(sim)

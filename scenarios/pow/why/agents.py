@@ -16,11 +16,11 @@ from scenarios.pow.why import branches, hash_power
 from scenarios.pow.why.attacks import explain_eclipse
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.pow.run import PowEvidence
 
 
-def explain_miner(evidence: RunEvidence, node: Miner) -> Points:
+def explain_miner(evidence: PowEvidence, node: Miner) -> Points:
     """Yield why the running miner `node` has its tip."""
     sim = evidence.sim
     best = canonical_chain(sim)
@@ -41,7 +41,7 @@ def explain_miner(evidence: RunEvidence, node: Miner) -> Points:
         yield from branches.explain_lag(evidence, node, best.miner.tree, best.tip)
 
 
-def _explain_leader(evidence: RunEvidence, node: Miner) -> Points:
+def _explain_leader(evidence: PowEvidence, node: Miner) -> Points:
     """Yield the reason for a miner that has the canonical tip. Its latest reorg counts until it has a later block."""
     sim, tip = evidence.sim, node.tree.tip
     if node.reorgs and found_at(sim, tip) <= node.reorgs[-1].time:
@@ -54,7 +54,7 @@ def _explain_leader(evidence: RunEvidence, node: Miner) -> Points:
     yield from list(hash_power.describe_sides(evidence, [node.id])) or [hash_power.describe_share(evidence, node)]
 
 
-def explain_stopped_miner(evidence: RunEvidence, node: Miner) -> Points:
+def explain_stopped_miner(evidence: PowEvidence, node: Miner) -> Points:
     """Yield how the chain grows without `node`."""
     sim = evidence.sim
     yield by_rule(hash_power.RATE_RULE, hash_power.describe_total_power(evidence))

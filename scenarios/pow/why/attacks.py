@@ -13,8 +13,8 @@ from scenarios.pow.why.delays import ECLIPSE_RULE, describe_span, eclipses
 from scenarios.pow.why.hash_power import describe_share, format_share
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.pow.run import PowEvidence
 
 SELFISH_RULE = "A selfish miner keeps its blocks private, and publishes them as the others catch up."
 WITHHOLDER_RULE = "A withholder neither publishes its blocks nor builds on them."
@@ -23,7 +23,7 @@ BLOCK_CHECK = "A node checks a block's proof of work, Merkle root and balances b
 TRANSACTION_CHECK = "A node checks a transaction's signature, nonce and funds before it stores or relays it."
 
 
-def explain_attack(evidence: RunEvidence, node: Miner) -> Points:
+def explain_attack(evidence: PowEvidence, node: Miner) -> Points:
     """Yield how the attack of the running miner `node` stands."""
     sim = evidence.sim
     match node.strategy:
@@ -43,7 +43,7 @@ def explain_attack(evidence: RunEvidence, node: Miner) -> Points:
             yield by_rule("Of two valid transactions with the same payer and nonce, a chain can include only one.")
 
 
-def _explain_selfish_mining(evidence: RunEvidence, node: Miner, attack: faults.Selfish) -> Points:
+def _explain_selfish_mining(evidence: PowEvidence, node: Miner, attack: faults.Selfish) -> Points:
     sim = evidence.sim
     chain = canonical_chain(sim)
     private = plural(len(node.hidden), "private block") if node.hidden else "no private block"
@@ -60,7 +60,7 @@ def _explain_selfish_mining(evidence: RunEvidence, node: Miner, attack: faults.S
     yield from [one for one in evidence.notes(notes.Revealed) if one.agent == node.id and not node.hidden][-1:]
 
 
-def _explain_double_spend(evidence: RunEvidence, node: Miner, attack: faults.DoubleSpender) -> Points:
+def _explain_double_spend(evidence: PowEvidence, node: Miner, attack: faults.DoubleSpender) -> Points:
     sim = evidence.sim
     merchant = sim.names[attack.merchant]
     if attack.payment is None:
@@ -97,7 +97,7 @@ def endurance_rule(node: Miner, confirmations: int) -> str:
     return f"With {100 * share:.3g}% of the hash power, {node.name} {limit}."
 
 
-def explain_eclipse(evidence: RunEvidence, node: Miner) -> Points:
+def explain_eclipse(evidence: PowEvidence, node: Miner) -> Points:
     """Yield what the eclipse does to the running miner `node`."""
     sim = evidence.sim
     for span in eclipses(sim, node.id, sim.now, sim.now)[-1:]:

@@ -21,14 +21,14 @@ from scenarios.pow.why import delays
 from scenarios.pow.why.hash_power import describe_sides, partition_sides
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.pow.run import PowEvidence
 
 WORK_RULE = "A node follows the branch with the most work among the blocks that it has."
 BUILD_RULE = "A miner builds on the best block that it has."
 
 
-def explain_fork(evidence: RunEvidence, trees: Sequence[BlockTree]) -> Points:
+def explain_fork(evidence: PowEvidence, trees: Sequence[BlockTree]) -> Points:
     """Yield why the competing branches of `trees` have not merged."""
     sim = evidence.sim
     nodes = [node for node in running_miners(sim) if any(node.tree is tree for tree in trees)]
@@ -77,7 +77,7 @@ def first_missing_block(node: Miner, tree: BlockTree, tip: BlockRecord) -> Block
     return missing[-1] if missing else None
 
 
-def explain_lag(evidence: RunEvidence, node: Miner, tree: BlockTree, tip: BlockRecord) -> Points:
+def explain_lag(evidence: PowEvidence, node: Miner, tree: BlockTree, tip: BlockRecord) -> Points:
     """Yield how a tie has begun, or else why `node` lacks a block of the better branch."""
     if tip.work == node.tree.tip.work:
         height = fork_height_of([node.tree, tree]) + 1
@@ -86,7 +86,7 @@ def explain_lag(evidence: RunEvidence, node: Miner, tree: BlockTree, tip: BlockR
         yield from delays.explain_delay(evidence, node, block, evidence.sim.now)
 
 
-def _explain_split(evidence: RunEvidence, *blocks: BlockRecord) -> Points:
+def _explain_split(evidence: PowEvidence, *blocks: BlockRecord) -> Points:
     """Yield why the later of two `blocks` with the same parent was not built on the earlier one."""
     sim = evidence.sim
     earlier, later = sorted(blocks, key=lambda block: found_at(sim, block))
@@ -102,13 +102,13 @@ def _explain_split(evidence: RunEvidence, *blocks: BlockRecord) -> Points:
     yield from delays.explain_delay(evidence, finder, earlier, time)
 
 
-def describe_origin(evidence: RunEvidence, block: BlockRecord, time: int) -> str:
+def describe_origin(evidence: PowEvidence, block: BlockRecord, time: int) -> str:
     """Return a phrase such as `9b4d (height 2), which miner-4 had found 2s earlier`, as seen from `time` (µs)."""
     finder, age = evidence.sim.names[block.body.miner], brief_duration(time - found_at(evidence.sim, block))
     return f"{short_id(block.id)} (height {block.height:,}), which {finder} had found {age} earlier"
 
 
-def explain_reorg(evidence: RunEvidence, node: Miner, reorg: PastReorg) -> Points:
+def explain_reorg(evidence: PowEvidence, node: Miner, reorg: PastReorg) -> Points:
     """Yield why `node` has switched its branch in `reorg`, and why it had followed the other one."""
     sim, tree = evidence.sim, node.tree
     if reorg.left not in tree.records or reorg.joined not in tree.records:
@@ -135,7 +135,7 @@ def explain_reorg(evidence: RunEvidence, node: Miner, reorg: PastReorg) -> Point
 
 
 def _describe_switch_without_gain(
-    evidence: RunEvidence, node: Miner, left: BlockRecord, joined: BlockRecord, time: int
+    evidence: PowEvidence, node: Miner, left: BlockRecord, joined: BlockRecord, time: int
 ) -> Statement:
     """Say why `node` has switched at `time` (µs) from `left` to `joined`, which has no more work."""
     if has_ended_attack(evidence, node.id, time):
@@ -155,6 +155,6 @@ def _describe_switch_without_gain(
     )
 
 
-def has_ended_attack(evidence: RunEvidence, agent: int, time: int) -> bool:
+def has_ended_attack(evidence: PowEvidence, agent: int, time: int) -> bool:
     """Return whether a Byzantine mode of `agent` has ended at exactly `time` (µs)."""
     return any(span.end and span.end_time == time for span in faults_of(evidence, agent, time - 1, FaultKind.BYZANTINE))

@@ -13,7 +13,6 @@ from engine.declarations.message_words import message_words
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.connectivity import reachability
-from engine.simulation import Simulation
 from engine.tools.explanation.reasons.fates import MISSED, MessageOutcome
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.tools.explanation.shared.fault_names import name_with_period
@@ -28,11 +27,12 @@ from scenarios.pow.messages import GetData, Inv
 from scenarios.pow.miner import Miner
 from scenarios.pow.relay import max_timestamp_lead, sync_interval
 from scenarios.pow.requests import MAX_ATTEMPTS
+from scenarios.pow.run import PowRun
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.pow.run import PowEvidence
 
 ECLIPSE_RULE = "An eclipsed node accepts messages only from its attackers, which send it none."
 DELAYING_KINDS = (FaultKind.LATENCY, FaultKind.BANDWIDTH)
@@ -40,7 +40,7 @@ STUCK = (*MISSED, MessageOutcome.HELD, MessageOutcome.QUEUED)
 """The outcomes of messages that are lost or held."""
 
 
-def explain_delay(evidence: RunEvidence, node: Miner, block: BlockRecord, until: int) -> Points:
+def explain_delay(evidence: PowEvidence, node: Miner, block: BlockRecord, until: int) -> Points:
     """Yield what kept `block`, which another miner found, from `node` up to the time `until` (µs)."""
     sim = evidence.sim
     if rejection := _describe_timestamp(evidence, node, block):
@@ -59,14 +59,14 @@ def explain_delay(evidence: RunEvidence, node: Miner, block: BlockRecord, until:
         yield from _explain_catching_up(sim, node, block, obstacles[0])
 
 
-def was_kept_from(evidence: RunEvidence, node: Miner, block: BlockRecord) -> bool:
+def was_kept_from(evidence: PowEvidence, node: Miner, block: BlockRecord) -> bool:
     """Return whether its miner, its timestamp or a fault kept `block` from `node`, which has received it."""
     found = found_at(evidence.sim, block)
     obstacles = _obstacles(evidence.sim, node, block.body.miner, found, node.arrivals[block.id])
     return bool(obstacles or _describe_timestamp(evidence, node, block)) or published_at(evidence, block) != found
 
 
-def relay_rule(sim: Simulation) -> str:
+def relay_rule(sim: PowRun) -> str:
     """Return the rule by which a new block reaches a node."""
     if sim.params.relay == "direct":
         return "A miner sends a new block directly to every node."
@@ -74,7 +74,7 @@ def relay_rule(sim: Simulation) -> str:
     return f"A block needs three messages to reach a peer: {steps}."
 
 
-def announcement_rule(sim: Simulation) -> str:
+def announcement_rule(sim: PowRun) -> str:
     """Return the rule by which a node hears of a block whose first announcement it has missed."""
     period = brief_duration(sync_interval(sim.params))
     return (
@@ -97,7 +97,7 @@ def timestamp_rule(node: Miner) -> str:
     return f"A node ignores a block that is dated more than {limit} ahead of its clock."
 
 
-def describe_span(evidence: RunEvidence, subject: str, state: str, span: FaultSpan) -> str:
+def describe_span(evidence: PowEvidence, subject: str, state: str, span: FaultSpan) -> str:
     """Return a sentence such as `miner-4 has been eclipsed since t=5s.`"""
     evidence.named_faults.add(span.start.event)
     start = format_moment(span.start.time)
@@ -106,7 +106,7 @@ def describe_span(evidence: RunEvidence, subject: str, state: str, span: FaultSp
     return f"{subject} {'had' if evidence.is_past else 'has'} been {state} since {start}."
 
 
-def eclipses(sim: Simulation, agent: int, start: int, end: int) -> list[FaultSpan]:
+def eclipses(sim: PowRun, agent: int, start: int, end: int) -> list[FaultSpan]:
     """Return the eclipses of `agent` between the times `start` and `end` (µs)."""
     spans = sim.fault_log.spans.between(start, end, FaultKind.SCENARIO)
     return [span for span in spans if span.target == f"eclipse {agent}"]
@@ -115,7 +115,7 @@ def eclipses(sim: Simulation, agent: int, start: int, end: int) -> list[FaultSpa
 # Faults
 
 
-def _describe_timestamp(evidence: RunEvidence, node: Miner, block: BlockRecord) -> str:
+def _describe_timestamp(evidence: PowEvidence, node: Miner, block: BlockRecord) -> str:
     """Return a sentence if `block` is or was dated too far ahead for `node`, or else an empty text."""
     header, name, found = block.body.header, short_id(block.id), found_at(evidence.sim, block)
     if block.id not in node.arrivals and node.is_from_future(header):
@@ -128,7 +128,7 @@ def _describe_timestamp(evidence: RunEvidence, node: Miner, block: BlockRecord) 
     return f"When {name} was found, it was {brief_duration(lead)} ahead for {node.name}."
 
 
-def published_at(evidence: RunEvidence, block: BlockRecord) -> int | None:
+def published_at(evidence: PowEvidence, block: BlockRecord) -> int | None:
     """Return the time (µs) at which the miner of `block` published it, or None if it has not announced it."""
     found, name = found_at(evidence.sim, block), short_id(block.id)
     if not any(one.data.hidden and one.data.block == name for one in evidence.notes(notes.Mined, found, found)):
@@ -137,7 +137,7 @@ def published_at(evidence: RunEvidence, block: BlockRecord) -> int | None:
     return next((one.time for one in reveals if one.data.height >= block.height), None)
 
 
-def describe_secrecy(evidence: RunEvidence, block: BlockRecord) -> str:
+def describe_secrecy(evidence: PowEvidence, block: BlockRecord) -> str:
     """Say for how long the miner of `block` kept it private."""
     sim, published = evidence.sim, published_at(evidence, block)
     finder, found = sim.names[block.body.miner], format_moment(found_at(sim, block))
@@ -145,7 +145,7 @@ def describe_secrecy(evidence: RunEvidence, block: BlockRecord) -> str:
     return f"{finder} found {short_id(block.id)} at {found}, and kept it private{until}."
 
 
-def _obstacles(sim: Simulation, node: Miner, finder: int, start: int, end: int) -> list[FaultSpan]:
+def _obstacles(sim: PowRun, node: Miner, finder: int, start: int, end: int) -> list[FaultSpan]:
     """Return the faults that separated `node` from `finder` between `start` and `end` (µs), the latest first.
 
     Of each kind, only the one that has lasted until the latest time counts.
@@ -160,7 +160,7 @@ def _obstacles(sim: Simulation, node: Miner, finder: int, start: int, end: int) 
     return list(latest.values())
 
 
-def separates(sim: Simulation, span: FaultSpan, finder: int, receiver: int) -> bool:
+def separates(sim: PowRun, span: FaultSpan, finder: int, receiver: int) -> bool:
     """Return whether the partition `span` keeps the blocks of `finder` from `receiver`, even through other nodes."""
     cut = span.target
     if sim.params.relay == "direct":
@@ -169,7 +169,7 @@ def separates(sim: Simulation, span: FaultSpan, finder: int, receiver: int) -> b
     return any(cut.blocks(*link) and not reach.reaches(*link) for link in ((finder, receiver), (receiver, finder)))
 
 
-def _describe_obstacle(evidence: RunEvidence, node: Miner, finder: int, span: FaultSpan) -> Statement:
+def _describe_obstacle(evidence: PowEvidence, node: Miner, finder: int, span: FaultSpan) -> Statement:
     finder_name = evidence.sim.names[finder]
     if span.kind is FaultKind.SCENARIO:
         victim = node.name if span.target == f"eclipse {node.id}" else finder_name
@@ -186,7 +186,7 @@ def _describe_obstacle(evidence: RunEvidence, node: Miner, finder: int, span: Fa
     )
 
 
-def describe_delaying_fault(evidence: RunEvidence, spans: Sequence[FaultSpan]) -> str:
+def describe_delaying_fault(evidence: PowEvidence, spans: Sequence[FaultSpan]) -> str:
     """Name the latest of the faults `spans`, which delay messages. Return an empty text if there is none."""
     fault = faults_by_start(evidence.sim).get(spans[-1].start.event) if spans else None
     if fault is None:
@@ -196,7 +196,7 @@ def describe_delaying_fault(evidence: RunEvidence, spans: Sequence[FaultSpan]) -
     return f"Messages {verb} delayed by {name_with_period(evidence.sim, fault)}."
 
 
-def delaying_faults(sim: Simulation, one: int, other: int, start: int, end: int) -> list[FaultSpan]:
+def delaying_faults(sim: PowRun, one: int, other: int, start: int, end: int) -> list[FaultSpan]:
     """Return the faults that delayed the messages between two agents from `start` to `end` (µs)."""
     spans = sim.fault_log.spans.between(start, end, *DELAYING_KINDS, FaultKind.SLOWDOWN)
     return [
@@ -210,7 +210,7 @@ def delaying_faults(sim: Simulation, one: int, other: int, start: int, end: int)
 # Messages
 
 
-def _explain_relay(evidence: RunEvidence, node: Miner, block: BlockRecord, until: int) -> Points:
+def _explain_relay(evidence: PowEvidence, node: Miner, block: BlockRecord, until: int) -> Points:
     """Yield the step of the relay at which `block` was lost before `until` (µs), or else how long the steps took."""
     sim, name = evidence.sim, short_id(block.id)
     found = found_at(sim, block)
@@ -240,7 +240,7 @@ def _explain_relay(evidence: RunEvidence, node: Miner, block: BlockRecord, until
         yield from [] if took else [fates for fates in (announcements, requests, bodies) if fates.messages][-1:]
 
 
-def _explain_catching_up(sim: Simulation, node: Miner, block: BlockRecord, obstacle: FaultSpan) -> Points:
+def _explain_catching_up(sim: PowRun, node: Miner, block: BlockRecord, obstacle: FaultSpan) -> Points:
     """Yield how `node` gets `block` after the end of the `obstacle`."""
     downloader = node.downloader
     if block.id not in node.arrivals and (downloader.block_requests or downloader.header_attempts):
@@ -250,14 +250,14 @@ def _explain_catching_up(sim: Simulation, node: Miner, block: BlockRecord, obsta
         yield by_rule(announcement_rule(sim))
 
 
-def blocks_between(sim: Simulation, start: int, end: int) -> tuple[int, list[FoundBlock]]:
+def blocks_between(sim: PowRun, start: int, end: int) -> tuple[int, list[FoundBlock]]:
     """Return `start` (µs), or a later time if older blocks are pruned, and the blocks found from then to `end`."""
     root = canonical_chain(sim).miner.tree.root
     start = max(start, found_at(sim, root) if root.height else 0)
     return start, [block for block in found_blocks(sim) if start < block.time <= end]
 
 
-def describe_pace(evidence: RunEvidence, span: FaultSpan, until: int) -> Iterator[Statement]:
+def describe_pace(evidence: PowEvidence, span: FaultSpan, until: int) -> Iterator[Statement]:
     """Yield the measured block interval and relay time during the fault `span` of some links, up to `until` (µs)."""
     sim, end = evidence.sim, min(span.end_time, until)
     start, blocks = blocks_between(sim, span.start.time, end)

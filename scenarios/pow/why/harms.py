@@ -11,8 +11,6 @@ from engine.base.plural import plural
 from engine.declarations.work import ChainFork
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.simulation import Simulation
-from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
@@ -21,6 +19,7 @@ from scenarios.pow import notes
 from scenarios.pow.cluster import canonical_chain, miner, miners, running_miners, total_hash_power
 from scenarios.pow.forks import competing_trees, latest_forks
 from scenarios.pow.invariants import DOUBLE_SPENDS, MISSED_BLOCKS
+from scenarios.pow.run import PowEvidence, PowRun
 from scenarios.pow.why import delays, hash_power
 from scenarios.pow.why.attacks import WITHHOLDER_RULE, explain_attack, explain_eclipse
 from scenarios.pow.why.branches import explain_fork
@@ -33,7 +32,7 @@ POWER_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE, FaultKind.SLOWDOWN)
 LINK_KINDS = (*delays.DELAYING_KINDS, FaultKind.LOSS)
 
 
-def explain_harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def explain_harm(evidence: PowEvidence, period: HarmPeriod) -> Points:
     """Yield how the faults of `period` have done its harm."""
     sim, harm = evidence.sim, period.harm
     if harm.measure is Measure.VIOLATION:  # no fault or attack of this scenario violates an invariant
@@ -55,7 +54,7 @@ def explain_harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield from _explain_slow_growth(evidence, period)
 
 
-def _describe_eclipses(evidence: RunEvidence, period: HarmPeriod) -> Iterator[Statement]:
+def _describe_eclipses(evidence: PowEvidence, period: HarmPeriod) -> Iterator[Statement]:
     for node in miners(evidence.sim):
         for span in delays.eclipses(evidence.sim, node.id, period.start, period.end)[-1:]:
             yield by_rule(delays.ECLIPSE_RULE, delays.describe_span(evidence, node.name, "eclipsed", span))
@@ -69,7 +68,7 @@ def _faults_of(period: HarmPeriod, *kinds: FaultKind) -> list[FaultSpan]:
 # Forks
 
 
-def _explain_past_fork(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _explain_past_fork(evidence: PowEvidence, period: HarmPeriod) -> Points:
     """Yield what kept the blocks apart, and then the deepest reorg."""
     if (fork := _first_fork(evidence.sim, period)) and fork.end:
         period = period._replace(end=min(period.end, fork.end))
@@ -83,14 +82,14 @@ def _explain_past_fork(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield max(reversed(reorgs), key=lambda reorg: reorg.data.depth)
 
 
-def _first_fork(sim: Simulation, period: HarmPeriod) -> ChainFork | None:
+def _first_fork(sim: PowRun, period: HarmPeriod) -> ChainFork | None:
     """Return the fork with which `period` starts, if it has ended. The start of `period` may be rounded down."""
     forks = latest_forks(sim) if period.harm.measure is Measure.FORK else ()
     ended = [fork for fork in forks if fork.end and fork.start < period.start + SECOND and period.start < fork.end]
     return max(ended, key=lambda fork: fork.end or 0, default=None)
 
 
-def _describe_partition(evidence: RunEvidence, period: HarmPeriod) -> Iterator[Statement]:
+def _describe_partition(evidence: PowEvidence, period: HarmPeriod) -> Iterator[Statement]:
     """Yield the longest partition of `period` that no block could cross."""
     spans = [span for span in _faults_of(period, FaultKind.PARTITION) if span.end_time > period.start]
     if spans := [span for span in spans if _stops_blocks(evidence.sim, span)]:
@@ -98,12 +97,12 @@ def _describe_partition(evidence: RunEvidence, period: HarmPeriod) -> Iterator[S
         yield by_rule(hash_power.PARTITION_RULE, delays.describe_span(evidence, "The network", "partitioned", span))
 
 
-def _stops_blocks(sim: Simulation, partition: FaultSpan) -> bool:
+def _stops_blocks(sim: PowRun, partition: FaultSpan) -> bool:
     first, second = partition.target.parts[:2]
     return delays.separates(sim, partition, min(first - second or first), min(second - first or second))
 
 
-def _explain_bad_links(evidence: RunEvidence, span: FaultSpan, until: int) -> Iterator[Statement]:
+def _explain_bad_links(evidence: PowEvidence, span: FaultSpan, until: int) -> Iterator[Statement]:
     """Yield how the latency, bandwidth or loss of `span` has delayed the blocks up to `until` (µs)."""
     sim = evidence.sim
     if span.kind is not FaultKind.LOSS:
@@ -118,7 +117,7 @@ def _explain_bad_links(evidence: RunEvidence, span: FaultSpan, until: int) -> It
 # Growth
 
 
-def _explain_slow_growth(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _explain_slow_growth(evidence: PowEvidence, period: HarmPeriod) -> Points:
     """Yield which hash power was missing, or was spent on other branches."""
     sim = evidence.sim
     has_less_power = not period.is_over and total_hash_power(sim) < 1 and not math.isclose(total_hash_power(sim), 1)
@@ -142,7 +141,7 @@ def _explain_slow_growth(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield by_rule("With retarget=0, the difficulty does not adjust to the hash power.")
 
 
-def _describe_stale_blocks(evidence: RunEvidence, period: HarmPeriod) -> Iterator[Statement]:
+def _describe_stale_blocks(evidence: PowEvidence, period: HarmPeriod) -> Iterator[Statement]:
     chain = canonical_chain(evidence.sim)
     start, blocks = delays.blocks_between(evidence.sim, period.start, period.end)
     if wasted := sum([not chain.holds(block.id, block.height) for block in blocks]):
@@ -156,7 +155,7 @@ def _describe_stale_blocks(evidence: RunEvidence, period: HarmPeriod) -> Iterato
 # Faults without harm
 
 
-def explain_tolerance(evidence: RunEvidence) -> Points:
+def explain_tolerance(evidence: PowEvidence) -> Points:
     """Yield the rules by which the chain keeps growing despite the active faults."""
     sim, active = evidence.sim, evidence.active_faults
     if active(FaultKind.PARTITION):

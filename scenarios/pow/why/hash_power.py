@@ -8,28 +8,28 @@ from typing import TYPE_CHECKING
 
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.reason_facts import describe_spans, faults_of
 from scenarios.pow.cluster import hash_power_shares, miner, total_hash_power
 from scenarios.pow.forks import competing_trees, fork_height_of
 from scenarios.pow.miner import Miner
+from scenarios.pow.run import PowRun
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.pow.run import PowEvidence
 
 RATE_RULE = "The block rate follows the hash power of the running miners."
 PARTITION_RULE = "No block crosses the partition, so each side mines on its own branch."
 
 
-def format_share(sim: Simulation, agents: Collection[int]) -> str:
+def format_share(sim: PowRun, agents: Collection[int]) -> str:
     """Format the share that `agents` have in the hash power of the running miners."""
     shares = hash_power_shares(sim)
     return f"{100 * math.fsum([shares.get(agent, 0.0) for agent in agents]):.3g}%"
 
 
-def describe_share(evidence: RunEvidence, node: Miner) -> Statement:
+def describe_share(evidence: PowEvidence, node: Miner) -> Statement:
     """Say how often the running miner `node` finds a block."""
     if not node.power:
         return Statement(f"{node.name} has no hash power, so it only validates and relays blocks.")
@@ -41,20 +41,20 @@ def describe_share(evidence: RunEvidence, node: Miner) -> Statement:
     )
 
 
-def describe_total_power(evidence: RunEvidence) -> str:
+def describe_total_power(evidence: PowEvidence) -> str:
     """Compare the hash power of the running miners with that at the start."""
     percent = 100 * total_hash_power(evidence.sim)
     return f"They {'had' if evidence.is_past else 'have'} {percent:,.4g}% of the initial total."
 
 
-def explain_revenue(evidence: RunEvidence, node: Miner) -> Points:
+def explain_revenue(evidence: PowEvidence, node: Miner) -> Points:
     """Yield how the hash power of the running miner `node` decides its share of the blocks."""
     yield describe_share(evidence, node)
     if hash_power_shares(evidence.sim).get(node.id, 0) > 0.5:
         yield by_rule("With a majority of the hash power, a miner can outgrow any other branch, and so revert it.")
 
 
-def partition_sides(sim: Simulation) -> list[list[int]]:
+def partition_sides(sim: PowRun) -> list[list[int]]:
     """Return the sides between which an active partition lets no block pass; [] if there are none."""
     cuts, params = sim.network.cuts, sim.params
     if params.relay == "direct" and (params.topology != "mesh" or any(cut.one_way for cut in cuts)):
@@ -64,7 +64,7 @@ def partition_sides(sim: Simulation) -> list[list[int]]:
     return sides if is_cut else []
 
 
-def describe_sides(evidence: RunEvidence, agents: Collection[int] = ()) -> Iterator[Statement]:
+def describe_sides(evidence: PowEvidence, agents: Collection[int] = ()) -> Iterator[Statement]:
     """Yield the branches on two sides of an active partition: those of the `agents`, and otherwise the largest.
 
     The lengths count from the first split, as in the block tree.

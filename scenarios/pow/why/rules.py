@@ -19,11 +19,11 @@ from scenarios.pow.why.delays import ECLIPSE_RULE, announcement_rule, explain_de
 from scenarios.pow.why.hash_power import format_share
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points, Rule
+    from scenarios.pow.run import PowEvidence
 
 
-def explain_note(evidence: RunEvidence, noted: Noted[Any]) -> Points:
+def explain_note(evidence: PowEvidence, noted: Noted[Any]) -> Points:
     """Yield the note that a headline quotes, which stands for its rule."""
     yield noted
 
@@ -31,7 +31,7 @@ def explain_note(evidence: RunEvidence, noted: Noted[Any]) -> Points:
 # Blocks
 
 
-def _found(evidence: RunEvidence, noted: Noted[notes.Found]) -> Points:
+def _found(evidence: PowEvidence, noted: Noted[notes.Found]) -> Points:
     sim, node = evidence.sim, miner(evidence.sim, noted.agent)
     if noted.data.hidden:
         yield _describe_private_block(node, noted)
@@ -43,7 +43,7 @@ def _found(evidence: RunEvidence, noted: Noted[notes.Found]) -> Points:
     )
 
 
-def _fork(evidence: RunEvidence, noted: Noted[notes.Fork]) -> Points:
+def _fork(evidence: PowEvidence, noted: Noted[notes.Fork]) -> Points:
     sim, node, fork = evidence.sim, miner(evidence.sim, noted.agent), noted.data
     if fork.hidden:
         yield _describe_private_block(node, noted)
@@ -73,13 +73,13 @@ def _describe_private_block(node: Miner, noted: Noted[Any]) -> Statement:
     return Statement(f"{node.name} then had {plural(len(node.hidden), 'private block')}.")
 
 
-def _reorg(evidence: RunEvidence, noted: Noted[notes.Reorg]) -> Points:
+def _reorg(evidence: PowEvidence, noted: Noted[notes.Reorg]) -> Points:
     node = miner(evidence.sim, noted.agent)
     for reorg in [one for one in node.reorgs if short_id(one.left) == noted.data.left][-1:]:
         yield from branches.explain_reorg(evidence, node, reorg)
 
 
-def _retarget(evidence: RunEvidence, noted: Noted[notes.Retarget]) -> Points:
+def _retarget(evidence: PowEvidence, noted: Noted[notes.Retarget]) -> Points:
     node = miner(evidence.sim, noted.agent)
     block = _latest_block(node)
     period, took = node.rules.retarget, block.body.header.time - node.tree.records[block.parent].anchor
@@ -91,7 +91,7 @@ def _retarget(evidence: RunEvidence, noted: Noted[notes.Retarget]) -> Points:
     )
 
 
-def _refusal(evidence: RunEvidence, noted: Noted[notes.Refusal]) -> Points:
+def _refusal(evidence: PowEvidence, noted: Noted[notes.Refusal]) -> Points:
     rejections = evidence.notes((notes.RefusedBlock, notes.RefusedTransfer), noted.time)
     for rejection in [one.data for one in rejections if one.serial < noted.serial][-1:]:
         yield by_rule(attacks.BLOCK_CHECK if isinstance(rejection, notes.RefusedBlock) else attacks.TRANSACTION_CHECK)
@@ -104,7 +104,7 @@ def _latest_block(node: Miner) -> BlockRecord:
 # Attacks
 
 
-def _revealed(evidence: RunEvidence, noted: Noted[notes.Revealed]) -> Points:
+def _revealed(evidence: PowEvidence, noted: Noted[notes.Revealed]) -> Points:
     node = miner(evidence.sim, noted.agent)
     wins = [one for one in evidence.notes(notes.DoubleSpendWins, noted.time) if one.index == noted.index]
     progress = f"{node.name} had reached height {noted.data.height:,} at {format_moment(noted.time)}."
@@ -142,14 +142,14 @@ def _has_rival(node: Miner, height: int) -> bool:
     return public.height >= height and public.id != node.tree.tip.id
 
 
-def _double_spend(evidence: RunEvidence, noted: Noted[notes.DoubleSpend]) -> Points:
+def _double_spend(evidence: PowEvidence, noted: Noted[notes.DoubleSpend]) -> Points:
     node = miner(evidence.sim, noted.agent)
     yield by_rule(attacks.PRIVATE_BRANCH_RULE)
     yield by_rule(attacks.publication_rule(node.name, noted.data.confirmations))
     yield by_rule(attacks.endurance_rule(node, noted.data.confirmations))
 
 
-def _double_spend_wins(evidence: RunEvidence, noted: Noted[notes.DoubleSpendWins]) -> Points:
+def _double_spend_wins(evidence: PowEvidence, noted: Noted[notes.DoubleSpendWins]) -> Points:
     sim, race, start = evidence.sim, noted.data, _start_of_attempt(evidence, noted)
     name = sim.names[noted.agent]
     yield by_rule(
@@ -160,18 +160,18 @@ def _double_spend_wins(evidence: RunEvidence, noted: Noted[notes.DoubleSpendWins
     yield by_rule("That branch spends the coins of the payment again, so a switch to it reverts the payment.")
 
 
-def _double_spend_ends(evidence: RunEvidence, noted: Noted[notes.DoubleSpendEnds]) -> Points:
+def _double_spend_ends(evidence: PowEvidence, noted: Noted[notes.DoubleSpendEnds]) -> Points:
     node, start = miner(evidence.sim, noted.agent), _start_of_attempt(evidence, noted)
     rule = attacks.endurance_rule(node, start.data.confirmations) if start else ""
     yield by_rule(rule or "A double spender gives up when it is too far behind.")
 
 
-def _start_of_attempt(evidence: RunEvidence, end: Noted[Any]) -> Noted[notes.DoubleSpend] | None:
+def _start_of_attempt(evidence: PowEvidence, end: Noted[Any]) -> Noted[notes.DoubleSpend] | None:
     starts = [one for one in evidence.notes(notes.DoubleSpend) if one.agent == end.agent and one.serial < end.serial]
     return starts[-1] if starts else None
 
 
-def _shipped(evidence: RunEvidence, noted: Noted[notes.Shipped]) -> Points:
+def _shipped(evidence: PowEvidence, noted: Noted[notes.Shipped]) -> Points:
     node = miner(evidence.sim, noted.agent)
     if sale := node.merchant.shipped.get(noted.data.transfer):
         yield by_rule(
@@ -180,7 +180,7 @@ def _shipped(evidence: RunEvidence, noted: Noted[notes.Shipped]) -> Points:
         )
 
 
-def _defrauded(evidence: RunEvidence, noted: Noted[notes.Defrauded]) -> Points:
+def _defrauded(evidence: PowEvidence, noted: Noted[notes.Defrauded]) -> Points:
     name, fraud = evidence.sim.names[noted.agent], noted.data
     shipments = [one for one in evidence.notes(notes.Shipped) if one.data.transfer == fraud.transfer]
     shipped = "had shipped"
@@ -196,21 +196,21 @@ def _defrauded(evidence: RunEvidence, noted: Noted[notes.Defrauded]) -> Points:
 # Commands
 
 
-def _eclipsed(evidence: RunEvidence, noted: Noted[notes.Eclipsed]) -> Points:
+def _eclipsed(evidence: PowEvidence, noted: Noted[notes.Eclipsed]) -> Points:
     share = format_share(evidence.sim, [noted.agent])
     yield by_rule(ECLIPSE_RULE, f"So it receives no blocks, and mines alone with {share} of the hash power.")
 
 
-def _released(evidence: RunEvidence, noted: Noted[notes.Released]) -> Points:
+def _released(evidence: PowEvidence, noted: Noted[notes.Released]) -> Points:
     yield by_rule(announcement_rule(evidence.sim))
 
 
-def _hashpower(evidence: RunEvidence, noted: Noted[notes.Hashpower]) -> Points:
+def _hashpower(evidence: PowEvidence, noted: Noted[notes.Hashpower]) -> Points:
     if evidence.sim.lifecycle.is_up(noted.agent):
         yield from hash_power.explain_revenue(evidence, miner(evidence.sim, noted.agent))
 
 
-def _pays(evidence: RunEvidence, noted: Noted[notes.Pays]) -> Points:
+def _pays(evidence: PowEvidence, noted: Noted[notes.Pays]) -> Points:
     confirmations = plural(evidence.sim.params.confirmations, "block")
     yield by_rule(
         "A payment waits in the mempools until a miner includes it in a block. It counts as confirmed after "

@@ -8,9 +8,9 @@ from engine.base.plural import abbreviate_list
 from engine.declarations.stories import Story, Trigger
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.simulation import Simulation
 from scenarios.raft import cluster
 from scenarios.raft.metrics import leaders_by_term
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stories.elections import Election, LeaderCrash, LeaderCutOff
 from scenarios.raft.stories.followers import FollowerLoss, Rejoin
@@ -20,7 +20,7 @@ from scenarios.raft.stories.subject import could_win, server_of
 _MAJORITY_FAULTS = (FaultKind.CRASH, FaultKind.FREEZE, FaultKind.PARTITION)
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: RaftRun, trigger: Trigger) -> Story | None:
     """Return the story of the latest fault or repair. A lost majority outranks every other."""
     if not any(could_win(sim, server) for server in cluster.servers(sim)):
         is_new = trigger.started_of(*_MAJORITY_FAULTS) or trigger.ended_of(*_MAJORITY_FAULTS)
@@ -32,7 +32,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return _story_of_repairs(sim, trigger)
 
 
-def _story_of_faults(sim: Simulation, trigger: Trigger) -> Story | None:
+def _story_of_faults(sim: RaftRun, trigger: Trigger) -> Story | None:
     if any(span.target is None for span in trigger.started_of(FaultKind.LATENCY)):
         return SlowNetwork(sim) if SlowNetwork.applies(sim) else None
     crashed, cuts = _servers_of(sim, trigger.started_of(FaultKind.CRASH)), trigger.started_of(FaultKind.PARTITION)
@@ -53,7 +53,7 @@ def _story_of_faults(sim: Simulation, trigger: Trigger) -> Story | None:
     return Election(sim, f"{_names(crashed)} crashed" if crashed else "The network is partitioned")
 
 
-def _story_of_repairs(sim: Simulation, trigger: Trigger) -> Story | None:
+def _story_of_repairs(sim: RaftRun, trigger: Trigger) -> Story | None:
     down = _servers_of(sim, trigger.ended_of(FaultKind.CRASH))
     restarted, cuts = [one for one in down if sim.lifecycle.is_up(one.id)], trigger.ended_of(FaultKind.PARTITION)
     is_fast_again = isinstance(trigger.previous, SlowNetwork) and trigger.ended_of(FaultKind.LATENCY)
@@ -71,7 +71,7 @@ def _story_of_repairs(sim: Simulation, trigger: Trigger) -> Story | None:
     return Election(sim, "The partition has healed" if cuts else "The latency is back to normal")
 
 
-def _prevents_election(sim: Simulation, leader: Server | None) -> bool:
+def _prevents_election(sim: RaftRun, leader: Server | None) -> bool:
     """Return whether the heartbeats of a `leader` that cannot commit keep a majority from timing out."""
     if leader is None or not sim.lifecycle.is_up(leader.id):
         return False
@@ -80,11 +80,11 @@ def _prevents_election(sim: Simulation, leader: Server | None) -> bool:
     return not leader.members.is_quorum({one.id for one in running if one.id not in reached or one.term > leader.term})
 
 
-def _servers_of(sim: Simulation, spans: Sequence[FaultSpan]) -> list[Server]:
+def _servers_of(sim: RaftRun, spans: Sequence[FaultSpan]) -> list[Server]:
     return [server_of(sim, span.target) for span in spans if isinstance(sim.agents[span.target], Server)]
 
 
-def _cut_from(sim: Simulation, leader: Server, cuts: Sequence[FaultSpan]) -> list[Server]:
+def _cut_from(sim: RaftRun, leader: Server, cuts: Sequence[FaultSpan]) -> list[Server]:
     """Return the members that any of the `cuts` separates from `leader` in both directions."""
     return [
         server

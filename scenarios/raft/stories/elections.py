@@ -8,10 +8,10 @@ from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Stop, stage
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief
 from scenarios.raft import cluster, notes
 from scenarios.raft.metrics import leaders_by_term
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY, Client
 from scenarios.raft.stories.subject import (
@@ -33,7 +33,7 @@ class Election(RaftStory):
     hears = (notes.Stands, notes.Elected, notes.Committed)
     usual_plan: ClassVar[tuple[str, ...]] = ("timeout", "vote", "commit", "outcome")
 
-    def __init__(self, sim: Simulation, cause: str) -> None:
+    def __init__(self, sim: RaftRun, cause: str) -> None:
         super().__init__(sim)
         self.cause = cause
         self.timers: dict[int, tuple[int, int]] = {}  # by server: the duration and the end of its election timeout
@@ -41,18 +41,18 @@ class Election(RaftStory):
         self.first_commit: Noted[notes.Committed] | None = None  # by a leader that was elected since the start
         self._read_timers(sim)
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: RaftRun) -> None:
         terms = {elected.data.term for elected in self.notes(notes.Elected)}
         commits = [note for note in self.take_leader_commits(sim) if note.data.term in terms]
         self.first_commit = self.first_commit or next(iter(commits), None)
 
-    def _read_timers(self, sim: Simulation) -> None:
+    def _read_timers(self, sim: RaftRun) -> None:
         """Keep the timers, because a server draws a new timeout when it becomes a candidate."""
         for server in sim.alive(Server):
             remaining = server.election_timer_start + server.election_timeout - server.ctx.steady
             self.timers[server.id] = server.election_timeout, sim.now + remaining
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: RaftRun) -> Stop:
         server = next(server for server in cluster.servers(sim) if could_win(sim, server))
         reach = describe_reach(sim, server)
         return Stop(
@@ -62,7 +62,7 @@ class Election(RaftStory):
         )
 
     @stage("Wait for a timeout", "No server started an election")
-    def timeout(self, sim: Simulation) -> Stop | None:
+    def timeout(self, sim: RaftRun) -> Stop | None:
         stands = self.first(notes.Stands, lambda note: could_win(sim, server_of(sim, note.agent)))
         if stands is None:
             self._read_timers(sim)
@@ -81,7 +81,7 @@ class Election(RaftStory):
         )
 
     @stage("Wait for the vote", "No candidate won a majority")
-    def vote(self, sim: Simulation) -> Stop | None:
+    def vote(self, sim: RaftRun) -> Stop | None:
         elected = self.first(notes.Elected)
         if elected is None:
             return None
@@ -101,7 +101,7 @@ class Election(RaftStory):
         )
 
     @stage("Wait for a commit", "The new leader committed nothing")
-    def commit(self, sim: Simulation) -> Stop | None:
+    def commit(self, sim: RaftRun) -> Stop | None:
         commit = self.first_commit
         if commit is None:
             return None
@@ -118,7 +118,7 @@ class Election(RaftStory):
         )
 
     @stage("Check the outcome", "The election did not end")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: RaftRun) -> Stop | None:
         assert self.first_commit is not None
         delay = format_span(self.first_commit.time - self.start)
         return self.conclude(
@@ -132,11 +132,11 @@ class Election(RaftStory):
 class LeaderCrash(Election):
     """The followers replace a leader that has crashed."""
 
-    def __init__(self, sim: Simulation, leader: Server) -> None:
+    def __init__(self, sim: RaftRun, leader: Server) -> None:
         super().__init__(sim, f"{leader.name}, the leader of term {leader.term:,}, crashed")
         self.server = leader.id
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: RaftRun) -> Stop:
         return Stop(
             f"{self.cause}. Its heartbeats no longer reset the followers' election timers, and nothing can be "
             "committed without a leader.",
@@ -149,11 +149,11 @@ class LeaderCutOff(Election):
 
     usual_plan = ("timeout", "vote", "commit", "old_leader", "outcome")
 
-    def __init__(self, sim: Simulation, leader: Server) -> None:
+    def __init__(self, sim: RaftRun, leader: Server) -> None:
         super().__init__(sim, f"The leader {leader.name} is cut off")
         self.server = self.old = leader.id
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: RaftRun) -> Stop:
         leader = server_of(sim, self.old)
         reach, needed = describe_reach(sim, leader), quorum_size(leader)
         return Stop(
@@ -163,7 +163,7 @@ class LeaderCutOff(Election):
         )
 
     @stage("Look at the old leader", "The old leader did not respond")
-    def old_leader(self, sim: Simulation) -> Stop | None:
+    def old_leader(self, sim: RaftRun) -> Stop | None:
         old = server_of(sim, self.old)
         if old.raft_state != "leader":
             self.server = old.id

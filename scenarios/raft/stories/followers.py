@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.stories import Stop, stage
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief
 from scenarios.raft import cluster, notes
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stories.subject import RaftStory, count_copies, describe_reach, quorum_size, server_of
 
@@ -20,14 +20,14 @@ class FollowerLoss(RaftStory):
     hears = (notes.Committed,)
     usual_plan = ("commit", "outcome")
 
-    def __init__(self, sim: Simulation, leader: Server, lost: Sequence[Server]) -> None:
+    def __init__(self, sim: RaftRun, leader: Server, lost: Sequence[Server]) -> None:
         super().__init__(sim)
         self.leader, self.server, self.name = leader.id, lost[0].id, lost[0].name
         self.last = leader.log.last
         verb = "crashed" if not sim.lifecycle.is_alive(self.server) else f"{'is' if len(lost) == 1 else 'are'} cut off"
         self.cause = f"{abbreviate_list([server.name for server in lost], 2)} {verb}"
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: RaftRun) -> Stop:
         leader = server_of(sim, self.leader)
         reach = describe_reach(sim, leader)
         return Stop(
@@ -37,7 +37,7 @@ class FollowerLoss(RaftStory):
         )
 
     @stage("Wait for a commit", "No new entry was committed")
-    def commit(self, sim: Simulation) -> Stop | None:
+    def commit(self, sim: RaftRun) -> Stop | None:
         commit = next((note for note in self.take_leader_commits(sim) if note.data.last > self.last), None)
         if commit is None:
             return None
@@ -49,7 +49,7 @@ class FollowerLoss(RaftStory):
         return Stop(f"{brief} A leader waits for a majority, and never for all followers.", brief, commit)
 
     @stage("Check the outcome", "The leader did not respond")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: RaftRun) -> Stop | None:
         leader = server_of(sim, self.leader)
         spare = max(0, len(cluster.supporters(sim, leader) & set(leader.members.voters)) - quorum_size(leader))
         margin = f"{plural(spare, 'more server')} may fail." if spare else "One more failure stops all commits."
@@ -62,7 +62,7 @@ class Rejoin(RaftStory):
     hears = (notes.StepsDown, notes.Overwrites, notes.Installed)
     usual_plan = ("step_down", "repair", "outcome")
 
-    def __init__(self, sim: Simulation, leader: Server, returned: Sequence[Server], *, has_restarted: bool) -> None:
+    def __init__(self, sim: RaftRun, leader: Server, returned: Sequence[Server], *, has_restarted: bool) -> None:
         super().__init__(sim)
         server = max(returned, key=lambda one: (one.raft_state == "leader", one.term > leader.term, -one.log.last))
         self.leader, self.server, self.name = leader.id, server.id, server.name
@@ -75,7 +75,7 @@ class Rejoin(RaftStory):
         if server.raft_state != "leader" and server.term <= leader.term:
             self.omit("step_down")
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: RaftRun) -> Stop:
         server, leader = server_of(sim, self.server), server_of(sim, self.leader)
         lacks = f"lacks {plural(self.missing, 'committed entry')}" if self.missing else "has every committed entry"
         if self.has_restarted:
@@ -96,7 +96,7 @@ class Rejoin(RaftStory):
         return Stop(brief)
 
     @stage("Wait for the step-down", "No leader stepped down")
-    def step_down(self, sim: Simulation) -> Stop | None:
+    def step_down(self, sim: RaftRun) -> Stop | None:
         is_outdated_leader = self.server != self.leader and server_of(sim, self.server).raft_state == "leader"
         step = self.first(notes.StepsDown, lambda note: note.agent == self.server or not is_outdated_leader)
         if step is None:
@@ -105,7 +105,7 @@ class Rejoin(RaftStory):
         return Stop(f"{brief} A leader that sees a higher term in a message becomes a follower.", brief, step)
 
     @stage("Wait for the log's repair", "{name} did not catch up")
-    def repair(self, sim: Simulation) -> Stop | None:
+    def repair(self, sim: RaftRun) -> Stop | None:
         server, leader = server_of(sim, self.server), cluster.current_leader(sim)
         if leader is None or (server.leader, server.term) != (leader.id, leader.term):
             return None
@@ -135,7 +135,7 @@ class Rejoin(RaftStory):
         )
 
     @stage("Check the outcome", "{name} did not catch up")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: RaftRun) -> Stop | None:
         delay = format_span(self.repaired_at - self.start)
         reason = f"{self.name} has the same entries as the leader, up to index {self.committed:,}"
         if self.first(notes.Overwrites, lambda note: note.agent == self.server):

@@ -5,9 +5,9 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Stop, stage
-from engine.simulation import Simulation
 from scenarios.raft import cluster, notes
 from scenarios.raft.metrics import outage_start
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stories.subject import (
     RaftStory,
@@ -22,7 +22,7 @@ from scenarios.raft.stories.subject import (
 OBSERVED_TIMEOUTS = 2  # election timeouts for which a story watches an outage before its last stop
 
 
-def _running_voters(sim: Simulation) -> list[Server]:
+def _running_voters(sim: RaftRun) -> list[Server]:
     return [server for server in cluster.servers(sim) if sim.lifecycle.is_up(server.id) and server.can_campaign]
 
 
@@ -31,19 +31,19 @@ class Outage(RaftStory):
 
     hears = (notes.Stands, notes.Elected)
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: RaftRun) -> None:
         super().__init__(sim)
         self.stalled_since = sim.now  # µs; messages in flight can still commit an entry after the fault
         self.observed_time = OBSERVED_TIMEOUTS * cluster.servers(sim)[0].max_election_timeout
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: RaftRun) -> None:
         if not self.is_stalled(sim):
             self.committed, self.stalled_since = sim.meters.value("committed"), sim.now
 
-    def is_stalled(self, sim: Simulation) -> bool:
+    def is_stalled(self, sim: RaftRun) -> bool:
         return sim.meters.value("committed") == self.committed
 
-    def conclude_outage(self, sim: Simulation, reason: str) -> Stop:
+    def conclude_outage(self, sim: RaftRun, reason: str) -> Stop:
         duration = format_span(sim.now - self.stalled_since)
         return self.conclude(
             sim, reason, f"Nothing has been committed for {duration}.", f"Nothing new committed for {duration}."
@@ -56,13 +56,13 @@ class NoMajority(Outage):
     usual_plan = ("attempt", "outcome")
 
     @staticmethod
-    def applies(sim: Simulation) -> bool:
+    def applies(sim: RaftRun) -> bool:
         """Return whether the servers agree on one set of voters, so that a count explains the outage."""
         return len({(server.members.voters, server.members.old) for server in _running_voters(sim)}) <= 1 and not any(
             server.members.old for server in cluster.servers(sim)
         )
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: RaftRun) -> None:
         super().__init__(sim)
         running = _running_voters(sim)
         if not running:
@@ -76,12 +76,12 @@ class NoMajority(Outage):
         else:
             self.shortage = f"At most {reach} can reach each other. {needed}"
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: RaftRun) -> Stop:
         rule = "Without one, no leader can be elected, and no new entry can be committed."
         return Stop(f"{self.shortage} {rule}", self.shortage, tone="warn")
 
     @stage("Watch the servers try", "No server tried to commit or to be elected")
-    def attempt(self, sim: Simulation) -> Stop | None:
+    def attempt(self, sim: RaftRun) -> Stop | None:
         leader = cluster.current_leader(sim)
         has_waited = sim.now >= self.stalled_since + self.observed_time // OBSERVED_TIMEOUTS
         if leader and sim.lifecycle.is_up(leader.id) and leader.log.last > leader.commit_index and has_waited:
@@ -98,16 +98,16 @@ class NoMajority(Outage):
         return self.pass_on(sim) if sim.now >= self.start + 2 * self.observed_time else None
 
     @stage("Check the outcome", "The outage did not last")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: RaftRun) -> Stop | None:
         return self._ending(sim) if sim.now >= self.stalled_since + self.observed_time else None
 
-    def _ending(self, sim: Simulation) -> Stop:
+    def _ending(self, sim: RaftRun) -> Stop:
         return self.conclude_outage(sim, "without a majority, Raft stops rather than let the logs diverge")
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: RaftRun) -> Stop | None:
         return self._ending(sim) if self.is_over and self.lasts(sim) else None
 
-    def lasts(self, sim: Simulation) -> bool:
+    def lasts(self, sim: RaftRun) -> bool:
         return self.is_stalled(sim) and outage_start(sim) is not None
 
 
@@ -117,25 +117,25 @@ class SlowNetwork(Outage):
     usual_plan = ("timeout", "second_timeout", "outcome")
 
     @staticmethod
-    def applies(sim: Simulation) -> bool:
+    def applies(sim: RaftRun) -> bool:
         """Return whether every message outlasts the longest election timeout. PreVote would protect the leader."""
         running = _running_voters(sim)
         if len(running) < 2 or sim.params.prevote or not cluster.slow_network_advice(sim):
             return False
         return cluster.typical_delay(sim, running[0].id, running[1].id) > running[0].max_election_timeout
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: RaftRun) -> None:
         super().__init__(sim)
         first, second, *_ = _running_voters(sim)
         self.delay = cluster.typical_delay(sim, first.id, second.id)
         self.timeouts = describe_timeouts(first)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: RaftRun) -> Stop:
         brief = f"A message takes {format_span(self.delay)}, but an election timeout only {self.timeouts}."
         return Stop(f"{brief} Raft needs a round trip to be much shorter than that timeout.", brief)
 
     @stage("Wait for a timeout", "No server started an election")
-    def timeout(self, sim: Simulation) -> Stop | None:
+    def timeout(self, sim: RaftRun) -> Stop | None:
         stands = self.first(notes.Stands)
         if stands is None:
             return None
@@ -144,7 +144,7 @@ class SlowNetwork(Outage):
         return Stop(f"{brief} It cannot tell a slow network from a crashed leader.", brief, stands)
 
     @stage("Wait for the votes", "No candidate timed out")
-    def second_timeout(self, sim: Simulation) -> Stop | None:
+    def second_timeout(self, sim: RaftRun) -> Stop | None:
         own = [note for note in self.notes(notes.Stands) if note.agent == self.server]
         if len(own) < 2:
             return None
@@ -158,11 +158,11 @@ class SlowNetwork(Outage):
         )
 
     @stage("Check the outcome", "The elections did not keep failing")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: RaftRun) -> Stop | None:
         return self._ending(sim) if sim.now >= self.stalled_since + 2 * self.delay + self.observed_time else None
 
-    def _ending(self, sim: Simulation) -> Stop:
+    def _ending(self, sim: RaftRun) -> Stop:
         return self.conclude_outage(sim, "Raft depends on timing only to make progress, and never for safety")
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: RaftRun) -> Stop | None:
         return self._ending(sim) if self.is_over and self.stops > len(self.plan) and self.is_stalled(sim) else None

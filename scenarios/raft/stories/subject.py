@@ -7,11 +7,11 @@ from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.raft import cluster, notes
 from scenarios.raft.membership import majority
 from scenarios.raft.metrics import leaders_by_term
+from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY
 
@@ -19,7 +19,7 @@ from scenarios.raft.stores import NOBODY
 class RaftStory(PlannedStory):
     """Follows a server and, once there is one, an entry."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: RaftRun) -> None:
         super().__init__(sim)
         self.server = NOBODY
         self.entry = 0
@@ -31,12 +31,12 @@ class RaftStory(PlannedStory):
     def mark_entry(self, index: int, label: str) -> None:
         self.entry, self.entry_label = index, label
 
-    def take_leader_commits(self, sim: Simulation) -> list[Noted[notes.Committed]]:
+    def take_leader_commits(self, sim: RaftRun) -> list[Noted[notes.Committed]]:
         """Return the commits by leaders since the last call."""
         leaders = leaders_by_term(sim)
         return [note for note in self.take(notes.Committed) if leaders.get(note.data.term) == (note.agent,)]
 
-    def conclude(self, sim: Simulation, reason: str, cost: str, brief_cost: str) -> Stop:
+    def conclude(self, sim: RaftRun, reason: str, cost: str, brief_cost: str) -> Stop:
         """Return the last stop: the guarantee as checked in this run, the clause `reason` for it, and the `cost`."""
         guarantee = "No committed entry was lost"
         return violation_stop(sim, cost) or Stop(
@@ -47,23 +47,23 @@ class RaftStory(PlannedStory):
         )
 
 
-def server_of(sim: Simulation, agent: int) -> Server:
+def server_of(sim: RaftRun, agent: int) -> Server:
     return one_of(Server, sim, agent)
 
 
-def could_win(sim: Simulation, server: Server) -> bool:
+def could_win(sim: RaftRun, server: Server) -> bool:
     """Return whether `server` runs, and can exchange messages with a majority."""
     if not sim.lifecycle.is_up(server.id) or not server.can_campaign:
         return False
     return server.members.is_quorum({member.id for member in cluster.reachable_members(sim, server)})
 
 
-def count_reachable(sim: Simulation, server: Server) -> int:
+def count_reachable(sim: RaftRun, server: Server) -> int:
     """Return the number of voters with which `server` can exchange messages, including itself."""
     return sum([member.id in server.members.voters for member in cluster.reachable_members(sim, server)])
 
 
-def describe_reach(sim: Simulation, server: Server) -> str:
+def describe_reach(sim: RaftRun, server: Server) -> str:
     """Return the voters on the side of `server`, as in `3 of 5 servers`."""
     return f"{count_reachable(sim, server):,} of {plural(len(server.members.voters), 'server')}"
 
@@ -72,7 +72,7 @@ def quorum_size(server: Server) -> int:
     return majority(len(server.members.voters))
 
 
-def count_copies(sim: Simulation, leader: Server, index: int) -> int:
+def count_copies(sim: RaftRun, leader: Server, index: int) -> int:
     """Return the number of voters that `leader` knows to have stored the entry `index`."""
     return sum([leader.match_index.get(voter, 0) >= index for voter in leader.members.voters])
 

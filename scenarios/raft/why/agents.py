@@ -15,11 +15,11 @@ from scenarios.raft.stores import NOBODY, Client
 from scenarios.raft.why import clients, elections, replication, status
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.raft.run import RaftEvidence
 
 
-def running_agent(evidence: RunEvidence, agent: Agent) -> Points:
+def running_agent(evidence: RaftEvidence, agent: Agent) -> Points:
     """Say what `agent` waits for, and give its latest decision."""
     if isinstance(agent, Client):
         yield from (
@@ -41,7 +41,7 @@ def running_agent(evidence: RunEvidence, agent: Agent) -> Points:
     yield from (wait, *decision, *details) if agent.raft_state == "follower" else (wait, *details, *decision)
 
 
-def _latest_decision(evidence: RunEvidence, server: Server) -> Points:
+def _latest_decision(evidence: RaftEvidence, server: Server) -> Points:
     """Return the note of the latest decision that still explains the state or the snapshot of `server`."""
     if server.raft_state != "follower":
         return own_notes(evidence, notes.Elected if server.raft_state == "leader" else notes.Stands, server.id)[-1:]
@@ -56,7 +56,7 @@ def _latest_decision(evidence: RunEvidence, server: Server) -> Points:
     ][-1:]
 
 
-def stopped_agent(evidence: RunEvidence, agent: Agent) -> Points:
+def stopped_agent(evidence: RaftEvidence, agent: Agent) -> Points:
     """Say how the cluster continues without `agent`, or why it cannot."""
     sim = evidence.sim
     leader = cluster.current_leader(sim)
@@ -73,7 +73,7 @@ def stopped_agent(evidence: RunEvidence, agent: Agent) -> Points:
         yield from evidence.notes(notes.Elected, since=running_until(sim, agent.id))[:1]
 
 
-def _leader(evidence: RunEvidence, leader: Server) -> Points:
+def _leader(evidence: RaftEvidence, leader: Server) -> Points:
     current = cluster.current_leader(evidence.sim)
     if current is not None and current.term > leader.term:
         yield by_rule(
@@ -91,7 +91,7 @@ def _leader(evidence: RunEvidence, leader: Server) -> Points:
         yield from replication.commit_wait(evidence, leader)
 
 
-def _follower(evidence: RunEvidence, server: Server) -> Points:
+def _follower(evidence: RaftEvidence, server: Server) -> Points:
     sim = evidence.sim
     leader = cluster.current_leader(sim)
     if leader is not None and (not sim.lifecycle.is_up(leader.id) or leader.term < server.term):
@@ -114,7 +114,7 @@ def _follower(evidence: RunEvidence, server: Server) -> Points:
             )
 
 
-def _non_voter(evidence: RunEvidence, server: Server) -> Points:
+def _non_voter(evidence: RaftEvidence, server: Server) -> Points:
     leader = cluster.current_leader(evidence.sim)
     if server.is_removed:
         yield by_rule("A removed server neither votes nor rejoins, unless the command reconfigure adds it.")

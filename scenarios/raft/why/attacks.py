@@ -12,8 +12,8 @@ from scenarios.common.reason_facts import faults_of
 from scenarios.raft.faults import LosesWrites
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.raft.run import RaftEvidence
 
 
 RESTART_MODES = ("forgets-vote", "forgets-log", "loses-writes")
@@ -51,7 +51,7 @@ BROKEN_RULES = {
 """For each mode, the rule that it breaks and what it does instead."""
 
 
-def attack(evidence: RunEvidence, agent: Agent) -> Points:
+def attack(evidence: RaftEvidence, agent: Agent) -> Points:
     """Say what the mode of `agent` does, and when it can act."""
     sim = evidence.sim
     yield broken_rule(agent.name, agent.mode)
@@ -72,7 +72,7 @@ def broken_rule(name: str, mode: str, *, has_ended: bool = False) -> Statement:
     return by_rule(rule, f"{subject} {action}.")
 
 
-def describe_restart(evidence: RunEvidence, agent: int, start: int, end: int) -> str:
+def describe_restart(evidence: RaftEvidence, agent: int, start: int, end: int) -> str:
     """Say when `agent` last restarted between `start` and `end` (µs), if it did."""
     sim = evidence.sim
     spans = [span for span in sim.fault_log.spans.between(start, end, *DOWN_KINDS) if span.agent == agent]

@@ -24,9 +24,9 @@ from scenarios.raft.stores import NOBODY, Answer, Ask, Client, Redirect
 from scenarios.raft.why import replication
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.raft.run import RaftEvidence
 
 
 MAX_ATTEMPTS = 3  # that a sentence lists
@@ -37,12 +37,12 @@ def retry_rule(client: Client) -> str:
     return f"A client waits {brief_duration(client.request_timeout)} for a reply, and then tries a random server."
 
 
-def attempts(evidence: RunEvidence, client: Client, start: int, end: int) -> Fates:
+def attempts(evidence: RaftEvidence, client: Client, start: int, end: int) -> Fates:
     """Return the fates of the requests that `client` sent from the time `start` until before `end` (µs)."""
     return sent_before(evidence.fates(Ask, since=start, senders=[client.id]), end)._replace(senders=[])
 
 
-def describe_attempts(evidence: RunEvidence, client: Client, start: int, sent: Fates) -> str:
+def describe_attempts(evidence: RaftEvidence, client: Client, start: int, sent: Fates) -> str:
     """Return a clause such as `c-1 tried s1 at t=2s and s3 at t=2.3s`, for a request of the time `start` (µs)."""
     steps = [f"{evidence.sim.names[one.receiver]} at {format_moment(one.sent)}" for one in sent.messages]
     if len(steps) > MAX_ATTEMPTS or not sent.is_complete:
@@ -50,7 +50,7 @@ def describe_attempts(evidence: RunEvidence, client: Client, start: int, sent: F
     return f"{client.name} tried {join_with_and(steps)}"
 
 
-def pending_request(evidence: RunEvidence, client: Client) -> Points:
+def pending_request(evidence: RaftEvidence, client: Client) -> Points:
     """Say what the pending request of `client` waits for."""
     sim = evidence.sim
     sent = attempts(evidence, client, client.issued_at, sim.now + 1)
@@ -92,7 +92,7 @@ def pending_request(evidence: RunEvidence, client: Client) -> Points:
         yield f"{sim.names[last.receiver]} named {sim.name_of(delivered(redirects)[-1].message.leader)} as the leader."
 
 
-def _held_request(evidence: RunEvidence, client: Client, server: Server) -> Points:
+def _held_request(evidence: RaftEvidence, client: Client, server: Server) -> Points:
     """Say why `server` has not answered the request that it has accepted."""
     if server.raft_state != "leader":
         yield by_rule("Only a leader replies.", f"{server.name} accepted the request as leader, but no longer leads.")
@@ -103,7 +103,7 @@ def _held_request(evidence: RunEvidence, client: Client, server: Server) -> Poin
         yield from replication.commit_wait(evidence, server)
 
 
-def past_request(evidence: RunEvidence, slow: SlowRequest) -> Statement:
+def past_request(evidence: RaftEvidence, slow: SlowRequest) -> Statement:
     """Say how long the request `slow` took, and through which attempts it passed if it waited for a timeout."""
     client, end = one_of(Client, evidence.sim, slow.answer.agent), slow.answer.time
     sent = attempts(evidence, client, slow.sent, end)

@@ -38,9 +38,9 @@ from scenarios.raft.why import replication
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates, MessageFate
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.raft.run import RaftEvidence
 
 ONE_VOTE_RULE = "A server votes only once in each term."
 SETTLED_OUTCOMES = (MessageOutcome.ARRIVED, MessageOutcome.RECEIVER_DOWN, MessageOutcome.QUEUED)
@@ -71,7 +71,7 @@ def round_trip_rule(server: Server) -> str:
     return f"An election needs a round trip before the election timeout, which is at most {longest}."
 
 
-def last_contact(evidence: RunEvidence, server: Server) -> MessageFate | None:
+def last_contact(evidence: RaftEvidence, server: Server) -> MessageFate | None:
     """Return the latest request that `server` has accepted from a leader, if the trace has one."""
     terms = [
         (note.time, note.data.term)
@@ -85,7 +85,7 @@ def last_contact(evidence: RunEvidence, server: Server) -> MessageFate | None:
     return None
 
 
-def follower_timer(evidence: RunEvidence, server: Server) -> Statement:
+def follower_timer(evidence: RaftEvidence, server: Server) -> Statement:
     """Give the rule for an election, and say what has last reset the timer of the running `server`."""
     _, reset = _last_reset(evidence, server)
     timer = election_timer(evidence.sim, server)
@@ -96,7 +96,7 @@ def follower_timer(evidence: RunEvidence, server: Server) -> Statement:
     )
 
 
-def _last_reset(evidence: RunEvidence, server: Server) -> tuple[int, str]:
+def _last_reset(evidence: RaftEvidence, server: Server) -> tuple[int, str]:
     """Return the time (µs) at which something other than a timeout last reset the election timer, and a clause."""
     sim, name = evidence.sim, server.name
     votes = evidence.fates(m.Vote, since=0, senders=[server.id], where=lambda vote: vote.granted and not vote.tentative)
@@ -111,7 +111,7 @@ def _last_reset(evidence: RunEvidence, server: Server) -> tuple[int, str]:
     return time, f"{name} {action} at {format_moment(time)}"
 
 
-def kept_leader(evidence: RunEvidence, heartbeat: MessageFate) -> Statement:
+def kept_leader(evidence: RaftEvidence, heartbeat: MessageFate) -> Statement:
     """Say why no election has replaced a leader that cannot commit. `heartbeat` is its last that has arrived."""
     sim = evidence.sim
     rule = "Only a follower that misses heartbeats starts an election."
@@ -121,7 +121,7 @@ def kept_leader(evidence: RunEvidence, heartbeat: MessageFate) -> Statement:
     return by_rule(rule, f"The heartbeats of {sim.names[heartbeat.sender]} were still arriving at {last}.")
 
 
-def leader_silence(evidence: RunEvidence, server: Server, contact: MessageFate) -> Points:
+def leader_silence(evidence: RaftEvidence, server: Server, contact: MessageFate) -> Points:
     """Say what has become of the leader's heartbeats to `server` since its last `contact`."""
     sim = evidence.sim
     leader = one_of(Server, sim, contact.sender) if contact.sender not in sim.lifecycle.left else None
@@ -140,7 +140,7 @@ def leader_silence(evidence: RunEvidence, server: Server, contact: MessageFate) 
         yield by_rule(f"A leader sends a heartbeat only every {brief_duration(leader.heartbeat_interval)}.")
 
 
-def election_start(evidence: RunEvidence, note: Noted[notes.Stands]) -> Points:
+def election_start(evidence: RaftEvidence, note: Noted[notes.Stands]) -> Points:
     """Give the rule by which a server started an election or a pre-vote."""
     sim = evidence.sim
     server, event = one_of(Server, sim, note.agent), evidence.event(note.index)
@@ -164,7 +164,7 @@ def election_start(evidence: RunEvidence, note: Noted[notes.Stands]) -> Points:
         yield from _election_timeout(evidence, server, earlier[0] if earlier else None)
 
 
-def _election_timeout(evidence: RunEvidence, server: Server, previous: Noted[notes.Stands] | None) -> Points:
+def _election_timeout(evidence: RaftEvidence, server: Server, previous: Noted[notes.Stands] | None) -> Points:
     """Say what last reset the election timer of `server`, which has just expired."""
     sim, now = evidence.sim, format_moment(evidence.sim.now)
     start, reset = _last_reset(evidence, server)
@@ -194,7 +194,7 @@ def _election_timeout(evidence: RunEvidence, server: Server, previous: Noted[not
         yield from slow_round_trip(evidence, server, votes) or _previous_split_vote(evidence, server)
 
 
-def candidacy(evidence: RunEvidence, candidate: Server) -> Points:
+def candidacy(evidence: RaftEvidence, candidate: Server) -> Points:
     """Say what keeps the elections from ending, and which votes the running `candidate` has and lacks."""
     voters = [voter for voter in candidate.votes if candidate.members.has_vote(voter)]
     count = "only its own" if voters == [candidate.id] else f"those of {evidence.names(voters) or 'no voter'}"
@@ -208,7 +208,7 @@ def candidacy(evidence: RunEvidence, candidate: Server) -> Points:
 
 
 def _missing_votes(
-    evidence: RunEvidence, candidate: Server, campaign: Noted[notes.Stands]
+    evidence: RaftEvidence, candidate: Server, campaign: Noted[notes.Stands]
 ) -> tuple[list[Statement], Points]:
     """Return what has spoiled the whole election of `campaign`, if anything has, and what became of its requests."""
     sim, term, tentative = evidence.sim, campaign.data.term, campaign.data.tentative
@@ -237,13 +237,13 @@ def _missing_votes(
     return [], [*filter(troubled, (requests, replies)), *refusals, describe_absence(evidence, absent)]
 
 
-def _previous_split_vote(evidence: RunEvidence, candidate: Server) -> list[Statement]:
+def _previous_split_vote(evidence: RaftEvidence, candidate: Server) -> list[Statement]:
     """Name the split vote, if any, of the term before the one for which `candidate` last asked for votes."""
     campaigns = own_notes(evidence, notes.Stands, candidate.id)
     return _split_vote(evidence, campaigns[-1].data.term - 1) if campaigns else []
 
 
-def _split_vote(evidence: RunEvidence, term: int) -> list[Statement]:
+def _split_vote(evidence: RaftEvidence, term: int) -> list[Statement]:
     """Say that several servers have voted for themselves in `term`, if all votes have arrived and none has won."""
     starts = [note for note in evidence.notes(notes.Stands) if note.data.term == term and not note.data.tentative]
     rivals = {note.agent for note in starts}
@@ -257,7 +257,7 @@ def _split_vote(evidence: RunEvidence, term: int) -> list[Statement]:
     return [by_rule(ONE_VOTE_RULE, f"{start}, and split the vote: each voted for itself.")]
 
 
-def slow_round_trip(evidence: RunEvidence, server: Server, *directions: Fates) -> list[Statement]:
+def slow_round_trip(evidence: RaftEvidence, server: Server, *directions: Fates) -> list[Statement]:
     """Say that most messages in one of the `directions` take too long for an election, if they do."""
     delay = max(
         [median_low([one.delay for one in fates.messages]) for fates in directions if delayed(fates)], default=0
@@ -268,7 +268,7 @@ def slow_round_trip(evidence: RunEvidence, server: Server, *directions: Fates) -
     return [by_rule(round_trip_rule(server), facts)]
 
 
-def _refusals(evidence: RunEvidence, requests: dict[int, MessageFate], answers: list[MessageFate]) -> list[Statement]:
+def _refusals(evidence: RaftEvidence, requests: dict[int, MessageFate], answers: list[MessageFate]) -> list[Statement]:
     """Give the rules by which the receivers of these `requests` refused or ignored them."""
     sim = evidence.sim
     votes = {answer.sender: answer.message for answer in answers}
@@ -295,7 +295,7 @@ def _refusals(evidence: RunEvidence, requests: dict[int, MessageFate], answers: 
     return [by_rule(rule, f"{evidence.names(voters)} gave it no vote.") for rule, voters in ranked]
 
 
-def _has_voted(evidence: RunEvidence, voter: int, term: int, time: int) -> bool:
+def _has_voted(evidence: RaftEvidence, voter: int, term: int, time: int) -> bool:
     """Return whether `voter` had voted in `term` by `time` (µs), for itself or for another server."""
     own = [note.data for note in evidence.notes(notes.Stands, until=time) if note.agent == voter]
     if any(campaign.term == term and not campaign.tentative for campaign in own):
@@ -304,7 +304,7 @@ def _has_voted(evidence: RunEvidence, voter: int, term: int, time: int) -> bool:
     return any(vote.message.term == term and vote.sent <= time for vote in votes.messages)
 
 
-def victory(evidence: RunEvidence, note: Noted[notes.Elected]) -> Points:
+def victory(evidence: RaftEvidence, note: Noted[notes.Elected]) -> Points:
     """Say when a server won its votes, and whether a split vote or other terms without a winner came before that."""
     sim, term = evidence.sim, note.data.term
     leader = one_of(Server, sim, note.agent)
@@ -316,7 +316,7 @@ def victory(evidence: RunEvidence, note: Noted[notes.Elected]) -> Points:
     yield from own_notes(evidence, notes.Stands, leader.id)[-1:]
 
 
-def last_term_with_leader(evidence: RunEvidence, before: int) -> int:
+def last_term_with_leader(evidence: RaftEvidence, before: int) -> int:
     """Return the highest term below `before` that had a leader, or 0."""
     leaders = leaders_by_term(evidence.sim)
     return max([term for term, (leader,) in leaders.items() if term < before and leader != NOBODY], default=0)

@@ -32,8 +32,8 @@ from scenarios.raft.why import attacks, clients, elections, replication, status
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.raft.run import RaftEvidence
 
 
 READ_INVARIANTS = ("linearizable", "responses-are-current")
@@ -49,7 +49,7 @@ TOLERANCES = {
 }
 
 
-def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def harm(evidence: RaftEvidence, period: HarmPeriod) -> Points:
     """Say what holds the requests up now, or what delayed the slowest one of `period`."""
     sim, measure = evidence.sim, period.harm.measure
     if measure in (Measure.VIOLATION, Measure.FAILURES):
@@ -71,7 +71,7 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield from _past_delay(evidence, slow)
 
 
-def no_harm(evidence: RunEvidence) -> Points:
+def no_harm(evidence: RaftEvidence) -> Points:
     """Give the rule that meets each fault that the question is about."""
     sim = evidence.sim
     leader = cluster.current_leader(sim)
@@ -92,7 +92,7 @@ def no_harm(evidence: RunEvidence) -> Points:
             yield from _blockage(evidence)
 
 
-def _blockage(evidence: RunEvidence) -> Points:
+def _blockage(evidence: RaftEvidence) -> Points:
     """Say why the cluster cannot commit."""
     sim = evidence.sim
     leader = cluster.current_leader(sim)
@@ -104,7 +104,7 @@ def _blockage(evidence: RunEvidence) -> Points:
         yield from status.no_quorum(evidence, leader)
 
 
-def _startup(evidence: RunEvidence) -> int:
+def _startup(evidence: RaftEvidence) -> int:
     """Return the time (µs) of the run's first election if it took no longer than usual, and otherwise 0."""
     elections_won = evidence.notes(notes.Elected, until=STARTUP_TIMEOUTS * evidence.sim.params.request_timeout)
     return elections_won[0].time if elections_won else 0
@@ -116,7 +116,7 @@ def _waited_for_startup(startup: int, params: RaftParams, request: SlowRequest) 
     return request.sent < startup and request.answer.time < startup + params.request_timeout + usual
 
 
-def _past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
+def _past_delay(evidence: RaftEvidence, slow: SlowRequest) -> Points:
     """Give the steps through which the wait for the request `slow` passed, in their order."""
     client, start, end = slow.answer.agent, slow.sent, slow.answer.time
     if waits := _leaderless_waits(evidence, client, start, end):
@@ -138,7 +138,7 @@ def _past_delay(evidence: RunEvidence, slow: SlowRequest) -> Points:
         yield with_exact_label(replicated)
 
 
-def _reply_rule(evidence: RunEvidence, request: SlowRequest) -> str:
+def _reply_rule(evidence: RaftEvidence, request: SlowRequest) -> str:
     """Return the sentence about what the leader needed before it answered `request`."""
     sim = evidence.sim
     if request.answer.data.call == "read" and sim.params.reads != "log":
@@ -146,7 +146,7 @@ def _reply_rule(evidence: RunEvidence, request: SlowRequest) -> str:
     return "A leader replies only once a majority has acknowledged the entry."
 
 
-def _leaderless_waits(evidence: RunEvidence, client: int, start: int, end: int) -> list[Statement | Noted[Any]]:
+def _leaderless_waits(evidence: RaftEvidence, client: int, start: int, end: int) -> list[Statement | Noted[Any]]:
     """Return at most two points about the time without a leader in a wait of `client` from `start` to `end` (µs)."""
     sim = evidence.sim
     members = max(cluster.servers_ever(sim), key=cluster.last_entry).members
@@ -163,7 +163,7 @@ def _leaderless_waits(evidence: RunEvidence, client: int, start: int, end: int) 
     return []
 
 
-def _end_of_term(evidence: RunEvidence, start: int, elected: Noted[notes.Elected]) -> list[Noted[Any]]:
+def _end_of_term(evidence: RaftEvidence, start: int, elected: Noted[notes.Elected]) -> list[Noted[Any]]:
     """Return the note that ended the previous leader's term for a request of the time `start` (µs).
 
     That is the first campaign against that leader, or its step down.
@@ -181,7 +181,7 @@ def _end_of_term(evidence: RunEvidence, start: int, elected: Noted[notes.Elected
     return sorted([*recent, *steps_down], key=lambda note: note.index)[:1] or campaigns[:1]
 
 
-def _violation(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _violation(evidence: RaftEvidence, period: HarmPeriod) -> Points:
     """Say which assumption of Raft the faults have broken."""
     sim = evidence.sim
     spans = sim.fault_log.spans.between(0, period.end)

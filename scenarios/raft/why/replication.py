@@ -25,9 +25,9 @@ from scenarios.raft.membership import Membership, majority
 from scenarios.raft.server import Server
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.raft.run import RaftEvidence
 
 
 RECENT_HEARTBEATS = 6  # whose fates show the present state of a link
@@ -56,7 +56,7 @@ def read_rule(members: Membership) -> str:
     )
 
 
-def remaining_voters(evidence: RunEvidence, leader: Server) -> Statement:
+def remaining_voters(evidence: RaftEvidence, leader: Server) -> Statement:
     """Give the rule for a commit, and name the voters that `leader` can still use."""
     voters = [one for one in cluster.supporters(evidence.sim, leader) if leader.members.has_vote(one)]
     return by_rule(
@@ -69,13 +69,13 @@ def other_voters(server: Server) -> list[int]:
     return [peer for peer in server.members.servers if peer != server.id and server.members.has_vote(peer)]
 
 
-def recent_start(evidence: RunEvidence, leader: Server) -> int:
+def recent_start(evidence: RaftEvidence, leader: Server) -> int:
     """Return the time (µs) from which the messages of `leader` show the present state of its links."""
     window = _recent_window(leader)
     return max(0, evidence.sim.now - window, *[note.time for note in own_notes(evidence, notes.Elected, leader.id)])
 
 
-def with_recent_period(evidence: RunEvidence, leader: Server, fates: Fates) -> Fates:
+def with_recent_period(evidence: RaftEvidence, leader: Server, fates: Fates) -> Fates:
     """Return `fates` with the length of their period in place of its start, if no event marks that start."""
     window = _recent_window(leader)
     if fates.since != evidence.sim.now - window:
@@ -88,7 +88,7 @@ def _recent_window(leader: Server) -> int:
     return max(RECENT_HEARTBEATS * leader.heartbeat_interval, leader.max_election_timeout)
 
 
-def commit_wait(evidence: RunEvidence, leader: Server) -> Points:
+def commit_wait(evidence: RaftEvidence, leader: Server) -> Points:
     """Say which acknowledgements `leader` lacks for its next commit."""
     rule = commit_rule(leader.members)
     if leader.commit_index >= leader.log.last:
@@ -103,7 +103,7 @@ def commit_wait(evidence: RunEvidence, leader: Server) -> Points:
     yield from exchange(evidence, leader, missing, appended[-1] if appended else recent_start(evidence, leader))
 
 
-def exchange(evidence: RunEvidence, leader: Server, peers: Collection[int], since: int) -> Points:
+def exchange(evidence: RaftEvidence, leader: Server, peers: Collection[int], since: int) -> Points:
     """Say what has disturbed the requests from `leader` to `peers`, or their replies, from the time `since` (µs) on."""
     sim = evidence.sim
     yield describe_absence(evidence, peers)
@@ -117,13 +117,13 @@ def exchange(evidence: RunEvidence, leader: Server, peers: Collection[int], sinc
         yield later_term(evidence, later)
 
 
-def later_term(evidence: RunEvidence, servers: Collection[int]) -> Statement:
+def later_term(evidence: RaftEvidence, servers: Collection[int]) -> Statement:
     """Say that `servers` no longer accept a leader."""
     state = f"{evidence.names(servers)} {be(evidence, len(servers))} in a later term."
     return by_rule("A server rejects the entries of a leader of an earlier term.", state)
 
 
-def conflict(evidence: RunEvidence, leader: Server, server: Server) -> list[Statement]:
+def conflict(evidence: RaftEvidence, leader: Server, server: Server) -> list[Statement]:
     """Name the first entry of `server` that conflicts with the log of `leader`, if it has one."""
     own, leading = server.log, leader.log
     for index in range(max(server.commit_index, own.start, leading.start) + 1, min(own.last, leading.last) + 1):
@@ -138,7 +138,7 @@ def conflict(evidence: RunEvidence, leader: Server, server: Server) -> list[Stat
     return []
 
 
-def follower_lag(evidence: RunEvidence, leader: Server, follower: Server) -> Points:
+def follower_lag(evidence: RaftEvidence, leader: Server, follower: Server) -> Points:
     """Say why `follower` lacks entries of `leader`, if it does."""
     peer = follower.id
     if peer not in leader.next_index or cluster.last_entry(follower) >= cluster.last_entry(leader):

@@ -21,11 +21,11 @@ from scenarios.raft.why import elections, replication, status
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points, Rule
+    from scenarios.raft.run import RaftEvidence
 
 
-def _steps_down(evidence: RunEvidence, note: Noted[notes.StepsDown]) -> Points:
+def _steps_down(evidence: RaftEvidence, note: Noted[notes.StepsDown]) -> Points:
     sim, event = evidence.sim, evidence.event(note.index)
     server, now = one_of(Server, sim, note.agent), format_moment(note.time)
     has_new_term = any(one.index == note.index for one in evidence.notes(notes.NewTerm, since=note.time))
@@ -48,7 +48,7 @@ def _steps_down(evidence: RunEvidence, note: Noted[notes.StepsDown]) -> Points:
         yield by_rule(rule, f"{server.name} heard from {sim.names[event[SOURCE]]} at {now}.")
 
 
-def _higher_term(evidence: RunEvidence, server: Server, sender: int, label: str) -> Points:
+def _higher_term(evidence: RaftEvidence, server: Server, sender: int, label: str) -> Points:
     """Say how the leader `server` learned of a higher term, and why not sooner."""
     sim, term = evidence.sim, server.term
     elected = [note for note in evidence.notes(notes.Elected) if note.data.term == term]
@@ -75,7 +75,7 @@ def _step_down_rule(params: RaftParams) -> str:
     return f"{rule}, except in a pre-vote." if params.prevote else f"{rule}."
 
 
-def _entry_appended(evidence: RunEvidence, note: Noted[notes.Received]) -> Points:
+def _entry_appended(evidence: RaftEvidence, note: Noted[notes.Received]) -> Points:
     leader, index = one_of(Server, evidence.sim, note.agent), note.data.entry
     if index == leader.term_start_index:
         rule = "A new leader appends an empty entry, because only an entry of its own term can commit earlier ones."
@@ -84,7 +84,7 @@ def _entry_appended(evidence: RunEvidence, note: Noted[notes.Received]) -> Point
     yield by_rule(rule, f"{leader.name} appended entry {index:,} at {format_moment(note.time)}.")
 
 
-def _entries_deleted(evidence: RunEvidence, note: Noted[notes.Overwrites]) -> Points:
+def _entries_deleted(evidence: RaftEvidence, note: Noted[notes.Overwrites]) -> Points:
     sim, index = evidence.sim, note.data.first
     server = one_of(Server, sim, note.agent)
     term = f" of term {server.log.term_at(index)}" if index > server.log.start else ""
@@ -102,7 +102,7 @@ def _entries_deleted(evidence: RunEvidence, note: Noted[notes.Overwrites]) -> Po
         )._replace(senders=[])
 
 
-def _snapshot_installed(evidence: RunEvidence, note: Noted[notes.Installed]) -> Points:
+def _snapshot_installed(evidence: RaftEvidence, note: Noted[notes.Installed]) -> Points:
     sim = evidence.sim
     yield by_rule(
         f"A server compacts its log every {plural(sim.params.snapshot_every, 'entry')}.",
@@ -112,7 +112,7 @@ def _snapshot_installed(evidence: RunEvidence, note: Noted[notes.Installed]) -> 
     yield with_exact_label(evidence.fates(m.AppendEntries, since=0, to=note.agent))
 
 
-def _configuration_changed(evidence: RunEvidence, note: Noted[notes.Changes]) -> Points:
+def _configuration_changed(evidence: RaftEvidence, note: Noted[notes.Changes]) -> Points:
     leader, now = one_of(Server, evidence.sim, note.agent), format_moment(note.time)
     if learners := leader.members.learners:
         yield by_rule(replication.LEARNER_RULE, f"That applied to {evidence.names(learners)} at {now}.")
@@ -125,11 +125,11 @@ def _configuration_changed(evidence: RunEvidence, note: Noted[notes.Changes]) ->
     yield by_rule(rule, f"From {now} on, a quorum needed {replication.describe_quorum(leader.members)}.")
 
 
-def _transfer_started(evidence: RunEvidence, note: Noted[notes.HandsOver]) -> Points:
+def _transfer_started(evidence: RaftEvidence, note: Noted[notes.HandsOver]) -> Points:
     yield from status.transfer(evidence, one_of(Server, evidence.sim, note.agent))
 
 
-def _transfer_aborted(evidence: RunEvidence, note: Noted[notes.TransferAborted]) -> Points:
+def _transfer_aborted(evidence: RaftEvidence, note: Noted[notes.TransferAborted]) -> Points:
     sim = evidence.sim
     leader = one_of(Server, sim, note.agent)
     yield by_rule(
@@ -139,7 +139,7 @@ def _transfer_aborted(evidence: RunEvidence, note: Noted[notes.TransferAborted])
     yield from status.transfer_messages(evidence, leader, note.data.target)
 
 
-def _learner_stalled(evidence: RunEvidence, note: Noted[notes.LearnerStalled]) -> Points:
+def _learner_stalled(evidence: RaftEvidence, note: Noted[notes.LearnerStalled]) -> Points:
     sim, learner = evidence.sim, note.data.learner
     leader = one_of(Server, sim, note.agent)
     yield by_rule(
@@ -151,7 +151,7 @@ def _learner_stalled(evidence: RunEvidence, note: Noted[notes.LearnerStalled]) -
     yield from replication.exchange(evidence, leader, [learner], replication.recent_start(evidence, leader))
 
 
-def _removal_learned(evidence: RunEvidence, note: Noted[notes.LearnsOfRemoval]) -> Points:
+def _removal_learned(evidence: RaftEvidence, note: Noted[notes.LearnsOfRemoval]) -> Points:
     sim = evidence.sim
     yield by_rule(
         "No leader replicates to a removed server, so it is told when it asks for votes or to join.",

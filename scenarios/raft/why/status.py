@@ -18,11 +18,11 @@ from scenarios.raft.views import election_timer
 from scenarios.raft.why import elections, replication
 
 if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.raft.run import RaftEvidence
 
 
-def no_quorum(evidence: RunEvidence, leader: Server) -> Points:
+def no_quorum(evidence: RaftEvidence, leader: Server) -> Points:
     """Say which acknowledgements `leader` lacks, and whether the others replace it."""
     sim = evidence.sim
     supporting = cluster.supporters(sim, leader)
@@ -48,7 +48,7 @@ def no_quorum(evidence: RunEvidence, leader: Server) -> Points:
         yield from next_election(evidence, unreached or others)
 
 
-def no_leader(evidence: RunEvidence, stopped: int = NOBODY) -> Points:
+def no_leader(evidence: RaftEvidence, stopped: int = NOBODY) -> Points:
     """Say why no server has become the leader yet. The reader already knows of the server `stopped`."""
     sim = evidence.sim
     voters = [server for server in running(sim, Server) if server.can_campaign]
@@ -71,14 +71,14 @@ def no_leader(evidence: RunEvidence, stopped: int = NOBODY) -> Points:
             yield from elections.leader_silence(evidence, newest, contact)
 
 
-def next_election(evidence: RunEvidence, followers: list[Server]) -> Points:
+def next_election(evidence: RaftEvidence, followers: list[Server]) -> Points:
     """Give the rule for an election, with the one of the `followers` whose timer has the least time left."""
     timers = [(timer.remaining, one.id) for one in followers if (timer := election_timer(evidence.sim, one))]
     if timers:
         yield elections.follower_timer(evidence, one_of(Server, evidence.sim, min(timers)[1]))
 
 
-def transfer(evidence: RunEvidence, leader: Server) -> Points:
+def transfer(evidence: RaftEvidence, leader: Server) -> Points:
     """Say what the leadership transfer of `leader` waits for."""
     target = leader.transfer_target
     name, match = evidence.sim.names[target], leader.match_index.get(target, 0)
@@ -90,7 +90,7 @@ def transfer(evidence: RunEvidence, leader: Server) -> Points:
     yield from transfer_messages(evidence, leader, target)
 
 
-def transfer_messages(evidence: RunEvidence, leader: Server, target: int) -> Points:
+def transfer_messages(evidence: RaftEvidence, leader: Server, target: int) -> Points:
     """Say what became of the messages of the latest transfer from `leader` to `target`."""
     for start in own_notes(evidence, notes.HandsOver, leader.id)[-1:]:
         yield evidence.fates(m.TimeoutNow, since=start.time, to=target)

@@ -13,13 +13,13 @@ from engine.base.duration import NEVER, SECOND, brief_duration, seconds
 from engine.base.plural import plural
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from engine.tools.hunt.event_faults import isolation_command
 from engine.tools.hunt.faults import AGENT_KINDS
 from engine.tools.hunt.outages import busiest_agent
 from scenarios.real_programs.node.nemesis import service_fault_advice
 from scenarios.real_programs.node.notes import Completed
 from scenarios.real_programs.node.phases import Phase
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import current_phase
 
 AVAILABLE = "available"
@@ -42,9 +42,9 @@ class Clock(NamedTuple):
     `logged_error` returns the last exception in the standard error of a node, if that is known.
     """
 
-    start: Callable[[Params], Simulation]
-    run_until: Callable[[Simulation, int], object]
-    logged_error: Callable[[Simulation, str], str] = lambda sim, node: ""
+    start: Callable[[Params], NodeRun]
+    run_until: Callable[[NodeRun, int], object]
+    logged_error: Callable[[NodeRun, str], str] = lambda sim, node: ""
 
 
 class Calibration(NamedTuple):
@@ -120,7 +120,7 @@ def calibrate(clock: Clock, usual: Params, fixed: Params, *, is_exhaustive: bool
 class _Waits:
     """Records when each type of request to `nodes` is first sent from now on, and when it first succeeds (µs)."""
 
-    def __init__(self, sim: Simulation, nodes: Collection[str]) -> None:
+    def __init__(self, sim: NodeRun, nodes: Collection[str]) -> None:
         self._nodes = nodes
         self._since = sim.now
         self.first_attempts: dict[str, int] = {}
@@ -181,6 +181,6 @@ def _measure_failover(clock: Clock, params: Params, start_up: _Waits) -> int:
     return waits.longest
 
 
-def _run_while(clock: Clock, sim: Simulation, condition: Callable[[], object]) -> None:
+def _run_while(clock: Clock, sim: NodeRun, condition: Callable[[], object]) -> None:
     while condition() and not sim.over:
         clock.run_until(sim, sim.now + POLL_INTERVAL)

@@ -7,10 +7,10 @@ from typing import Any
 from engine.base.viewdata.main_view import CallMessage, CallRow
 from engine.declarations.decorators import hears
 from engine.declarations.scenario import Scenario
-from engine.simulation import Simulation
 from scenarios.real_programs.node.calls import Call
 from scenarios.real_programs.node.notes import Completed, InvalidReply, Invoked
 from scenarios.real_programs.node.protocol import Body, brief, describe_body
+from scenarios.real_programs.node.run import NodeRun
 
 
 def row_key(call: Call) -> str:
@@ -21,7 +21,7 @@ class RequestLogging(Scenario):
     """Only a run for the screen, which has `record`, spends time and memory on the rows."""
 
     @hears(Invoked)
-    def log_request(self, sim: Simulation, noted: Any) -> None:
+    def log_request(self, sim: NodeRun, noted: Any) -> None:
         if not sim.record:
             return
         call: Call = noted.data.call
@@ -41,13 +41,13 @@ class RequestLogging(Scenario):
         sim.calls.add(row)
 
     @hears(InvalidReply)
-    def log_invalid_reply(self, sim: Simulation, noted: Any) -> None:
+    def log_invalid_reply(self, sim: NodeRun, noted: Any) -> None:
         call: Call = noted.data.call
         reply = CallMessage("Reply", call.end, call.reply, note=f"invalid: {noted.data.problem}", tone="bad")
         _finish(sim, call, reply, status="error", outcome="invalid", result=noted.data.problem)
 
     @hears(Completed)
-    def log_outcome(self, sim: Simulation, noted: Any) -> None:
+    def log_outcome(self, sim: NodeRun, noted: Any) -> None:
         if not sim.record:
             return
         call: Call = noted.data.call
@@ -60,7 +60,7 @@ class RequestLogging(Scenario):
         _finish(sim, call, reply, status=status, outcome=outcome, result=_fields(call.reply))
 
 
-def _finish(sim: Simulation, call: Call, last: CallMessage, **changes: Any) -> None:
+def _finish(sim: NodeRun, call: Call, last: CallMessage, **changes: Any) -> None:
     """End the row of `call` with the message `last`, unless it has ended."""
     row = sim.calls.get(row_key(call))
     if row and row.end is None:

@@ -13,7 +13,6 @@ from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.partitions import ProposedPartition, first_half, running_agents
 from engine.runtime.topology.latency import Exponential, LinkLatency, from_model
-from engine.simulation import Simulation
 from scenarios.real_programs.node import views
 from scenarios.real_programs.node.call_rows import RequestLogging
 from scenarios.real_programs.node.client import Client
@@ -26,6 +25,7 @@ from scenarios.real_programs.node.params import SERVICES, NodeParams
 from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.protocol import Output, read_output, shorten
 from scenarios.real_programs.node.revision1.agents import IndependentClient
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import current_phase
 from scenarios.real_programs.node.services import SERVICE_CLASSES
 from scenarios.real_programs.node.workloads.registry import workload_of
@@ -47,7 +47,7 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging, NodeEvidenc
     metric_labels = LABELS
     key_event_labels = {"phase-started": "phase"}  # noqa: RUF012
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: NodeParams | None = None) -> None:
         super().__init__(params)
         workload = workload_of(self.params)
         self.invariants = (workload_invariant(workload), *type(self).invariants)  # type: ignore[misc]
@@ -65,7 +65,7 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging, NodeEvidenc
             return Node(self.params)
         return IndependentClient(self.params) if self.params.revision == 1 else Client(self.params)
 
-    def begin(self, sim: Simulation) -> None:
+    def begin(self, sim: NodeRun) -> None:
         if self.params.revision > 1:  # delays between clients and nodes would hide stale reads
             latency = _latency(self.params.latency_model, max(self.min_latency, round(self.params.latency * SECOND)))
             sim.network.configure_latency(latency, [client.id for client in sim.alive(Client)])
@@ -73,17 +73,17 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging, NodeEvidenc
     def newcomer(self, role: str) -> str:
         raise ScenarioError("nothing can join, because init tells each node the whole cluster; use --nodes")
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: NodeRun) -> str:
         return "the test is finished" if current_phase(sim) == Phase.END else ""
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: NodeRun) -> ProposedPartition:
         nodes = first_half(running_agents(sim, "node"))
         clients = [client.id for client in sim.alive(Client) if client.node in nodes]
         return ProposedPartition([*nodes, *clients], "a minority of the nodes, with their clients")
 
     # Results and views
 
-    def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+    def result_tables(self, sim: NodeRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         return {
             "violations": [
                 {
@@ -96,13 +96,13 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging, NodeEvidenc
             ]
         }
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: NodeRun, agent: Agent) -> AgentRow:
         return views.agent_row(sim, agent)
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: NodeRun) -> StageView:
         return views.main_view(sim)
 
-    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+    def headlines(self, sim: NodeRun) -> Iterable[Headline]:
         return views.headlines(sim)
 
 
@@ -121,7 +121,7 @@ def parse_output(node: Node, line: str) -> Output:
         raise CommandError(f"{node.name} wrote a line that {error.message}: {shorten(line)}") from None
 
 
-def send_outputs(sim: Simulation, outputs: Iterable[tuple[Node, Output]]) -> None:
+def send_outputs(sim: NodeRun, outputs: Iterable[tuple[Node, Output]]) -> None:
     """Send and count `outputs`."""
     ids = sim.ids
     clients = range(sim.params.nodes, len(ids) - len(SERVICES))

@@ -9,22 +9,25 @@ from typing import Any
 
 from engine.declarations.decorators import hears, one_of
 from engine.declarations.scenario import Scenario
-from engine.simulation import Simulation
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.generator import Generator
 from scenarios.real_programs.node.notes import ClientIdle, Completed, RequestDue
+from scenarios.real_programs.node.params import NodeParams
 from scenarios.real_programs.node.phases import Phase
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.workloads.registry import workload_of
 
 
 class Dispatch(Scenario):
+    params: NodeParams
+
     @hears(ClientIdle)
-    def assign_request_time(self, sim: Simulation, noted: Any) -> None:
+    def assign_request_time(self, sim: NodeRun, noted: Any) -> None:
         client = one_of(Client, sim, noted.agent)
         client.wait_until(sim.now if client.session.follow_up else Generator(sim).claim_request_time(client.rng))
 
     @hears(RequestDue)
-    def assign_request(self, sim: Simulation, noted: Any) -> None:
+    def assign_request(self, sim: NodeRun, noted: Any) -> None:
         client, workload = one_of(Client, sim, noted.agent), workload_of(self.params)
         if client.phase == Phase.LOAD:
             client.send(workload.next_request(client.session, client.rng, Generator(sim)))
@@ -36,7 +39,7 @@ class Dispatch(Scenario):
             client.is_done = True
 
     @hears(Completed)
-    def record_outcome(self, sim: Simulation, noted: Any) -> None:
+    def record_outcome(self, sim: NodeRun, noted: Any) -> None:
         session, call = one_of(Client, sim, noted.agent).session, noted.data.call
         if call.outcome == "ok":
             workload_of(self.params).on_success(session, call, Generator(sim))

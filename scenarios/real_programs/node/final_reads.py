@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from engine.base.duration import SECOND, brief_duration
-from engine.simulation import Simulation
 from engine.tools.hunt.trial import has_disruptive_fault
 from scenarios.real_programs.node.calls import Call, Violation, violation
 from scenarios.real_programs.node.client import Client
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import quiet_since
 
 UNANSWERED = "unanswered final read"
@@ -21,7 +21,7 @@ def record_final_read(reads: dict[str, Call], call: Call) -> None:
         reads[call.node] = call
 
 
-def judge_final_reads(sim: Simulation, reads: Mapping[str, Call]) -> Violation | str:
+def judge_final_reads(sim: NodeRun, reads: Mapping[str, Call]) -> Violation | str:
     """Return a violation if a running node is silent although all faults have ended.
 
     Otherwise, return why a running node's state is unknown and what to change, or an empty string.

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND
 from engine.base.streams import Stream
-from engine.simulation import Simulation
 from scenarios.real_programs.node.params import NodeParams
+from scenarios.real_programs.node.run import NodeRun
 
 MAX_BACKLOG = SECOND // 10  # how far delayed clients catch up with the schedule
 
@@ -13,7 +13,7 @@ MAX_BACKLOG = SECOND // 10  # how far delayed clients catch up with the schedule
 class Generator:
     """A view of the shared state. It is stored in the run's meters, so it outlasts the crash of any client."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: NodeRun) -> None:
         self._params: NodeParams = sim.params
         self._meters = sim.meters
         self._now = sim.now

@@ -8,7 +8,6 @@ from engine.declarations.decorators import InvariantSpec, hears, liveness, safet
 from engine.declarations.scenario import Scenario
 from engine.runtime.observers.invariants import Unpromised
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.real_programs.node.calls import Call, Violation
 from scenarios.real_programs.node.client import TIMED_OUT
 from scenarios.real_programs.node.final_reads import judge_final_reads, record_final_read
@@ -21,7 +20,9 @@ from scenarios.real_programs.node.notes import (
     ProgramStarts,
     RequestFailed,
 )
+from scenarios.real_programs.node.params import NodeParams
 from scenarios.real_programs.node.phases import Phase
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import current_phase
 from scenarios.real_programs.node.silences import judge_silences, record_silence
 from scenarios.real_programs.node.workloads.registry import workload_of
@@ -37,12 +38,12 @@ def workload_invariant(workload: Workload) -> InvariantSpec:
     return InvariantSpec(workload.invariant, "safety", workload.help, "check_history", "invoked|completed|final-check")
 
 
-def violations(sim: Simulation) -> dict[str, Violation]:
+def violations(sim: NodeRun) -> dict[str, Violation]:
     """Return the violations that have evidence, by invariant."""
     return {name: memory["violation"] for name, memory in sim.invariant_checker.memory.items() if "violation" in memory}
 
 
-def unanswered_requests(sim: Simulation) -> dict[str, int]:
+def unanswered_requests(sim: NodeRun) -> dict[str, int]:
     """Return the number of requests that timed out, for each node that has any."""
     return {node: count for node in sim.params.node_names if (count := sim.meters.value(f"timeouts of {node}"))}
 
@@ -52,7 +53,7 @@ def _report(memory: Memory, violation: Violation) -> str:
     return str(violation)
 
 
-def _missing_successes(sim: Simulation) -> str:
+def _missing_successes(sim: NodeRun) -> str:
     """Return why too few requests succeeded for a verdict on the history, or an empty string.
 
     A search does not check `available`, and would otherwise pass a program whose every write fails.
@@ -64,12 +65,14 @@ def _missing_successes(sim: Simulation) -> str:
     return "" if sim.operations.completed else "no request succeeded; raise --rate or --time-limit"
 
 
-def _has_reply(sim: Simulation, noted: Any) -> bool:
+def _has_reply(sim: NodeRun, noted: Any) -> bool:
     return isinstance(noted.data, InvalidReply) or bool(noted.data.call.reply)
 
 
 class NodeInvariants(Scenario):
-    def check_history(self, sim: Simulation, noted: Noted, memory: Memory) -> str:
+    params: NodeParams
+
+    def check_history(self, sim: NodeRun, noted: Noted, memory: Memory) -> str:
         """Pass a note to the workload's checker, and return the violation that it reveals."""
         if "checker" not in memory:
             memory["checker"] = workload_of(self.params).new_checker()
@@ -93,18 +96,18 @@ class NodeInvariants(Scenario):
         return Unpromised(f"inconclusive: {result}") if result else ""
 
     @hears(Completed, FinalCheck)
-    def count_success(self, sim: Simulation, noted: Any) -> None:
+    def count_success(self, sim: NodeRun, noted: Any) -> None:
         note = noted.data
         is_success = isinstance(note, Completed) and note.call.outcome == "ok" and not note.call.is_final
         sim.operations.count_completed(is_success)
 
     @hears(RequestFailed)
-    def count_timeout(self, sim: Simulation, noted: Any) -> None:
+    def count_timeout(self, sim: NodeRun, noted: Any) -> None:
         if noted.data.reason == TIMED_OUT:
             sim.meters.count(f"timeouts of {noted.data.node}")
 
     @safety(InvalidReply, Completed, only_if=_has_reply)
-    def valid_replies(self, sim: Simulation, noted: Any, memory: Memory) -> str:
+    def valid_replies(self, sim: NodeRun, noted: Any, memory: Memory) -> str:
         """Every reply has the type and the fields that the workload specifies."""
         if not isinstance(noted.data, InvalidReply):
             return ""
@@ -112,12 +115,12 @@ class NodeInvariants(Scenario):
         return _report(memory, Violation("invalid reply", f"{call.node} to {call.type}: {noted.data.problem}", (call,)))
 
     @safety(ProgramStarts, ProgramExited)
-    def nodes_stay_up(self, sim: Simulation, noted: Any, memory: Memory) -> str:
+    def nodes_stay_up(self, sim: NodeRun, noted: Any, memory: Memory) -> str:
         """No process exits by itself."""
         return f"{sim.names[noted.agent]} {noted.data.how}" if isinstance(noted.data, ProgramExited) else ""
 
     @safety(Completed, FinalCheck)
-    def available(self, sim: Simulation, noted: Any, memory: Memory) -> str:
+    def available(self, sim: NodeRun, noted: Any, memory: Memory) -> str:
         """Each type of request succeeds at least once, and the share of successes reaches `availability`."""
         failures: dict[str, list[Call]] = memory.setdefault("failures", {})  # the first few, by request type
         successes: dict[str, int] = memory.setdefault("successes", {})
@@ -145,6 +148,6 @@ class NodeInvariants(Scenario):
         return ""
 
     @liveness
-    def test_finishes(self, sim: Simulation) -> str:
+    def test_finishes(self, sim: NodeRun) -> str:
         """The test reaches its end, where the checkers see the whole history."""
         return "" if current_phase(sim) == Phase.END else "the final checks have not run"

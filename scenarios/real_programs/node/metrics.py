@@ -8,9 +8,10 @@ from engine.base.duration import seconds
 from engine.declarations.decorators import counter, hears, metric, percentile
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
-from engine.simulation import Simulation
 from scenarios.real_programs.node import stable_latency
 from scenarios.real_programs.node.notes import Advice, Completed, Invoked, ServiceReplied
+from scenarios.real_programs.node.params import NodeParams
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.workloads.registry import workload_of
 from scenarios.real_programs.node.workloads.sets import GrowOnlySet
 
@@ -33,33 +34,35 @@ LABELS = {
 
 
 class NodeMetrics(Scenario):
+    params: NodeParams
+
     @metric(is_share=True, recent=Ratio.of_counters("succeeded", "operations"))
-    def availability(self, sim: Simulation) -> float | None:
+    def availability(self, sim: NodeRun) -> float | None:
         """Share of the operations that succeeded."""
         return _ratio(sim, "succeeded", "operations")
 
     @metric(cumulative=True)
-    def messages_per_operation(self, sim: Simulation) -> float | None:
+    def messages_per_operation(self, sim: NodeRun) -> float | None:
         """Messages among nodes and services for each operation, without client requests and replies."""
         return _ratio(sim, "server messages", "operations" if self.params.revision == 1 else "maelstrom operations")
 
     @metric(unit="s", cumulative=True)
-    def stable_latency_p50(self, sim: Simulation) -> float | None:
+    def stable_latency_p50(self, sim: NodeRun) -> float | None:
         """Median time from a value's acknowledgement to the last read that lacks it."""
         return stable_latency.stable_latency(sim, 0.5)
 
     @metric(unit="s", cumulative=True)
-    def stable_latency_max(self, sim: Simulation) -> float | None:
+    def stable_latency_max(self, sim: NodeRun) -> float | None:
         """Highest stable latency."""
         return stable_latency.stable_latency(sim, 1.0)
 
     @metric(unit="s", cumulative=True)
-    def stable_latency_p95(self, sim: Simulation) -> float | None:
+    def stable_latency_p95(self, sim: NodeRun) -> float | None:
         """95th percentile of the stable latency."""
         return stable_latency.stable_latency(sim, 0.95)
 
     @metric(unit="s", cumulative=True)
-    def stable_latency_p99(self, sim: Simulation) -> float | None:
+    def stable_latency_p99(self, sim: NodeRun) -> float | None:
         """99th percentile of the stable latency."""
         return stable_latency.stable_latency(sim, 0.99)
 
@@ -72,14 +75,14 @@ class NodeMetrics(Scenario):
     unknown_operations = counter("unknown", "operations with a timeout or an indefinite error")
 
     @hears(Invoked)
-    def count_request(self, sim: Simulation, noted: Any) -> None:
+    def count_request(self, sim: NodeRun, noted: Any) -> None:
         call = noted.data.call
         if call.type != "commit_offsets":  # for Maelstrom, a commit is part of the poll before it
             sim.meters.count("maelstrom operations")
             sim.meters.count("generated requests", not call.is_final)
 
     @hears(Completed)
-    def count_operation(self, sim: Simulation, noted: Any) -> None:
+    def count_operation(self, sim: NodeRun, noted: Any) -> None:
         call = noted.data.call
         if call.is_final:
             return
@@ -90,7 +93,7 @@ class NodeMetrics(Scenario):
             sim.meters.observe("latency", seconds(call.end - call.start))
 
     @hears(Invoked, Completed)
-    def track_values(self, sim: Simulation, noted: Any) -> None:
+    def track_values(self, sim: NodeRun, noted: Any) -> None:
         workload, call = workload_of(self.params), noted.data.call
         if not isinstance(workload, GrowOnlySet):
             return
@@ -103,19 +106,19 @@ class NodeMetrics(Scenario):
             stable_latency.record_known(sim, call.request[workload.element_field])
 
     @hears(ServiceReplied)
-    def count_service_reply(self, sim: Simulation, noted: Any) -> None:
+    def count_service_reply(self, sim: NodeRun, noted: Any) -> None:
         sim.meters.count("server messages")
 
     @hears(Advice)
-    def count_advice(self, sim: Simulation, noted: Any) -> None:
+    def count_advice(self, sim: NodeRun, noted: Any) -> None:
         sim.meters.count(_ADVICE + noted.data.text)
 
 
-def advice_given(sim: Simulation) -> list[str]:
+def advice_given(sim: NodeRun) -> list[str]:
     """Return the text of each distinct `Advice` so far."""
     return [name.removeprefix(_ADVICE) for name in sim.meters.counters if name.startswith(_ADVICE)]
 
 
-def _ratio(sim: Simulation, numerator: str, denominator: str) -> float | None:
+def _ratio(sim: NodeRun, numerator: str, denominator: str) -> float | None:
     total = sim.meters.value(denominator)
     return sim.meters.value(numerator) / total if total else None

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from engine.base.commands.values import quote
 from engine.base.duration import MILLISECOND, SECOND, format_duration
 from engine.base.streams import Stream
-from engine.simulation import Simulation
 from scenarios.real_programs.node.params import SERVICES, NodeParams
+from scenarios.real_programs.node.run import NodeRun
 
 PROCESS_FAULTS = {"kill": ("crash", "restart"), "pause": ("freeze", "thaw")}
 """The commands that start and end each fault."""
@@ -26,7 +26,7 @@ class _Fault(NamedTuple):
     end: str
 
 
-def service_fault_advice(sim: Simulation) -> str:
+def service_fault_advice(sim: NodeRun) -> str:
     """Return the advice to add `--service-faults` if the nodes have talked to services, but not to each other."""
     used = [name for name in SERVICES if sim.meters.value(name)]
     if not used or sim.meters.value("peer messages"):

@@ -6,12 +6,12 @@ from typing import Any
 
 from engine.base.errors import CommandError
 from engine.declarations.decorators import arg, command, hears, one_of
-from engine.simulation import Simulation
 from scenarios.real_programs.node.cluster import Cluster, parse_output, send_outputs
 from scenarios.real_programs.node.node import Node
 from scenarios.real_programs.node.notes import ProgramExited
 from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.protocol import shorten
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import PHASES, start_phase
 
 
@@ -21,7 +21,7 @@ class RealNodes(Cluster):
     external_commands = frozenset({"says", "burst", "exits", "phase"})
 
     @hears("clock")
-    def warn_about_skew(self, sim: Simulation, noted: Any) -> None:
+    def warn_about_skew(self, sim: NodeRun, noted: Any) -> None:
         if isinstance(sim.agents[noted.agent], Node):
             sim.warn(f"skew does not change the clock of the real process {sim.names[noted.agent]}")
 
@@ -30,7 +30,7 @@ class RealNodes(Cluster):
         node=arg("agent", "the node"),
         line=arg("text", "the JSON message"),
     )
-    def says(self, sim: Simulation, node: int, line: str) -> None:
+    def says(self, sim: NodeRun, node: int, line: str) -> None:
         """Record a line that a node's process wrote, and send it."""
         agent = _running_node(sim, node)
         output = parse_output(agent, line)
@@ -42,7 +42,7 @@ class RealNodes(Cluster):
         r'burst "n1 {\"src\":\"n1\",\"dest\":\"n2\",\"body\":{\"type\":\"ping\"}}"',
         lines=arg("text", "lines that each have a node's name, a space and a JSON message"),
     )
-    def burst(self, sim: Simulation, lines: str) -> None:
+    def burst(self, sim: NodeRun, lines: str) -> None:
         """Record many lines that the processes wrote at once, and send them. This costs far less than `says`."""
         agents: dict[str, Node] = {}
         outputs = []
@@ -56,18 +56,18 @@ class RealNodes(Cluster):
         send_outputs(sim, outputs)
 
     @command('exits n1 "exited with status 1"', node=arg("agent", "the node"), how=arg("text", "how it ended"))
-    def exits(self, sim: Simulation, node: int, how: str) -> None:
+    def exits(self, sim: NodeRun, node: int, how: str) -> None:
         """Record that a node's process ended by itself."""
         sim.note(one_of(Node, sim, node).id, ProgramExited(how))
         sim.lifecycle.crash(node)
 
     @command("phase load", name=arg("word", "the phase", *map(str, PHASES[1:])))
-    def phase(self, sim: Simulation, name: str) -> None:
+    def phase(self, sim: NodeRun, name: str) -> None:
         """Record the start of a phase of the test."""
         start_phase(sim, Phase(name))
 
 
-def _running_node(sim: Simulation, node: int) -> Node:
+def _running_node(sim: NodeRun, node: int) -> Node:
     agent = one_of(Node, sim, node)
     if sim.lifecycle.is_down(node):
         raise CommandError(f"{agent.name} is down")

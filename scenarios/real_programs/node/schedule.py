@@ -7,45 +7,45 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
-from engine.simulation import Simulation
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.node import Node
 from scenarios.real_programs.node.notes import FinalCheck, PhaseStarted
 from scenarios.real_programs.node.phases import Phase
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.workloads.registry import workload_of
 
 PHASES = tuple(Phase)
 
 
-def current_phase(sim: Simulation) -> Phase:
+def current_phase(sim: NodeRun) -> Phase:
     return PHASES[int(sim.meters.gauges.get("phase", 0))]
 
 
-def time_left(sim: Simulation) -> int:
+def time_left(sim: NodeRun) -> int:
     """Return the µs until the load or the recovery ends; 0 in other phases."""
     durations = {Phase.LOAD: sim.params.time_limit, Phase.RECOVERY: workload_of(sim.params).recovery_s}
     end: float = sim.meters.gauges.get("phase start", 0) + durations.get(current_phase(sim), 0) * SECOND
     return max(0, round(end) - sim.now)
 
 
-def load_seconds(sim: Simulation) -> float:
+def load_seconds(sim: NodeRun) -> float:
     """Return for how long the clients have been sending requests, up to the time limit."""
     elapsed: float = seconds(sim.now - round(sim.meters.gauges.get("load start", sim.now)))
     return min(elapsed, float(sim.params.time_limit))
 
 
-def quiet_since(sim: Simulation) -> int | None:
+def quiet_since(sim: NodeRun) -> int | None:
     """Return the time (µs) at which the recovery started, or None if it has not, or a user's command followed it."""
     gauges = sim.meters.gauges
     return round(gauges["recovery start"]) if gauges.get("load commands") == len(sim.user_commands) else None
 
 
-def starting_nodes(sim: Simulation) -> list[Node]:
+def starting_nodes(sim: NodeRun) -> list[Node]:
     """Return the running nodes that have not answered their setup requests yet."""
     return [node for node in sim.alive(Node) if not node.is_ready and sim.lifecycle.is_up(node.id)]
 
 
-def due_phase(sim: Simulation) -> Phase | None:
+def due_phase(sim: NodeRun) -> Phase | None:
     """Return the next phase if the current one is complete, and None otherwise."""
     match current_phase(sim):
         case Phase.SETUP if not starting_nodes(sim):
@@ -59,7 +59,7 @@ def due_phase(sim: Simulation) -> Phase | None:
     return None
 
 
-def start_phase(sim: Simulation, phase: Phase) -> None:
+def start_phase(sim: NodeRun, phase: Phase) -> None:
     """Tell the clients that `phase` has started."""
     sim.meters.gauge("phase", PHASES.index(phase))
     sim.meters.gauge("phase start", sim.now)
@@ -81,11 +81,11 @@ def start_phase(sim: Simulation, phase: Phase) -> None:
         sim.note(None, FinalCheck())
 
 
-def _running_clients(sim: Simulation) -> list[Client]:
+def _running_clients(sim: NodeRun) -> list[Client]:
     return [client for client in sim.alive(Client) if sim.lifecycle.is_up(client.id)]
 
 
-def _announcement(sim: Simulation, phase: Phase) -> str:
+def _announcement(sim: NodeRun, phase: Phase) -> str:
     match phase:
         case Phase.LOAD:
             return f"Clients start the {sim.params.workload} workload"
@@ -98,7 +98,7 @@ def _announcement(sim: Simulation, phase: Phase) -> str:
     return ""
 
 
-def _end_faults(sim: Simulation) -> None:
+def _end_faults(sim: NodeRun) -> None:
     """Let the nodes converge. Crashed nodes stay down, because a restart would lose their state."""
     if pending := sim.pending:
         sim.warn(f"skipped {plural(len(pending), 'command')} after the time limit, starting with “{pending[0]}”")

@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from engine.base.duration import SECOND
-from engine.simulation import Simulation
 from engine.tools.hunt.trial import has_disruptive_fault
 from scenarios.real_programs.node.calls import Call
+from scenarios.real_programs.node.run import NodeRun
 
 MIN_DURATION = 5 * SECOND  # a shorter silence may be an election
 
@@ -21,7 +21,7 @@ class Silence(NamedTuple):
     commands: int
 
 
-def record_silence(sim: Simulation, silences: dict[str, Silence], call: Call) -> None:
+def record_silence(sim: NodeRun, silences: dict[str, Silence], call: Call) -> None:
     """Extend the silence of the node of the completed `call`. A reply, an active fault or a command ends it."""
     earlier = silences.pop(call.node, None)
     if not call.reply and not sim.lifecycle.left and not has_disruptive_fault(sim):

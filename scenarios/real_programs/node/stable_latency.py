@@ -10,38 +10,38 @@ from collections.abc import Iterable
 from typing import Any
 
 from engine.base.duration import NEVER, seconds
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.real_programs.node.calls import Call
+from scenarios.real_programs.node.run import NodeRun
 
 
-def _values(sim: Simulation) -> dict[int, tuple[int, ...]]:
+def _values(sim: NodeRun) -> dict[int, tuple[int, ...]]:
     """Return the time at which each value was known, and the start of the last read that lacks it, in µs."""
     return sim.meters.tables.setdefault("values", {})
 
 
-def _unconfirmed(sim: Simulation) -> dict[int, tuple[int, ...]]:
+def _unconfirmed(sim: NodeRun) -> dict[int, tuple[int, ...]]:
     """Return the values that are not known yet, as keys."""
     return sim.meters.tables.setdefault("unconfirmed values", {})
 
 
-def _last_read_start(sim: Simulation) -> int:
+def _last_read_start(sim: NodeRun) -> int:
     return round(sim.meters.gauges.get("last read start", -1))
 
 
-def record_sent(sim: Simulation, value: int) -> None:
+def record_sent(sim: NodeRun, value: int) -> None:
     """Record that a client has sent `value`. All reads so far lack it."""
     _values(sim)[value] = NEVER, _last_read_start(sim)
     _unconfirmed(sim)[value] = ()
 
 
-def record_known(sim: Simulation, value: int) -> None:
+def record_known(sim: NodeRun, value: int) -> None:
     """Record that `value` was acknowledged or read now."""
     if _unconfirmed(sim).pop(value, None) is not None:
         _values(sim)[value] = sim.now, _values(sim)[value][1]
 
 
-def record_read(sim: Simulation, read: Call, result: Iterable[Any]) -> None:
+def record_read(sim: NodeRun, read: Call, result: Iterable[Any]) -> None:
     """Record a `read` that has returned `result` now."""
     values = _values(sim)
     present = {value for value in result if type(value) is int}
@@ -55,13 +55,13 @@ def record_read(sim: Simulation, read: Call, result: Iterable[Any]) -> None:
 
 
 @memoize(lambda sim: (sim.restores, sim.meters.value("set reads")))
-def _sorted_latencies(sim: Simulation) -> list[int]:
+def _sorted_latencies(sim: NodeRun) -> list[int]:
     last_read = _last_read_start(sim)
     values = sim.meters.tables.get("values", {}).values()
     return sorted([max(0, last_absent - known) for known, last_absent in values if last_absent < last_read])
 
 
-def stable_latency(sim: Simulation, share: float) -> float | None:
+def stable_latency(sim: NodeRun, share: float) -> float | None:
     """Return the percentile `share` (0 to 1) of the stable latencies in seconds, or None if no value is stable."""
     latencies = _sorted_latencies(sim)
     return seconds(latencies[min(len(latencies) - 1, int(len(latencies) * share))]) if latencies else None

@@ -10,7 +10,6 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from scenarios.real_programs.node.calls import Violation
@@ -18,6 +17,7 @@ from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.invariants import violations
 from scenarios.real_programs.node.node import Node
 from scenarios.real_programs.node.phases import Phase
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import current_phase, starting_nodes, time_left
 
 COLUMNS = (
@@ -26,7 +26,7 @@ COLUMNS = (
 )
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: NodeRun, agent: Agent) -> AgentRow:
     state, counts = "", {}
     if isinstance(agent, Node):
         state = "ready" if agent.is_ready else "starting"
@@ -37,7 +37,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, counts)
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: NodeRun) -> StageView:
     """Show the evidence of the first violation, or else the latest messages. Zoomed, list the clients' requests."""
     placeholder = ("No client has sent a request yet.",)
     requests = sim.calls.view(sim.now, noun="request", placeholder=placeholder)
@@ -60,7 +60,7 @@ def evidence_lines(found: Violation) -> Iterator[str]:
         yield f"{label}{seconds(call.start):.3f}s to {end}  {call}"
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: NodeRun) -> Iterator[Headline]:
     left = f"{ceil_div(time_left(sim), SECOND)}s left"
     counts = f"{sim.meters.value('succeeded'):,} of {sim.meters.value('operations'):,} requests succeeded"
     match current_phase(sim):

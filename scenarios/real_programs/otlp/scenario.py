@@ -14,13 +14,13 @@ from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import arg, command, counter, hears, percentile
-from engine.simulation import Simulation
 from scenarios.real_programs.blind_spots import BlindSpotReporting
 from scenarios.real_programs.observed import Arrived, ObservedParams, ObservedSystem, Participant, participant
 from scenarios.real_programs.otlp import views
 from scenarios.real_programs.otlp.calls import PASSED_ON, row_key, span_row
 from scenarios.real_programs.otlp.messages import KINDS, Call, Error, Reply
 from scenarios.real_programs.otlp.notes import FailurePassedOn, HandedOff, Listening, Returned, SpanFailed, ToolRepeated
+from scenarios.real_programs.otlp.run import OtlpRun
 from scenarios.real_programs.otlp.spans import (
     EXTERNAL,
     RECEIVER,
@@ -90,7 +90,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
     # What the programs report
 
     @command("listening http://127.0.0.1:4318/v1/traces", endpoint=arg("text", "the URL for exporters"))
-    def listening(self, sim: Simulation, endpoint: str) -> None:
+    def listening(self, sim: OtlpRun, endpoint: str) -> None:
         """Record where traces are received."""
         receiver = receiver_of(sim)
         receiver.endpoint = endpoint
@@ -100,7 +100,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
         'span {"trace":"0a","id":"1b","name":"plan","service":"app","start":0,"duration":5}',
         data=arg("text", "the span, as JSON"),
     )
-    def span(self, sim: Simulation, data: str) -> None:
+    def span(self, sim: OtlpRun, data: str) -> None:
         """Record the arrival of a span."""
         try:
             span = msgspec.json.decode(data, type=Span)
@@ -127,7 +127,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
         previous=arg("word", "the span of the previous attempt"),
         tool=arg("text", "the tool's name"),
     )
-    def repeats(self, sim: Simulation, span: str, previous: str, tool: str) -> None:
+    def repeats(self, sim: OtlpRun, span: str, previous: str, tool: str) -> None:
         """Record that a span repeats a call of a tool."""
         receiver, row = receiver_of(sim), sim.calls.get(row_key(previous))
         attempt, first = (row.attempt + 1, row.first_attempt or row.key) if row else (2, "")
@@ -138,7 +138,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
         sim.note(receiver.id, ToolRepeated(tool, span, is_certain))
 
     @command("usage 100", tokens=arg("int", "the input and output tokens"))
-    def usage(self, sim: Simulation, tokens: int) -> None:
+    def usage(self, sim: OtlpRun, tokens: int) -> None:
         """Record the tokens of a request to a model, or those that a hosted agent reports."""
         sim.meters.count("tokens", tokens)
 
@@ -154,7 +154,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
     )
     def call(
         self,
-        sim: Simulation,
+        sim: OtlpRun,
         span: str,
         parent: str,
         caller_role: str,
@@ -176,7 +176,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
         sender.ctx.send(target.id, Call(name, span))
 
     @command("handoff 0a/3d 0a/2c", span=_SPAN, via=arg("word", "the span that shows the hand-off, or none"))
-    def handoff(self, sim: Simulation, span: str, via: str) -> None:
+    def handoff(self, sim: OtlpRun, span: str, via: str) -> None:
         """Record that a call of an agent is a hand-off."""
         if call := receiver_of(sim).calls.get(span):
             sim.calls.update(row_key(via), caller=sim.names[call.caller], agent=call.caller)
@@ -188,7 +188,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
         duration=arg("duration", "how long the call took"),
         error=arg("text", "why it failed"),
     )
-    def return_(self, sim: Simulation, span: str, duration: int, error: str = "") -> None:
+    def return_(self, sim: OtlpRun, span: str, duration: int, error: str = "") -> None:
         """Record the end of a call."""
         sim.meters.observe("latency", seconds(duration))
         receiver = receiver_of(sim)
@@ -204,7 +204,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
             sim.note(call.caller, Returned(callee.name, took))
 
     @hears(Arrived)
-    def remember_arrival(self, sim: Simulation, noted: Any) -> None:
+    def remember_arrival(self, sim: OtlpRun, noted: Any) -> None:
         """Remember the event as the cause of the call's reply, and of the calls that are made during it."""
         message = noted.data.message
         if isinstance(message, Call) and (call := receiver_of(sim).calls.get(message.span)):
@@ -213,23 +213,23 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
 
     # Results and views
 
-    def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+    def result_tables(self, sim: OtlpRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         return views.result_tables(sim)
 
-    def result_rows(self, sim: Simulation) -> Mapping[str, Sequence[Sequence[str]]]:
+    def result_rows(self, sim: OtlpRun) -> Mapping[str, Sequence[Sequence[str]]]:
         return views.result_rows(sim)
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: OtlpRun, agent: Agent) -> AgentRow:
         return views.agent_row(sim, agent)
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: OtlpRun) -> StageView:
         return views.main_view(sim)
 
-    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+    def headlines(self, sim: OtlpRun) -> Iterable[Headline]:
         return [*super().headlines(sim), *views.headlines(sim)]
 
 
-def _withdraw_failure(sim: Simulation, span: str) -> None:
+def _withdraw_failure(sim: OtlpRun, span: str) -> None:
     """Stop counting the failure of the span with this key, because it began in a descendant."""
     receiver = receiver_of(sim)
     receiver.remove_error(span)

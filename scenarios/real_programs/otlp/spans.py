@@ -9,9 +9,9 @@ from typing import Any, ClassVar
 from msgspec import Struct
 
 from engine.base.bounded import Recent
-from engine.simulation import Simulation
 from scenarios.real_programs.blind_spots import BlindSpot, Watcher
 from scenarios.real_programs.observed import Participant
+from scenarios.real_programs.otlp.run import OtlpRun
 
 RECEIVER = "receiver"
 EXTERNAL = "external"  # the caller of a span whose parent is absent or unknown
@@ -140,7 +140,7 @@ class Receiver(Watcher, Participant):
         self.problems = [one for one in self.problems if (one.kind, span_key(one.trace, one.span)) != ("error", key)]
 
 
-def receiver_of(sim: Simulation) -> Receiver:
+def receiver_of(sim: OtlpRun) -> Receiver:
     receiver = sim.agents[sim.ids[RECEIVER]]
     assert isinstance(receiver, Receiver)
     return receiver

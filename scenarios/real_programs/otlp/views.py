@@ -12,11 +12,11 @@ from engine.base.plural import plural
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.rows import row_of
 from scenarios.real_programs.blind_spots import blind_spot_notes, blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import history_notes
+from scenarios.real_programs.otlp.run import OtlpRun
 from scenarios.real_programs.otlp.spans import ROLES, receiver_of
 
 MAX_PRINTED_ROWS = 20
@@ -27,14 +27,14 @@ COLUMNS = (
 )
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: OtlpRun, agent: Agent) -> AgentRow:
     calls, errors = _totals_by_callee(sim)
     cells = {"calls": f"{calls[agent.id]:,}", "errors": f"{errors[agent.id]:,}"} if agent.role in ROLES else {}
     return row_of(sim, agent, agent.role, cells)
 
 
 @memoize()
-def _totals_by_callee(sim: Simulation) -> tuple[Counter[int], Counter[int]]:
+def _totals_by_callee(sim: OtlpRun) -> tuple[Counter[int], Counter[int]]:
     receiver = receiver_of(sim)
     calls: Counter[int] = Counter()
     errors: Counter[int] = Counter()
@@ -47,7 +47,7 @@ def _totals_by_callee(sim: Simulation) -> tuple[Counter[int], Counter[int]]:
 # The main view
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: OtlpRun) -> StageView:
     placeholder = (
         "No spans yet. Start your program with these variables:",
         f"OTEL_EXPORTER_OTLP_ENDPOINT={receiver_of(sim).endpoint.removesuffix('/v1/traces')}",
@@ -65,7 +65,7 @@ def main_view(sim: Simulation) -> StageView:
     return StageView("Traces", (spans,))
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: OtlpRun) -> Iterator[Headline]:
     if spans := sim.meters.value("spans"):
         counts = f"{plural(spans, 'span')}, {plural(sim.meters.value('calls'), 'call')}"
         yield Headline((f"Received {counts}", counts), "plain", 20)
@@ -76,7 +76,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 # Results
 
 
-def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
+def result_tables(sim: OtlpRun) -> dict[str, Sequence[Mapping[str, Any]]]:
     """Return the lists that `--json` adds.
 
     `watch otlp` adds these lists to the keys of [`watch`](#watch).
@@ -102,7 +102,7 @@ def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
     }
 
 
-def result_rows(sim: Simulation) -> dict[str, Sequence[Sequence[str]]]:
+def result_rows(sim: OtlpRun) -> dict[str, Sequence[Sequence[str]]]:
     tables = result_tables(sim)
     calls = [
         (f"{row['caller']} → {row['callee']}", f"{plural(row['calls'], 'call')}, {plural(row['errors'], 'error')}")

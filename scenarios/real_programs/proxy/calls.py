@@ -12,11 +12,11 @@ from engine.base.viewdata.main_view import CallMessage, CallRow, CallStatus
 from engine.declarations.decorators import hears
 from engine.declarations.scenario import Scenario
 from engine.protocols.wire.a2a import INTERRUPTED_STATES
-from engine.simulation import Simulation
 from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.failures import Failure
 from scenarios.real_programs.proxy.messages import CLIENT, SERVER, Message, Packet
 from scenarios.real_programs.proxy.notes import Abandoned, Forward, NoReply, Paused, SlowReply, Superseded, TaskChanged
+from scenarios.real_programs.proxy.run import ProxyRun
 from scenarios.real_programs.proxy.summaries import INVALID_JSON, outcome_of, summarize
 from scenarios.real_programs.proxy.tasks import FAILED_STATES
 
@@ -45,7 +45,7 @@ class Effect(NamedTuple):
         return "error injected" if self.word == "failed" else f"{message.title.lower()} {self.word}"
 
 
-def call_key(sim: Simulation, number: int) -> str:
+def call_key(sim: ProxyRun, number: int) -> str:
     """Return the key of the row of the request `number`. All rounds of a call share one row."""
     return f"call {_client(sim).rounds.get(number, number)}"
 
@@ -59,7 +59,7 @@ def fault_refusal(row: CallRow) -> str:
     return ""
 
 
-def log_message(sim: Simulation, sender: Endpoint, packet: Packet, effect: Effect | None) -> None:
+def log_message(sim: ProxyRun, sender: Endpoint, packet: Packet, effect: Effect | None) -> None:
     """Add a message that `sender` has just sent to its call, or start a row for it."""
     message = packet.message
     if message.continues and (row := sim.calls.get(call_key(sim, message.number))):
@@ -85,13 +85,13 @@ def log_message(sim: Simulation, sender: Endpoint, packet: Packet, effect: Effec
     _append(sim, row, shown, **changes)
 
 
-def log_step(sim: Simulation, request: int, title: str, note: str = "", headers: dict[str, str] | None = None) -> None:
+def log_step(sim: ProxyRun, request: int, title: str, note: str = "", headers: dict[str, str] | None = None) -> None:
     """Add something that is not a message to the call `request`, such as the start of its stream."""
     if row := sim.calls.get(call_key(sim, request)):
         _append(sim, row, CallMessage(title, sim.now, headers=headers or {}, note=note, tone="warn"))
 
 
-def log_end_of_subscription(sim: Simulation, request: int) -> None:
+def log_end_of_subscription(sim: ProxyRun, request: int) -> None:
     """Record that the stream of `request` has closed, if it is a subscription."""
     row = sim.calls.get(call_key(sim, request))
     if row and row.status == "open":
@@ -102,7 +102,7 @@ class CallLogging(Scenario):
     """Updates the status of a row when its caller learns the outcome."""
 
     @hears(Forward)
-    def log_delivery(self, sim: Simulation, noted: Any) -> None:
+    def log_delivery(self, sim: ProxyRun, noted: Any) -> None:
         packet: Packet = noted.data.packet
         reply = packet.message
         row = sim.calls.get(call_key(sim, reply.answers)) if reply.answers else None
@@ -127,7 +127,7 @@ class CallLogging(Scenario):
             _add_questions(sim, row, reply)
 
     @hears(TaskChanged)
-    def log_task_state(self, sim: Simulation, noted: Any) -> None:
+    def log_task_state(self, sim: ProxyRun, noted: Any) -> None:
         note: TaskChanged = noted.data
         status = _TASK_STATUSES.get(note.state, "pending")
         if note.state in INTERRUPTED_STATES and note.number in _client(sim).calls:  # its stream may continue
@@ -142,21 +142,21 @@ class CallLogging(Scenario):
         )
 
     @hears(Paused)
-    def log_pause(self, sim: Simulation, noted: Any) -> None:
+    def log_pause(self, sim: ProxyRun, noted: Any) -> None:
         sim.calls.update(call_key(sim, noted.data.number), status="ok", end=sim.now)
 
     @hears(SlowReply)
-    def log_late_event(self, sim: Simulation, noted: Any) -> None:
+    def log_late_event(self, sim: ProxyRun, noted: Any) -> None:
         row = sim.calls.get(call_key(sim, noted.data.number))
         if row and row.end is None:
             sim.calls.update(row.key, status="pending")
 
     @hears(NoReply)
-    def log_timeout(self, sim: Simulation, noted: Any) -> None:
+    def log_timeout(self, sim: ProxyRun, noted: Any) -> None:
         sim.calls.update(call_key(sim, noted.data.number), status="no reply", outcome="")
 
     @hears(Abandoned)
-    def log_abandonment(self, sim: Simulation, noted: Any) -> None:
+    def log_abandonment(self, sim: ProxyRun, noted: Any) -> None:
         note: Abandoned = noted.data
         outcome = "ended early" if note.is_stream else ""
         sim.calls.update(call_key(sim, note.number), status="no reply", outcome=outcome, end=sim.now)
@@ -164,11 +164,11 @@ class CallLogging(Scenario):
             log_step(sim, note.number, "No last reply" if note.is_stream else "No reply", note.reason)
 
     @hears(Superseded)
-    def log_takeover(self, sim: Simulation, noted: Any) -> None:
+    def log_takeover(self, sim: ProxyRun, noted: Any) -> None:
         sim.calls.update(call_key(sim, noted.data.number), status="ok", outcome="resumed", end=sim.now)
 
 
-def _start_row(sim: Simulation, sender: Endpoint, packet: Packet, shown: CallMessage, effect: Effect | None) -> None:
+def _start_row(sim: ProxyRun, sender: Endpoint, packet: Packet, shown: CallMessage, effect: Effect | None) -> None:
     message = packet.message
     status: CallStatus
     if message.kind == "request":
@@ -205,7 +205,7 @@ def _start_row(sim: Simulation, sender: Endpoint, packet: Packet, shown: CallMes
     )
 
 
-def _continue_row(sim: Simulation, sender: Endpoint, row: CallRow, packet: Packet, effect: Effect | None) -> None:
+def _continue_row(sim: ProxyRun, sender: Endpoint, row: CallRow, packet: Packet, effect: Effect | None) -> None:
     """Add the next round of a call to its `row`. It answers the open questions."""
     shown = _call_message(sim, packet.message, effect, "Request with the answers")
     _previous_attempt(sim, sender, packet)  # a retry of this round refers to the row
@@ -215,7 +215,7 @@ def _continue_row(sim: Simulation, sender: Endpoint, row: CallRow, packet: Packe
             _append(sim, question, replace(shown, title="Reply"), status="ok", end=sim.now)
 
 
-def _add_questions(sim: Simulation, row: CallRow, reply: Message) -> None:
+def _add_questions(sim: ProxyRun, row: CallRow, reply: Message) -> None:
     """Nest a row in `row` for each question of `reply`, as for a request that the server sends itself."""
     asked = _call_message(sim, reply, None, "Request")
     for position, (method, text) in enumerate(reply.questions or (), len(_questions_of(sim, row))):
@@ -224,12 +224,12 @@ def _add_questions(sim: Simulation, row: CallRow, reply: Message) -> None:
         sim.calls.add(replace(question, parent=row.key, agent=server.id, event=sim.events))
 
 
-def _questions_of(sim: Simulation, row: CallRow) -> list[CallRow]:
+def _questions_of(sim: ProxyRun, row: CallRow) -> list[CallRow]:
     rows = (sim.calls.get(f"{row.key} question {position}") for position in count())
     return [one for one in takewhile(bool, rows) if one]
 
 
-def _previous_attempt(sim: Simulation, sender: Endpoint, packet: Packet) -> CallRow | None:
+def _previous_attempt(sim: ProxyRun, sender: Endpoint, packet: Packet) -> CallRow | None:
     """Return the latest call for the same work, if it failed, was redirected or is still unanswered."""
     message = packet.message
     signatures = [one for one in (message.fingerprint, message.work, message.signature) if one]
@@ -253,7 +253,7 @@ def _was_redirected(row: CallRow) -> bool:
     return row.outcome.startswith("HTTP 3")
 
 
-def _call_message(sim: Simulation, message: Message, effect: Effect | None, title: str = "") -> CallMessage:
+def _call_message(sim: ProxyRun, message: Message, effect: Effect | None, title: str = "") -> CallMessage:
     if message.advances or message.cancels:
         title = "Progress" if message.advances else "Cancellation"
     tone: Tone = "warn" if effect else "plain"
@@ -271,7 +271,7 @@ def _call_message(sim: Simulation, message: Message, effect: Effect | None, titl
     )
 
 
-def _append(sim: Simulation, row: CallRow, message: CallMessage, **changes: Any) -> None:
+def _append(sim: ProxyRun, row: CallRow, message: CallMessage, **changes: Any) -> None:
     sim.calls.update(row.key, messages=(*row.messages, message), event=sim.events, **changes)
 
 
@@ -281,11 +281,11 @@ def _status_of(reply: Message) -> CallStatus:
     return "error" if reply.is_failure or (reply.task_state in FAILED_STATES and not reply.is_poll) else "ok"
 
 
-def _client(sim: Simulation) -> Endpoint:
+def _client(sim: ProxyRun) -> Endpoint:
     return cast(Endpoint, sim.agents[CLIENT])
 
 
-def _injected_error(sim: Simulation, row: CallRow, error: Message, failure: Failure) -> CallMessage:
+def _injected_error(sim: ProxyRun, row: CallRow, error: Message, failure: Failure) -> CallMessage:
     """Return the reply that the caller of `row` gets from the proxy."""
     headers = {}
     has_status = any(one.title == RESPONSE_STARTED for one in row.messages)

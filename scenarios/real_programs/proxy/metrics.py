@@ -7,7 +7,6 @@ from typing import Any
 from engine.base.duration import seconds
 from engine.declarations.decorators import counter, hears, percentile
 from engine.declarations.scenario import Scenario
-from engine.simulation import Simulation
 from scenarios.real_programs.proxy.notes import (
     Answered,
     Called,
@@ -21,6 +20,7 @@ from scenarios.real_programs.proxy.notes import (
     StreamEndedEarly,
     TaskFailed,
 )
+from scenarios.real_programs.proxy.run import ProxyRun
 
 LABELS = {
     "calls": "calls",
@@ -55,25 +55,25 @@ class ProxyMetrics(Scenario):
     latency_p95 = percentile("latency", 0.95, "95th percentile of that time")
 
     @hears(Called)
-    def count_call(self, sim: Simulation, noted: Any) -> None:
+    def count_call(self, sim: ProxyRun, noted: Any) -> None:
         if noted.data.message.tool:
             sim.meters.count("tool calls")
 
     @hears(Answered)
-    def count_reply(self, sim: Simulation, noted: Any) -> None:
+    def count_reply(self, sim: ProxyRun, noted: Any) -> None:
         sim.meters.observe("latency", seconds(noted.data.micros))
         if noted.data.is_failure:
             sim.meters.count("failed calls")
 
     @hears(NotExecuted)
-    def discount_execution(self, sim: Simulation, noted: Any) -> None:
+    def discount_execution(self, sim: ProxyRun, noted: Any) -> None:
         sim.meters.count("executed", -noted.data.count)
 
     @hears(TaskFailed)
-    def count_failed_task(self, sim: Simulation, noted: Any) -> None:
+    def count_failed_task(self, sim: ProxyRun, noted: Any) -> None:
         sim.meters.count("failed calls")
 
     @hears(SlowReply, RepeatedExecution, RepetitionRedirected)
-    def discount_corrected_finding(self, sim: Simulation, noted: Any) -> None:
+    def discount_corrected_finding(self, sim: ProxyRun, noted: Any) -> None:
         if corrected := noted.data.corrects():
             sim.meters.count(corrected["type"], -1)

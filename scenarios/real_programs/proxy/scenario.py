@@ -18,7 +18,6 @@ from engine.declarations.decorators import arg, command, hears
 from engine.declarations.partitions import ProposedPartition
 from engine.runtime.events import KIND, MESSAGE, TIME, Kind
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.real_programs.blind_spots import BlindSpotReporting, blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import RestorableScenario
 from scenarios.real_programs.proxy import views
@@ -56,6 +55,7 @@ from scenarios.real_programs.proxy.notes import (
 )
 from scenarios.real_programs.proxy.params import ProxyParams
 from scenarios.real_programs.proxy.proxy import Proxy
+from scenarios.real_programs.proxy.run import ProxyRun
 from scenarios.real_programs.proxy.standard_error import log_standard_error
 
 MAX_QUOTED = 5  # stray lines, and invalid replies; a program that writes one writes many
@@ -104,11 +104,11 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
     def newcomer(self, role: str) -> str:
         raise ScenarioError("nothing can join, because the proxy has one upstream server")
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: ProxyRun) -> ProposedPartition:
         return ProposedPartition([CLIENT], "the client, apart from the server")
 
     @hears("crash")
-    def explain_crash(self, sim: Simulation, noted: Noted) -> None:
+    def explain_crash(self, sim: ProxyRun, noted: Noted) -> None:
         if noted.agent != PROXY:
             sim.warn(f"the real {sim.names[noted.agent]} keeps running; its messages are dropped until the restart")
 
@@ -117,7 +117,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         action=arg("word", "what to do with the messages", *MARKS, OFF),
         options=arg("text", "the time of a delay, a direction, and options such as tool=, count= or status="),
     )
-    def fault(self, sim: Simulation, action: str, options: str = "") -> None:
+    def fault(self, sim: ProxyRun, action: str, options: str = "") -> None:
         """Delay, drop, duplicate or fail chosen messages."""
         rule = parse_fault(action, options, is_http=self.is_http)
         if rule is None:
@@ -134,7 +134,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         side=arg("word", "the sender", *SIDES),
         text=arg("text", "the decoded message"),
     )
-    def says(self, sim: Simulation, side: str, text: str) -> None:
+    def says(self, sim: ProxyRun, side: str, text: str) -> None:
         """Record a message that a program sent, and send it."""
         message = read_message(text)
         sender = _endpoint(sim, sim.ids[side])
@@ -159,7 +159,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         omitted=arg("int", "the number of bytes that are omitted before the text"),
         text=arg("text", "the redacted lines"),
     )
-    def logs(self, sim: Simulation, omitted: int, text: str) -> None:
+    def logs(self, sim: ProxyRun, omitted: int, text: str) -> None:
         """Record what a stdio server wrote to standard error."""
         log_standard_error(sim, _endpoint(sim, CLIENT), _endpoint(sim, SERVER), text, is_cut=omitted > 0)
 
@@ -168,7 +168,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         request=arg("int", "the number of the request"),
         headers=arg("text", "the status and the headers, as JSON"),
     )
-    def responds(self, sim: Simulation, request: int, headers: str) -> None:
+    def responds(self, sim: ProxyRun, request: int, headers: str) -> None:
         """Record the start of an HTTP response whose body is a stream, or is empty."""
         try:
             log_step(sim, request, RESPONSE_STARTED, headers=msgspec.json.decode(headers, type=dict[str, str]))
@@ -181,7 +181,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         kind=arg("word", "what was closed", "connection", "stream"),
         reason=arg("text", "when and by whom"),
     )
-    def closes(self, sim: Simulation, request: int, kind: str, reason: str) -> None:
+    def closes(self, sim: ProxyRun, request: int, kind: str, reason: str) -> None:
         """Record that an HTTP exchange ended."""
         _endpoint(sim, CLIENT).abandon(request, reason, is_stream=kind == "stream")
         log_end_of_subscription(sim, request)
@@ -193,7 +193,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         retry=arg("duration", "how long the server told the client to wait"),
         reason=arg("text", "when and by whom"),
     )
-    def interrupts(self, sim: Simulation, request: int, kind: str, retry: int, reason: str) -> None:
+    def interrupts(self, sim: ProxyRun, request: int, kind: str, retry: int, reason: str) -> None:
         """Record that a stream ended at a point from which the client can resume it."""
         interruption = Interruption(reason, is_stream=kind == "stream")
         _endpoint(sim, CLIENT).interrupt(request, interruption, retry, is_running=sim.lifecycle.is_alive(CLIENT))
@@ -201,24 +201,24 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         log_end_of_subscription(sim, request)
 
     @command("resumes 7", request=arg("int", "the number of the request"))
-    def resumes(self, sim: Simulation, request: int) -> None:
+    def resumes(self, sim: ProxyRun, request: int) -> None:
         """Record that the client has resumed a stream."""
         _endpoint(sim, CLIENT).resume(request, is_running=sim.lifecycle.is_alive(CLIENT))
         log_step(sim, request, "Stream resumed")
 
     @command("notice The agent card was rewritten", text=arg("text", "one sentence"))
-    def notice(self, sim: Simulation, text: str) -> None:
+    def notice(self, sim: ProxyRun, text: str) -> None:
         """Record something that the user should know."""
         sim.note(PROXY, Notice(text))
 
     @command("advice The server needs a login. Log in again", text=arg("text", "a problem, and then its fix"))
-    def advice(self, sim: Simulation, text: str) -> None:
+    def advice(self, sim: ProxyRun, text: str) -> None:
         """Record why a login may fail. It stays in the status line until an MCP call succeeds."""
         _proxy(sim).advice = text
         sim.note(PROXY, Notice(text))
 
     @command("ends before the server exited", reason=arg("text", "when; without it, open calls are not reported"))
-    def ends(self, sim: Simulation, reason: str = "") -> None:
+    def ends(self, sim: ProxyRun, reason: str = "") -> None:
         """Record that no more messages follow."""
         for endpoint in (_endpoint(sim, CLIENT), _endpoint(sim, SERVER)):
             for number in list(endpoint.calls):
@@ -229,19 +229,19 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
 
     # Results and views
 
-    def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+    def result_tables(self, sim: ProxyRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         return blind_spot_records(sim)
 
-    def result_rows(self, sim: Simulation) -> Mapping[str, Sequence[Sequence[str]]]:
+    def result_rows(self, sim: ProxyRun) -> Mapping[str, Sequence[Sequence[str]]]:
         return blind_spot_rows(sim)
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: ProxyRun, agent: Agent) -> AgentRow:
         return views.agent_row(sim, agent)
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: ProxyRun) -> StageView:
         return views.main_view(sim)
 
-    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+    def headlines(self, sim: ProxyRun) -> Iterable[Headline]:
         return [*super().headlines(sim), *views.headlines(sim)]
 
 
@@ -260,20 +260,20 @@ class HttpProxy(ProxiedTraffic):
     is_http = True
 
 
-def messages_in_transit(sim: Simulation) -> set[int]:
+def messages_in_transit(sim: ProxyRun) -> set[int]:
     """Return the numbers of the messages that may still be forwarded."""
     pending = sim.calendar.created_before(NEVER)  # faster than iterating, which sorts every bucket
     contents = (event[MESSAGE] for event in chain(pending, *sim.lifecycle.frozen_queues.values()))
     return {packet.message.number for packet in contents if isinstance(packet, Packet)} | set(_proxy(sim).held)
 
 
-def has_running_tasks(sim: Simulation) -> bool:
+def has_running_tasks(sim: ProxyRun) -> bool:
     """Return whether the server is working on a task for which no call of the client waits."""
     client = _endpoint(sim, CLIENT)
     return any(task.is_running and task.call not in client.calls for task in client.tasks.values())
 
 
-def is_undisturbed(sim: Simulation) -> bool:
+def is_undisturbed(sim: ProxyRun) -> bool:
     """Return whether a message that is sent now is certain to be delivered once and at once."""
     network = sim.network
     return (
@@ -283,7 +283,7 @@ def is_undisturbed(sim: Simulation) -> bool:
     )
 
 
-def _route(sim: Simulation, sender: Endpoint, packet: Packet) -> Effect | None:
+def _route(sim: ProxyRun, sender: Endpoint, packet: Packet) -> Effect | None:
     """Send `packet` to the other side, unless a fault applies. Return what the fault does."""
     receiver = other_side(sender.id)
     if packet.message.is_exempt and not is_undisturbed(sim):
@@ -305,7 +305,7 @@ def _route(sim: Simulation, sender: Endpoint, packet: Packet) -> Effect | None:
     return Effect(MARKS[rule.action], f"{MARKS[rule.action]} by the fault “{rule.text}”")
 
 
-def _effect_of_network(sim: Simulation, sender: int) -> Effect | None:
+def _effect_of_network(sim: ProxyRun, sender: int) -> Effect | None:
     """Return what the usual faults do to the message that `sender` has just sent."""
     receiver = other_side(sender)
     event = sim.calendar.find(sim.calendar.number)
@@ -322,9 +322,9 @@ def _effect_of_network(sim: Simulation, sender: int) -> Effect | None:
     return None
 
 
-def _endpoint(sim: Simulation, agent: int) -> Endpoint:
+def _endpoint(sim: ProxyRun, agent: int) -> Endpoint:
     return cast(Endpoint, sim.agents[agent])
 
 
-def _proxy(sim: Simulation) -> Proxy:
+def _proxy(sim: ProxyRun) -> Proxy:
     return cast(Proxy, sim.agents[PROXY])

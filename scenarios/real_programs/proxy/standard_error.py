@@ -11,9 +11,9 @@ from msgspec.structs import replace
 from engine.base.viewdata.main_view import CallMessage, CallRow
 from engine.base.viewdata.main_view.calls import STANDARD_ERROR
 from engine.base.viewdata.short_forms import short_form
-from engine.simulation import Simulation
 from scenarios.real_programs.proxy.calls import call_key
 from scenarios.real_programs.proxy.endpoint import Endpoint
+from scenarios.real_programs.proxy.run import ProxyRun
 
 MAX_LOG_CHARS = 16_000  # of one call
 MAX_CANDIDATES = 4  # of the oldest running calls, and of the newest
@@ -22,7 +22,7 @@ OMITTED = "… (earlier output is omitted)\n"
 _EXCEPTION = re.compile(r"\b\w{0,60}(?:Error|Exception): .*")
 
 
-def log_standard_error(sim: Simulation, client: Endpoint, server: Endpoint, text: str, *, is_cut: bool) -> None:
+def log_standard_error(sim: ProxyRun, client: Endpoint, server: Endpoint, text: str, *, is_cut: bool) -> None:
     """Add `text` to the calls that `server` is running, or else to a row of its own. `is_cut` refers to its start."""
     rows = {
         row.key: row
@@ -42,7 +42,7 @@ def log_standard_error(sim: Simulation, client: Endpoint, server: Endpoint, text
     sim.calls.update(key, messages=messages, arguments=messages[0].summary, event=sim.events)
 
 
-def _running_calls(sim: Simulation, server: Endpoint, numbers: Iterable[int]) -> Iterator[CallRow]:
+def _running_calls(sim: ProxyRun, server: Endpoint, numbers: Iterable[int]) -> Iterator[CallRow]:
     """Yield the rows of the calls that `server` has received and not answered."""
     for number in filter(server.arrivals.__contains__, numbers):
         row = sim.calls.get(call_key(sim, number))
@@ -50,7 +50,7 @@ def _running_calls(sim: Simulation, server: Endpoint, numbers: Iterable[int]) ->
             yield row
 
 
-def _with_text(sim: Simulation, row: CallRow, text: str, is_cut: bool, note: str) -> tuple[CallMessage, ...]:
+def _with_text(sim: ProxyRun, row: CallRow, text: str, is_cut: bool, note: str) -> tuple[CallMessage, ...]:
     """Return the messages of `row`, with `text` at the end of its standard error."""
     earlier = row.standard_error or CallMessage(STANDARD_ERROR, sim.now, tone="dim")
     body = f"{earlier.body}\n{text}" if earlier.body and not is_cut else text

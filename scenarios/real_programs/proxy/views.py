@@ -9,12 +9,12 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MessageKind, StageView
 from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.rows import row_of
 from scenarios.real_programs.blind_spots import blind_spot_notes
 from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.proxy import Proxy
+from scenarios.real_programs.proxy.run import ProxyRun
 
 COLUMNS = (
     Column("in", "in", align="right", width=6, help="messages received"),
@@ -35,7 +35,7 @@ PROBLEMS = {
 }
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: ProxyRun, agent: Agent) -> AgentRow:
     state, category, counts = "", "", {}
     if isinstance(agent, Endpoint):
         state, category = (f"{len(agent.calls)} open", "open") if agent.calls else ("idle", "")
@@ -45,7 +45,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, counts, category=category)
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: ProxyRun) -> StageView:
     """List the calls, with the active faults."""
     notes: list[tuple[str, Tone]] = [
         (f"◆ fault {rule.text}" + ("" if rule.count is None else f" ({rule.count:,} left)"), "warn")
@@ -58,7 +58,7 @@ def main_view(sim: Simulation) -> StageView:
     return StageView("Calls", (calls,))
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: ProxyRun) -> Iterator[Headline]:
     problems = [
         f"{plural(count, noun)} {rest}".strip()
         for kind, (noun, rest) in PROBLEMS.items()

@@ -9,11 +9,11 @@ from msgspec import Struct
 
 from engine.base.bounded import Recent
 from engine.base.duration import SECOND, brief_duration
-from engine.simulation import Simulation
 from scenarios.real_programs.blind_spots import BlindSpot, Watcher
 from scenarios.real_programs.observed import Participant
 from scenarios.real_programs.redis_streams.notes import Stuck, WorkerStarts
 from scenarios.real_programs.redis_streams.params import RedisParams
+from scenarios.real_programs.redis_streams.run import RedisRun
 
 SERVER = "redis"
 PRODUCER = "producer"  # Redis does not say which client added an entry
@@ -115,7 +115,7 @@ class Worker(Participant):
         self.ctx.note(WorkerStarts())
 
 
-def server_of(sim: Simulation) -> Server:
+def server_of(sim: RedisRun) -> Server:
     server = sim.agents[sim.ids[SERVER]]
     assert isinstance(server, Server)
     return server

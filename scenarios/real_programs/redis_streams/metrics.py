@@ -5,10 +5,10 @@ from __future__ import annotations
 from engine.base.duration import seconds
 from engine.base.plural import plural
 from engine.declarations.decorators import counter, liveness, metric
-from engine.simulation import Simulation
 from scenarios.real_programs.observed import ObservedSystem
 from scenarios.real_programs.redis_streams.agents import server_of
 from scenarios.real_programs.redis_streams.notes import Reclaimed, Redelivered
+from scenarios.real_programs.redis_streams.run import RedisRun
 
 LABELS = {
     "lag": "lag",
@@ -26,18 +26,18 @@ LABELS = {
 
 class RedisMetrics(ObservedSystem):
     @metric()
-    def lag(self, sim: Simulation) -> int | None:
+    def lag(self, sim: RedisRun) -> int | None:
         """Entries that have not been delivered yet, summed over all groups. Unknown if any group's lag is unknown."""
         lags = [group.lag for group in server_of(sim).groups()]
         return sum(filter(None, lags)) if lags and None not in lags else None
 
     @metric()
-    def pending(self, sim: Simulation) -> int:
+    def pending(self, sim: RedisRun) -> int:
         """Entries that were delivered and not acknowledged, summed over all groups."""
         return sum([group.pending for group in server_of(sim).groups()])
 
     @metric()
-    def stuck(self, sim: Simulation) -> int:
+    def stuck(self, sim: RedisRun) -> int:
         """Pending entries whose last delivery was at least stuck_after ago."""
         return len(server_of(sim).stuck())
 
@@ -50,19 +50,19 @@ class RedisMetrics(ObservedSystem):
     outcome_unknown = counter("outcome unknown", "entries that may have been acknowledged or lost between two polls")
 
     @metric(unit="s")
-    def longest_idle(self, sim: Simulation) -> float:
+    def longest_idle(self, sim: RedisRun) -> float:
         """Longest time since the last delivery of a pending entry."""
         return seconds(max([sim.now - pending.since for pending in server_of(sim).pending.values()], default=0))
 
     redelivered = counter(Redelivered, "repeated deliveries to the same consumer")
 
     @metric()
-    def entries(self, sim: Simulation) -> int:
+    def entries(self, sim: RedisRun) -> int:
         """Total length of the streams."""
         return sum([stream.length for stream in server_of(sim).streams.values()])
 
     @liveness
-    def entries_acknowledged(self, sim: Simulation) -> str:
+    def entries_acknowledged(self, sim: RedisRun) -> str:
         """Every delivered entry is acknowledged or delivered again within stuck_after."""
         stuck = server_of(sim).stuck()
         if not stuck:
@@ -72,6 +72,6 @@ class RedisMetrics(ObservedSystem):
         return f"{plural(len(stuck), 'stuck entry')}, such as {stream} {entry} {place}"
 
     @liveness
-    def server_reachable(self, sim: Simulation) -> str:
+    def server_reachable(self, sim: RedisRun) -> str:
         """Swarmscope is connected to the server."""
         return "" if server_of(sim).is_connected else f"there is no connection to {self.params.server}"

@@ -12,7 +12,6 @@ from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import arg, command, hears, one_of
-from engine.simulation import Simulation
 from scenarios.real_programs.blind_spots import BlindSpotReporting
 from scenarios.real_programs.observed import Arrived, Participant, participant
 from scenarios.real_programs.redis_streams import views
@@ -42,6 +41,7 @@ from scenarios.real_programs.redis_streams.notes import (
     WorkerExited,
 )
 from scenarios.real_programs.redis_streams.params import RedisParams
+from scenarios.real_programs.redis_streams.run import RedisRun
 
 MAX_TRACED_EVENTS = 9  # of one pending entry
 MAX_REMOVAL_FINDINGS = 5  # of one group; a capped stream can lose entries in every poll
@@ -90,21 +90,21 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
     # What the server reports
 
     @command("connected")
-    def connected(self, sim: Simulation) -> None:
+    def connected(self, sim: RedisRun) -> None:
         """Record that the server answers."""
         server = server_of(sim)
         server.is_connected = True
         sim.note(server.id, Connected(self.params.server))
 
     @command('disconnected "connection refused"', reason=arg("text", "the error"))
-    def disconnected(self, sim: Simulation, reason: str) -> None:
+    def disconnected(self, sim: RedisRun, reason: str) -> None:
         """Record that the server has stopped answering."""
         server = server_of(sim)
         server.is_connected = False
         sim.note(server.id, Disconnected(reason))
 
     @command('stream tasks {"length":3,"groups":{}}', stream=_STREAM, info=arg("text", "its counts, as JSON"))
-    def stream(self, sim: Simulation, stream: str, info: str) -> None:
+    def stream(self, sim: RedisRun, stream: str, info: str) -> None:
         """Record the length of a stream, and the lag and the consumers of its groups."""
         try:
             decoded = msgspec.json.decode(info, type=StreamInfo)
@@ -115,7 +115,7 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
         self._drop_pending_of_deleted_groups(server)
 
     @command("deleted tasks", stream=_STREAM)
-    def deleted(self, sim: Simulation, stream: str) -> None:
+    def deleted(self, sim: RedisRun, stream: str) -> None:
         """Record that a stream no longer exists."""
         server = server_of(sim)
         server.streams.pop(stream, None)
@@ -123,7 +123,7 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
         sim.note(server.id, StreamDeleted(stream))
 
     @command('added tasks 1-0 {"job":"7"}', stream=_STREAM, entry=_ENTRY, fields=arg("text", "an excerpt"))
-    def added(self, sim: Simulation, stream: str, entry: str, fields: str) -> None:
+    def added(self, sim: RedisRun, stream: str, entry: str, fields: str) -> None:
         """Record a new entry."""
         server = server_of(sim)
         server.add_entry(stream, entry, fields)
@@ -139,7 +139,7 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
         idle=arg("duration", "the time since the delivery"),
     )
     def delivered(
-        self, sim: Simulation, stream: str, group: str, entry: str, consumer: str, deliveries: int, idle: int
+        self, sim: RedisRun, stream: str, group: str, entry: str, consumer: str, deliveries: int, idle: int
     ) -> None:
         """Record that an entry is pending, has been delivered again, or has lost its owner."""
         server, key = server_of(sim), (stream, group, entry)
@@ -165,7 +165,7 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
             sim.note(agent, Redelivered(stream, entry, deliveries))
 
     @command("acked tasks workers 1-0", stream=_STREAM, group=_GROUP, entry=_ENTRY)
-    def acked(self, sim: Simulation, stream: str, group: str, entry: str) -> None:
+    def acked(self, sim: RedisRun, stream: str, group: str, entry: str) -> None:
         """Record that a delivered entry is no longer pending."""
         server = server_of(sim)
         pending = server.remove_pending((stream, group, entry))
@@ -179,7 +179,7 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
         sender.ctx.send(server.id, Ack(stream, entry, group))
 
     @command("released tasks workers 1-0", stream=_STREAM, group=_GROUP, entry=_ENTRY)
-    def released(self, sim: Simulation, stream: str, group: str, entry: str) -> None:
+    def released(self, sim: RedisRun, stream: str, group: str, entry: str) -> None:
         """Record that an entry is no longer pending, after it or its consumer was deleted."""
         server = server_of(sim)
         if pending := server.remove_pending((stream, group, entry)):
@@ -193,7 +193,7 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
         count=arg("int", "the number of entries"),
         order=arg("word", "how it is known that they were not read", "seen", "inferred", "destroyed"),
     )
-    def removed(self, sim: Simulation, stream: str, group: str, count: int, order: str) -> None:
+    def removed(self, sim: RedisRun, stream: str, group: str, count: int, order: str) -> None:
         """Record that entries were trimmed or deleted before a group read them, or the group was destroyed."""
         sim.meters.count("removed unread", count)
         sim.meters.count(removals := f"removals from {stream} for {group}")
@@ -201,7 +201,7 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
             sim.note(server_of(sim).id, RemovedUnread(stream, group, count, order == "inferred", order == "destroyed"))
 
     @command("unknown tasks workers 8", stream=_STREAM, group=_GROUP, count=arg("int", "the number of entries"))
-    def unknown(self, sim: Simulation, stream: str, group: str, count: int) -> None:
+    def unknown(self, sim: RedisRun, stream: str, group: str, count: int) -> None:
         """Record that a group is done with entries, and that polling cannot tell whether it acknowledged them."""
         sim.meters.count("outcome unknown", count)
         sim.meters.count(reports := f"unknown outcomes in {stream} for {group}")
@@ -209,19 +209,19 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
             sim.note(server_of(sim).id, OutcomeUnknown(stream, group, count))
 
     @command("trimmed tasks workers 5", stream=_STREAM, group=_GROUP, count=arg("int", "the number of entries"))
-    def trimmed(self, sim: Simulation, stream: str, group: str, count: int) -> None:
+    def trimmed(self, sim: RedisRun, stream: str, group: str, count: int) -> None:
         """Record that pending entries were trimmed, and have left the pending list."""
         if sim.meters.count(f"trims of {stream} for {group}") <= MAX_REMOVAL_FINDINGS:
             sim.note(server_of(sim).id, TrimmedPending(stream, group, count))
 
     @command('exits w1 "exited with status 1"', worker=arg("agent", "the worker"), how=arg("text", "how it ended"))
-    def exits(self, sim: Simulation, worker: int, how: str) -> None:
+    def exits(self, sim: RedisRun, worker: int, how: str) -> None:
         """Record that a worker's process ended by itself."""
         sim.note(one_of(Worker, sim, worker).id, WorkerExited(how))
         sim.lifecycle.crash(worker)
 
     @hears(Arrived)
-    def remember_arrival(self, sim: Simulation, noted: Any) -> None:
+    def remember_arrival(self, sim: RedisRun, noted: Any) -> None:
         """Remember the event as the cause of the next step of its entry."""
         server, message = server_of(sim), noted.data.message
         if isinstance(message, Add):
@@ -237,20 +237,20 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
 
     # Results and views
 
-    def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+    def result_tables(self, sim: RedisRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         return views.result_tables(sim)
 
-    def result_rows(self, sim: Simulation) -> Mapping[str, Sequence[Sequence[str]]]:
+    def result_rows(self, sim: RedisRun) -> Mapping[str, Sequence[Sequence[str]]]:
         return views.result_rows(sim)
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: RedisRun, agent: Agent) -> AgentRow:
         return views.agent_row(sim, agent)
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: RedisRun) -> StageView:
         return views.main_view(sim)
 
-    def detail(self, sim: Simulation, key: str) -> Words | None:
+    def detail(self, sim: RedisRun, key: str) -> Words | None:
         return views.detail(sim, key)
 
-    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+    def headlines(self, sim: RedisRun) -> Iterable[Headline]:
         return [*super().headlines(sim), *views.headlines(sim)]

@@ -12,7 +12,6 @@ from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view import MatrixCell, StageView, Tree, TreeNode, Words
 from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
@@ -27,6 +26,7 @@ from scenarios.real_programs.redis_streams.agents import (
     server_of,
 )
 from scenarios.real_programs.redis_streams.notes import describe_delivery
+from scenarios.real_programs.redis_streams.run import RedisRun
 
 MAX_SHOWN_ENTRIES = 20  # of one consumer
 MAX_PRINTED_ENTRIES = 10
@@ -50,7 +50,7 @@ STUCK = MatrixCell("!", "stuck", "bad")
 Owned = list[tuple[PendingKey, PendingEntry]]
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: RedisRun, agent: Agent) -> AgentRow:
     state, cells = "", {}
     if isinstance(agent, Server):
         state = "connected" if agent.is_connected else "unreachable"
@@ -62,14 +62,14 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 
 @memoize()
-def _pending_by_agent(sim: Simulation) -> Counter[int]:
+def _pending_by_agent(sim: RedisRun) -> Counter[int]:
     return Counter([pending.agent for pending in server_of(sim).pending.values()])
 
 
 # The main view
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: RedisRun) -> StageView:
     server = server_of(sim)
     title = "  ".join([f"Streams on {sim.params.server}", *[text for text, _ in history_notes(sim)]])
     if not server.streams:
@@ -82,9 +82,7 @@ def main_view(sim: Simulation) -> StageView:
     return StageView(title, (tree, spacetime(sim, window=DIAGRAM_WINDOW)))
 
 
-def _stream_node(
-    sim: Simulation, stream: str, info: StreamInfo, owned: Mapping[tuple[str, str, str], Owned]
-) -> TreeNode:
+def _stream_node(sim: RedisRun, stream: str, info: StreamInfo, owned: Mapping[tuple[str, str, str], Owned]) -> TreeNode:
     groups = []
     for group, counts in info.groups.items():
         consumers = [
@@ -99,7 +97,7 @@ def _stream_node(
     return TreeNode(f"stream {stream}", stream, length, children=tuple(groups), is_open=True)
 
 
-def _consumer_node(sim: Simulation, key: str, name: str, count: int, owned: Owned) -> TreeNode:
+def _consumer_node(sim: RedisRun, key: str, name: str, count: int, owned: Owned) -> TreeNode:
     agent = owned[0][1].agent if owned else sim.ids.get(name, -1)
     health = sim.health(agent) if agent >= 0 else Health.UP
     status = MatrixCell("●", f"{count:,} pending") if count else MatrixCell("○", "0 pending", "dim")
@@ -114,7 +112,7 @@ def _consumer_node(sim: Simulation, key: str, name: str, count: int, owned: Owne
     return TreeNode(key, name, status, marks, idle, tone, entries, more, agent, events=events)
 
 
-def _entry_node(sim: Simulation, key: PendingKey, pending: PendingEntry) -> TreeNode:
+def _entry_node(sim: RedisRun, key: PendingKey, pending: PendingEntry) -> TreeNode:
     idle, tone = _idle_time(sim, pending)
     return TreeNode(
         _entry_key(key), key[2], _status(pending), outcome=idle, tone=tone, agent=pending.agent, events=pending.events
@@ -130,7 +128,7 @@ def _status(pending: PendingEntry) -> MatrixCell:
     return STUCK if pending.is_stuck else REDELIVERED if pending.deliveries > 1 else PENDING
 
 
-def _idle_time(sim: Simulation, pending: PendingEntry) -> tuple[str, Tone]:
+def _idle_time(sim: RedisRun, pending: PendingEntry) -> tuple[str, Tone]:
     idle = brief_duration(sim.now - pending.since)
     return (f"{idle}, stuck", "bad") if pending.is_stuck else (idle, "dim")
 
@@ -139,7 +137,7 @@ def _format_backlog(group: GroupInfo) -> str:
     return f"lag {'unknown' if group.lag is None else f'{group.lag:,}'}, {group.pending:,} pending"
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: RedisRun, key: str) -> Words | None:
     """Return the owner and the fields of a pending entry."""
     for pending_key, pending in server_of(sim).pending.items():
         if _entry_key(pending_key) == key:
@@ -151,7 +149,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return None
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: RedisRun) -> Iterator[Headline]:
     server, unknown = server_of(sim), sim.meters.value("outcome unknown")
     if not server.is_connected:
         texts = (f"Not connected to Redis at {sim.params.server}; trying again", "Not connected to Redis")
@@ -183,7 +181,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 # Results
 
 
-def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
+def result_tables(sim: RedisRun) -> dict[str, Sequence[Mapping[str, Any]]]:
     """Return the lists that `--json` adds.
 
     `watch redis` adds these lists to the keys of [`watch`](#watch).
@@ -221,7 +219,7 @@ def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
     }
 
 
-def result_rows(sim: Simulation) -> dict[str, Sequence[Sequence[str]]]:
+def result_rows(sim: RedisRun) -> dict[str, Sequence[Sequence[str]]]:
     server = server_of(sim)
     oldest = sorted(server.pending.items(), key=lambda item: item[1].since)
     entries = [

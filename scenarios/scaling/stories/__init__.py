@@ -5,15 +5,15 @@ from __future__ import annotations
 from engine.declarations.stories import Story, Trigger
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.simulation import Simulation
 from scenarios.scaling import cluster
 from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.run import ScalingRun
 from scenarios.scaling.stories.load import Burst, Overload, can_shed, largest_capacity
 from scenarios.scaling.stories.workers import SlowWorker, WorkerCrash, WorkerRestart, unfinished_task
 from scenarios.scaling.worker import Worker
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: ScalingRun, trigger: Trigger) -> Story | None:
     """Return the story of the latest fault or repair. Every story needs one coordinator that reaches its workers."""
     if sim.params.lead_count or not sim.lifecycle.is_up(COORDINATOR) or sim.network.cuts:
         return None
@@ -25,7 +25,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return trigger.previous if all(_ends_by_itself(sim, span) for span in trigger.ended) else None
 
 
-def _story_of_faults(sim: Simulation, trigger: Trigger) -> Story | None:
+def _story_of_faults(sim: ScalingRun, trigger: Trigger) -> Story | None:
     if trigger.started_of(FaultKind.SCENARIO):
         return _story_of_spike(sim)
     ready = {record.id for record in cluster.records_in_state(sim, "ready")}
@@ -37,7 +37,7 @@ def _story_of_faults(sim: Simulation, trigger: Trigger) -> Story | None:
     return None
 
 
-def _story_of_spike(sim: Simulation) -> Story | None:
+def _story_of_spike(sim: ScalingRun) -> Story | None:
     """Return the story of a spike that multiplies a known rate of arrivals."""
     params, clients = sim.params, cluster.clients(sim)
     has_rate = params.loop == "open" and params.arrivals != "trace" and params.arrival_rate
@@ -48,6 +48,6 @@ def _story_of_spike(sim: Simulation) -> Story | None:
     return Overload(sim) if can_shed(sim) and clients.load.rate(sim.now) > largest_capacity(sim) else Burst(sim)
 
 
-def _ends_by_itself(sim: Simulation, span: FaultSpan) -> bool:
+def _ends_by_itself(sim: ScalingRun, span: FaultSpan) -> bool:
     """Return whether a fault has ended without a repair: a spike is over, or a faulty worker has left the pool."""
     return span.kind is FaultKind.SCENARIO or span.agent in sim.lifecycle.left

@@ -6,27 +6,27 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import join_with_and, plural
 from engine.declarations.stories import Stop, stage
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief, fitting_text
 from scenarios.scaling import arrivals, cluster, notes
 from scenarios.scaling.arrivals import format_rate
+from scenarios.scaling.run import ScalingRun
 from scenarios.scaling.stories.pool import PoolStory, describe_pool
 
 MIN_BACKLOG = 3  # tasks; a shorter queue is common at any load
 MAX_NAMES = 3
 
 
-def largest_capacity(sim: Simulation) -> float:
+def largest_capacity(sim: ScalingRun) -> float:
     """Return an upper bound on the tasks per second that the largest pool can finish."""
     return float(cluster.coordinator(sim).sizer.max_size * sim.params.service_rate * sim.params.spread)
 
 
-def can_shed(sim: Simulation) -> bool:
+def can_shed(sim: ScalingRun) -> bool:
     """Return whether the pool sheds load at `max_workers`. A budget can limit it to fewer."""
     return bool(sim.params.shed) and cluster.coordinator(sim).sizer.policy not in ("fixed", "budget")
 
 
-def shedding_threshold(sim: Simulation) -> int:
+def shedding_threshold(sim: ScalingRun) -> int:
     """Return the number of queued tasks above which the largest pool sheds load."""
     return int(sim.params.shed * cluster.coordinator(sim).sizer.max_size)
 
@@ -36,7 +36,7 @@ class SpikeStory(PoolStory):
 
     hears = (notes.Done, notes.Shed, notes.Grows, notes.Shrinks, notes.Degraded, notes.Relieved)
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
         load = cluster.clients(sim).load
         self.end = load.boost_until
@@ -45,23 +45,23 @@ class SpikeStory(PoolStory):
         self.longest_queue = 0
         self.shed = 0  # tasks, since the start
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: ScalingRun) -> None:
         waits = [done.data.wait for done in self.take(notes.Done) if self.start <= done.data.since < self.end]
         self.longest_wait = max([self.longest_wait, *waits])
         self.longest_queue = max(self.longest_queue, cluster.count_queued(sim))
         self.shed += len(self.take(notes.Shed))
 
-    def patience(self, sim: Simulation) -> int:
+    def patience(self, sim: ScalingRun) -> int:
         """Allow for the spike itself, and for the time that the autoscaler needs."""
         return self.end - self.start + super().patience(sim) + int(sim.params.stabilisation * SECOND)
 
-    def describe_load(self, sim: Simulation) -> str:
+    def describe_load(self, sim: ScalingRun) -> str:
         """Return the start of the first stop."""
         rate = format_rate(cluster.clients(sim).load.rate(sim.now))
         periodic = ", on top of a periodic spike" if self.has_met_periodic_spike(sim) else ""
         return f"The load is {self.factor:g}× for {format_span(self.end - self.start)}{periodic}: about {rate} tasks/s."
 
-    def has_finished_tasks(self, sim: Simulation) -> bool:
+    def has_finished_tasks(self, sim: ScalingRun) -> bool:
         """Return whether the spike is over, and all of its tasks have ended."""
         if sim.now < self.end:
             return False
@@ -69,7 +69,7 @@ class SpikeStory(PoolStory):
         times = [*[task.since for task in coordinator.open.values()], *[task.arrived for task in pending]]
         return not any(self.start <= time < self.end for time in times)
 
-    def conclude_spike(self, sim: Simulation, event: str = "") -> Stop:
+    def conclude_spike(self, sim: ScalingRun, event: str = "") -> Stop:
         if self.shed:
             shed = plural(self.shed, "task")
             return self.conclude(sim, f"The coordinator shed {shed} instead of queueing them.", f"{shed} shed.", event)
@@ -78,7 +78,7 @@ class SpikeStory(PoolStory):
         wait = format_span(self.longest_wait)
         return self.conclude(sim, f"The spike's tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event)
 
-    def tell_shedding(self, sim: Simulation, saturated: Noted[notes.Degraded]) -> Stop:
+    def tell_shedding(self, sim: ScalingRun, saturated: Noted[notes.Degraded]) -> Stop:
         waiting, workers = saturated.data.waiting, plural(saturated.data.workers, "worker")
         return Stop(
             f"The pool cannot grow beyond {workers}, and the queue reached {waiting:,}: more than {sim.params.shed:g} "
@@ -88,7 +88,7 @@ class SpikeStory(PoolStory):
             "warn",
         )
 
-    def tell_scale_up(self, sim: Simulation, grows: Noted[notes.Grows]) -> Stop:
+    def tell_scale_up(self, sim: ScalingRun, grows: Noted[notes.Grows]) -> Stop:
         change = f"The autoscaler scales up from {grows.data.before:,} to {grows.data.wanted:,}"
         formula = cluster.coordinator(sim).sizer.calculation[0].partition("; ")[0]
         return Stop(
@@ -98,7 +98,7 @@ class SpikeStory(PoolStory):
         )
 
     @stage("Check the outcome", "The spike's tasks did not end")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: ScalingRun) -> Stop | None:
         return self.conclude_spike(sim) if self.has_finished_tasks(sim) else None
 
 
@@ -107,14 +107,14 @@ class Burst(SpikeStory):
 
     usual_plan = ("backlog", "scale_up", "start_up", "drain", "hold", "scale_down", "outcome")
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
         self.since = sim.now  # µs: the decisions of the autoscaler count from here for the next stage
         self.has_told_shedding = False
         if cluster.coordinator(sim).sizer.policy == "fixed":
             self.omit("scale_up", "start_up", "hold", "scale_down")
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: ScalingRun) -> Stop:
         ready, capacity = plural(len(cluster.ready_workers(sim)), "ready worker"), format_rate(arrivals.capacity(sim))
         rate = format_rate(cluster.clients(sim).load.rate(sim.now))
         return Stop(
@@ -123,7 +123,7 @@ class Burst(SpikeStory):
         )
 
     @stage("Wait for the queue", "No queue formed")
-    def backlog(self, sim: Simulation) -> Stop | None:
+    def backlog(self, sim: ScalingRun) -> Stop | None:
         (rate, window), capacity = arrivals.measured_rate(sim), arrivals.capacity(sim)
         queued = cluster.count_queued(sim)
         if sim.now < self.end and queued >= MIN_BACKLOG and round(rate, 1) > round(capacity, 1):
@@ -139,7 +139,7 @@ class Burst(SpikeStory):
         return self.conclude_spike(sim, "The burst is over.")
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")
-    def scale_up(self, sim: Simulation) -> Stop | None:
+    def scale_up(self, sim: ScalingRun) -> Stop | None:
         if grows := self.first(notes.Grows, lambda note: note.time > self.since):
             self.since = grows.time
             return self.tell_scale_up(sim, grows)
@@ -155,12 +155,12 @@ class Burst(SpikeStory):
         return None
 
     @stage("Watch the workers start", "No worker started")
-    def start_up(self, sim: Simulation) -> Stop | None:
+    def start_up(self, sim: ScalingRun) -> Stop | None:
         if not cluster.starting_workers(sim):
             return self.pass_on(sim)
         return self._tell_start_up(sim) if sim.now >= self.since + round(sim.params.startup * SECOND / 2) else None
 
-    def _tell_start_up(self, sim: Simulation) -> Stop:
+    def _tell_start_up(self, sim: ScalingRun) -> Stop:
         starting, startup = [record.name for record in cluster.starting_workers(sim)], f"{sim.params.startup:g} s"
         state = f"The pool has {describe_pool(sim)}, and {plural(cluster.count_queued(sim), 'task')} queued."
         brief = f"A new worker cannot help for {startup}: {describe_pool(sim)}."
@@ -170,13 +170,13 @@ class Burst(SpikeStory):
         verb = "is" if len(starting) == 1 else "are"
         return Stop(f"{names} {verb} still starting, and cannot help yet: a start takes {startup}. {state}", brief)
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: ScalingRun) -> Stop | None:
         """Keep the numbers of the stop about starting workers current, since the queue may need long to drain."""
         is_latest = not self.is_over and self.stops > 1 and self.plan[self.stops - 2] == "start_up"
         return self._tell_start_up(sim) if is_latest else None
 
     @stage("Follow the queue", "The queue did not drain")
-    def drain(self, sim: Simulation) -> Stop | None:
+    def drain(self, sim: ScalingRun) -> Stop | None:
         saturated = self.first(notes.Degraded)
         if saturated and not self.has_told_shedding:
             self.has_told_shedding = True
@@ -194,7 +194,7 @@ class Burst(SpikeStory):
         )
 
     @stage("Wait for a lower load", "The autoscaler did not recommend fewer workers")
-    def hold(self, sim: Simulation) -> Stop | None:
+    def hold(self, sim: ScalingRun) -> Stop | None:
         if self.first(notes.Shrinks, lambda note: note.time > self.since):
             return self.pass_on(sim)
         sizer, window = cluster.coordinator(sim).sizer, round(sim.params.stabilisation * SECOND)
@@ -209,7 +209,7 @@ class Burst(SpikeStory):
         )
 
     @stage("Wait for the scale-down", "The pool did not shrink")
-    def scale_down(self, sim: Simulation) -> Stop | None:
+    def scale_down(self, sim: ScalingRun) -> Stop | None:
         shrinks = self.first(notes.Shrinks, lambda note: note.time > self.since)
         if shrinks is None:
             return None
@@ -230,7 +230,7 @@ class Overload(SpikeStory):
 
     usual_plan = ("growth", "shedding", "relief", "outcome")
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
         coordinator = cluster.coordinator(sim)
         if coordinator.sizer.desired >= coordinator.sizer.max_size:
@@ -238,7 +238,7 @@ class Overload(SpikeStory):
         if coordinator.degraded:
             self.omit("growth", "shedding")
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: ScalingRun) -> Stop:
         rate, capacity = format_rate(cluster.clients(sim).load.rate(sim.now)), format_rate(largest_capacity(sim))
         limit = f"Even the largest pool finishes at most {capacity}/s."
         rule = f"At that size, it sheds tasks if more than {shedding_threshold(sim):,} wait."
@@ -248,22 +248,22 @@ class Overload(SpikeStory):
         )
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")
-    def growth(self, sim: Simulation) -> Stop | None:
+    def growth(self, sim: ScalingRun) -> Stop | None:
         grows = self.first(notes.Grows)
         return self.tell_scale_up(sim, grows) if grows else self._end_without_shedding(sim)
 
     @stage("Wait for the pool's limit", "The coordinator did not shed tasks")
-    def shedding(self, sim: Simulation) -> Stop | None:
+    def shedding(self, sim: ScalingRun) -> Stop | None:
         saturated = self.first(notes.Degraded)
         return self.tell_shedding(sim, saturated) if saturated else self._end_without_shedding(sim)
 
-    def _end_without_shedding(self, sim: Simulation) -> Stop | None:
+    def _end_without_shedding(self, sim: ScalingRun) -> Stop | None:
         if not self.has_finished_tasks(sim):
             return None
         return self.conclude_spike(sim, "The spike ended before the pool was saturated.")
 
     @stage("Wait for the spike's end", "The coordinator did not stop shedding")
-    def relief(self, sim: Simulation) -> Stop | None:
+    def relief(self, sim: ScalingRun) -> Stop | None:
         if sim.now < self.end or cluster.coordinator(sim).degraded:
             return None
         relieved = self.notes(notes.Relieved)[-1]

@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from engine.base.plural import plural
 from engine.declarations.stories import Stop
-from engine.simulation import Simulation
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.scaling import arrivals, cluster
+from scenarios.scaling.run import ScalingRun
 
 
 class PoolStory(PlannedStory):
     """A story that ends with the coordinator's guarantee."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
         self._dead_letters = sim.meters.value("dead-letter")
 
-    def has_met_periodic_spike(self, sim: Simulation) -> bool:
+    def has_met_periodic_spike(self, sim: ScalingRun) -> bool:
         """Return whether the scenario's own load has had a spike since the start."""
         return arrivals.has_periodic_spike(sim, self.start, sim.now)
 
-    def conclude(self, sim: Simulation, cost: str, brief_cost: str, event: str = "") -> Stop:
+    def conclude(self, sim: ScalingRun, cost: str, brief_cost: str, event: str = "") -> Stop:
         """Return the last stop: the sentence `event`, the guarantee as checked in this run, and the `cost`."""
         if violation := violation_stop(sim, cost):
             return violation
@@ -39,6 +39,6 @@ class PoolStory(PlannedStory):
         )
 
 
-def describe_pool(sim: Simulation) -> str:
+def describe_pool(sim: ScalingRun) -> str:
     """Return the ready workers beside the desired ones, as the chart counts them."""
     return f"{plural(len(cluster.ready_workers(sim)), 'worker')} ready, {cluster.desired_size(sim):,} desired"

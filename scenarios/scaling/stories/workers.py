@@ -11,10 +11,10 @@ from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.stories import Stop, Story, stage
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.scaling import cluster, notes
 from scenarios.scaling.faults import SLOWDOWN
 from scenarios.scaling.manager import MAX_OVERDUE_STREAK
+from scenarios.scaling.run import ScalingRun
 from scenarios.scaling.stories.pool import PoolStory, describe_pool
 from scenarios.scaling.worker import Worker
 
@@ -29,7 +29,7 @@ class Attempt(NamedTuple):
     end: int | None = None
 
 
-def unfinished_task(sim: Simulation, worker: int) -> int:
+def unfinished_task(sim: ScalingRun, worker: int) -> int:
     """Return the first task that is assigned to `worker` and whose result it has not sent, or `NO_TASK`."""
     record, finished = cluster.coordinator(sim).records.get(worker), vars(sim.agents[worker])["finished"]
     return next((task for task in (record.tasks if record else ()) if task not in finished), NO_TASK)
@@ -50,7 +50,7 @@ class WorkerStory(PoolStory):
         notes.DeadLetter,
     )
 
-    def __init__(self, sim: Simulation, worker: int) -> None:
+    def __init__(self, sim: ScalingRun, worker: int) -> None:
         super().__init__(sim)
         self.worker, self.name = worker, sim.names[worker]
         self.task = NO_TASK
@@ -60,7 +60,7 @@ class WorkerStory(PoolStory):
         self.cost = ""
         """The sentence for the last stop, if the fault has affected no task."""
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: ScalingRun) -> None:
         """Record who runs the task, its result, and the worker that the autoscaler starts after the loss."""
         if self.replacement is None and "replace" in self.plan and (reconciled := self.reconciliation()):
             started = [agent for agent, time in sim.lifecycle.joined.items() if time == reconciled.time]
@@ -81,7 +81,7 @@ class WorkerStory(PoolStory):
         """Return the decision at which the autoscaler found that the pool had lost the worker."""
         return self.first(notes.Reconciled, lambda note: self.name in note.data.lost)
 
-    def patience(self, sim: Simulation) -> int:
+    def patience(self, sim: ScalingRun) -> int:
         return super().patience(sim) + int((sim.params.lease + sim.params.startup) * SECOND)
 
     def is_about_worker(
@@ -90,7 +90,7 @@ class WorkerStory(PoolStory):
         return note.data.worker == self.name
 
     @stage("Wait for the retry", "No worker finished task {task}")
-    def retry(self, sim: Simulation) -> Stop | None:
+    def retry(self, sim: ScalingRun) -> Stop | None:
         if dead_letter := self.first(notes.DeadLetter, lambda note: note.data.task == self.task):
             brief = f"Task {self.task} has no retries left, so the coordinator dead-letters it."
             return Stop(brief, note=dead_letter, tone="bad")
@@ -106,7 +106,7 @@ class WorkerStory(PoolStory):
         )
 
     @stage("Wait for the replacement", "No worker replaced {name}")
-    def replace(self, sim: Simulation) -> Stop | None:
+    def replace(self, sim: ScalingRun) -> Stop | None:
         coordinator = cluster.coordinator(sim)
         reconciled = self.reconciliation()
         is_scaled_down = self.first(notes.Draining, self.is_about_worker) and self.worker not in coordinator.ejected
@@ -138,7 +138,7 @@ class WorkerStory(PoolStory):
         )
 
     @stage("Check the outcome", "Task {task} did not end")
-    def outcome(self, sim: Simulation) -> Stop | None:
+    def outcome(self, sim: ScalingRun) -> Stop | None:
         if self.task in cluster.coordinator(sim).open:
             return None
         if self.result is None:
@@ -153,18 +153,18 @@ class WorkerCrash(WorkerStory):
 
     usual_plan = ("suspicion", "expiry", "retry", "replace", "outcome")
 
-    def __init__(self, sim: Simulation, worker: int) -> None:
+    def __init__(self, sim: ScalingRun, worker: int) -> None:
         super().__init__(sim, worker)
         self.task = unfinished_task(sim, worker)
         if self.task:
             started = min(sim.now, cluster.coordinator(sim).records[worker].tasks[self.task].start)
             self.attempts.append(Attempt(worker, started, sim.now))
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: ScalingRun) -> None:
         self.task = self.task or unfinished_task(sim, self.worker)
         super().follow(sim)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: ScalingRun) -> Stop:
         ready = plural(len(cluster.ready_workers(sim)), "worker")
         left = f" That leaves {ready} ready." if len(sim.fault_log.spans.active(*DOWN_KINDS)) > 1 else ""
         if not self.task:
@@ -180,7 +180,7 @@ class WorkerCrash(WorkerStory):
         )
 
     @stage("Wait for the suspicion", "The coordinator did not suspect {name}")
-    def suspicion(self, sim: Simulation) -> Stop | None:
+    def suspicion(self, sim: ScalingRun) -> Stop | None:
         suspected = self.first(notes.Suspected, self.is_about_worker)
         if suspected is None:
             return self.pass_on(sim) if self.worker not in cluster.coordinator(sim).records else None
@@ -194,7 +194,7 @@ class WorkerCrash(WorkerStory):
         )
 
     @stage("Wait for the lease's end", "The lease of {name} did not expire")
-    def expiry(self, sim: Simulation) -> Stop | None:
+    def expiry(self, sim: ScalingRun) -> Stop | None:
         if self.worker in cluster.coordinator(sim).records:
             return None
         if not self.task:
@@ -220,7 +220,7 @@ class WorkerRestart(WorkerStory):
 
     usual_plan = ("registration", "retry", "outcome")
 
-    def __init__(self, sim: Simulation, workers: Sequence[int], previous: Story | None) -> None:
+    def __init__(self, sim: ScalingRun, workers: Sequence[int], previous: Story | None) -> None:
         crash = previous if isinstance(previous, WorkerCrash) and previous.worker in workers else None
         super().__init__(sim, crash.worker if crash else workers[0])
         self.task = unfinished_task(sim, self.worker)
@@ -229,12 +229,12 @@ class WorkerRestart(WorkerStory):
         if not self.task:
             self.omit("retry")
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: ScalingRun) -> Stop:
         brief = f"{self.name} restarts without its tasks, and needs {sim.params.startup:g} s to start."
         return Stop(f"{brief} It must then register with the coordinator.", brief)
 
     @stage("Wait for the start-up", "{name} did not register")
-    def registration(self, sim: Simulation) -> Stop | None:
+    def registration(self, sim: ScalingRun) -> Stop | None:
         self.cost = f"The restart took {format_span(sim.now - self.start)}."
         if ready := self.first(notes.Ready, self.is_about_worker):
             brief = f"{self.name} has registered, which makes {describe_pool(sim)}."
@@ -253,7 +253,7 @@ class SlowWorker(WorkerStory):
 
     usual_plan = ("overdue", "removal", "replace", "outcome")
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: ScalingRun) -> Stop:
         return Stop(
             f"{self.name} now takes {SLOWDOWN} times as long for each new task. It still sends heartbeats, so the "
             "failure detector cannot notice.",
@@ -261,7 +261,7 @@ class SlowWorker(WorkerStory):
         )
 
     @stage("Wait for a late result", "No result of {name} was late")
-    def overdue(self, sim: Simulation) -> Stop | None:
+    def overdue(self, sim: ScalingRun) -> Stop | None:
         coordinator, worker = cluster.coordinator(sim), sim.agents[self.worker]
         record = coordinator.records.get(self.worker)
         if record is None or record.state not in ("ready", "suspected"):
@@ -282,7 +282,7 @@ class SlowWorker(WorkerStory):
         )
 
     @stage("Wait for the removal", "The coordinator did not remove {name}")
-    def removal(self, sim: Simulation) -> Stop | None:
+    def removal(self, sim: ScalingRun) -> Stop | None:
         self.cost = f"Removing {self.name} took {format_span(sim.now - self.start)}."
         ejected = self.first(notes.Ejected, self.is_about_worker)
         if ejected is None:

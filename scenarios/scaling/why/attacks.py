@@ -15,11 +15,11 @@ from scenarios.scaling.worker import Worker
 
 if TYPE_CHECKING:
     from engine.declarations.agent import Agent
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.scaling.run import ScalingEvidence
 
 
-def attack(evidence: RunEvidence, agent: Agent) -> Points:
+def attack(evidence: ScalingEvidence, agent: Agent) -> Points:
     """Yield how the mode of `agent` works. Only workers have modes that this scenario declares."""
     if not isinstance(agent, Worker):
         return
@@ -35,7 +35,7 @@ def attack(evidence: RunEvidence, agent: Agent) -> Points:
         yield by_rule(rule, f"{name} sends each result {RESULT_COPIES} times.")
 
 
-def _liar(evidence: RunEvidence, manager: Manager, liar: Worker) -> Points:
+def _liar(evidence: ScalingEvidence, manager: Manager, liar: Worker) -> Points:
     policy, lie = manager.sizer.policy, f"{liar.name} always reports 100%."
     if policy not in UTILIZATION_POLICIES:
         yield by_rule(f"The {policy} policy does not use the reported utilization.", lie)

@@ -21,9 +21,9 @@ from scenarios.scaling.why.names import manager_name
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.scaling.records import WorkerRecord
+    from scenarios.scaling.run import ScalingEvidence
 
 
 REPORT_RULE = "The autoscaler cannot check the utilization that a heartbeat reports."
@@ -44,7 +44,7 @@ def policy_rule(manager: Manager) -> str:
     return f"{every} sizes the pool for {target:.0%} utilization. It tolerates {low:.0%} to {high:.0%}."
 
 
-def next_decision(evidence: RunEvidence, manager: Manager) -> Statement:
+def next_decision(evidence: ScalingEvidence, manager: Manager) -> Statement:
     """State the policy, and when it is next applied."""
     timer = timer_countdown(manager, waiting.SCALE_TIMER)
     due = f"Its next decision is at {format_moment(evidence.sim.now + timer.remaining)}." if timer else ""
@@ -54,7 +54,7 @@ def next_decision(evidence: RunEvidence, manager: Manager) -> Statement:
     )
 
 
-def pool_size(evidence: RunEvidence, manager: Manager) -> Points:
+def pool_size(evidence: ScalingEvidence, manager: Manager) -> Points:
     """Yield why the pool of `manager` neither grows nor shrinks, or else what the autoscaler recommends."""
     sizer, obstacle = manager.sizer, obstacles.find_obstacle(evidence.sim, manager)
     if sizer.policy == "fixed" or manager.pool_size() != sizer.desired:
@@ -82,12 +82,12 @@ def pool_size(evidence: RunEvidence, manager: Manager) -> Points:
         yield by_rule(_window_rule(manager), facts)
 
 
-def start_up_rule(evidence: RunEvidence) -> str:
+def start_up_rule(evidence: ScalingEvidence) -> str:
     """State how long a worker needs to start."""
     return f"A worker takes no task during its start-up of {evidence.sim.params.startup:g}s."
 
 
-def starting_workers(evidence: RunEvidence, records: list[WorkerRecord]) -> Statement:
+def starting_workers(evidence: ScalingEvidence, records: list[WorkerRecord]) -> Statement:
     """State the start-up time, and since when the workers of `records` have been starting."""
     starts = {record.id: evidence.sim.lifecycle.joined.get(record.id, 0) for record in records}
     first = min(starts.values())
@@ -96,7 +96,7 @@ def starting_workers(evidence: RunEvidence, records: list[WorkerRecord]) -> Stat
     return by_rule(start_up_rule(evidence), facts)
 
 
-def recent_scale_down(evidence: RunEvidence) -> Points:
+def recent_scale_down(evidence: ScalingEvidence) -> Points:
     """Yield the latest resize if it has just shrunk a pool, and whether its workers had idled for want of a manager."""
     sim = evidence.sim
     resizes = evidence.notes(notes.Scaled, since=max(0, sim.now - sim.meters.window))
@@ -114,7 +114,7 @@ def recent_scale_down(evidence: RunEvidence) -> Points:
 # Rules
 
 
-def scale_up(evidence: RunEvidence, note: Noted[notes.Grows]) -> Points:
+def scale_up(evidence: ScalingEvidence, note: Noted[notes.Grows]) -> Points:
     """Give the policy, and the load or the lie that has raised its recommendation."""
     manager = one_of(Manager, evidence.sim, note.agent)
     uses_reports = manager.sizer.policy in UTILIZATION_POLICIES
@@ -132,7 +132,7 @@ def _window_rule(manager: Manager) -> str:
     return f"The stabilization window keeps the highest recommendation of the last {manager.params.stabilisation:g}s."
 
 
-def scale_down(evidence: RunEvidence, note: Noted[notes.Shrinks]) -> Points:
+def scale_down(evidence: ScalingEvidence, note: Noted[notes.Shrinks]) -> Points:
     """Give the policy, and the window that delays a scale-down."""
     manager, wanted = one_of(Manager, evidence.sim, note.agent), note.data.wanted
     if note.data.policy == "budget" and wanted < manager.sizer.scaler.stabilised.size:
@@ -143,7 +143,7 @@ def scale_down(evidence: RunEvidence, note: Noted[notes.Shrinks]) -> Points:
         yield by_rule(_window_rule(manager))
 
 
-def held_size(evidence: RunEvidence, note: Noted[notes.Held]) -> Points:
+def held_size(evidence: ScalingEvidence, note: Noted[notes.Held]) -> Points:
     """Give the rule of the stabilization window."""
     manager = one_of(Manager, evidence.sim, note.agent)
     yield by_rule(
@@ -154,7 +154,7 @@ def held_size(evidence: RunEvidence, note: Noted[notes.Held]) -> Points:
     )
 
 
-def reconciliation(evidence: RunEvidence, note: Noted[notes.Reconciled]) -> Points:
+def reconciliation(evidence: ScalingEvidence, note: Noted[notes.Reconciled]) -> Points:
     """Give the rule by which the autoscaler restores the desired size, and why a worker was lost."""
     interval = brief_duration(one_of(Manager, evidence.sim, note.agent).sizer.interval)
     yield by_rule(f"The autoscaler restores the desired size only when it decides, every {interval}.")
@@ -162,7 +162,7 @@ def reconciliation(evidence: RunEvidence, note: Noted[notes.Reconciled]) -> Poin
         yield loss
 
 
-def removal(evidence: RunEvidence, note: Noted[notes.Surplus | notes.SuspectRemoved]) -> Points:
+def removal(evidence: ScalingEvidence, note: Noted[notes.Surplus | notes.SuspectRemoved]) -> Points:
     """Give the order in which workers are removed, and what has made one of them surplus."""
     yield by_rule("A scale-down removes starting workers first, then suspected ones, and then ready ones.")
     if isinstance(note.data, notes.SuspectRemoved):
@@ -171,6 +171,6 @@ def removal(evidence: RunEvidence, note: Noted[notes.Surplus | notes.SuspectRemo
         yield f"The autoscaler shrank the pool from {cause.data.before:,} to {cause.data.wanted:,} ({cause.data.why})."
 
 
-def reuse(evidence: RunEvidence, note: Noted[notes.Reused]) -> Points:
+def reuse(evidence: ScalingEvidence, note: Noted[notes.Reused]) -> Points:
     """Give the rule by which a draining worker is kept."""
     yield by_rule("A scale-up first takes back healthy draining workers, which need no start-up.")

@@ -26,9 +26,9 @@ from scenarios.scaling.worker import Worker
 if TYPE_CHECKING:
     from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.harms import HarmPeriod
     from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.scaling.run import ScalingEvidence
 
 MAX_VERDICTS = 2  # about workers, in one answer
 WORKER_FAULTS = (*STOP_KINDS, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
@@ -36,7 +36,7 @@ NETWORK_FAULTS = (FaultKind.LOSS, FaultKind.LATENCY)
 FAILURE_NOTES = {SHED_TASKS: notes.Degraded, DEAD_LETTERS: notes.DeadLetter, TIMEOUTS: notes.TimedOut}
 
 
-def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def harm(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
     """Yield how the faults have done the harm of `period`. No fault of this scenario violates an invariant."""
     if period.harm.measure is Measure.VIOLATION:
         return
@@ -71,7 +71,7 @@ def harm(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield from _present_limit(evidence)
 
 
-def _stopped_managers(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _stopped_managers(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
     """Yield the stop of a manager in `period`, and that of the clients."""
     sim = evidence.sim
     stops = {span.target: span for span in period.faults if span.kind in STOP_KINDS}
@@ -96,7 +96,7 @@ def _describe_stop(span: FaultSpan) -> str:
     )
 
 
-def _spike(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _spike(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
     """Yield the arrivals against the completions of a spike in `period`, and how slowly the pool grew."""
     for spike in evidence.notes(notes.Spike, until=period.end)[-1:]:
         if load.describe_spike(evidence) and not period.is_over:
@@ -109,7 +109,7 @@ def _spike(evidence: RunEvidence, period: HarmPeriod) -> Points:
             yield by_rule(autoscaler.start_up_rule(evidence), facts)
 
 
-def _verdicts(evidence: RunEvidence, period: HarmPeriod, skipped: Collection[str]) -> list[Noted[Any]]:
+def _verdicts(evidence: ScalingEvidence, period: HarmPeriod, skipped: Collection[str]) -> list[Noted[Any]]:
     """Return how workers other than the `skipped` ones left the pool in `period`, once for each kind of fault."""
     removals = evidence.notes((notes.Dead, notes.Ejected), period.start, period.end)
     by_faults: dict[frozenset[FaultKind], Noted[Any]] = {}
@@ -120,7 +120,7 @@ def _verdicts(evidence: RunEvidence, period: HarmPeriod, skipped: Collection[str
     return sorted(list(by_faults.values())[:MAX_VERDICTS], key=attrgetter("serial"))
 
 
-def _replacement(evidence: RunEvidence, verdict: Noted[Any], period: HarmPeriod) -> Points:
+def _replacement(evidence: ScalingEvidence, verdict: Noted[Any], period: HarmPeriod) -> Points:
     """Yield how long the pool took to replace the worker of `verdict`."""
     sim, name = evidence.sim, verdict.data.worker
     losses = [one for one in evidence.notes(notes.Reconciled, verdict.time, period.end) if name in one.data.lost]
@@ -137,7 +137,7 @@ def _replacement(evidence: RunEvidence, verdict: Noted[Any], period: HarmPeriod)
     yield by_rule(rule, f"That decision was at {format_moment(start)}{outcome}.")
 
 
-def _lost_submissions(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _lost_submissions(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
     """Yield how many new tasks the network has lost in `period`."""
     if not any(span.kind in (FaultKind.LOSS, FaultKind.PARTITION) for span in period.faults):
         return
@@ -152,7 +152,7 @@ def _lost_submissions(evidence: RunEvidence, period: HarmPeriod) -> Points:
         yield by_rule(tasks.client_resend_rule(evidence), facts)
 
 
-def _slow_tasks(evidence: RunEvidence, period: HarmPeriod) -> Points:
+def _slow_tasks(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
     """Yield how a worker that was neither suspected nor ejected in `period` has delayed its tasks."""
     sim = evidence.sim
     for span in reversed(period.faults):
@@ -168,7 +168,7 @@ def _slow_tasks(evidence: RunEvidence, period: HarmPeriod) -> Points:
         return
 
 
-def _present_limit(evidence: RunEvidence) -> Points:
+def _present_limit(evidence: ScalingEvidence) -> Points:
     """Yield why a pool with waiting tasks has no more workers now."""
     sim, manager = evidence.sim, cluster.busiest_manager(evidence.sim)
     if not sim.lifecycle.is_up(manager.id) or not cluster.count_queued(sim):
@@ -179,13 +179,13 @@ def _present_limit(evidence: RunEvidence) -> Points:
         yield autoscaler.starting_workers(evidence, starting)
 
 
-def no_harm(evidence: RunEvidence) -> Points:
+def no_harm(evidence: ScalingEvidence) -> Points:
     """Yield the rule that meets each kind of fault that the question is about."""
     for span in {span.kind: span for span in evidence.active_faults()}.values():
         yield from _effect(evidence, span)
 
 
-def _effect(evidence: RunEvidence, span: FaultSpan) -> Points:
+def _effect(evidence: ScalingEvidence, span: FaultSpan) -> Points:
     """Yield the rule that meets the fault `span`, whichever other faults the run has."""
     sim, kind, manager = evidence.sim, span.kind, cluster.busiest_manager(evidence.sim)
     if kind is FaultKind.BYZANTINE:

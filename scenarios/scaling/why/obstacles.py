@@ -16,8 +16,8 @@ from scenarios.scaling.policies import TOLERANCE
 from scenarios.scaling.sizing import mean_utilization, utilization_reports
 
 if TYPE_CHECKING:
-    from engine.simulation import Simulation
     from scenarios.scaling.manager import Manager
+    from scenarios.scaling.run import ScalingRun
 
 MAX_IDLE_NAMES = 2
 
@@ -29,7 +29,7 @@ class ScaleUpObstacle(NamedTuple):
     rule: Callable[[], Statement]
 
 
-def find_obstacle(sim: Simulation, manager: Manager) -> ScaleUpObstacle | None:
+def find_obstacle(sim: ScalingRun, manager: Manager) -> ScaleUpObstacle | None:
     """Return why the next decision of `manager` would add no worker, or None if it may add one."""
     sizer, params = manager.sizer, sim.params
     size = sizer.desired
@@ -113,7 +113,7 @@ def _size_limit_rule(manager: Manager, group: str) -> Statement:
     )
 
 
-def _budget_rule(sim: Simulation, manager: Manager) -> Statement:
+def _budget_rule(sim: ScalingRun, manager: Manager) -> Statement:
     used, params = cluster.total_worker_time(sim) / SECOND, manager.params
     return by_rule(
         f"The budget policy saves enough for the minimum pool until t={params.horizon:g}s, and spends only the rest.",

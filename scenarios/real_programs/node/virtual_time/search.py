@@ -7,8 +7,8 @@ from typing import Any, ClassVar
 from weakref import WeakSet
 
 from engine.declarations.decorators import hears
-from engine.simulation import Simulation
 from scenarios.real_programs.node.notes import PhaseStarted
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.search import SearchedCluster
 from scenarios.real_programs.node.virtual_time.scenario import VirtualTimeNodes
 
@@ -20,14 +20,14 @@ MAX_STEPS = 50_000  # in memory, before those of finished runs are dropped
 
 class SearchedNodes(SearchedCluster, VirtualTimeNodes):
     name = VirtualTimeNodes.name
-    simulations: ClassVar[WeakSet[Simulation]] = WeakSet()
+    simulations: ClassVar[WeakSet[NodeRun]] = WeakSet()
 
-    def begin(self, sim: Simulation) -> None:
+    def begin(self, sim: NodeRun) -> None:
         super().begin(sim)
         self.simulations.add(sim)
 
     @hears(PhaseStarted)
-    def drop_finished_runs(self, sim: Simulation, noted: Any) -> None:
+    def drop_finished_runs(self, sim: NodeRun, noted: Any) -> None:
         """Limit the memory of a long search. It restores only checkpoints from the past of an existing simulation."""
         if self.programs.step_count > MAX_STEPS:
             gc.collect()
