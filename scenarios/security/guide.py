@@ -46,14 +46,14 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
             title="Replay requests instead",
             command="attack replay",
             effect="The workers reject each copy, because its nonce is already used.",
-            causes="denied 3 times and at-most-once holds",
+            causes="broker attack = replay and attacked 3 times and denied 5 times and at-most-once holds",
             story=Replay,
         )
         yield StoryStep(
             title="Forge requests",
             command="attack impersonate",
             effect="The workers reject the adversary, because it has no valid certificate.",
-            causes="denied 3 times and authentic holds",
+            causes="broker attack = impersonate and attacked 3 times and denied 5 times and authentic holds",
             story=Forgery,
             then=replay if sim.params.attack == "replay" and sim.params.replay_protection else None,
         )

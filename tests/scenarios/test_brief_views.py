@@ -145,9 +145,15 @@ def check_knowledge(sim, lines):
             fact = path[0], edge[1], path[-1]
             assert fact in inferred
             holders = sum(fact in peer.graph.proofs for peer in peers)
-            claim = f"{' '.join(fact)}, known to {holders} of {len(peers)} agents"
+            mark = "✕ " if fact[0] in sim.ids and not sim.lifecycle.is_alive(sim.ids[fact[0]]) else ""
+            claim = f"{mark}{' '.join(fact)}, known to {holders} of {len(peers)} agents"
             is_retracted = holders < len(peers) and f" Inference being retracted: {claim}" in lines
-            assert is_retracted or f" Newest inference: {claim}" in lines
+            is_followed = getattr(sim.fault_log.stories.current, "skill", None) == fact
+            assert (
+                is_retracted
+                or f" Newest inference: {claim}" in lines
+                or (is_followed and f" Inference: {claim}" in lines)
+            )
             for left, arrow, right in zip(path[::2], path[1::2], path[2::2], strict=False):
                 relation = arrow.strip("◀▶─┄")
                 premise = (left, relation, right) if arrow.endswith("▶") else (right, relation, left)
