@@ -15,6 +15,7 @@ from scenarios.auction.messages import COUNTED, UPKEEP, Call
 from scenarios.auction.params import AuctionParams
 from scenarios.auction.participant import Worker
 from scenarios.auction.run import AuctionRun
+from scenarios.auction.tally import TaskTally
 from scenarios.auction.task_stream import COMPACT_EVERY
 from scenarios.auction.trader import Trader
 from scenarios.common.key_events import is_milestone, is_notable
@@ -35,7 +36,9 @@ class AuctionObservers(Scenario):
 
     @hears(notes.Ended)
     def count_ended_task(self, sim: AuctionRun, noted: Noted[notes.Ended]) -> None:
-        if sim.meters.count(f"ended {noted.data.task}") == 1:
+        ended = sim.meters.record(TaskTally).ended
+        if noted.data.task not in ended:
+            ended.add(noted.data.task)
             sim.meters.count("ended")
             sim.meters.count(f"tasks_{noted.data.became}")
             sim.meters.tick(noted.data.became, noted.time)
@@ -43,18 +46,16 @@ class AuctionObservers(Scenario):
     @hears(notes.Paid)
     def count_faked_task(self, sim: AuctionRun, noted: Noted[notes.Paid]) -> None:
         payee, task = sim.agents[noted.data.to], noted.data.task
-        if isinstance(payee, Worker) and task not in payee.delivered and sim.meters.count(f"faked {task}") == 1:
+        faked = sim.meters.record(TaskTally).faked
+        if isinstance(payee, Worker) and task not in payee.delivered and task not in faked:
+            faked.add(task)
             sim.meters.count("faked")
 
     @hears(notes.Ended)
     def discard_task_counters(self, sim: AuctionRun, noted: Noted[notes.Ended]) -> None:
-        """Delete the counters of old tasks, such as `ended t-07` and `paid t-07 3`."""
+        """Remove the old tasks of an endless stream from the tally."""
         if self.params.continuous and sim.meters.value("ended") % COMPACT_EVERY == 0:
-            oldest = task_stream.oldest_checked(self.params, sim.now)
-            counters = sim.meters.counters
-            for name in list(counters):
-                if any(task_stream.is_older(word, oldest) for word in name.split()):
-                    del counters[name]
+            sim.meters.record(TaskTally).discard_older(task_stream.oldest_checked(self.params, sim.now))
 
     @hears(notes.Nobody)
     def count_unanswered(self, sim: AuctionRun, noted: Noted[notes.Nobody]) -> None:
@@ -86,7 +87,7 @@ class AuctionObservers(Scenario):
     def record_wait_at_start(self, sim: AuctionRun, noted: Noted[notes.Began]) -> None:
         """Record how long a task has waited. Unlike `record_wait_time`, this does not wait until it is completed."""
         if task := cluster.running_task(sim, noted.agent, noted.data.task):
-            sim.meters.count(f"began {task.id}")
+            sim.meters.record(TaskTally).began.add(task.id)
             sim.meters.observe("wait at start", seconds(max(0, noted.time - task.released)))
 
     @hears(notes.Delivered)
@@ -100,7 +101,9 @@ class AuctionObservers(Scenario):
 
     @hears(notes.Paid)
     def count_payments(self, sim: AuctionRun, noted: Noted[notes.Paid]) -> None:
-        if sim.meters.count(f"paid {noted.data.task} {noted.data.to}") == 1:  # a successor may repeat a payment
+        payment, paid = (noted.data.task, noted.data.to), sim.meters.record(TaskTally).paid
+        if payment not in paid:  # a successor may repeat a payment
+            paid.add(payment)
             self._count_payment(sim, noted.data.amount)
             count = sim.meters.count("paid")
             if is_milestone(count):

@@ -6,7 +6,7 @@ Agents never read them. Times are in µs.
 from __future__ import annotations
 
 from collections import Counter
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from msgspec import Struct, field
 
@@ -113,8 +113,4 @@ class Tally(Struct):
 
 def tally_of(sim: GossipRun) -> Tally:
     """Return the records of `sim`. They are stored with its meters, so they outlast the trace and follow a rewind."""
-    tables: dict[str, Any] = sim.meters.tables
-    if "gossip" not in tables:
-        tables["gossip"] = Tally()
-    tally: Tally = tables["gossip"]
-    return tally
+    return sim.meters.record(Tally)

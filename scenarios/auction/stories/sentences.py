@@ -11,6 +11,7 @@ from scenarios.auction.reasons import RoundReasons, format_trust
 from scenarios.auction.records import TaskRecord
 from scenarios.auction.run import AuctionRun
 from scenarios.auction.stories.followed_task import FollowedTask
+from scenarios.auction.tally import TaskTally
 
 
 def is_broken(sim: AuctionRun, invariant: str) -> bool:
@@ -58,7 +59,8 @@ def doers(sim: AuctionRun, task: str) -> list[str]:
 
 def payees(sim: AuctionRun, task: str) -> list[str]:
     """Return the names of the contractors that a manager has paid for `task`."""
-    return [one.name for one in cluster.workers(sim) if sim.meters.value(f"paid {task} {one.id}")]
+    paid = sim.meters.record(TaskTally).paid
+    return [one.name for one in cluster.workers(sim) if (task, one.id) in paid]
 
 
 def is_settled(sim: AuctionRun, followed: FollowedTask) -> bool:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from msgspec import Struct, field
+
 from engine.base.duration import seconds
 from engine.declarations.decorators import counter, hears, metric, percentile
 from engine.declarations.recent import Ratio
@@ -15,7 +17,6 @@ from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.workloads.registry import workload_of
 from scenarios.real_programs.node.workloads.sets import GrowOnlySet
 
-_ADVICE = "advice: "  # the start of the name of a counter
 LABELS = {
     "availability": "availability",
     "messages_per_operation": "messages/operation",
@@ -31,6 +32,12 @@ LABELS = {
     "failed_operations": "failed",
     "unknown_operations": "unknown",
 }
+
+
+class GivenAdvice(Struct):
+    """The text of each distinct `Advice`, oldest first."""
+
+    texts: dict[str, None] = field(default_factory=dict)  # an ordered set
 
 
 class NodeMetrics(Scenario):
@@ -111,12 +118,12 @@ class NodeMetrics(Scenario):
 
     @hears(Advice)
     def count_advice(self, sim: NodeRun, noted: Any) -> None:
-        sim.meters.count(_ADVICE + noted.data.text)
+        sim.meters.record(GivenAdvice).texts[noted.data.text] = None
 
 
 def advice_given(sim: NodeRun) -> list[str]:
     """Return the text of each distinct `Advice` so far."""
-    return [name.removeprefix(_ADVICE) for name in sim.meters.counters if name.startswith(_ADVICE)]
+    return list(sim.meters.record(GivenAdvice).texts)
 
 
 def _ratio(sim: NodeRun, numerator: str, denominator: str) -> float | None:

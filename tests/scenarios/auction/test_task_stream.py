@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from scenarios.auction import cluster, messages, notes, task_stream
 from scenarios.auction.params import AuctionParams
+from scenarios.auction.tally import TaskTally
 from swarmscope import simulate
 from tests.scenarios.auction.support import TASK, idle_agent
 from tests.support.handlers import agent_named, expire, receive, set_time
@@ -81,14 +82,23 @@ def test_a_contractor_stops_resending_a_discarded_result() -> None:
     assert not contractor.unpaid and not contractor.ctx.timers
 
 
-def test_the_counters_of_old_tasks_are_discarded_and_the_totals_kept() -> None:
+def test_the_records_of_old_tasks_are_discarded_and_the_totals_kept() -> None:
     sim = short_stream(0)
     manager = agent_named(sim, "m-1")
     set_time(manager, 1000 * SECOND)
     for number in (*range(1, task_stream.COMPACT_EVERY), 200):
         manager.ctx.note(notes.Ended(f"t-{number:02}", "expired"))
-    assert [name for name in sim.meters.counters if name.startswith("ended ")] == ["ended t-200"]
+    assert sim.meters.record(TaskTally).ended == {"t-200"}
     assert sim.meters.value("tasks_expired") == task_stream.COMPACT_EVERY
+
+
+def test_the_tally_forgets_each_step_of_an_old_task_but_no_task_of_a_command() -> None:
+    def tally(*tasks: str) -> TaskTally:
+        return TaskTally(set(tasks), set(tasks), set(tasks), {(task, 3) for task in tasks})
+
+    records = tally("t-06", "t-07", "x-01")
+    records.discard_older(7)
+    assert records == tally("t-07", "x-01")
 
 
 def test_tasks_arrive_at_random_moments_and_go_to_the_managers_in_turn_or_to_any_trader() -> None:

@@ -26,6 +26,19 @@ def test_counters_and_gauges() -> None:
     assert meters.gauges == {"load": 0.25}
 
 
+def test_a_record_is_created_once_and_follows_a_checkpoint() -> None:
+    sim = launch("gossip", {"agents": 3}, 1)
+    before = sim.checkpoint()
+    sim.meters.record(list).append("first")
+    after = sim.checkpoint()
+    sim.meters.record(list).append("second")
+    assert sim.meters.record(list) == ["first", "second"]
+    sim.restore(after)
+    assert sim.meters.record(list) == ["first"]
+    sim.restore(before)
+    assert sim.meters.record(list) == []
+
+
 def test_percentiles_by_name() -> None:
     meters = Meters()
     assert meters.percentile("wait", 0.5) is None
