@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.base.plural import plural
+from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
-from scenarios.common.planned_story import PlannedStory, violation_stop
+from scenarios.common.planned_story import PlannedStory, fitting_text, violation_stop
 from scenarios.membership import notes
 from scenarios.membership.cluster import census
 from scenarios.membership.member import Member
-from scenarios.membership.opinions import ALIVE, DEAD, opinion
+from scenarios.membership.opinions import ALIVE, DEAD, SUSPECT, opinion
 from scenarios.membership.peer import suspicion_timeout
 from scenarios.membership.swim import SwimMember
 
@@ -47,6 +47,16 @@ def probers_of(sim: Simulation, member: int) -> list[SwimMember]:
 
 def _all_views_say(sim: Simulation, member: int, state: int) -> bool:
     return all(opinion(holder.view, member) == state for holder, *_ in census(sim).holders)
+
+
+def _with_other_suspects(sim: Simulation, text: str) -> str:
+    """Add to `text` the running members that the main view shows as suspects, if there are any and they fit."""
+    views = [holder.view for holder, *_ in census(sim).holders]
+    suspects = {member for view in views for member in view.changes if opinion(view, member) == SUSPECT}
+    names = [sim.names[member] for member in sorted(suspects) if sim.lifecycle.is_up(member)]
+    if not names:
+        return text
+    return fitting_text(f"{text} A missed ack has also made a suspect of {abbreviate_list(names)}.", text)
 
 
 class Detection(PlannedStory):
@@ -121,7 +131,7 @@ class Detection(PlannedStory):
         delay = format_span(sim.now + 1 - self.start)
         cost = f"That took {delay} from the crash."
         return violation_stop(sim, cost) or Stop(
-            f"{fact}: every running member has detected the failure. {cost}",
+            _with_other_suspects(sim, f"{fact}: every running member has detected the failure. {cost}"),
             f"{fact}, {delay} after its crash.",
             tone="good",
         )
@@ -149,4 +159,6 @@ class Rejoin(Story):
         fact = f"{self.name} is alive in all {len(census(sim).running):,} views"
         delay = format_span(sim.now + 1 - self.start)
         cost = f"Gossip took {delay} to spread its new incarnation."
-        return violation_stop(sim, cost) or Stop(f"{fact}. {cost}", f"{fact}, {delay} after its restart.", tone="good")
+        return violation_stop(sim, cost) or Stop(
+            _with_other_suspects(sim, f"{fact}. {cost}"), f"{fact}, {delay} after its restart.", tone="good"
+        )

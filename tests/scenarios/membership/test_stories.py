@@ -44,7 +44,10 @@ def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
 
     text = next(stops).told.stop.text
     assert f"announces incarnation {sim.agents[victim].incarnation}." in text
-    assert next(stops).told.stop.text.startswith("m3 is alive in all 8 views.") and statuses() == {"alive"}
+    text = next(stops).told.stop.text
+    assert text.startswith("m3 is alive in all 8 views.") and statuses() == {"alive"}
+    records = [record for member in sim.alive(Member) for record in member.view.changes.values()]
+    assert ("made a suspect of" in text) == any(record.status == "suspect" for record in records)
     assert not list(stops)
 
 
