@@ -294,6 +294,46 @@ def test_public_class_names_are_unique() -> None:
     assert [name for name, count in names.items() if count > 1] == []
 
 
+# --- typed parameters -----------------------------------------------------------------------------
+
+GENERIC_IN_PARAMS = {"Simulation", "RunEvidence"}
+
+
+def uses_of_plain_runs(tree: ast.Module) -> list[int]:
+    """Return the lines that import or name a class whose parameters mypy does not check by default."""
+    return [
+        node.lineno
+        for node in ast.walk(tree)
+        if (isinstance(node, ast.alias) and node.name in GENERIC_IN_PARAMS)
+        or (isinstance(node, ast.Attribute) and node.attr in GENERIC_IN_PARAMS)
+    ]
+
+
+def test_a_scenario_with_a_typed_run_uses_no_plain_simulation() -> None:
+    typed = {path.parent for path, _ in modules("scenarios") if path.name == "run.py"}
+    assert Path("scenarios/pbft") in typed
+    found = [
+        f"{path}:{line}"
+        for path, tree in modules("scenarios")
+        if typed.intersection(path.parents) and path.name != "run.py"
+        for line in uses_of_plain_runs(tree)
+    ]
+    assert found == [], "use the types in the package's run.py, so that mypy checks the parameters"
+
+
+@pytest.mark.parametrize(
+    ("code", "is_plain"),
+    [
+        ("from engine.simulation import Simulation", True),
+        ("if TYPE_CHECKING:\n    from engine.api import RunEvidence as Evidence", True),
+        ("def f(sim: simulation.Simulation): pass", True),
+        ("from scenarios.pbft.run import PbftRun", False),
+    ],
+)
+def test_a_plain_simulation_is_recognized(code: str, is_plain: bool) -> None:
+    assert bool(uses_of_plain_runs(ast.parse(code))) == is_plain
+
+
 # --- the kinds of part in the main view -----------------------------------------------------------
 
 PART_KINDS = {kind.__name__ for kind in MainViewPart.__subclasses__()}
