@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.blackboard.entries import Claim, Proposal
+from scenarios.blackboard.run import BlackboardRun
 from scenarios.blackboard.source import MAX_RATING, Source
 from scenarios.blackboard.sudoku.grid import digits_in, grid_of
 
@@ -27,7 +28,8 @@ class Wrong(Misbehaviour):
     def _false_value(self, source: Source, claim: Claim) -> int:
         """Return another value for `claim`. A digit that fits the cell is preferred, because it is noticed later."""
         if claim.kind == "observation":
-            hypotheses: int = world_of(source).params.hypotheses
+            sim: BlackboardRun = world_of(source)
+            hypotheses = sim.params.hypotheses
             return (claim.value + 1) % hypotheses
         if claim.kind not in ("digit", "guess"):
             return claim.value

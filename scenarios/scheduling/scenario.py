@@ -44,6 +44,10 @@ HORIZON_MARGIN = 3  # a finite run that cannot finish stops after this many time
 _OUTCOMES = {"finished": Outcome.FINISHED, "preempted": Outcome.PREEMPTED}
 
 
+def _busy_totals(sim: SchedulingRun) -> tuple[float, float]:
+    return busy_time.totals(sim, sim.params.workers, sim.now)
+
+
 class Scheduling(SchedulingInvariants):
     """A scheduler assigns tasks to workers by capability, priority and deadline. Compare seven policies on the same
     tasks, from rate-monotonic scheduling of periodic jobs to HEFT on a task graph. Crash a worker or slow it down, and
@@ -252,7 +256,7 @@ class Scheduling(SchedulingInvariants):
     @metric(
         theory="Σ C/T for periodic tasks",
         is_share=True,
-        recent=Ratio(lambda sim: busy_time.totals(sim, sim.params.workers, sim.now)),
+        recent=Ratio(_busy_totals),
     )
     def utilisation(self, sim: SchedulingRun) -> float | None:
         """share of the workers' time spent on tasks"""

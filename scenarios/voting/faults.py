@@ -14,6 +14,7 @@ from scenarios.voting.choice.manipulation import Manipulation, find_manipulation
 from scenarios.voting.choice.profiles import format_ranking, prefers
 from scenarios.voting.choice.rules import RULES
 from scenarios.voting.roles import CHAIR, Chair, Voter, chair_of
+from scenarios.voting.run import VotingRun
 
 
 class Strategic(Misbehaviour):
@@ -54,7 +55,8 @@ class VotesTwice(Misbehaviour):
     name: str = "twice"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
-        self.wake(agent, int(2 * world_of(agent).params.latency * SECOND))
+        sim: VotingRun = world_of(agent)
+        self.wake(agent, int(2 * sim.params.latency * SECOND))
         return message
 
     def on_wake(self, agent: Agent) -> None:
@@ -70,7 +72,8 @@ class Late(Misbehaviour):
             agent.ctx.work("think", remaining)
 
     def working(self, agent: Agent, name: Any, delay: int) -> int:
-        return delay + int(world_of(agent).params.deadline * SECOND)
+        sim: VotingRun = world_of(agent)
+        return delay + int(sim.params.deadline * SECOND)
 
 
 class Abstains(Misbehaviour):

@@ -20,6 +20,7 @@ from scenarios.workflow.invariants import WorkflowInvariants
 from scenarios.workflow.messages import ORCHESTRATOR
 from scenarios.workflow.mocks import Outcome
 from scenarios.workflow.orchestrator import Orchestrator
+from scenarios.workflow.params import WorkflowParams
 from scenarios.workflow.run import WorkflowRun
 
 
@@ -39,6 +40,8 @@ _TOKEN = arg("word", "a task token, or an execution that has one waiting task")
 
 class WorkflowCommands(WorkflowInvariants):
     """The commands, as a base class of the scenario."""
+
+    params: WorkflowParams
 
     @command(
         "redefine order-v2",

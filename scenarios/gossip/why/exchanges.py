@@ -30,8 +30,7 @@ ACTIONS = {"push": "pushes its {} to", "pull": "pulls {} from", "push-pull": "ex
 
 def current_mode(sim: GossipRun) -> str:
     """Return the direction of the exchanges, which `switch` may have changed."""
-    mode: str = sim.switches.params.mode
-    return mode
+    return sim.current_params.mode
 
 
 def format_seconds(seconds: float) -> str:

@@ -17,6 +17,7 @@ from scenarios.real_programs.node.invariants import violations
 from scenarios.real_programs.node.notes import Completed, Invoked
 from scenarios.real_programs.node.params import SERVICES
 from scenarios.real_programs.node.protocol import DEFINITE_ERRORS, ErrorCode, Packet, describe_body
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.workloads.counters import GrowOnlyCounter
 
 OUTPUT_DELAY = 5 * MILLISECOND  # a node may answer its client just before it tells its peers
@@ -53,7 +54,8 @@ class _LoggedCalls:
 
     def __init__(self, log: RunLog) -> None:
         self._log = log
-        self._clients = frozenset(log.sim.ids[name] for name in log.sim.params.client_names)
+        sim: NodeRun = log.sim
+        self._clients = frozenset(sim.ids[name] for name in sim.params.client_names)
         self.starts = {note.data.call.id: note.index for note in log.notes if isinstance(note.data, Invoked)}
         ends = [note for note in log.notes if isinstance(note.data, Completed) and note.data.call.id in self.starts]
         self._ends = {note.data.call.id: note.index for note in ends}
@@ -93,8 +95,8 @@ def _recent_updates(log: RunLog, calls: _LoggedCalls, read: Call) -> tuple[tuple
 
     The messages are the first one after each addition, and the last one.
     """
-    ids = log.sim.ids
-    links = [(ids[name], ids[read.node]) for name in (*log.sim.params.node_names, *SERVICES)]
+    sim: NodeRun = log.sim
+    links = [(sim.ids[name], sim.ids[read.node]) for name in (*sim.params.node_names, *SERVICES)]
     received = sorted(index for link in links for index in log.links.get(link, ()) if log.is_delivered(index))
     latest: dict[str, Call] = {}
     for call in reversed(calls.completed):

@@ -70,6 +70,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         "Agent2Agent Protocol 1.0, a2a-protocol.org",
     )
     Params = ProxyParams
+    params: ProxyParams
     external_commands = RestorableScenario.external_commands | {
         "says",
         "responds",

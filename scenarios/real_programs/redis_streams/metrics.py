@@ -8,6 +8,7 @@ from engine.declarations.decorators import counter, liveness, metric
 from scenarios.real_programs.observed import ObservedSystem
 from scenarios.real_programs.redis_streams.agents import server_of
 from scenarios.real_programs.redis_streams.notes import Reclaimed, Redelivered
+from scenarios.real_programs.redis_streams.params import RedisParams
 from scenarios.real_programs.redis_streams.run import RedisRun
 
 LABELS = {
@@ -25,6 +26,8 @@ LABELS = {
 
 
 class RedisMetrics(ObservedSystem):
+    params: RedisParams
+
     @metric()
     def lag(self, sim: RedisRun) -> int | None:
         """Entries that have not been delivered yet, summed over all groups. Unknown if any group's lag is unknown."""
