@@ -12,11 +12,11 @@ from engine.base.numbers import read_integer
 from engine.base.plural import plural
 from engine.declarations.decorators import arg, command
 from engine.declarations.scenario import Scenario
-from engine.simulation import Simulation
 from scenarios.crdt.cluster import replica_of
 from scenarios.crdt.datatypes.base import Request, Verb
 from scenarios.crdt.params import PAYLOADS, CrdtParams
 from scenarios.crdt.replica import Replica
+from scenarios.crdt.run import CrdtRun
 
 MAX_TEXT = 1000  # characters in one command
 MAX_AMOUNT = 10**12
@@ -32,12 +32,12 @@ class CrdtCommands(Scenario):
     params: CrdtParams
 
     @command("add r1 milk", replica=_REPLICA, element=_ELEMENT)
-    def add(self, sim: Simulation, replica: int, element: str) -> None:
+    def add(self, sim: CrdtRun, replica: int, element: str) -> None:
         """Add an element to a set, or a number to a counter."""
         self._target(sim, replica, "add").update(self._element_request("add", element))
 
     @command("remove r1 milk", replica=_REPLICA, element=_ELEMENT)
-    def remove(self, sim: Simulation, replica: int, element: str) -> None:
+    def remove(self, sim: CrdtRun, replica: int, element: str) -> None:
         """Remove an element from a set, or subtract a number from a counter."""
         target, request = self._target(sim, replica, "remove"), self._element_request("remove", element)
         if self.params.type == "pn-counter" or element in target.payload.values():
@@ -46,12 +46,12 @@ class CrdtCommands(Scenario):
             sim.warn(f"{target.name} does not have {abbreviate(element)!r}, so nothing is removed")
 
     @command("set r1 blue", replica=_REPLICA, value=arg("text", "the new value"))
-    def set(self, sim: Simulation, replica: int, value: str) -> None:
+    def set(self, sim: CrdtRun, replica: int, value: str) -> None:
         """Write a value to a register."""
         self._target(sim, replica, "set").update(Request("set", _checked_text(value)))
 
     @command("insert r1 0 hello", replica=_REPLICA, position=_POSITION, text=arg("text", "the text to insert"))
-    def insert(self, sim: Simulation, replica: int, position: int, text: str) -> None:
+    def insert(self, sim: CrdtRun, replica: int, position: int, text: str) -> None:
         """Insert text into an rga; position 0 is the start."""
         target = self._target(sim, replica, "insert")
         length = len(target.value)
@@ -60,7 +60,7 @@ class CrdtCommands(Scenario):
         target.update(Request("insert", _checked_text(text), position=position))
 
     @command("delete r1 0 2", replica=_REPLICA, position=_POSITION, count=arg("int", "how many characters; default 1"))
-    def delete(self, sim: Simulation, replica: int, position: int, count: int = 1) -> None:
+    def delete(self, sim: CrdtRun, replica: int, position: int, count: int = 1) -> None:
         """Delete characters from an rga: a position, and a count (default 1)."""
         target = self._target(sim, replica, "delete")
         if count < 1:
@@ -71,7 +71,7 @@ class CrdtCommands(Scenario):
             )
         target.update(Request("delete", amount=count, position=position))
 
-    def _target(self, sim: Simulation, agent: int, verb: Verb) -> Replica:
+    def _target(self, sim: CrdtRun, agent: int, verb: Verb) -> Replica:
         """Return the replica for an update. Raise CommandError if it is not running, or its type lacks `verb`."""
         verbs = PAYLOADS[self.params.type].verbs
         if verb not in verbs:

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.crdt.run import CrdtRun
 from scenarios.crdt.stories import Divergence
 
 GUIDE = Guide(
@@ -33,7 +33,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: CrdtRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     replicas = names_of(sim, "replica")
     if len(replicas) < 2:

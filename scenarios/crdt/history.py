@@ -9,10 +9,10 @@ from msgspec import Struct
 from engine.base.bounded import Recent
 from engine.protocols.clocks import VectorClock
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.crdt.clocks import Clock
 from scenarios.crdt.conflicts import Update, UpdateId, can_be_lost, is_cancelled, is_conflict
 from scenarios.crdt.datatypes.base import Payload
+from scenarios.crdt.run import CrdtRun
 
 MAX_UPDATES = 256
 MAX_PAIRS = 64  # this limits the explanations only; the metrics count every conflict
@@ -123,7 +123,7 @@ def _pair_id(first: Update, second: Update) -> PairId:
     return (first.id, second.id) if first.origin < second.origin else (second.id, first.id)
 
 
-def history_of(sim: Simulation) -> History:
+def history_of(sim: CrdtRun) -> History:
     """Return the history of a run. It is kept with the memory of an invariant, so that checkpoints include it."""
     memory = sim.invariant_checker.memory["causal-delivery"]
     if "history" not in memory:

@@ -12,18 +12,19 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.common.version_vectors import count_missing
 from scenarios.crdt import notes
 from scenarios.crdt.clocks import ahead_of, includes
 from scenarios.crdt.cluster import replica_of, replicas_of
 from scenarios.crdt.datatypes.base import format_set
 from scenarios.crdt.history import history_of
+from scenarios.crdt.params import CrdtParams
 from scenarios.crdt.replica import Replica
+from scenarios.crdt.run import CrdtRun
 from scenarios.crdt.specification import Specification
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: CrdtRun) -> Work:
     """Count the updates that replicas have received from others, and those that running replicas still lack."""
     done = sum([count for one in replicas_of(sim) for origin, count in one.clock.items() if origin != one.id])
     waiting = count_missing([replica.clock for replica in sim.alive(Replica)])
@@ -34,9 +35,11 @@ def measure_work(sim: Simulation) -> Work:
 class CrdtInvariants(Scenario):
     """The guarantees of every data type, with every kind of synchronization."""
 
+    params: CrdtParams
+
     @safety(notes.Updated, notes.Merged)
     def strong_convergence(
-        self, sim: Simulation, noted: Noted[notes.Updated | notes.Merged], memory: dict[Any, Any]
+        self, sim: CrdtRun, noted: Noted[notes.Updated | notes.Merged], memory: dict[Any, Any]
     ) -> str:
         """Replicas that have the same updates have the same value."""
         replica = replica_of(sim, noted.agent)
@@ -49,7 +52,7 @@ class CrdtInvariants(Scenario):
         return ""
 
     @safety(notes.Merged)
-    def causal_delivery(self, sim: Simulation, noted: Noted[notes.Merged], memory: dict[Any, Any]) -> str:
+    def causal_delivery(self, sim: CrdtRun, noted: Noted[notes.Merged], memory: dict[Any, Any]) -> str:
         """A replica that has an update also has all updates that happened before it."""
         replica, history = replica_of(sim, noted.agent), history_of(sim)
         for origin, number in replica.clock.items():
@@ -63,7 +66,7 @@ class CrdtInvariants(Scenario):
         return ""
 
     @safety(notes.Updated)
-    def unique_update_ids(self, sim: Simulation, noted: Noted[notes.Updated], memory: dict[Any, Any]) -> str:
+    def unique_update_ids(self, sim: CrdtRun, noted: Noted[notes.Updated], memory: dict[Any, Any]) -> str:
         """A replica never gives two updates the same number, even after a restart."""
         replica = replica_of(sim, noted.agent)
         number = replica.clock[replica.id]
@@ -73,7 +76,7 @@ class CrdtInvariants(Scenario):
         return ""
 
     @safety(notes.Updated, notes.Merged)
-    def correct_value(self, sim: Simulation, noted: Noted[notes.Updated | notes.Merged], memory: dict[Any, Any]) -> str:
+    def correct_value(self, sim: CrdtRun, noted: Noted[notes.Updated | notes.Merged], memory: dict[Any, Any]) -> str:
         """While all replicas are honest, one that has all updates has the value that its data type specifies."""
         replica, history = replica_of(sim, noted.agent), history_of(sim)
         if not memory:
@@ -91,7 +94,7 @@ class CrdtInvariants(Scenario):
         return f"{replica.name} has all updates, but the value “{abbreviate(replica.value)}” instead of {expected}"
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: CrdtRun, agent: Agent) -> Iterator[str]:
         """A replica keeps its updates and its value in a crash."""
         assert isinstance(agent, Replica)
         for origin, number in agent.clock.items():
@@ -99,7 +102,7 @@ class CrdtInvariants(Scenario):
         yield f"its value “{abbreviate(agent.payload.text())}”"
 
     @liveness(work=measure_work)
-    def eventual_delivery(self, sim: Simulation) -> str:
+    def eventual_delivery(self, sim: CrdtRun) -> str:
         """An update at one running replica eventually reaches all running replicas."""
         running = sim.alive(Replica)
         for replica in running[1:]:

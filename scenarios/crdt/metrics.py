@@ -11,13 +11,13 @@ from engine.declarations.decorators import counter, hears, metric, sees
 from engine.declarations.scenario import Scenario
 from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.crdt import messages as m
 from scenarios.crdt import notes
 from scenarios.crdt.cluster import divergent_replicas, reference_replica, replica_of, replicas_of
 from scenarios.crdt.conflicts import Update, can_be_lost, explain, is_cancelled, is_conflict, subject_of
 from scenarios.crdt.history import history_of
 from scenarios.crdt.params import CrdtParams
+from scenarios.crdt.run import CrdtRun
 
 _encode = msgpack.Encoder().encode
 
@@ -28,7 +28,7 @@ class CrdtMetrics(Scenario):
     params: CrdtParams
 
     @hears(notes.Updated)
-    def observe_update(self, sim: Simulation, noted: Noted[notes.Updated]) -> None:
+    def observe_update(self, sim: CrdtRun, noted: Noted[notes.Updated]) -> None:
         replica, history = replica_of(sim, noted.agent), history_of(sim)
         clock = replica.clock.copy()
         request, operation = noted.data.request, noted.data.operation
@@ -41,7 +41,7 @@ class CrdtMetrics(Scenario):
             sim.meters.count("conflicts")
 
     @hears(notes.Merged)
-    def observe_merge(self, sim: Simulation, noted: Noted[notes.Merged]) -> None:
+    def observe_merge(self, sim: CrdtRun, noted: Noted[notes.Merged]) -> None:
         replica, history = replica_of(sim, noted.agent), history_of(sim)
         for first, second in history.combined_pairs(noted.data.old_clock, replica.clock):
             if history.add_merge(first, second, noted, len(replicas_of(sim))) and is_conflict(first, second):
@@ -51,11 +51,11 @@ class CrdtMetrics(Scenario):
             sim.note(replica.id, notes.Lost(notes.describe(update.request), update.origin))
 
     @sees(m.State, m.Delta)
-    def observe_payload(self, sim: Simulation, sender: int, message: m.State | m.Delta) -> None:
+    def observe_payload(self, sim: CrdtRun, sender: int, message: m.State | m.Delta) -> None:
         sim.meters.count("bytes sent", len(_encode((message.clock, message.payload.stored()))))
 
     @sees(m.Operations)
-    def observe_operations(self, sim: Simulation, sender: int, message: m.Operations) -> None:
+    def observe_operations(self, sim: CrdtRun, sender: int, message: m.Operations) -> None:
         sim.meters.count("bytes sent", len(_encode((message.clock, message.operations))))
 
     updates = counter("updates", "updates made at any replica, generated or by command", counts_operations=True)
@@ -67,24 +67,24 @@ class CrdtMetrics(Scenario):
     )
 
     @metric(unit="replicas", theory="0 once all updates are delivered")
-    def divergent(self, sim: Simulation) -> int:
+    def divergent(self, sim: CrdtRun) -> int:
         """Replicas whose value differs from that of the first running one, including those that are down."""
         return len(divergent_replicas(sim))
 
     @metric(is_name=True)
-    def value(self, sim: Simulation) -> str:
+    def value(self, sim: CrdtRun) -> str:
         """Value of the first running replica, as text."""
         return reference_replica(sim).value
 
     @metric(unit="B")
-    def metadata_bytes(self, sim: Simulation) -> int:
+    def metadata_bytes(self, sim: CrdtRun) -> int:
         """Size of the first replica's state and vector clock in MessagePack, minus the size of its value."""
         replica = replicas_of(sim)[0]
         return len(_encode((dict(replica.clock), replica.payload.stored()))) - len(_encode(replica.payload.values()))
 
     bytes_sent = counter("bytes sent", "size of all states, deltas and operations sent, in MessagePack", unit="B")
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    def theories(self, sim: CrdtRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
         first, *others = replicas_of(sim)
         is_delivered = all(replica.clock == first.clock for replica in others)
         return {
@@ -92,7 +92,7 @@ class CrdtMetrics(Scenario):
             "lost_updates": self._lost_updates_theory(sim),
         }
 
-    def _lost_updates_theory(self, sim: Simulation) -> Theory:
+    def _lost_updates_theory(self, sim: CrdtRun) -> Theory:
         if self.params.type == "2p-set":
             return Theory(withheld="every add that no remove of its element has observed is lost")
         if self.params.type != "lww-register":

@@ -13,7 +13,6 @@ from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TIME
-from engine.simulation import Simulation
 from scenarios.crdt import stories, views
 from scenarios.crdt.commands import CrdtCommands
 from scenarios.crdt.faults import MISBEHAVIOURS
@@ -22,6 +21,7 @@ from scenarios.crdt.metrics import CrdtMetrics
 from scenarios.crdt.params import CrdtParams
 from scenarios.crdt.protocol import PROTOCOL
 from scenarios.crdt.replica import REPLICAS, Replica
+from scenarios.crdt.run import CrdtRun
 from scenarios.crdt.tutorials import EXPERIMENTS
 
 SETTLING_TIME_S = 1800.0  # a run that cannot converge stops this long after its last generated update
@@ -74,7 +74,7 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
         "value": "value",
     }
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: CrdtParams | None = None) -> None:
         super().__init__(params)
         self._load_end = round(self.params.duration * SECOND) if self.params.rate else 0
         if not self.is_endless:
@@ -87,11 +87,11 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     def is_endless(self) -> bool:
         return bool(self.params.rate and not self.params.duration)
 
-    def is_enough(self, sim: Simulation) -> bool:
+    def is_enough(self, sim: CrdtRun) -> bool:
         """Return whether the time for generated updates is over."""
         return sim.now >= self._load_end and not self.is_endless
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: CrdtRun) -> str:
         """End the run when no more updates are generated, and all running replicas have the same ones."""
         if not self.is_enough(sim) or self.eventual_delivery(sim):
             return ""
@@ -103,7 +103,7 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
             return ""  # the last message of a crashed replica may carry an update
         return "all running replicas have the same updates" if sim.alive() else ""
 
-    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+    def metric_views(self, sim: CrdtRun) -> tuple[MetricView, ...]:
         """Shorten the value, which the main view shows in full."""
         return tuple(
             replace(row, value=f"{row.value[: SHOWN_VALUE_LENGTH - 1]}…")

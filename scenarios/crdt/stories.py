@@ -6,17 +6,17 @@ from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_text, violation_stop
 from scenarios.crdt.cluster import replica_of, replicas_of
 from scenarios.crdt.conflicts import Update
 from scenarios.crdt.history import history_of
+from scenarios.crdt.run import CrdtRun
 
 MAX_ELEMENT_LENGTH = 10  # in a sentence
 CONFLICT_PATIENCE = 3  # times the usual one, because a conflict needs a coincidence
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: CrdtRun, trigger: Trigger) -> Story | None:
     """Return a story if the only fault cuts off one replica of an observed-remove set, or if that has just ended."""
     active, previous = sim.fault_log.spans.active(), trigger.previous
     if isinstance(previous, Divergence) and not active and not trigger.started:
@@ -30,7 +30,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return None
 
 
-def has_element(sim: Simulation, replica: int, update: Update) -> bool:
+def has_element(sim: CrdtRun, replica: int, update: Update) -> bool:
     """Return whether the set of `replica` has the element that `update` adds or removes."""
     return update.request.text in replica_of(sim, replica).payload.values()
 
@@ -38,7 +38,7 @@ def has_element(sim: Simulation, replica: int, update: Update) -> bool:
 class Divergence(Story):
     """Waits until the two sides have made opposite updates of one element."""
 
-    def __init__(self, sim: Simulation, isolated: int) -> None:
+    def __init__(self, sim: CrdtRun, isolated: int) -> None:
         super().__init__(sim)
         self.isolated, self.name = isolated, sim.names[isolated]
         self.clock = history_of(sim).clock.copy()
@@ -46,10 +46,10 @@ class Divergence(Story):
         """The add and the concurrent remove."""
         self.element = ""
 
-    def patience(self, sim: Simulation) -> int:
+    def patience(self, sim: CrdtRun) -> int:
         return CONFLICT_PATIENCE * super().patience(sim)
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: CrdtRun) -> Stop:
         return Stop(
             f"{self.name} is cut off. A replica applies each update at once and tells the others later, "
             "so both sides can still change the set.",
@@ -57,7 +57,7 @@ class Divergence(Story):
         )
 
     @stage("Wait for a conflict", "The two sides made no opposite updates")
-    def conflict(self, sim: Simulation) -> Stop | None:
+    def conflict(self, sim: CrdtRun) -> Stop | None:
         updates = [update for update in history_of(sim).updates.values() if not update.is_in(self.clock)]
         latest = {(update.request.text, update.origin == self.isolated): update for update in updates}
         for (element, is_isolated), add in latest.items():
@@ -77,7 +77,7 @@ class Divergence(Story):
 class Merging(Story):
     """Follows the same element after the heal, until all replicas have the same updates."""
 
-    def __init__(self, sim: Simulation, divergence: Divergence, add: Update, remove: Update) -> None:
+    def __init__(self, sim: CrdtRun, divergence: Divergence, add: Update, remove: Update) -> None:
         super().__init__(sim)
         self.pair, self.element = (add, remove), divergence.element
         self.adder, self.remover = sim.names[add.origin], sim.names[remove.origin]
@@ -85,11 +85,11 @@ class Merging(Story):
         self.merge_time = 0
         """When every replica first had both updates (µs), or 0."""
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: CrdtRun) -> None:
         if not self.merge_time and len(self._holders(sim)) == len(replicas_of(sim)):
             self.merge_time = sim.now + 1
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: CrdtRun) -> Stop:
         return Stop(
             f"The partition has healed. Each replica will merge {self.adder}'s add and {self.remover}'s remove of "
             f"{self.element} by the same rule, without a vote or a leader.",
@@ -97,7 +97,7 @@ class Merging(Story):
         )
 
     @stage("Wait for the merge", "No replica received both updates of {element}")
-    def merge(self, sim: Simulation) -> Stop | None:
+    def merge(self, sim: CrdtRun) -> Stop | None:
         if not (holders := self._holders(sim)):
             return None
         name = sim.names[holders[0]]
@@ -111,7 +111,7 @@ class Merging(Story):
         )
 
     @stage("Wait for convergence", "New updates kept the replicas apart")
-    def convergence(self, sim: Simulation) -> Stop | None:
+    def convergence(self, sim: CrdtRun) -> Stop | None:
         first, *others = replicas_of(sim)
         if not self.merge_time or any(other.clock != first.clock for other in others):
             return None
@@ -124,6 +124,6 @@ class Merging(Story):
             tone="good",
         )
 
-    def _holders(self, sim: Simulation) -> list[int]:
+    def _holders(self, sim: CrdtRun) -> list[int]:
         """Return the replicas that have both updates."""
         return [one.id for one in replicas_of(sim) if all(update.is_in(one.clock) for update in self.pair)]

@@ -12,7 +12,6 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Convergence, ConvergenceMerge, ConvergenceRow, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from scenarios.crdt.clocks import Clock
@@ -27,6 +26,7 @@ from scenarios.crdt.datatypes.two_phase_set import TwoPhaseSet
 from scenarios.crdt.history import Merge, history_of
 from scenarios.crdt.notes import describe
 from scenarios.crdt.replica import OperationReplica, Replica
+from scenarios.crdt.run import CrdtRun
 from scenarios.crdt.stories import Divergence, Merging, has_element
 
 OTHER_ROWS = 9  # of the main view, besides a row for each replica
@@ -40,7 +40,7 @@ STATUS_RANK = 15  # below the headlines about recent key events and partitions
 _SYNC_NAMES = {"state": "state-based", "delta": "delta-based", "op": "operation-based"}
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: CrdtRun) -> StageView:
     """Return the main view: the values and the conflicts. With room, it has clocks, merges and messages."""
     replicas, reference = replicas_of(sim), reference_replica(sim)
     rows = [
@@ -73,42 +73,42 @@ def main_view(sim: Simulation) -> StageView:
     )
 
 
-def _followed_updates(sim: Simulation) -> tuple[Update, ...]:
+def _followed_updates(sim: CrdtRun) -> tuple[Update, ...]:
     """Return the add and the remove that the story follows, if there are any."""
     story = sim.fault_log.stories.current
     return (story.pair or ()) if isinstance(story, Divergence | Merging) else ()
 
 
-def _is_followed(sim: Simulation, merge: Merge) -> bool:
+def _is_followed(sim: CrdtRun, merge: Merge) -> bool:
     return {merge.first.id, merge.second.id} == {update.id for update in _followed_updates(sim)}
 
 
-def _element_remark(sim: Simulation, replica: Replica) -> str:
+def _element_remark(sim: CrdtRun, replica: Replica) -> str:
     """Say whether `replica` has the element that the story follows."""
     for add in _followed_updates(sim)[:1]:
         return f"  ◀ {'has' if has_element(sim, replica.id, add) else 'no'} {add.request.text}"
     return ""
 
 
-def _shown_value(sim: Simulation, value: str) -> str:
+def _shown_value(sim: CrdtRun, value: str) -> str:
     """Return a value for display. A text is quoted, so that spaces at its ends are visible."""
     shown = value if len(value) <= MAX_VALUE_LENGTH else f"{value[:MAX_VALUE_LENGTH]}…"
     return f"“{shown}”" if sim.params.type == "rga" else shown or "(not set)"
 
 
-def _clock_entries(sim: Simulation, clock: Clock) -> list[int]:
+def _clock_entries(sim: CrdtRun, clock: Clock) -> list[int]:
     return [clock.get(agent, 0) for agent in range(len(sim.agents))]
 
 
-def _merge_key(sim: Simulation, merge: Merge) -> str:
+def _merge_key(sim: CrdtRun, merge: Merge) -> str:
     return f"merge {_update_name(sim, merge.first)} {_update_name(sim, merge.second)}"
 
 
-def _update_name(sim: Simulation, update: Update) -> str:
+def _update_name(sim: CrdtRun, update: Update) -> str:
     return f"{sim.names[update.origin]}:{update.number}"
 
 
-def _merge_view(sim: Simulation, merge: Merge) -> ConvergenceMerge:
+def _merge_view(sim: CrdtRun, merge: Merge) -> ConvergenceMerge:
     first, second = merge.first, merge.second
     return ConvergenceMerge(
         _merge_key(sim, merge),
@@ -119,7 +119,7 @@ def _merge_view(sim: Simulation, merge: Merge) -> ConvergenceMerge:
     )
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: CrdtRun, key: str) -> Words | None:
     """Return the details of the selected replica or merge."""
     if key in sim.ids:
         return _replica_details(sim, replica_of(sim, sim.ids[key]))
@@ -127,17 +127,17 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return None if merge is None else _merge_details(sim, merge)
 
 
-def item_event(sim: Simulation, key: str) -> int:
+def item_event(sim: CrdtRun, key: str) -> int:
     """Return the index of the event in which a replica first made the merge `key`, or 0."""
     merge = _find_merge(sim, key)
     return 0 if merge is None else merge.event
 
 
-def _find_merge(sim: Simulation, key: str) -> Merge | None:
+def _find_merge(sim: CrdtRun, key: str) -> Merge | None:
     return next((merge for merge in history_of(sim).merges.values() if _merge_key(sim, merge) == key), None)
 
 
-def _replica_details(sim: Simulation, replica: Replica) -> Words:
+def _replica_details(sim: CrdtRun, replica: Replica) -> Words:
     lines: list[tuple[str, Tone]] = [
         (f"value {_shown_value(sim, replica.value)}", "plain"),
         (f"vector clock {_clock_entries(sim, replica.clock)}", "plain"),
@@ -148,7 +148,7 @@ def _replica_details(sim: Simulation, replica: Replica) -> Words:
     return Words(replica.name, tuple(lines))
 
 
-def _metadata(sim: Simulation, payload: Payload) -> Iterator[str]:
+def _metadata(sim: CrdtRun, payload: Payload) -> Iterator[str]:
     """Yield descriptions of what `payload` stores besides its value."""
     if isinstance(payload, PnCounter):
         for name, totals in (("increments", payload.increments), ("decrements", payload.decrements)):
@@ -165,7 +165,7 @@ def _metadata(sim: Simulation, payload: Payload) -> Iterator[str]:
         yield plural(len(payload.tombstones), "tombstone")
 
 
-def _merge_details(sim: Simulation, merge: Merge) -> Words:
+def _merge_details(sim: CrdtRun, merge: Merge) -> Words:
     updates = merge.first, merge.second
     names = [sim.names[replica] for replica in merge.replicas]
     lines: list[tuple[str, Tone]] = [
@@ -181,7 +181,7 @@ def _merge_details(sim: Simulation, merge: Merge) -> Words:
     return Words(f"{'Conflict' if is_conflict(*updates) else 'Merge'} at {merge.time / SECOND:,.2f}s", tuple(lines))
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: CrdtRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     held = sum(replica_of(sim, agent.id).clock.values())
     lacks = sim.meters.value("updates") - held
@@ -189,7 +189,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, "behind" if lacks else "current", cells, tone="plain" if lacks else "good")
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: CrdtRun) -> Iterator[Headline]:
     """Yield the status line: how many replicas have another value than the reference."""
     replicas, divergent = replicas_of(sim), [replica.name for replica in divergent_replicas(sim)]
     stopped = [replica.name for replica in replicas if not sim.lifecycle.is_up(replica.id)]

@@ -5,11 +5,11 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import NamedTuple
 
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.knowledge.facts import Fact, Statement
 from scenarios.knowledge.peer import Peer
 from scenarios.knowledge.queries import QueryResult, providers
+from scenarios.knowledge.run import KnowledgeRun
 
 REVISIONS = "revisions"  # the counter of changes to any agent's graph
 
@@ -36,13 +36,13 @@ class Census(NamedTuple):
     contradictions: dict[Fact, Contradiction]  # by the fact that lost
 
 
-def knowledge_key(sim: Simulation) -> tuple[object, ...]:
+def knowledge_key(sim: KnowledgeRun) -> tuple[object, ...]:
     """Return a key that changes when a graph changes, or an agent stops or starts."""
     return sim.restores, sim.meters.value(REVISIONS), len(sim.commands), len(sim.agents), sim.failure_count
 
 
 @memoize(knowledge_key)
-def groups(sim: Simulation) -> list[Group]:
+def groups(sim: KnowledgeRun) -> list[Group]:
     """Return the running agents, grouped by the statements that they have."""
     by_versions: dict[frozenset[tuple[int, int]], Group] = {}
     for peer in sim.alive(Peer):
@@ -51,7 +51,7 @@ def groups(sim: Simulation) -> list[Group]:
 
 
 @memoize(knowledge_key)
-def disagreement(sim: Simulation) -> str:
+def disagreement(sim: KnowledgeRun) -> str:
     """Name two running agents that have different statements, or return an empty string if there are none."""
     running = (peer for peer in sim.agents if isinstance(peer, Peer) and sim.lifecycle.is_alive(peer.id))
     for peer, other in pairwise(running):
@@ -61,7 +61,7 @@ def disagreement(sim: Simulation) -> str:
 
 
 @memoize(knowledge_key)
-def census(sim: Simulation) -> Census:
+def census(sim: KnowledgeRun) -> Census:
     """Return the facts that any running agent has."""
     result = Census({}, set(), {})
     for peer, _ in groups(sim):
@@ -78,13 +78,13 @@ def census(sim: Simulation) -> Census:
 
 
 @memoize(knowledge_key)
-def stopped_agents(sim: Simulation) -> list[str]:
+def stopped_agents(sim: KnowledgeRun) -> list[str]:
     """Return the names of the agents that are down or have left."""
     return [name for agent, name in enumerate(sim.names) if not sim.lifecycle.is_alive(agent)]
 
 
 @memoize(knowledge_key)
-def matches(sim: Simulation) -> dict[str, list[str]]:
+def matches(sim: KnowledgeRun) -> dict[str, list[str]]:
     """Return each task with the providers that a running agent can find for it, except those that have stopped."""
     found: dict[str, set[str]] = {}
     for peer, _ in groups(sim):
@@ -94,7 +94,7 @@ def matches(sim: Simulation) -> dict[str, list[str]]:
 
 
 @memoize(knowledge_key)
-def query_results(sim: Simulation) -> list[QueryResult]:
+def query_results(sim: KnowledgeRun) -> list[QueryResult]:
     """Return the answers of all agents, in the order of the questions."""
     results = [result for agent in sim.agents if isinstance(agent, Peer) for result in agent.results]
     return sorted(results, key=lambda result: result.number)

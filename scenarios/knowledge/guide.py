@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.knowledge.run import KnowledgeRun
 from scenarios.knowledge.stories import LostProvider, is_graph_shared
 
 LEAD_IN_TIMEOUT_S = 30
@@ -39,7 +39,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: KnowledgeRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     peers = names_of(sim, "peer")
     if "a3" in peers and sim.params.dataset == "workshop":  # the data set assigns the skills by name

@@ -13,18 +13,18 @@ from engine.declarations.decorators import durability, liveness, one_of, safety
 from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Work
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.common.version_vectors import count_missing
 from scenarios.knowledge import notes
 from scenarios.knowledge.cluster import disagreement, knowledge_key
 from scenarios.knowledge.facts import FUNCTIONAL, TYPE, Fact, fact_text
 from scenarios.knowledge.peer import Peer
+from scenarios.knowledge.run import KnowledgeRun
 
 REMEMBERED_DIGESTS = 32  # for each, the first agent that had it
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: KnowledgeRun) -> Work:
     """Count the statements that agents have received from others, and those that running agents still lack."""
     peers = [agent for agent in sim.agents if isinstance(agent, Peer)]
     done = sum([count for peer in peers for source, count in peer.replica.versions.items() if source != peer.id])
@@ -37,7 +37,7 @@ class KnowledgeInvariants(Scenario):
     """The guarantees of the replicated graph."""
 
     @safety(notes.Revised)
-    def inferences_supported(self, sim: Simulation, noted: Noted[notes.Revised], memory: dict[Any, Any]) -> str:
+    def inferences_supported(self, sim: KnowledgeRun, noted: Noted[notes.Revised], memory: dict[Any, Any]) -> str:
         """The premises of every inferred fact are in the agent's graph, and were there before it."""
         if not noted.data.has_removed:
             return ""
@@ -51,7 +51,7 @@ class KnowledgeInvariants(Scenario):
         return ""
 
     @safety(notes.Revised)
-    def replicas_agree(self, sim: Simulation, noted: Noted[notes.Revised], memory: dict[Any, Any]) -> str:
+    def replicas_agree(self, sim: KnowledgeRun, noted: Noted[notes.Revised], memory: dict[Any, Any]) -> str:
         """Agents that have received the same statements have the same facts."""
         peer = one_of(Peer, sim, noted.agent)
         if not memory:
@@ -67,7 +67,7 @@ class KnowledgeInvariants(Scenario):
         return f"{peer.name} and {other.name} have the same statements, but only one of them has {fact_text(fact)}"
 
     @safety(notes.Revised)
-    def trusted_source_wins(self, sim: Simulation, noted: Noted[notes.Revised], memory: dict[Any, Any]) -> str:
+    def trusted_source_wins(self, sim: KnowledgeRun, noted: Noted[notes.Revised], memory: dict[Any, Any]) -> str:
         """Of contradicting facts, an agent accepts exactly one, and no other has more weight."""
         peer = one_of(Peer, sim, noted.agent)
         beliefs, graph = peer.beliefs, peer.graph
@@ -86,7 +86,7 @@ class KnowledgeInvariants(Scenario):
         return ""
 
     @safety(notes.Revised)
-    def statements_take_effect(self, sim: Simulation, noted: Noted[notes.Revised], memory: dict[Any, Any]) -> str:
+    def statements_take_effect(self, sim: KnowledgeRun, noted: Noted[notes.Revised], memory: dict[Any, Any]) -> str:
         """An agent's own assertion or retraction takes effect in its graph at once, unless a rival overrules it."""
         peer = one_of(Peer, sim, noted.agent)
         version = peer.replica.versions.get(peer.id, 0)
@@ -100,20 +100,20 @@ class KnowledgeInvariants(Scenario):
         return f"{peer.name} {'retracts' if is_held else 'asserts'} {fact_text(statement.fact)} without effect"
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: KnowledgeRun, agent: Agent) -> Iterator[str]:
         """An agent keeps its statements in a crash, and infers the same facts from them again."""
         assert isinstance(agent, Peer)
         yield from [f"statement {one.version} of {sim.name_of(one.source)}" for one in agent.replica]
         yield from [f"the fact {fact_text(fact)}" for fact in agent.graph.proofs]
 
     @liveness(work=measure_work)
-    def replicas_converge(self, sim: Simulation) -> str:
+    def replicas_converge(self, sim: KnowledgeRun) -> str:
         """All running agents eventually have the same statements and the same facts."""
         return disagreement(sim) or _different_facts(sim)
 
 
 @memoize(knowledge_key)
-def _different_facts(sim: Simulation) -> str:
+def _different_facts(sim: KnowledgeRun) -> str:
     for peer, other in pairwise(sim.alive(Peer)):
         if peer.graph.proofs.keys() != other.graph.proofs.keys():
             return f"{peer.name} and {other.name} have different facts"

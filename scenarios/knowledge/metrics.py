@@ -10,11 +10,11 @@ from engine.declarations.decorators import hears, metric
 from engine.declarations.scenario import Scenario
 from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.knowledge import notes
 from scenarios.knowledge.cluster import REVISIONS, census, groups, matches, query_results
 from scenarios.knowledge.facts import SUBCLASS, TYPE, fact_text
 from scenarios.knowledge.params import KnowledgeParams
+from scenarios.knowledge.run import KnowledgeRun
 from scenarios.knowledge.theory import chain_inferences, chain_rounds, find_chains
 
 
@@ -24,43 +24,43 @@ class KnowledgeMetrics(Scenario):
     params: KnowledgeParams
 
     @hears(notes.Revised)
-    def observe_revision(self, sim: Simulation, noted: Noted[notes.Revised]) -> None:
+    def observe_revision(self, sim: KnowledgeRun, noted: Noted[notes.Revised]) -> None:
         sim.meters.count(REVISIONS)
         if noted.data.rounds > sim.meters.gauges.get("rounds", 0):
             sim.meters.gauge("rounds", noted.data.rounds)
 
     @metric()
-    def facts(self, sim: Simulation) -> int:
+    def facts(self, sim: KnowledgeRun) -> int:
         """Distinct stated facts that running agents accept: neither retracted nor overruled."""
         return len(census(sim).stated)
 
     @metric(theory="for chains of subclass facts")
-    def inferred(self, sim: Simulation) -> int:
+    def inferred(self, sim: KnowledgeRun) -> int:
         """Distinct facts that running agents have derived, without stated and reflexive ones."""
         return len(census(sim).inferred)
 
     @metric()
-    def contradictions(self, sim: Simulation) -> int:
+    def contradictions(self, sim: KnowledgeRun) -> int:
         """Stated facts that are currently overruled by one with more weight."""
         return len(census(sim).contradictions)
 
     @metric()
-    def matched(self, sim: Simulation) -> int:
+    def matched(self, sim: KnowledgeRun) -> int:
         """Tasks with a provider that can do all that they need, and is not down."""
         return sum([bool(able) for able in matches(sim).values()])
 
     @metric(is_share=True)
-    def agreement(self, sim: Simulation) -> float | None:
+    def agreement(self, sim: KnowledgeRun) -> float | None:
         """Largest share of the running agents that have the same statements."""
         sizes = [len(group.members) for group in groups(sim)]
         return max(sizes) / sum(sizes) if sizes else None
 
     @metric(theory="for a chain that arrives at once", cumulative=True)
-    def rounds(self, sim: Simulation) -> int:
+    def rounds(self, sim: KnowledgeRun) -> int:
         """Most rounds of forward chaining that one update has needed."""
         return int(sim.meters.gauges.get("rounds", 0))
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    def theories(self, sim: KnowledgeRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
         stated = census(sim).stated
         is_taxonomy = bool(stated) and all(relation in (SUBCLASS, TYPE) for _, relation, _ in stated)
         chains = find_chains(stated) if is_taxonomy else None
@@ -71,7 +71,7 @@ class KnowledgeMetrics(Scenario):
             rounds = Theory(chain_rounds(chains[0].classes, is_linear=self.params.joins == "stated"))
         return {"inferred": Theory(sum(map(chain_inferences, chains))), "rounds": rounds}
 
-    def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+    def result_tables(self, sim: KnowledgeRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         """Return the answers to the queries, the providers of each task, and the facts that are overruled.
 
         `run --json` lists these tables. `run` prints every query with its answers, and the first three records of the
@@ -104,7 +104,7 @@ class KnowledgeMetrics(Scenario):
         tasks = [{"task": task, "providers": able} for task, able in matches(sim).items()]
         return {"queries": queries, "tasks": tasks, "overruled": overruled}
 
-    def result_rows(self, sim: Simulation) -> Mapping[str, Sequence[Sequence[str]]]:
+    def result_rows(self, sim: KnowledgeRun) -> Mapping[str, Sequence[Sequence[str]]]:
         """Return every query with all of its answers, one per row."""
         rows: list[tuple[str, ...]] = []
         for result in query_results(sim):

@@ -16,7 +16,6 @@ from engine.base.viewdata.panes import Column
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
-from engine.simulation import Simulation
 from scenarios.knowledge import notes, queries, stories, views
 from scenarios.knowledge.cluster import disagreement
 from scenarios.knowledge.datasets import initial_facts
@@ -27,6 +26,7 @@ from scenarios.knowledge.metrics import KnowledgeMetrics
 from scenarios.knowledge.params import KnowledgeParams
 from scenarios.knowledge.peer import Peer
 from scenarios.knowledge.protocol import PROTOCOL
+from scenarios.knowledge.run import KnowledgeRun
 from scenarios.knowledge.tutorials import EXPERIMENTS
 
 # After the last generated fact, a run waits for late commands, or for a partition to heal, for the longer of:
@@ -92,7 +92,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
 
     # Setup
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: KnowledgeParams | None = None) -> None:
         super().__init__(params)
         self.params.trust_values()
         self._initial_facts = initial_facts(self.params.dataset, self.params.agents)
@@ -102,7 +102,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
             settling_s = max(SETTLING_AGENT_SECONDS / self.params.agents, SETTLING_EXCHANGES * exchange_s)
             self.horizon = self._generates_until + settling_s
 
-    def begin(self, sim: Simulation) -> None:
+    def begin(self, sim: KnowledgeRun) -> None:
         """Load the dataset before the first event, so that commands at time 0 find it."""
         for agent, facts in self._initial_facts.items():
             one_of(Peer, sim, agent).load(facts)
@@ -111,13 +111,13 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     def is_endless(self) -> bool:
         return bool(self.params.rate) and not self.params.duration
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: KnowledgeRun) -> str:
         """End the run when no more facts are generated, and gossip has spread them all."""
         if self.is_endless or _last_event_seconds(sim) < self._generates_until or disagreement(sim):
             return ""
         return "all running agents have the same facts" if sim.alive() else ""
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: KnowledgeRun) -> ProposedPartition:
         return ProposedPartition(split_by_role(sim).side, "each half learns and infers different facts")
 
     # Commands
@@ -129,7 +129,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
         confidence=arg("number", "above 0 and at most 1; the default is 1"),
     )
     def assert_(
-        self, sim: Simulation, agent: int, subject: str, relation: str, object: str, confidence: float = 1.0
+        self, sim: KnowledgeRun, agent: int, subject: str, relation: str, object: str, confidence: float = 1.0
     ) -> None:
         """Make an agent state a fact, with an optional confidence."""
         if not 0 < confidence <= 1:
@@ -137,7 +137,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
         _running_peer(sim, agent).assert_fact(_fact(subject, relation, object), confidence)
 
     @command("retract a1 weld subclass join", agent=arg("agent", "who retracts the fact"), **_FACT_ARGUMENTS)
-    def retract(self, sim: Simulation, agent: int, subject: str, relation: str, object: str) -> None:
+    def retract(self, sim: KnowledgeRun, agent: int, subject: str, relation: str, object: str) -> None:
         """Retract a stated fact from any source, and withdraw the inferences that need it."""
         peer, fact = _running_peer(sim, agent), _fact(subject, relation, object)
         peers = [other for other in sim.agents if isinstance(other, Peer)]
@@ -152,7 +152,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
             arg("text", "a subject, a relation and an object; ?x, ? and * match anything"), has_quoted_words=True
         ),
     )
-    def query(self, sim: Simulation, agent: int, pattern: str) -> None:
+    def query(self, sim: KnowledgeRun, agent: int, pattern: str) -> None:
         """List the facts in an agent's graph that match a pattern."""
         peer, terms = _running_peer(sim, agent), queries.parse_pattern(pattern)
         _report(sim, peer, fact_text(terms), [fact_text(fact) for fact in queries.match(peer.graph, terms)])
@@ -160,7 +160,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     @command(
         "impact a1 a3", agent=arg("agent", "whose graph is searched"), failing=arg("word", "an agent or another term")
     )
-    def impact(self, sim: Simulation, agent: int, failing: str) -> None:
+    def impact(self, sim: KnowledgeRun, agent: int, failing: str) -> None:
         """List what would fail if the second agent did, as far as the first one knows."""
         peer = _running_peer(sim, agent)
         terms = {term for fact in peer.graph.proofs for term in fact}
@@ -179,13 +179,13 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     _choose_story = staticmethod(stories.choose)
 
 
-def _last_event_seconds(sim: Simulation) -> float:
+def _last_event_seconds(sim: KnowledgeRun) -> float:
     """Return the time of the latest event. The clock itself also advances for samples, which must not end a run."""
     event = sim.trace.ring.at(sim.events) if sim.events else None
     return 0.0 if event is None else seconds(event[TIME])
 
 
-def _running_peer(sim: Simulation, agent: int) -> Peer:
+def _running_peer(sim: KnowledgeRun, agent: int) -> Peer:
     if not sim.lifecycle.is_up(agent):
         raise CommandError(f"{sim.names[agent]} is not running; restart or thaw it first")
     return one_of(Peer, sim, agent)
@@ -206,6 +206,6 @@ def _why_not_stated(peers: Sequence[Peer], peer: Peer, fact: Fact) -> str:
     return f"no agent asserts it{similar}"
 
 
-def _report(sim: Simulation, peer: Peer, question: str, answers: Sequence[str]) -> None:
+def _report(sim: KnowledgeRun, peer: Peer, question: str, answers: Sequence[str]) -> None:
     peer.results.append(queries.QueryResult(len(sim.commands), sim.now, peer.id, question, tuple(answers)))
     sim.note(peer.id, notes.Answered(question, len(answers), abbreviate_list(answers) or "none"))

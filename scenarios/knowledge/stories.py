@@ -7,17 +7,17 @@ from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.knowledge.cluster import disagreement, groups, matches
 from scenarios.knowledge.facts import CAN, NEEDS, Fact, fact_text
 from scenarios.knowledge.peer import Peer
 from scenarios.knowledge.queries import impact
+from scenarios.knowledge.run import KnowledgeRun
 
 MISSED_STATEMENTS = 3  # so that the outage lasts long enough for the graphs to differ visibly
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: KnowledgeRun, trigger: Trigger) -> Story | None:
     """Return a story if the only fault is the crash of a task's only provider, or if that has just ended."""
     active, previous = sim.fault_log.spans.active(), trigger.previous
     if isinstance(previous, LostProvider) and not active and not trigger.started:
@@ -33,12 +33,12 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return None
 
 
-def is_graph_shared(sim: Simulation) -> bool:
+def is_graph_shared(sim: KnowledgeRun) -> bool:
     """Return whether all running agents have the same statements."""
     return not disagreement(sim)
 
 
-def _count_missed(sim: Simulation, agent: int) -> int:
+def _count_missed(sim: KnowledgeRun, agent: int) -> int:
     """Return the number of statements that `agent` lacks of the running agent that is furthest ahead."""
     versions = one_of(Peer, sim, agent).replica.versions
     return max([len(peer.replica.newer_than(versions)) for peer, _ in groups(sim)], default=0)
@@ -49,13 +49,13 @@ class LostProvider(PlannedStory):
 
     usual_plan = ("dependents", "missed_statements")
 
-    def __init__(self, sim: Simulation, agent: int, task: str, skill: Fact) -> None:
+    def __init__(self, sim: KnowledgeRun, agent: int, task: str, skill: Fact) -> None:
         super().__init__(sim)
         self.agent, self.name, self.task, self.skill = agent, sim.names[agent], task, skill
         if not sim.params.rate:
             self.omit("missed_statements")
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: KnowledgeRun) -> Stop:
         need = f"The task {self.task} needs “{self.skill[2]}”, and no other agent has that skill."
         proof = groups(sim)[0].peer.graph.proofs[self.skill]
         premises = " and ".join([f"“{fact_text(premise)}”" for premise in proof.premises]) if proof else ""
@@ -67,7 +67,7 @@ class LostProvider(PlannedStory):
         )
 
     @stage("Show what else fails", "No agent was running")
-    def dependents(self, sim: Simulation) -> Stop:
+    def dependents(self, sim: KnowledgeRun) -> Stop:
         failing = impact(groups(sim)[0].peer.graph, [self.name])
         if self.task not in failing:
             return Stop("The graph has found another provider.", is_ending=True)
@@ -79,7 +79,7 @@ class LostProvider(PlannedStory):
         )
 
     @stage("Wait for new statements", "The others did not share several new statements")
-    def missed_statements(self, sim: Simulation) -> Stop | None:
+    def missed_statements(self, sim: KnowledgeRun) -> Stop | None:
         if disagreement(sim) or (missed := _count_missed(sim, self.agent)) < MISSED_STATEMENTS:
             return None
         statements = plural(missed, "new statement")
@@ -94,12 +94,12 @@ class LostProvider(PlannedStory):
 class Recovery(Story):
     """Follows the same agent from its restart until all agents have the same graph."""
 
-    def __init__(self, sim: Simulation, lost: LostProvider) -> None:
+    def __init__(self, sim: KnowledgeRun, lost: LostProvider) -> None:
         super().__init__(sim)
         self.agent, self.name, self.task, self.skill = lost.agent, lost.name, lost.task, lost.skill
         self.outage = sim.now - lost.start
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: KnowledgeRun) -> Stop:
         proofs = one_of(Peer, sim, self.agent).graph.proofs
         inferred = plural(sum([proof is not None for proof in proofs.values()]), "fact")
         brief = f"{self.name} restarted, and inferred {inferred} again"
@@ -110,7 +110,7 @@ class Recovery(Story):
         )
 
     @stage("Wait for the gossip", "The agents did not have the same statements")
-    def agreement(self, sim: Simulation) -> Stop | None:
+    def agreement(self, sim: KnowledgeRun) -> Stop | None:
         if disagreement(sim):
             return None
         peers, outage = sim.alive(Peer), format_span(self.outage)

@@ -15,7 +15,6 @@ from engine.base.viewdata.main_view import FactGraph, FactStatus, GraphFact, Sta
 from engine.base.viewdata.main_view.marked_fact import MarkedFact
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
@@ -25,6 +24,7 @@ from scenarios.knowledge.facts import DEPENDS_ON, Fact, Statement, fact_text
 from scenarios.knowledge.peer import Peer
 from scenarios.knowledge.queries import impact
 from scenarios.knowledge.reasoner import Proof
+from scenarios.knowledge.run import KnowledgeRun
 from scenarios.knowledge.stories import LostProvider, Recovery
 
 MAIN_VIEW_HEIGHT = 12, 17  # the newest inference; the graph
@@ -47,7 +47,7 @@ class _Origin(NamedTuple):
     is_retracted: bool = False  # whether an agent has dropped the claim, or one that the proof depends on
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: KnowledgeRun) -> StageView:
     """Return the main view: the newest inference of the running agents. With room, it has the graph and messages."""
     known = census(sim)
     title = f"{plural(len(known.stated), 'fact')} stated, {len(known.inferred):,} inferred"
@@ -63,7 +63,7 @@ def main_view(sim: Simulation) -> StageView:
     )
 
 
-def _marked_facts(sim: Simulation) -> tuple[GraphFact, ...]:
+def _marked_facts(sim: KnowledgeRun) -> tuple[GraphFact, ...]:
     """Return the facts, with marks on those about stopped agents and on the skill that the story follows."""
     facts, stopped, story = _fact_views(sim), set(stopped_agents(sim)), sim.fault_log.stories.current
     skill = story.skill if isinstance(story, LostProvider | Recovery) else None
@@ -78,7 +78,7 @@ def _marked_facts(sim: Simulation) -> tuple[GraphFact, ...]:
 
 
 @memoize(knowledge_key)
-def _origins(sim: Simulation) -> dict[Fact, _Origin]:
+def _origins(sim: KnowledgeRun) -> dict[Fact, _Origin]:
     """Return the origin of every fact that a running agent has. An inferred one has the first agent's proof."""
     known = census(sim)
     claims = {fact: loser for fact, (loser, _) in known.contradictions.items() if fact not in known.inferred}
@@ -100,7 +100,7 @@ def _origins(sim: Simulation) -> dict[Fact, _Origin]:
     return origins
 
 
-def _is_dropped(sim: Simulation, claim: Statement) -> bool:
+def _is_dropped(sim: KnowledgeRun, claim: Statement) -> bool:
     """Return whether a running agent has received `claim`, but does not accept its fact."""
     return any(
         peer.replica.versions.get(claim.source, 0) >= claim.version and claim.fact not in peer.graph.proofs
@@ -109,7 +109,7 @@ def _is_dropped(sim: Simulation, claim: Statement) -> bool:
 
 
 @memoize(knowledge_key)
-def _fact_views(sim: Simulation) -> tuple[GraphFact, ...]:
+def _fact_views(sim: KnowledgeRun) -> tuple[GraphFact, ...]:
     """Return the newest facts with all their premises, newest first."""
     origins = _origins(sim)
 
@@ -130,7 +130,7 @@ def _fact_views(sim: Simulation) -> tuple[GraphFact, ...]:
     return tuple([_fact_view(sim, fact, origins[fact], new_since) for fact in sorted(facts, key=recency, reverse=True)])
 
 
-def _fact_view(sim: Simulation, fact: Fact, origin: _Origin, new_since: int) -> GraphFact:
+def _fact_view(sim: KnowledgeRun, fact: Fact, origin: _Origin, new_since: int) -> GraphFact:
     holders = tuple([agent for peer, members in groups(sim) if fact in peer.graph.proofs for agent in members])
     status: FactStatus
     if origin.proof:
@@ -152,7 +152,7 @@ def _fact_view(sim: Simulation, fact: Fact, origin: _Origin, new_since: int) -> 
     return GraphFact(*fact, status, sim.names[source], origin.confidence, (), holders, origin.time, source)
 
 
-def _latest_query(sim: Simulation) -> Words | None:
+def _latest_query(sim: KnowledgeRun) -> Words | None:
     """Return the answers to the latest query, if it is recent."""
     results = query_results(sim)
     if not results or sim.now - results[-1].time > QUERY_SHOWN_FOR:
@@ -163,7 +163,7 @@ def _latest_query(sim: Simulation) -> Words | None:
     return Words(title, tuple(lines) or (("no answers", "dim"),))
 
 
-def _tasks(sim: Simulation) -> Words | None:
+def _tasks(sim: KnowledgeRun) -> Words | None:
     """Return each task with its providers, or with the reason why it cannot be done, and what else fails."""
     tasks = matches(sim)
     lines = [_task_line(sim, task, able) for task, able in list(tasks.items())[:MAX_SUMMARY_LINES]]
@@ -172,7 +172,7 @@ def _tasks(sim: Simulation) -> Words | None:
     return Words("Tasks", tuple(lines)) if lines else None
 
 
-def _task_line(sim: Simulation, task: str, able: list[str]) -> tuple[str, Tone]:
+def _task_line(sim: KnowledgeRun, task: str, able: list[str]) -> tuple[str, Tone]:
     if not able:
         return f"✗ {task}: no provider", "bad"
     if task in _casualties(sim):
@@ -186,11 +186,11 @@ def _task_line(sim: Simulation, task: str, able: list[str]) -> tuple[str, Tone]:
 
 
 @memoize(knowledge_key)
-def _frozen_agents(sim: Simulation) -> list[str]:
+def _frozen_agents(sim: KnowledgeRun) -> list[str]:
     return [sim.names[agent] for agent in sim.present() if sim.lifecycle.is_frozen(agent)]
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: KnowledgeRun, key: str) -> Words | None:
     """Return the details of the selected fact: its origin, its confidence and who has it."""
     view = next((fact for fact in _fact_views(sim) if fact.key == key), None)
     if view is None:
@@ -211,12 +211,12 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(view.text, tuple(lines))
 
 
-def _weighed(sim: Simulation, source: int, confidence: float) -> str:
+def _weighed(sim: KnowledgeRun, source: int, confidence: float) -> str:
     return f"{sim.names[source]} (trust {trust_in(source, sim.params.trust_values()):g}, confidence {confidence:g})"
 
 
 @memoize(knowledge_key)
-def _latest_versions(sim: Simulation) -> dict[int, int]:
+def _latest_versions(sim: KnowledgeRun) -> dict[int, int]:
     """Return the highest version of each source that a running agent has."""
     latest: dict[int, int] = {}
     for peer, _ in groups(sim):
@@ -226,12 +226,12 @@ def _latest_versions(sim: Simulation) -> dict[int, int]:
 
 
 @memoize(knowledge_key)
-def _impact_sizes(sim: Simulation) -> dict[int, int]:
+def _impact_sizes(sim: KnowledgeRun) -> dict[int, int]:
     """Return a cache for how much would fail with each agent. `agent_row` fills it for the visible rows."""
     return {}
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: KnowledgeRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     assert isinstance(agent, Peer)
     sizes = _impact_sizes(sim)
@@ -244,13 +244,13 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 
 @memoize(knowledge_key)
-def _casualties(sim: Simulation) -> list[str]:
+def _casualties(sim: KnowledgeRun) -> list[str]:
     """Return what fails with the agents that have stopped, according to the first running agent."""
     stopped = stopped_agents(sim)
     return impact(groups(sim)[0].peer.graph, stopped) if stopped and groups(sim) else []
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: KnowledgeRun) -> Iterator[Headline]:
     """Yield the status line: what has failed with an agent, or how far the latest statements have spread."""
     if casualties := _casualties(sim):
         text = f"Failing without {abbreviate_list(stopped_agents(sim))}: {abbreviate_list(casualties)}"
@@ -265,7 +265,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline((f"{reason}: {brief}", brief) if reason else (brief,), "accent", PROGRESS_RANK)
 
 
-def _why_behind(sim: Simulation) -> str:
+def _why_behind(sim: KnowledgeRun) -> str:
     """Name the partition or the frozen agents that keep statements from spreading; empty if there are none."""
     if sim.network.cuts:
         return "statements cannot cross the partition"

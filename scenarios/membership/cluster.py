@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.membership.member import Member
+from scenarios.membership.run import MembershipRun
 from scenarios.membership.view import View
 
 
@@ -25,7 +25,7 @@ class Census(NamedTuple):
 
 
 @memoize()
-def census(sim: Simulation) -> Census:
+def census(sim: MembershipRun) -> Census:
     """Return the current census. Most members have equal views, so callers need to read only a few."""
     members = [agent for agent in sim.agents if isinstance(agent, Member)]
     is_down = sim.lifecycle.is_down
@@ -41,7 +41,7 @@ def census(sim: Simulation) -> Census:
     return Census(members, running, down, sorted(by_checksum.values(), key=len, reverse=True))
 
 
-def census_without_frozen(sim: Simulation) -> Census:
+def census_without_frozen(sim: MembershipRun) -> Census:
     """Return the census for the screen, on which a frozen member does not count as running."""
     group, is_up = census(sim), sim.lifecycle.is_up
     if not sim.lifecycle.frozen_queues:

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.membership.run import MembershipRun
 from scenarios.membership.stories import Detection, is_undisputed
 
 LEAD_IN_PERIODS = 30
@@ -35,7 +35,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: MembershipRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     members = names_of(sim, "member")
     if len(members) < 2:
@@ -64,9 +64,9 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     )
 
 
-def _victim(sim: Simulation) -> str:
+def _victim(sim: MembershipRun) -> str:
     return nth_name(sim, "member", 3)
 
 
-def _is_victim_undisputed(sim: Simulation) -> bool:
+def _is_victim_undisputed(sim: MembershipRun) -> bool:
     return is_undisputed(sim, sim.ids[_victim(sim)])

@@ -5,8 +5,8 @@ from __future__ import annotations
 from engine.declarations.decorators import hears
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.membership import notes
+from scenarios.membership.run import MembershipRun
 
 # Tables of event indices in `sim.meters`
 RESETS = "view resets"  # by member: its latest start or stop
@@ -18,19 +18,19 @@ class MembershipHistory(Scenario):
     """The changes of the views, for causal traces. Their notes are too many to keep in the trace."""
 
     @hears(notes.ViewCreated, "crash", "leave", "failed")
-    def observe_reset(self, sim: Simulation, noted: Noted) -> None:
+    def observe_reset(self, sim: MembershipRun, noted: Noted) -> None:
         sim.meters.tables.setdefault(RESETS, {})[noted.agent] = (noted.index,)
 
     @hears(notes.ViewChanged)
-    def observe_change(self, sim: Simulation, noted: Noted[notes.ViewChanged]) -> None:
+    def observe_change(self, sim: MembershipRun, noted: Noted[notes.ViewChanged]) -> None:
         sim.meters.tables.setdefault(CHANGES, {})[noted.agent << ID_BITS | noted.data.after.member] = (noted.index,)
 
     @hears(notes.Announced)
-    def observe_announcement(self, sim: Simulation, noted: Noted[notes.Announced]) -> None:
+    def observe_announcement(self, sim: MembershipRun, noted: Noted[notes.Announced]) -> None:
         sim.meters.tables.setdefault(CHANGES, {})[noted.agent << ID_BITS | noted.agent] = (noted.index,)
 
 
-def last_change(sim: Simulation, observer: int, member: int) -> int:
+def last_change(sim: MembershipRun, observer: int, member: int) -> int:
     """Return the index of the event that last changed, created or discarded the record of `member` at `observer`."""
     (reset,) = sim.meters.tables.get(RESETS, {}).get(observer, (0,))
     (change,) = sim.meters.tables.get(CHANGES, {}).get(observer << ID_BITS | member, (0,))

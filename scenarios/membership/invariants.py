@@ -12,18 +12,18 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.membership import notes
 from scenarios.membership.client import Client, answer_ttl
 from scenarios.membership.cluster import census
 from scenarios.membership.member import Member
 from scenarios.membership.params import MembershipParams
 from scenarios.membership.peer import suspicion_timeout
+from scenarios.membership.run import MembershipRun
 
 CLOCK_TOLERANCE = MILLISECOND  # a timer is rounded whenever its clock's drift changes
 
 
-def measure_work(sim: Simulation) -> Work | None:
+def measure_work(sim: MembershipRun) -> Work | None:
     """Count the requests that were served. Clients keep sending new ones, and do not queue them."""
     params, served = sim.params, sim.meters.value("served")
     if not (params.rate and params.services and params.clients):
@@ -43,7 +43,7 @@ class MembershipInvariants(Scenario):
 
     @safety(notes.Announced, notes.ViewChanged)
     def incarnations_increase(
-        self, sim: Simulation, noted: Noted[notes.Announced | notes.ViewChanged], memory: dict[Any, Any]
+        self, sim: MembershipRun, noted: Noted[notes.Announced | notes.ViewChanged], memory: dict[Any, Any]
     ) -> str:
         """A member never reuses an incarnation number, and no view returns to an older update."""
         member = one_of(Member, sim, noted.agent)
@@ -62,7 +62,7 @@ class MembershipInvariants(Scenario):
 
     @safety(notes.DeclaredDead, notes.ViewChanged)
     def suspicion_precedes_death(
-        self, sim: Simulation, noted: Noted[notes.DeclaredDead | notes.ViewChanged], memory: dict[Any, Any]
+        self, sim: MembershipRun, noted: Noted[notes.DeclaredDead | notes.ViewChanged], memory: dict[Any, Any]
     ) -> str:
         """A member declares another dead only after suspecting it for the whole timeout, by its own clock."""
         if not self.params.suspicion:
@@ -86,7 +86,7 @@ class MembershipInvariants(Scenario):
 
     @safety(notes.Listed, notes.Discovered, notes.Routed)
     def routes_to_healthy(
-        self, sim: Simulation, noted: Noted[notes.Listed | notes.Discovered | notes.Routed], memory: dict[Any, Any]
+        self, sim: MembershipRun, noted: Noted[notes.Listed | notes.Discovered | notes.Routed], memory: dict[Any, Any]
     ) -> str:
         """A client calls only instances that a member recently saw as alive, not draining and offering the service."""
         if isinstance(noted.data, notes.Listed):
@@ -98,7 +98,7 @@ class MembershipInvariants(Scenario):
                 return f"{client.name} uses {sim.names[instance]}, which no member has recently listed as healthy"
         return ""
 
-    def _check_listing(self, sim: Simulation, member: Member, listed: notes.Listed, memory: dict[Any, Any]) -> str:
+    def _check_listing(self, sim: MembershipRun, member: Member, listed: notes.Listed, memory: dict[Any, Any]) -> str:
         now = sim.agents[listed.client].ctx.steady
         for instance in listed.members:
             memory[listed.client, instance] = now
@@ -113,13 +113,13 @@ class MembershipInvariants(Scenario):
         return ""
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: MembershipRun, agent: Agent) -> Iterator[str]:
         """A member advertises the same services after a crash."""
         if isinstance(agent, Member):
             yield f"its list of services ({', '.join(agent.advertised) or 'none'})"
 
     @liveness
-    def failures_detected(self, sim: Simulation) -> str:
+    def failures_detected(self, sim: MembershipRun) -> str:
         """Every running member eventually considers every crashed member dead."""
         group = census(sim)
         for observer, *_ in group.holders:
@@ -130,7 +130,7 @@ class MembershipInvariants(Scenario):
         return ""
 
     @liveness
-    def views_converge(self, sim: Simulation) -> str:
+    def views_converge(self, sim: MembershipRun) -> str:
         """Every running member eventually sees every running member as alive, with its incarnation and services."""
         group = census(sim)
         announced = [member.id for member in group.running if member.incarnation]
@@ -151,7 +151,7 @@ class MembershipInvariants(Scenario):
         return ""
 
     @liveness(work=measure_work)
-    def services_discovered(self, sim: Simulation) -> str:
+    def services_discovered(self, sim: MembershipRun) -> str:
         """Every running client eventually knows an instance of its service, if a healthy one exists."""
         for client in sim.alive(Client):
             if not client.usable_instances() and any(

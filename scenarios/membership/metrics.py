@@ -11,12 +11,12 @@ from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.membership import load, notes, theory
 from scenarios.membership.faults import OVERLOADED
 from scenarios.membership.member import Member
 from scenarios.membership.messages import MEMBERSHIP_MESSAGES
 from scenarios.membership.params import PROBING_DETECTORS, MembershipParams
+from scenarios.membership.run import MembershipRun
 
 # Tables in `sim.meters`, by member
 DOWN = "down"
@@ -25,11 +25,11 @@ UNDECLARED = "undeclared"  # the time of a crash for which no member has declare
 CRASHED_INCARNATION = "crashed incarnation"
 
 
-def _table(sim: Simulation, name: str) -> dict[int, tuple[int, ...]]:
+def _table(sim: MembershipRun, name: str) -> dict[int, tuple[int, ...]]:
     return sim.meters.tables.setdefault(name, {})
 
 
-def _mean(sim: Simulation, name: str) -> float | None:
+def _mean(sim: MembershipRun, name: str) -> float | None:
     distribution = sim.meters.distributions.get(name)
     return None if distribution is None else distribution.mean
 
@@ -39,17 +39,17 @@ class MembershipMetrics(Scenario):
 
     params: MembershipParams
 
-    def begin(self, sim: Simulation) -> None:
+    def begin(self, sim: MembershipRun) -> None:
         load.change_running(sim, self.params.agents)
 
     # Observers
 
     @sees(*MEMBERSHIP_MESSAGES)
-    def observe_message(self, sim: Simulation, sender: int, message: Message) -> None:
+    def observe_message(self, sim: MembershipRun, sender: int, message: Message) -> None:
         load.count_message(sim)
 
     @hears("crash", "leave", "failed")
-    def observe_stop(self, sim: Simulation, noted: Noted) -> None:
+    def observe_stop(self, sim: MembershipRun, noted: Noted) -> None:
         member, down = sim.agents[noted.agent], _table(sim, DOWN)
         if not isinstance(member, Member) or member.id in down:
             return
@@ -63,18 +63,18 @@ class MembershipMetrics(Scenario):
             sim.meters.count("predictions correct")
 
     @hears("restart", "join")
-    def observe_start(self, sim: Simulation, noted: Noted) -> None:
+    def observe_start(self, sim: MembershipRun, noted: Noted) -> None:
         if isinstance(sim.agents[noted.agent], Member):
             for name in (DOWN, UNDETECTED, UNDECLARED):
                 _table(sim, name).pop(noted.agent, None)
             load.change_running(sim, 1)
 
     @hears(notes.Suspected)
-    def observe_suspicion(self, sim: Simulation, noted: Noted[notes.Suspected]) -> None:
+    def observe_suspicion(self, sim: MembershipRun, noted: Noted[notes.Suspected]) -> None:
         self._record_delay(sim, UNDETECTED, noted.data.member)
 
     @hears(notes.DeclaredDead)
-    def observe_declaration(self, sim: Simulation, noted: Noted[notes.DeclaredDead]) -> None:
+    def observe_declaration(self, sim: MembershipRun, noted: Noted[notes.DeclaredDead]) -> None:
         member = noted.data.member
         self._record_delay(sim, UNDETECTED, member)
         self._record_delay(sim, UNDECLARED, member)
@@ -82,7 +82,7 @@ class MembershipMetrics(Scenario):
         if noted.data.incarnation > crashed_incarnation and sim.agents[member].mode != OVERLOADED.name:
             sim.meters.count("false positives")
 
-    def _record_delay(self, sim: Simulation, table: str, member: int) -> None:
+    def _record_delay(self, sim: MembershipRun, table: str, member: int) -> None:
         """Record the periods since the crash of `member`, if it is still in `table`."""
         for crashed_at in _table(sim, table).pop(member, ()):
             sim.meters.observe(table, (sim.now - crashed_at) / self.params.period_us)
@@ -90,7 +90,7 @@ class MembershipMetrics(Scenario):
     # Metrics
 
     @metric(unit="periods", theory="SWIM §3.1: e/(e − 1) in a large group", cumulative=True)
-    def detection_periods(self, sim: Simulation) -> float | None:
+    def detection_periods(self, sim: MembershipRun) -> float | None:
         """Mean periods from a crash until the first member suspects it, or declares it with suspicion=0."""
         return _mean(sim, UNDETECTED)
 
@@ -99,7 +99,7 @@ class MembershipMetrics(Scenario):
     )
 
     @metric(theory="2 for SWIM; one per monitor for heartbeats", recent=Ratio(load.messages_and_member_periods))
-    def messages_per_member_per_period(self, sim: Simulation) -> float | None:
+    def messages_per_member_per_period(self, sim: MembershipRun) -> float | None:
         """Messages that a running member sends per completed period, without the traffic of clients."""
         messages, member_time = load.completed_load(sim)
         return messages * self.params.period_us / member_time if member_time else None
@@ -108,14 +108,14 @@ class MembershipMetrics(Scenario):
     predictions_correct = counter("predictions correct", "times that a member has crashed while it was draining")
 
     @metric(cumulative=True)
-    def removal_periods(self, sim: Simulation) -> float | None:
+    def removal_periods(self, sim: MembershipRun) -> float | None:
         """Mean periods from a crash until the first member declares it dead."""
         return _mean(sim, UNDECLARED)
 
     @metric(
         theory="(1 − q²)(1 − q⁴)ᵏ for SWIM without suspicion", recent=Ratio(load.false_positives_and_member_periods)
     )
-    def false_positive_rate(self, sim: Simulation) -> float | None:
+    def false_positive_rate(self, sim: MembershipRun) -> float | None:
         """False positives per running member per period."""
         member_time = load.member_time(sim, sim.now)
         return sim.meters.value("false positives") * self.params.period_us / member_time if member_time else None
@@ -127,19 +127,19 @@ class MembershipMetrics(Scenario):
 
     # Theory
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    def theories(self, sim: MembershipRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
         return {
             "detection_periods": self._detection_theory(sim),
             "messages_per_member_per_period": self._load_theory(sim),
             "false_positive_rate": self._accuracy_theory(sim),
         }
 
-    def _withheld(self, sim: Simulation, premises: Mapping[str, bool], *allowed_faults: str) -> str:
+    def _withheld(self, sim: MembershipRun, premises: Mapping[str, bool], *allowed_faults: str) -> str:
         """Return why a formula with these `premises` does not apply, or an empty string."""
         common = {"the period is shorter than three round trips": not self.params.input_warnings()}
         return first_false_premise({**premises, **common}) or broken_premise(sim.disturbed, allowed_faults)
 
-    def _detection_theory(self, sim: Simulation) -> Theory:
+    def _detection_theory(self, sim: MembershipRun) -> Theory:
         params = self.params
         premises = {
             "the formula is for probes": params.detector in PROBING_DETECTORS,
@@ -150,7 +150,7 @@ class MembershipMetrics(Scenario):
             return Theory(withheld=reason)
         return Theory(theory.detection_periods(params.agents, round_robin=params.targets == "round-robin"))
 
-    def _load_theory(self, sim: Simulation) -> Theory:
+    def _load_theory(self, sim: MembershipRun) -> Theory:
         params = self.params
         if reason := self._withheld(sim, {"messages are lost": not params.loss}):
             return Theory(withheld=reason)
@@ -158,7 +158,7 @@ class MembershipMetrics(Scenario):
             return Theory(theory.MESSAGES_PER_PROBE)
         return Theory(params.monitors_among(params.agents))
 
-    def _accuracy_theory(self, sim: Simulation) -> Theory:
+    def _accuracy_theory(self, sim: MembershipRun) -> Theory:
         params = self.params
         premises = {"the formula is for SWIM without suspicion": params.detector == "swim" and not params.suspicion}
         if reason := self._withheld(sim, premises):

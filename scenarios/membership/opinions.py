@@ -5,9 +5,9 @@ from __future__ import annotations
 from engine.base.plural import plural
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import MatrixCell
-from engine.simulation import Simulation
 from engine.views.parts.countdowns import timer_countdown
 from scenarios.membership.cluster import Census
+from scenarios.membership.run import MembershipRun
 from scenarios.membership.view import View
 
 ALIVE, DRAINING, SUSPECT, DEAD, NO_RECORD = range(5)
@@ -34,7 +34,7 @@ def opinion(view: View, member: int) -> int:
 class Opinions:
     """The opinions of the running members about `member`. `counts` has their number for each entry of `LEGEND`."""
 
-    def __init__(self, sim: Simulation, group: Census, member: int) -> None:
+    def __init__(self, sim: MembershipRun, group: Census, member: int) -> None:
         self._sim, self._group, self._member = sim, group, member
         self.counts = [0] * len(LEGEND)
         for holders in group.holders:

@@ -11,7 +11,6 @@ from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, hears, one_of
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.membership import notes, stories, views
 from scenarios.membership.client import Client
 from scenarios.membership.faults import MISBEHAVIOURS
@@ -24,6 +23,7 @@ from scenarios.membership.metrics import MembershipMetrics
 from scenarios.membership.params import SERVICES, MembershipParams
 from scenarios.membership.peer import suspicion_timeout
 from scenarios.membership.protocol import PROTOCOL
+from scenarios.membership.run import MembershipRun
 from scenarios.membership.swim import SwimMember
 from scenarios.membership.tutorials import EXPERIMENTS
 
@@ -119,7 +119,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
 
     # Setup
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: MembershipParams | None = None) -> None:
         super().__init__(params)
         self.params.validate()
         self._length = self.params.periods * self.params.period_us
@@ -135,7 +135,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
         return not self.params.periods
 
     @hears(*FAULT_NOTES, notes.Advertised)
-    def extend_run(self, sim: Simulation, noted: Noted) -> None:
+    def extend_run(self, sim: MembershipRun, noted: Noted) -> None:
         """Keep the run going until the group has had time to react to a fault."""
         params = self.params
         suspicion = suspicion_timeout(params, params.agents)
@@ -144,7 +144,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
         silence = params.timeout if params.detector == "heartbeat" else 0
         sim.meters.gauge("settled at", sim.now + suspicion + (silence + SETTLING_PERIODS) * params.period_us)
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: MembershipRun) -> str:
         """End the run after `periods` periods, or later if there was a recent fault."""
         if not 0 < self._length <= sim.now or sim.now < sim.meters.gauges.get("settled at", 0):
             return ""
@@ -153,7 +153,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     # Commands
 
     @command("advertise m1 db", member=arg("agent", "a member"), service=arg("word", "the service", *SERVICES))
-    def advertise(self, sim: Simulation, member: int, service: str) -> None:
+    def advertise(self, sim: MembershipRun, member: int, service: str) -> None:
         """Add a service to those that a member offers."""
         agent = _running_member(sim, member)
         if service in agent.advertised:
@@ -161,7 +161,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
         agent.advertise((*agent.advertised, service))
 
     @command("withdraw m1 web", member=arg("agent", "a member"), service=arg("word", "the service", *SERVICES))
-    def withdraw(self, sim: Simulation, member: int, service: str) -> None:
+    def withdraw(self, sim: MembershipRun, member: int, service: str) -> None:
         """Remove a service from those that a member offers."""
         agent = _running_member(sim, member)
         if service not in agent.advertised:
@@ -179,7 +179,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     _choose_story = staticmethod(stories.choose)
 
 
-def _running_member(sim: Simulation, agent: int) -> Member:
+def _running_member(sim: MembershipRun, agent: int) -> Member:
     """Return the member with the id `agent`. Raise CommandError if it is a client, or is not running."""
     member = one_of(Member, sim, agent)
     if not sim.lifecycle.is_up(agent):

@@ -7,19 +7,19 @@ from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import PlannedStory, fitting_text, violation_stop
 from scenarios.membership import notes
 from scenarios.membership.cluster import census
 from scenarios.membership.member import Member
 from scenarios.membership.opinions import ALIVE, DEAD, SUSPECT, opinion
 from scenarios.membership.peer import suspicion_timeout
+from scenarios.membership.run import MembershipRun
 from scenarios.membership.swim import SwimMember
 
 PATIENCE_PERIODS = 10  # besides the timeout, for a probe or for gossip
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: MembershipRun, trigger: Trigger) -> Story | None:
     """Return a story if the only fault is the crash of a member that seemed alive, or if that has just ended."""
     active, previous, params = sim.fault_log.spans.active(), trigger.previous, sim.params
     if isinstance(previous, Detection) and not active and not trigger.started:
@@ -33,23 +33,23 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return None
 
 
-def is_undisputed(sim: Simulation, member: int) -> bool:
+def is_undisputed(sim: MembershipRun, member: int) -> bool:
     """Return whether `member` is alive in every view, and no member waits for its ack."""
     return _all_views_say(sim, member, ALIVE) and not probers_of(sim, member)
 
 
-def probers_of(sim: Simulation, member: int) -> list[SwimMember]:
+def probers_of(sim: MembershipRun, member: int) -> list[SwimMember]:
     """Return the running members whose direct ping of `member` has timed out, and which now probe it indirectly."""
     return [
         one for one in sim.alive(SwimMember) if one.probe and one.probe.helpers and one.probe.target.member == member
     ]
 
 
-def _all_views_say(sim: Simulation, member: int, state: int) -> bool:
+def _all_views_say(sim: MembershipRun, member: int, state: int) -> bool:
     return all(opinion(holder.view, member) == state for holder, *_ in census(sim).holders)
 
 
-def _with_other_suspects(sim: Simulation, text: str) -> str:
+def _with_other_suspects(sim: MembershipRun, text: str) -> str:
     """Add to `text` the running members that the main view shows as suspects, if there are any and they fit."""
     views = [holder.view for holder, *_ in census(sim).holders]
     suspects = {member for view in views for member in view.changes if opinion(view, member) == SUSPECT}
@@ -65,27 +65,27 @@ class Detection(PlannedStory):
     hears = (notes.Suspected, notes.DeclaredDead)
     usual_plan = ("probe", "suspicion", "declaration", "removal")
 
-    def __init__(self, sim: Simulation, member: Member) -> None:
+    def __init__(self, sim: MembershipRun, member: Member) -> None:
         super().__init__(sim)
         self.member, self.name = member.id, member.name
         self.timeout = suspicion_timeout(sim.params, member.view.size)
         self.is_removed = False
 
-    def patience(self, sim: Simulation) -> int:
+    def patience(self, sim: MembershipRun) -> int:
         period: int = sim.params.period_us
         return super().patience(sim) + self.timeout + PATIENCE_PERIODS * period
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: MembershipRun) -> None:
         """Forget the notes about other members, which would fill the limit in a large group."""
         for heard in self.heard.values():
             heard[:] = [note for note in heard if note.data.member == self.member]
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: MembershipRun) -> Stop:
         fact = f"{self.name} crashed, but every view still says that it is alive."
         return Stop(f"{fact} Each member pings one other member every {format_span(sim.params.period_us)}.", fact)
 
     @stage("Wait for a probe", "No member probed {name}")
-    def probe(self, sim: Simulation) -> Stop | None:
+    def probe(self, sim: MembershipRun) -> Stop | None:
         if self.notes(notes.Suspected):
             return self.pass_on(sim)
         prober = next(iter(probers_of(sim, self.member)), None)
@@ -99,7 +99,7 @@ class Detection(PlannedStory):
         )
 
     @stage("Wait for the suspicion", "No member suspected {name}")
-    def suspicion(self, sim: Simulation) -> Stop | None:
+    def suspicion(self, sim: MembershipRun) -> Stop | None:
         if (note := self.first(notes.Suspected)) is None:
             return None
         accuser, timeout = sim.names[note.agent], format_span(self.timeout)
@@ -111,7 +111,7 @@ class Detection(PlannedStory):
         )
 
     @stage("Wait for the timeout", "No member declared {name} dead")
-    def declaration(self, sim: Simulation) -> Stop | None:
+    def declaration(self, sim: MembershipRun) -> Stop | None:
         if (note := self.first(notes.DeclaredDead)) is None:
             return None
         judge, timeout = sim.names[note.agent], format_span(self.timeout)
@@ -123,7 +123,7 @@ class Detection(PlannedStory):
         )
 
     @stage("Wait for all views", "{name} was not dead in every view")
-    def removal(self, sim: Simulation) -> Stop | None:
+    def removal(self, sim: MembershipRun) -> Stop | None:
         if not _all_views_say(sim, self.member, DEAD):
             return None
         self.is_removed = True
@@ -140,11 +140,11 @@ class Detection(PlannedStory):
 class Rejoin(Story):
     """Follows the same member from its restart until it is alive in every view."""
 
-    def __init__(self, sim: Simulation, detection: Detection) -> None:
+    def __init__(self, sim: MembershipRun, detection: Detection) -> None:
         super().__init__(sim)
         self.member, self.name = detection.member, detection.name
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: MembershipRun) -> Stop:
         number = one_of(Member, sim, self.member).incarnation
         return Stop(
             f"{self.name} restarted, and announces incarnation {number}. "
@@ -153,7 +153,7 @@ class Rejoin(Story):
         )
 
     @stage("Wait for all views", "{name} was not alive in every view")
-    def revival(self, sim: Simulation) -> Stop | None:
+    def revival(self, sim: MembershipRun) -> Stop | None:
         if not _all_views_say(sim, self.member, ALIVE):
             return None
         fact = f"{self.name} is alive in all {len(census(sim).running):,} views"

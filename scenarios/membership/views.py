@@ -16,7 +16,6 @@ from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, TableC
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
-from engine.simulation import Simulation
 from engine.views.rows import row_of
 from engine.views.stopped import running
 from scenarios.membership.client import Client
@@ -25,6 +24,7 @@ from scenarios.membership.history import last_change
 from scenarios.membership.member import MAX_INSTANCES, Member
 from scenarios.membership.opinions import ALIVE, DEAD, DRAINING, LEGEND, NO_RECORD, SUSPECT, Opinions, opinion
 from scenarios.membership.params import SERVICES
+from scenarios.membership.run import MembershipRun
 from scenarios.membership.stories import Detection, probers_of
 from scenarios.membership.view import View
 
@@ -48,7 +48,7 @@ MAX_COMPARED_VIEWS = 8
 MINORITY_RANK, FAILURE_RANK, DISPUTE_RANK, STEADY_RANK = 55, 50, 45, 20
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: MembershipRun) -> StageView:
     """Return what the group believes about each member. Zoomed, it has each view and the healthy instances."""
     group = census_without_frozen(sim)
     table, views = _beliefs(sim, group), (_matrix(sim, group), _routing(sim, group))
@@ -62,7 +62,7 @@ def main_view(sim: Simulation) -> StageView:
     )
 
 
-def _beliefs(sim: Simulation, group: Census) -> TextTable:
+def _beliefs(sim: MembershipRun, group: Census) -> TextTable:
     """Return a row for each member: the truth, and the opinions of the running members as a bar and in words."""
     members = [member.id for member in group.members[: MAX_FULL_MATRIX + 1]]
     if len(members) > MAX_FULL_MATRIX:
@@ -86,7 +86,7 @@ def _beliefs(sim: Simulation, group: Census) -> TextTable:
     return TextTable("", tuple(rows), headings, (0, len("frozen"), BAR_WIDTH), len(group.members) - len(rows))
 
 
-def _probe_remark(sim: Simulation, member: int, worst: int) -> tuple[tuple[str, Tone], ...]:
+def _probe_remark(sim: MembershipRun, member: int, worst: int) -> tuple[tuple[str, Tone], ...]:
     """Name a member that waits for an ack from the subject of the story, while no view suspects that yet."""
     story = sim.fault_log.stories.current
     if not isinstance(story, Detection) or story.member != member or worst != ALIVE:
@@ -112,7 +112,7 @@ def _notable_members(group: Census, limit: int) -> list[int]:
     return list(dict.fromkeys([*sorted(notable), *[member.id for member in group.members[:limit]]]))[:limit]
 
 
-def _matrix(sim: Simulation, group: Census) -> Matrix:
+def _matrix(sim: MembershipRun, group: Census) -> Matrix:
     title = "Views"
     observers: Sequence[Member] = group.members
     columns = [member.id for member in group.members[: MAX_FULL_MATRIX + 1]]
@@ -145,7 +145,7 @@ def _matrix(sim: Simulation, group: Census) -> Matrix:
     )
 
 
-def _routing(sim: Simulation, group: Census) -> Words:
+def _routing(sim: MembershipRun, group: Census) -> Words:
     """List the healthy instances of each service in the commonest view, and those that each client uses."""
     lines: list[tuple[str, Tone]] = []
     if group.running and all(member.is_in_minority for member in group.running):
@@ -165,14 +165,14 @@ def _is_offered(view: View, index: int) -> bool:
     return index < view.services or any(SERVICES[index] in record.services for record in view.changes.values())
 
 
-def _instances_line(sim: Simulation, label: str, members: Sequence[int]) -> tuple[str, Tone]:
+def _instances_line(sim: MembershipRun, label: str, members: Sequence[int]) -> tuple[str, Tone]:
     if not members:
         return f"{label}: none", "bad"
     names = " ".join([sim.names[member] for member in members[:MAX_INSTANCES]])
     return f"{label}: {names}{' …' if len(members) > MAX_INSTANCES else ''}", "plain"
 
 
-def _selected_cell(sim: Simulation, key: str) -> tuple[Member, int] | None:
+def _selected_cell(sim: MembershipRun, key: str) -> tuple[Member, int] | None:
     """Return the observer of the matrix cell `key`, and the id of the member that it describes; None if unknown."""
     names = Matrix.cell_names(key)
     if names is None or any(name not in sim.ids for name in names):  # a rewind can undo a join
@@ -180,7 +180,7 @@ def _selected_cell(sim: Simulation, key: str) -> tuple[Member, int] | None:
     return one_of(Member, sim, sim.ids[names[0]]), sim.ids[names[1]]
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: MembershipRun, key: str) -> Words | None:
     """Return the record in the selected cell of the matrix."""
     cell = _selected_cell(sim, key)
     if cell is None:
@@ -201,13 +201,13 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(f"{observer.name}'s view of {sim.names[member]}", tuple(lines))
 
 
-def item_event(sim: Simulation, key: str) -> int:
+def item_event(sim: MembershipRun, key: str) -> int:
     """Return the index of the event that last changed the matrix cell `key`, or 0."""
     cell = _selected_cell(sim, key)
     return 0 if cell is None else last_change(sim, cell[0].id, cell[1])
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: MembershipRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     if isinstance(agent, Member):
         state = "draining" if agent.is_draining else "serving"
@@ -222,7 +222,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, {"service": agent.service}, tone="accent")
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: MembershipRun) -> Iterator[Headline]:
     """Yield the status line: which members lack a majority, or how far the group is from the truth about one member."""
     group = census_without_frozen(sim)
     if not group.running:

@@ -7,14 +7,14 @@ from itertools import chain
 from typing import Literal
 
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
-from engine.simulation import Simulation
 from scenarios.quorum.messages import Read, ReadReply, RequestId, Write, WriteAck
+from scenarios.quorum.run import QuorumRun
 
 Answer = Literal["answered", "pending", "no answer"]
 MAX_EVENTS = 1_000  # the newest events that are searched
 
 
-def latest_answers(sim: Simulation, clients: Collection[int]) -> dict[int, dict[int, Answer]]:
+def latest_answers(sim: QuorumRun, clients: Collection[int]) -> dict[int, dict[int, Answer]]:
     """Return, for each of `clients` with a recent read or write, the answer of each node that it has asked."""
     moving = [(event, True) for event in sim.calendar if event[KIND] in IN_FLIGHT]
     past = ((event, False) for _, event in sim.trace.ring.newest(MAX_EVENTS))

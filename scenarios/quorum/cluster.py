@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.quorum.client import Client
 from scenarios.quorum.node import Node
 from scenarios.quorum.ring import Ring, current_membership, ring_of
+from scenarios.quorum.run import QuorumRun
 from scenarios.quorum.versions import Versions, reconcile_all
 
 
-def current_ring(sim: Simulation) -> Ring:
+def current_ring(sim: QuorumRun) -> Ring:
     """Return the ring of the nodes that have not left."""
     return ring_of(current_membership(sim.agents[0].ctx, sim.params))
 
 
-def node_of(sim: Simulation, agent: int) -> Node:
+def node_of(sim: QuorumRun, agent: int) -> Node:
     """Return the node with the id `agent`."""
     node = sim.agents[agent]
     assert isinstance(node, Node)
@@ -23,21 +23,21 @@ def node_of(sim: Simulation, agent: int) -> Node:
 
 
 @memoize()
-def known_keys(sim: Simulation) -> list[str]:
+def known_keys(sim: QuorumRun) -> list[str]:
     """Return the keys that clients have used: those from commands first, then the generated ones in order."""
     generated = [f"k{number}" for number in range(1, sim.params.keys + 1)] if sim.params.rate else []
     used = {key for agent in sim.agents if isinstance(agent, Client) for key in agent.contexts}
     return [*sorted(used.difference(generated)), *generated]
 
 
-def latest_versions(sim: Simulation, key: str) -> Versions:
+def latest_versions(sim: QuorumRun, key: str) -> Versions:
     """Return the versions of `key` that its replicas will hold once they have converged."""
     copies = [node_of(sim, replica).data.get(key, ()) for replica in current_ring(sim).replicas(key)]
     return reconcile_all([*copies, *hinted_copies(sim).get(key, ())])
 
 
 @memoize()
-def hinted_copies(sim: Simulation) -> dict[str, list[Versions]]:
+def hinted_copies(sim: QuorumRun) -> dict[str, list[Versions]]:
     """Return the versions that wait for a handoff, by key."""
     copies: dict[str, list[Versions]] = {}
     for node in current_ring(sim).nodes:
@@ -48,7 +48,7 @@ def hinted_copies(sim: Simulation) -> dict[str, list[Versions]]:
 
 
 @memoize(lambda sim: (sim.restores, sim.meters.value("changes")))
-def divergent_keys(sim: Simulation) -> list[str]:
+def divergent_keys(sim: QuorumRun) -> list[str]:
     """Return the keys whose running replicas lack a version that a running node holds."""
     ring, is_alive = current_ring(sim), sim.lifecycle.is_alive
     copies: dict[str, list[Versions]] = {}

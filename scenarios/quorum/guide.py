@@ -6,8 +6,8 @@ from engine.base.plural import plural
 from engine.base.viewdata.chart_guides import VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.quorum.run import QuorumRun
 from scenarios.quorum.stories import MissedWrite, has_keys, is_get_on_its_way, tolerates_a_crash
 
 LEAD_IN_TIMEOUT_S = 60
@@ -39,7 +39,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: QuorumRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, nodes = sim.params, names_of(sim, "node")
     quorum = max(params.r, params.w)

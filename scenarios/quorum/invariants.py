@@ -15,22 +15,22 @@ from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
 from engine.runtime.observers.work_trail import TimedWork
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.quorum import notes
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring, divergent_keys, latest_versions, node_of
 from scenarios.quorum.metrics import QuorumMetrics, is_purged
 from scenarios.quorum.node import Node
+from scenarios.quorum.run import QuorumRun
 from scenarios.quorum.versions import Version, Versions, format_versions, live_values, reconcile
 
 
-def lagging_keys(sim: Simulation) -> list[str]:
+def lagging_keys(sim: QuorumRun) -> list[str]:
     """Return the divergent keys, except those whose latest write is so recent that it may still be in flight."""
     cutoff = sim.now - round(sim.params.timeout * SECOND)
     return [key for key in divergent_keys(sim) if all(one.written_at < cutoff for one in latest_versions(sim, key))]
 
 
-def _missed_predecessor(sim: Simulation, client: int, wrote: notes.Wrote, earlier: Versions, verb: str) -> str:
+def _missed_predecessor(sim: QuorumRun, client: int, wrote: notes.Wrote, earlier: Versions, verb: str) -> str:
     """Describe the versions in `earlier` from which the client's write does not descend, if there are any."""
     version = wrote.version
     missed = tuple([one for one in earlier if not one.clock.is_before(version.clock)])
@@ -40,7 +40,7 @@ def _missed_predecessor(sim: Simulation, client: int, wrote: notes.Wrote, earlie
     return f"{write}, which does not supersede {format_versions(missed)}, although it had {verb} that before"
 
 
-def _has_strict_quorums(sim: Simulation) -> bool:
+def _has_strict_quorums(sim: QuorumRun) -> bool:
     """Return whether every quorum consists of honest replicas of its key, on a ring that has never changed."""
     return not sim.params.sloppy and sim.disturbed.keys().isdisjoint(("join", "leave", "byzantine"))
 
@@ -52,7 +52,7 @@ def _includes(versions: Versions, version: Version) -> bool:
     )
 
 
-def _missing_copies(sim: Simulation, key: str, versions: Versions, needed: int) -> str:
+def _missing_copies(sim: QuorumRun, key: str, versions: Versions, needed: int) -> str:
     """Describe one of `versions` that fewer than `needed` nodes store, unless a purged tombstone has deleted it."""
     for version in versions:
         copies = 0
@@ -65,11 +65,11 @@ def _missing_copies(sim: Simulation, key: str, versions: Versions, needed: int) 
     return ""
 
 
-def _open_arrivals(sim: Simulation) -> list[int]:
+def _open_arrivals(sim: QuorumRun) -> list[int]:
     return [time for client in sim.alive(Client) for time in client.arrivals]
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: QuorumRun) -> Work:
     """Count the operations that reached a quorum. A client whose operation times out has work until its load ends."""
     params, clients = sim.params, sim.alive(Client)
     waiting = sum([len(client.arrivals) for client in clients])
@@ -99,16 +99,14 @@ class QuorumInvariants(QuorumMetrics):
     invariants = (linearizable(), read_your_writes(), monotonic_reads())
 
     @safety(notes.Wrote)
-    def monotonic_writes(self, sim: Simulation, noted: Noted[notes.Wrote], memory: dict[Any, Any]) -> str:
+    def monotonic_writes(self, sim: QuorumRun, noted: Noted[notes.Wrote], memory: dict[Any, Any]) -> str:
         """a client's writes take effect in the order in which it issued them"""
         session = noted.agent, noted.data.key
         previous, memory[session] = memory.get(session, ()), (noted.data.version,)
         return _missed_predecessor(sim, noted.agent, noted.data, previous, "written")
 
     @safety(notes.Got, notes.Wrote)
-    def writes_follow_reads(
-        self, sim: Simulation, noted: Noted[notes.Got | notes.Wrote], memory: dict[Any, Any]
-    ) -> str:
+    def writes_follow_reads(self, sim: QuorumRun, noted: Noted[notes.Got | notes.Wrote], memory: dict[Any, Any]) -> str:
         """a client's write is ordered after the values it has read"""
         session = noted.agent, noted.data.key
         if isinstance(noted.data, notes.Got):
@@ -117,13 +115,13 @@ class QuorumInvariants(QuorumMetrics):
         return _missed_predecessor(sim, noted.agent, noted.data, memory.get(session, ()), "read")
 
     @safety(notes.Resurrected)
-    def no_resurrection(self, sim: Simulation, noted: Noted[notes.Resurrected], memory: dict[Any, Any]) -> str:
+    def no_resurrection(self, sim: QuorumRun, noted: Noted[notes.Resurrected], memory: dict[Any, Any]) -> str:
         """a deleted value does not come back after its tombstone has been purged"""
         return f"{sim.names[noted.agent]} has the deleted value {noted.data.value} of {noted.data.key} again"
 
     @safety(notes.Wrote, notes.HandedOff, notes.Repaired)
     def no_lost_writes(
-        self, sim: Simulation, noted: Noted[notes.Wrote | notes.HandedOff | notes.Repaired], memory: dict[Any, Any]
+        self, sim: QuorumRun, noted: Noted[notes.Wrote | notes.HandedOff | notes.Repaired], memory: dict[Any, Any]
     ) -> str:
         """an acknowledged write stays on w nodes until it is superseded, or on one if quorums are sloppy or the ring
         changes"""
@@ -138,7 +136,7 @@ class QuorumInvariants(QuorumMetrics):
 
     @safety(notes.GetStarted, notes.Got)
     def quorums_overlap(
-        self, sim: Simulation, noted: Noted[notes.GetStarted | notes.Got], memory: dict[Any, Any]
+        self, sim: QuorumRun, noted: Noted[notes.GetStarted | notes.Got], memory: dict[Any, Any]
     ) -> str:
         """with strict quorums and r + w > n, a get returns every sibling that was acknowledged before it started; with
         read repair, r nodes store what it returns"""
@@ -158,20 +156,20 @@ class QuorumInvariants(QuorumMetrics):
         return missing and f"a get of {client} returns before its repair has ended: {missing}"
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: QuorumRun, agent: Agent) -> Iterator[str]:
         """a node keeps its values and hints in a crash"""
         if isinstance(agent, Node):
             for key in dict.fromkeys(chain(agent.data, *agent.hints.values())):
                 yield from [f"the value {value} of {key}" for value in live_values(agent.versions_of(key))]
 
     @liveness
-    def replicas_converge(self, sim: Simulation) -> str:
+    def replicas_converge(self, sim: QuorumRun) -> str:
         """the running replicas of each key eventually hold the same versions, including those in hints"""
         keys = lagging_keys(sim) if self.is_endless else divergent_keys(sim)
         return f"not all replicas of {abbreviate_list(keys)} are up to date" if keys else ""
 
     @liveness(work=measure_work)
-    def operations_finish(self, sim: Simulation) -> str:
+    def operations_finish(self, sim: QuorumRun) -> str:
         """every running client eventually finishes its operations, unless the load is endless"""
         busy = [] if self.is_endless else [client.name for client in sim.alive(Client) if client.has_work]
         ended = plural(self.reads(sim) + self.writes(sim) + self.unavailable(sim), "operation")

@@ -14,62 +14,62 @@ from engine.declarations.describe import kind_of_type
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.quorum import notes
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring, divergent_keys
 from scenarios.quorum.node import Node
 from scenarios.quorum.params import QuorumParams
 from scenarios.quorum.ring import position_of
+from scenarios.quorum.run import QuorumRun
 from scenarios.quorum.versions import Version, Versions, format_versions
 
 MAX_STALENESS = 5  # the acknowledged writes that are remembered for each key
 FAULT_NOTES = ("crash", "restart", "thaw", "join", "leave", "heal", "link", "slowed", "clock", "byzantine", "failed")
 
 
-def share_within(sim: Simulation, versions: int) -> float | None:
+def share_within(sim: QuorumRun, versions: int) -> float | None:
     """Return the share of the gets of written keys that returned one of the last `versions` writes, or a newer one."""
     counts = [sim.meters.value(f"behind {missed}") for missed in range(MAX_STALENESS + 1)]
     return sum(counts[:versions]) / sum(counts) if any(counts) else None
 
 
-def _stale_and_all_reads(sim: Simulation) -> tuple[int, int]:
+def _stale_and_all_reads(sim: QuorumRun) -> tuple[int, int]:
     counts = [sim.meters.value(f"behind {missed}") for missed in range(MAX_STALENESS + 1)]
     return sum(counts[1:]), sum(counts)
 
 
-def _successes_and_attempts(sim: Simulation) -> tuple[int, int]:
+def _successes_and_attempts(sim: QuorumRun) -> tuple[int, int]:
     succeeded = sim.meters.value("reads") + sim.meters.value("writes")
     return succeeded, succeeded + sim.meters.value(kind_of_type(notes.TimedOut))
 
 
-def _table(sim: Simulation, name: str) -> dict[int, tuple[int, ...]]:
+def _table(sim: QuorumRun, name: str) -> dict[int, tuple[int, ...]]:
     return sim.meters.tables.setdefault(name, {})
 
 
-def _purged_delete(sim: Simulation, key: str) -> int:
+def _purged_delete(sim: QuorumRun, key: str) -> int:
     """Return the time of the latest delete of `key` whose tombstone any node has purged, or 0."""
     return _table(sim, "purged").get(position_of(key), (0,))[0]
 
 
-def _purged_clock(sim: Simulation, key: str) -> dict[int, tuple[int, ...]]:
+def _purged_clock(sim: QuorumRun, key: str) -> dict[int, tuple[int, ...]]:
     """Return the merged vector clock of the purged tombstones of `key`."""
     return _table(sim, f"purged clock of {key}")
 
 
-def is_purged(sim: Simulation, key: str, version: Version) -> bool:
+def is_purged(sim: QuorumRun, key: str, version: Version) -> bool:
     """Return whether a node has purged `version`, or a tombstone that supersedes it."""
     return _purged_clock(sim, key).get(version.writer, ()) >= (version.clock[version.writer],)
 
 
-def _is_superseded_somewhere(sim: Simulation, key: str, version: Version) -> bool:
+def _is_superseded_somewhere(sim: QuorumRun, key: str, version: Version) -> bool:
     """Return whether a running node holds a successor of `version`."""
     return any(
         other != version and other.descends_from(version) for node in sim.alive(Node) for other in node.versions_of(key)
     )
 
 
-def _observe_time_since_arrival(sim: Simulation, client: int) -> None:
+def _observe_time_since_arrival(sim: QuorumRun, client: int) -> None:
     """Record how long the operation of `client` has taken. One that times out counts too."""
     sim.meters.observe("since arrival", seconds(sim.now - one_of(Client, sim, client).arrivals[0]))
 
@@ -82,12 +82,12 @@ class QuorumMetrics(Scenario):
     # Observers of clients
 
     @hears(notes.GetStarted)
-    def remember_acknowledged_writes(self, sim: Simulation, noted: Noted[notes.GetStarted]) -> None:
+    def remember_acknowledged_writes(self, sim: QuorumRun, noted: Noted[notes.GetStarted]) -> None:
         """Record the writes that the get should see."""
         _table(sim, "expected")[noted.agent] = _table(sim, "acknowledged").get(position_of(noted.data.key), ())
 
     @hears(notes.Got)
-    def count_read(self, sim: Simulation, noted: Noted[notes.Got]) -> None:
+    def count_read(self, sim: QuorumRun, noted: Noted[notes.Got]) -> None:
         got, meters = noted.data, sim.meters
         meters.count("reads")
         self._count_completion(sim, noted.agent, got.latency)
@@ -99,14 +99,14 @@ class QuorumMetrics(Scenario):
                 sim.note(noted.agent, notes.StaleRead(got.key))
         self._inspect_versions(sim, noted.agent, got.key, got.versions)
 
-    def _last_expired_delete(self, sim: Simulation, key: str) -> int:
+    def _last_expired_delete(self, sim: QuorumRun, key: str) -> int:
         """Return the time of the latest delete that an empty result can stand for, or 0."""
         (acknowledged,) = _table(sim, "deleted").get(position_of(key), (0,))
         has_expired = acknowledged <= sim.now - round(self.params.grace * SECOND)
         return max(_purged_delete(sim, key), acknowledged if has_expired else 0)
 
     @hears(notes.Wrote)
-    def count_write(self, sim: Simulation, noted: Noted[notes.Wrote]) -> None:
+    def count_write(self, sim: QuorumRun, noted: Noted[notes.Wrote]) -> None:
         sim.meters.count("writes")
         position = position_of(noted.data.key)
         if noted.data.value is None:
@@ -119,12 +119,12 @@ class QuorumMetrics(Scenario):
         acknowledged[position] = tuple(times[-MAX_STALENESS:])
 
     @hears(notes.TimedOut)
-    def count_failure(self, sim: Simulation, noted: Noted[notes.TimedOut]) -> None:
+    def count_failure(self, sim: QuorumRun, noted: Noted[notes.TimedOut]) -> None:
         _observe_time_since_arrival(sim, noted.agent)
         sim.meters.count("failed gets" if noted.data.call == "get" else "failed writes")
         sim.meters.gauge("active at", sim.now)
 
-    def _count_completion(self, sim: Simulation, client: int, latency: int) -> None:
+    def _count_completion(self, sim: QuorumRun, client: int, latency: int) -> None:
         _observe_time_since_arrival(sim, client)
         sim.meters.observe("latency", seconds(latency))
         sim.meters.gauge("active at", sim.now)
@@ -132,12 +132,12 @@ class QuorumMetrics(Scenario):
     # Observers of nodes
 
     @hears(notes.Stored)
-    def inspect_replica(self, sim: Simulation, noted: Noted[notes.Stored]) -> None:
+    def inspect_replica(self, sim: QuorumRun, noted: Noted[notes.Stored]) -> None:
         sim.meters.count("changes")
         self._inspect_versions(sim, noted.agent, noted.data.key, noted.data.versions)
 
     @hears(notes.Purged, notes.Discarded)
-    def remember_purge(self, sim: Simulation, noted: Noted[notes.Purged | notes.Discarded]) -> None:
+    def remember_purge(self, sim: QuorumRun, noted: Noted[notes.Purged | notes.Discarded]) -> None:
         sim.meters.count("changes")
         key, tombstones = noted.data.key, noted.data.tombstones
         _table(sim, "purged")[position_of(key)] = (max(_purged_delete(sim, key), tombstones[-1].written_at),)
@@ -147,19 +147,19 @@ class QuorumMetrics(Scenario):
                 clock[writer] = max(clock.get(writer, ()), (count,))
 
     @hears(notes.HintStored, notes.HandedOff, *FAULT_NOTES)
-    def record_activity(self, sim: Simulation, noted: Noted) -> None:
+    def record_activity(self, sim: QuorumRun, noted: Noted) -> None:
         """Record an event after which the replicas may need time to converge."""
         sim.meters.count("changes")
         sim.meters.gauge("active at", sim.now)
 
-    def _inspect_versions(self, sim: Simulation, agent: int, key: str, versions: Versions) -> None:
+    def _inspect_versions(self, sim: QuorumRun, agent: int, key: str, versions: Versions) -> None:
         """Look for siblings and deleted values among the `versions` that `agent` has stored or read."""
         if len(versions) > 1:
             self._count_siblings(sim, key, versions)
         if sim.meters.tables.get("purged"):
             self._find_resurrection(sim, agent, key, versions)
 
-    def _count_siblings(self, sim: Simulation, key: str, versions: Versions) -> None:
+    def _count_siblings(self, sim: QuorumRun, key: str, versions: Versions) -> None:
         """Count each version once that is found beside a newer, concurrent one."""
         counted = _table(sim, f"siblings of {key}")  # the time of each writer's last counted version
         new = [version for version in versions[:-1] if (version.written_at,) > counted.get(version.writer, ())]
@@ -168,7 +168,7 @@ class QuorumMetrics(Scenario):
             sim.meters.count("siblings", len(new))
             sim.note(None, notes.Conflict(key, format_versions(versions)))
 
-    def _find_resurrection(self, sim: Simulation, agent: int, key: str, versions: Versions) -> None:
+    def _find_resurrection(self, sim: QuorumRun, agent: int, key: str, versions: Versions) -> None:
         """Note a value that a purged delete had superseded and that nothing can remove again, once for each delete."""
         position, undone = position_of(key), _table(sim, "undone")
         deleted_at = _purged_delete(sim, key)
@@ -199,23 +199,23 @@ class QuorumMetrics(Scenario):
     handoffs = counter(notes.HandedOff, "hinted or moved keys that were delivered to their replicas")
 
     @metric()
-    def divergent(self, sim: Simulation) -> int:
+    def divergent(self, sim: QuorumRun) -> int:
         """keys with a running replica that is not up to date"""
         return len(divergent_keys(sim))
 
     @metric(is_share=True, theory="C(n − w, r) / C(n, r)", recent=Ratio(_stale_and_all_reads))
-    def stale_rate(self, sim: Simulation) -> float | None:
+    def stale_rate(self, sim: QuorumRun) -> float | None:
         """stale reads as a share of the gets that began after a write to their key was acknowledged"""
         fresh = share_within(sim, 1)
         return None if fresh is None else 1 - fresh
 
     @metric(is_share=True, theory="P(at least r or w of n replicas are up)", recent=Ratio(_successes_and_attempts))
-    def availability(self, sim: Simulation) -> float | None:
+    def availability(self, sim: QuorumRun) -> float | None:
         """share of the operations that succeeded"""
         succeeded, attempted = _successes_and_attempts(sim)
         return succeeded / attempted if attempted else None
 
     @metric(theory="√((nodes − 1) / (nodes × tokens + 1))")
-    def imbalance(self, sim: Simulation) -> float:
+    def imbalance(self, sim: QuorumRun) -> float:
         """standard deviation of the nodes' shares of the ring, divided by their mean"""
         return current_ring(sim).imbalance

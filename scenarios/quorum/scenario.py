@@ -16,7 +16,6 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, first_half, running_agents
 from engine.declarations.theory import Theory
-from engine.simulation import Simulation
 from scenarios.common.outcomes import with_failures
 from scenarios.quorum import stories, theory, views
 from scenarios.quorum.client import MAX_FALLBACK_ROUNDS, Call, Client
@@ -27,6 +26,7 @@ from scenarios.quorum.metrics import MAX_STALENESS, share_within
 from scenarios.quorum.node import MAINTENANCE_INTERVAL, Node
 from scenarios.quorum.params import QuorumParams
 from scenarios.quorum.protocol import PROTOCOL
+from scenarios.quorum.run import QuorumRun
 from scenarios.quorum.tutorials import EXPERIMENTS
 from scenarios.quorum.versions import live_values
 
@@ -129,7 +129,7 @@ class QuorumStore(QuorumInvariants):
         "imbalance": "imbalance",
     }
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: QuorumParams | None = None) -> None:
         super().__init__(params)
         self.params.check_sizes()
         if not self.is_endless:
@@ -146,7 +146,7 @@ class QuorumStore(QuorumInvariants):
     def is_endless(self) -> bool:
         return bool(self.params.rate) and not self.params.operations
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: QuorumRun) -> str:
         if self.is_endless:
             return ""
         clients = [agent for agent in sim.agents[self.params.nodes :] if isinstance(agent, Client)]
@@ -160,7 +160,7 @@ class QuorumStore(QuorumInvariants):
             return self._with_outcomes(sim, "the operations have ended, but some replicas still disagree")
         return ""
 
-    def _with_outcomes(self, sim: Simulation, sentence: str) -> str:
+    def _with_outcomes(self, sim: QuorumRun, sentence: str) -> str:
         """Add the number of operations with each outcome to `sentence`, unless all of them succeeded."""
         clients = [agent for agent in sim.agents if isinstance(agent, Client)]
         unstarted = sum([self.params.operations - client.generated for client in clients if client.has_load_left])
@@ -178,7 +178,7 @@ class QuorumStore(QuorumInvariants):
 
     # Commands
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: QuorumRun) -> ProposedPartition:
         """Cut off one client with fewer than half of the nodes."""
         nodes, clients = running_agents(sim, "node"), running_agents(sim, "client")
         return ProposedPartition([*first_half(nodes), *clients[:1]], "one client reaches only a part of the ring")
@@ -189,24 +189,24 @@ class QuorumStore(QuorumInvariants):
         key=arg("word", "any key"),
         value=arg("text", "the new value"),
     )
-    def put(self, sim: Simulation, client: int, key: str, value: str) -> None:
+    def put(self, sim: QuorumRun, client: int, key: str, value: str) -> None:
         """make a client write a value"""
         _check_text("value", value, MAX_VALUE_LENGTH)
         _submit(sim, client, Call("put", key, value))
 
     @command("get c2 k1", client=arg("agent", "the client that reads"), key=arg("word", "any key"))
-    def get(self, sim: Simulation, client: int, key: str) -> None:
+    def get(self, sim: QuorumRun, client: int, key: str) -> None:
         """make a client read a key"""
         _submit(sim, client, Call("get", key))
 
     @command("delete c1 k1", client=arg("agent", "the client that deletes"), key=arg("word", "any key"))
-    def delete(self, sim: Simulation, client: int, key: str) -> None:
+    def delete(self, sim: QuorumRun, client: int, key: str) -> None:
         """make a client delete a key, by writing a tombstone"""
         _submit(sim, client, Call("delete", key))
 
     # Results and views
 
-    def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+    def result_tables(self, sim: QuorumRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         ring = current_ring(sim)
         last_operations = [
             {
@@ -236,7 +236,7 @@ class QuorumStore(QuorumInvariants):
             tables["staleness"] = [{"within_versions": limit, "share": share_within(sim, limit)} for limit in limits]
         return tables
 
-    def result_rows(self, sim: Simulation) -> Mapping[str, Sequence[Sequence[str]]]:
+    def result_rows(self, sim: QuorumRun) -> Mapping[str, Sequence[Sequence[str]]]:
         shares = sorted(current_ring(sim).shares.items(), key=lambda item: -item[1])
         ring = [(sim.names[node], f"{format_percent(share)} of the ring") for node, share in shares[:MAX_PRINTED_NODES]]
         if len(shares) > MAX_PRINTED_NODES:
@@ -248,27 +248,27 @@ class QuorumStore(QuorumInvariants):
         ]
         return {"ring": ring, "staleness": staleness}
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
+    def theories(self, sim: QuorumRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         return theory.theories(sim)
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+    def agent_row(self, sim: QuorumRun, agent: Agent) -> AgentRow:
         if isinstance(agent, Client):
             return views.client_row(sim, agent)
         assert isinstance(agent, Node)
         return views.node_row(sim, agent)
 
-    def node_style(self, sim: Simulation, agent: Agent) -> tuple[Tone, str]:
+    def node_style(self, sim: QuorumRun, agent: Agent) -> tuple[Tone, str]:
         if isinstance(agent, Node):
             return "warn" if agent.hints else "blue", ""
         return "plain", ""
 
-    def stage(self, sim: Simulation) -> StageView:
+    def stage(self, sim: QuorumRun) -> StageView:
         return views.main_view(sim)
 
-    def detail(self, sim: Simulation, key: str) -> Words | None:
+    def detail(self, sim: QuorumRun, key: str) -> Words | None:
         return views.detail(sim, key)
 
-    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+    def headlines(self, sim: QuorumRun) -> Iterable[Headline]:
         return views.headlines(sim)
 
     _choose_story = staticmethod(stories.choose)
@@ -282,7 +282,7 @@ def _check_text(what: str, text: str, max_length: int) -> None:
         raise CommandError(f"the {what} {abbreviate(text)!r} has an unprintable character; remove it")
 
 
-def _submit(sim: Simulation, agent: int, call: Call) -> None:
+def _submit(sim: QuorumRun, agent: int, call: Call) -> None:
     """Pass `call` to the client that a command names. Raise CommandError if it is not a running client."""
     _check_text("key", call.key, MAX_KEY_LENGTH)
     client = one_of(Client, sim, agent)

@@ -7,13 +7,13 @@ from engine.base.errors import abbreviate
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
 from scenarios.quorum import notes
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring, known_keys, latest_versions, node_of
 from scenarios.quorum.messages import Read, Write
 from scenarios.quorum.params import QuorumParams
+from scenarios.quorum.run import QuorumRun
 from scenarios.quorum.versions import Versions, format_versions, is_stale
 
 MAX_TERM_LENGTH = 14  # of a key or a value in a sentence
@@ -24,13 +24,13 @@ def tolerates_a_crash(params: QuorumParams) -> bool:
     return max(params.r, params.w) < params.n and params.fanout == "all"
 
 
-def has_keys(sim: Simulation, node: int) -> bool:
+def has_keys(sim: QuorumRun, node: int) -> bool:
     """Return whether `node` is a replica of a key that the clients use."""
     ring = current_ring(sim)
     return any(node in ring.replicas(key) for key in known_keys(sim))
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: QuorumRun, trigger: Trigger) -> Story | None:
     """Return a story if the only fault is the crash of a replica, or if that has just ended and left it stale."""
     active, previous, params = sim.fault_log.spans.active(), trigger.previous, sim.params
     if isinstance(previous, MissedWrite) and not active and not trigger.started:
@@ -44,7 +44,7 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
     return MissedWrite(sim, node) if is_told else None
 
 
-def is_get_on_its_way(sim: Simulation) -> bool:
+def is_get_on_its_way(sim: QuorumRun) -> bool:
     """Return whether a get of the missed key, and nothing else, is about to reach the crashed replica.
 
     At any other moment, anti-entropy or a put usually updates a restarted replica before a get reads it.
@@ -68,18 +68,18 @@ class MissedWrite(Story):
 
     hears = (notes.Wrote,)
 
-    def __init__(self, sim: Simulation, node: int) -> None:
+    def __init__(self, sim: QuorumRun, node: int) -> None:
         super().__init__(sim)
         self.node, self.name = node, sim.names[node]
         self.key = ""
 
-    def is_stale(self, sim: Simulation) -> bool:
+    def is_stale(self, sim: QuorumRun) -> bool:
         """Return whether the replica has missed a write, and still has an older version of that key."""
         return bool(self.key) and is_stale(
             node_of(sim, self.node).data.get(self.key, ()), latest_versions(sim, self.key)
         )
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: QuorumRun) -> Stop:
         n, r, w = sim.params.n, sim.params.r, sim.params.w
         return Stop(
             f"{self.name} crashed. Each of its keys still has {n - 1} of {n} replicas, "
@@ -88,7 +88,7 @@ class MissedWrite(Story):
         )
 
     @stage("Wait for a write", "No put missed {name}")
-    def write(self, sim: Simulation) -> Stop | None:
+    def write(self, sim: QuorumRun) -> Stop | None:
         for note in self.heard.pop(notes.Wrote, []):
             wrote, held = note.data, node_of(sim, self.node).data.get(note.data.key, ())
             is_replica = self.node in current_ring(sim).replicas(wrote.key)
@@ -111,7 +111,7 @@ class StaleReplica(Story):
 
     hears = (notes.Repaired, notes.Got)
 
-    def __init__(self, sim: Simulation, missed: MissedWrite) -> None:
+    def __init__(self, sim: QuorumRun, missed: MissedWrite) -> None:
         super().__init__(sim)
         self.node, self.name, self.key = missed.node, missed.name, missed.key
         self.label = abbreviate(self.key, MAX_TERM_LENGTH)
@@ -119,12 +119,12 @@ class StaleReplica(Story):
         self.old = _describe(self.held)
         self.missed_time = self.repair_time = sim.fault_log.stories.stops[-1].time
 
-    def follow(self, sim: Simulation) -> None:
+    def follow(self, sim: QuorumRun) -> None:
         """Forget the notes about other keys, which would fill the limit under a high load."""
         for heard in self.heard.values():
             heard[:] = [note for note in heard if note.data.key == self.key]
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: QuorumRun) -> Stop:
         calls = [(client.name, client.operation.call) for client in sim.alive(Client) if client.operation]
         reader = next((name for name, call in calls if (call.name, call.key) == ("get", self.key)), "")
         fact = f"{self.name} restarted with a stale {self.label}"
@@ -135,7 +135,7 @@ class StaleReplica(Story):
         return Stop(f"{text} {reader} is reading {self.label} right now.", f"{fact}, which {reader} is reading.")
 
     @stage("Wait for the read", "Nothing updated {label} on {name}")
-    def repair(self, sim: Simulation) -> Stop | None:
+    def repair(self, sim: QuorumRun) -> Stop | None:
         if node_of(sim, self.node).data.get(self.key, ()) == self.held:
             return None
         repaired = self.first(notes.Repaired, lambda note: note.agent == self.node)
@@ -168,7 +168,7 @@ class StaleReplica(Story):
         )
 
     @stage("Check the guarantee", "The reads were not checked")
-    def guarantee(self, sim: Simulation) -> Stop:
+    def guarantee(self, sim: QuorumRun) -> Stop:
         params, delay = sim.params, format_span(self.repair_time - self.missed_time)
         rule, cost = f"{params.r} + {params.w} > {params.n}", f"{self.label} was stale on {self.name} for {delay}."
         return violation_stop(sim, cost) or Stop(
@@ -178,7 +178,7 @@ class StaleReplica(Story):
             tone="good",
         )
 
-    def _has_write_before(self, sim: Simulation, index: int) -> bool:
+    def _has_write_before(self, sim: QuorumRun, index: int) -> bool:
         """Return whether a write of the key reached the replica between its restart and the event `index`."""
         events = filter(None, map(sim.trace.ring.at, range(self.start_event + 1, index)))
         messages = [event[MESSAGE] for event in events if event[KIND] == Kind.DELIVER and event[TARGET] == self.node]

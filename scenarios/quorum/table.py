@@ -8,12 +8,12 @@ from itertools import islice
 from engine.base.duration import seconds
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import HashRing, KeyCopy, TableCell, TextTable
-from engine.simulation import Simulation
 from engine.views.stopped import stopped_label
 from scenarios.quorum import notes
 from scenarios.quorum.answers import Answer, latest_answers
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring
+from scenarios.quorum.run import QuorumRun
 from scenarios.quorum.stories import MissedWrite, StaleReplica
 from scenarios.quorum.versions import format_versions
 
@@ -27,12 +27,12 @@ _ANSWER_TONES: dict[Answer, Tone] = {"answered": "good", "pending": "dim", "no a
 Row = tuple[TableCell, ...]
 
 
-def shown_clients(sim: Simulation) -> list[Client]:
+def shown_clients(sim: QuorumRun) -> list[Client]:
     """Return the clients that have a row."""
     return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Client)][:MAX_CLIENTS]
 
 
-def answer_table(sim: Simulation, ring: HashRing) -> TextTable:
+def answer_table(sim: QuorumRun, ring: HashRing) -> TextTable:
     """Return a row for each of the first clients, and below them a row for each key of `ring`."""
     clients = shown_clients(sim)
     callers = [client.id for client in clients if client.operation or client.last_call]
@@ -54,7 +54,7 @@ def answer_table(sim: Simulation, ring: HashRing) -> TextTable:
     return TextTable("", tuple(rows), headings, MIN_WIDTHS, hidden)
 
 
-def _client_row(sim: Simulation, client: Client, answers: Mapping[int, Answer]) -> Row:
+def _client_row(sim: QuorumRun, client: Client, answers: Mapping[int, Answer]) -> Row:
     if stopped := stopped_label(sim, client.id):
         return (_agent_cell(sim, client.id, *stopped),)
     call = client.operation.call if client.operation else client.last_call
@@ -64,7 +64,7 @@ def _client_row(sim: Simulation, client: Client, answers: Mapping[int, Answer]) 
     return _agent_cell(sim, client.id, f"{call.name} {call.key}", "plain"), _result(sim, client), *nodes
 
 
-def _result(sim: Simulation, client: Client) -> TableCell:
+def _result(sim: QuorumRun, client: Client) -> TableCell:
     if client.operation is not None:
         return _text("in progress", "dim")
     if client.last_result is None:
@@ -73,7 +73,7 @@ def _result(sim: Simulation, client: Client) -> TableCell:
     return TableCell(((f"✓ {value}", "good"), (_result_time(sim, client), "dim")))
 
 
-def _result_time(sim: Simulation, client: Client) -> str:
+def _result_time(sim: QuorumRun, client: Client) -> str:
     """Return when the client got its result, so that a get from before a later write does not look stale."""
     for _, note in islice(sim.trace.notes.newest(), MAX_NOTES):
         if note.agent == client.id and isinstance(note.data, notes.Got | notes.Wrote):
@@ -88,7 +88,7 @@ def _describe_copy(copy: KeyCopy) -> tuple[str, Tone]:
     return f"{value}, {copy.status}", "warn" if copy.status == "stale" else "violet"
 
 
-def _agent_cell(sim: Simulation, agent: int, text: str, tone: Tone) -> TableCell:
+def _agent_cell(sim: QuorumRun, agent: int, text: str, tone: Tone) -> TableCell:
     return TableCell(((f" {text}", tone),), sim.names[agent], agent, sim.health(agent))
 
 

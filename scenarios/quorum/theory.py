@@ -14,9 +14,8 @@ from __future__ import annotations
 from math import comb, fsum, prod, sqrt
 
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
-from engine.simulation import Simulation
 from scenarios.quorum.cluster import current_ring
-from scenarios.quorum.params import QuorumParams
+from scenarios.quorum.run import QuorumRun
 
 LOAD_COMMANDS = ("get", "put", "delete")
 QUORUM_BREAKERS = ("join", "leave", "byzantine", "edit")  # the commands after which r + w > n can miss a write
@@ -37,7 +36,7 @@ def expected_imbalance(nodes: int, tokens: int) -> float:
     return sqrt((nodes - 1) / (nodes * tokens + 1)) if nodes else 0.0
 
 
-def theories(sim: Simulation) -> dict[str, Theory]:
+def theories(sim: QuorumRun) -> dict[str, Theory]:
     """Return the theoretical value of each metric that has one."""
     return {
         "stale_rate": _staleness(sim),
@@ -46,8 +45,8 @@ def theories(sim: Simulation) -> dict[str, Theory]:
     }
 
 
-def _staleness(sim: Simulation) -> Theory:
-    params: QuorumParams = sim.params
+def _staleness(sim: QuorumRun) -> Theory:
+    params = sim.params
     has_purged = bool(sim.meters.tables.get("purged"))
     if params.quorums_intersect and not has_purged and sim.disturbed.keys().isdisjoint(QUORUM_BREAKERS):
         return Theory(0.0)
@@ -63,8 +62,8 @@ def _staleness(sim: Simulation) -> Theory:
     return Theory(withheld=withheld) if withheld else Theory(stale_probability(params.n, params.r, params.w))
 
 
-def _availability(sim: Simulation) -> Theory:
-    params: QuorumParams = sim.params
+def _availability(sim: QuorumRun) -> Theory:
+    params = sim.params
     premises = {
         "messages are lost": not params.loss,
         "the timeout is too short": not params.has_short_timeout,

@@ -11,7 +11,6 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import CopyStatus, HashRing, KeyCopy, RingKey, RingNode, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.simulation import Simulation
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.quorum.client import Client
@@ -19,6 +18,7 @@ from scenarios.quorum.cluster import current_ring, known_keys, latest_versions, 
 from scenarios.quorum.invariants import lagging_keys
 from scenarios.quorum.node import Node
 from scenarios.quorum.ring import RING_SIZE, Ring, position_of
+from scenarios.quorum.run import QuorumRun
 from scenarios.quorum.table import OTHER_ROWS, TOMBSTONE, answer_table, shown_clients
 from scenarios.quorum.versions import Version, Versions, format_versions, is_stale, missing_versions
 
@@ -38,11 +38,11 @@ def _values(versions: Versions) -> str:
     return format_versions(versions, TOMBSTONE)
 
 
-def _clock(sim: Simulation, version: Version) -> str:
+def _clock(sim: QuorumRun, version: Version) -> str:
     return " ".join([f"{sim.names[client]}:{count}" for client, count in sorted(version.clock.items())])
 
 
-def _brief_clock(sim: Simulation, version: Version) -> str:
+def _brief_clock(sim: QuorumRun, version: Version) -> str:
     """Return the entries of the clock for c1, c2 and so on, without names, unless there are too many clients."""
     first, count = sim.params.nodes, sim.params.clients
     if count > MAX_UNNAMED_ENTRIES or max(version.clock) >= first + count:
@@ -57,7 +57,7 @@ def _hint_count(node: Node) -> int:
 # The main view
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: QuorumRun) -> StageView:
     """Build the main view: the answers and the values of the replicas. Zoomed, it has the ring and the clocks."""
     params, ring = sim.params, hash_ring(sim)
     table = answer_table(sim, ring)
@@ -71,7 +71,7 @@ def main_view(sim: Simulation) -> StageView:
     )
 
 
-def hash_ring(sim: Simulation) -> HashRing:
+def hash_ring(sim: QuorumRun) -> HashRing:
     """Build the ring with each node's copies. In a large run, it has the first keys and their replicas."""
     params, ring, all_keys = sim.params, current_ring(sim), known_keys(sim)
     keys = all_keys[:MAX_KEYS]
@@ -104,7 +104,7 @@ def _tokens(ring: Ring) -> tuple[tuple[float, int], ...]:
     return tuple([(position / RING_SIZE, node) for position, node in ring.tokens[::step]])
 
 
-def _copy(sim: Simulation, ring: Ring, node: Node, key: str, latest: Versions) -> KeyCopy | None:
+def _copy(sim: QuorumRun, ring: Ring, node: Node, key: str, latest: Versions) -> KeyCopy | None:
     """Describe what `node` holds of `key`. Return None if it neither is a replica nor holds a copy."""
     status: CopyStatus
     missing: Versions = ()
@@ -124,14 +124,14 @@ def _copy(sim: Simulation, ring: Ring, node: Node, key: str, latest: Versions) -
 # Agent rows
 
 
-def node_row(sim: Simulation, node: Node) -> AgentRow:
+def node_row(sim: QuorumRun, node: Node) -> AgentRow:
     hints = _hint_count(node)
     state, category = plural(len(node.data), "key"), noun_for(len(node.data), "key")
     cell = plural(hints, "hint") if hints else ""
     return row_of(sim, node, state, {"activity": cell}, tone="warn" if hints else "plain", category=category)
 
 
-def client_row(sim: Simulation, client: Client) -> AgentRow:
+def client_row(sim: QuorumRun, client: Client) -> AgentRow:
     if client.operation is not None:
         call = client.operation.call
         cells = {"activity": _last_result(client)}
@@ -152,7 +152,7 @@ def _last_result(client: Client) -> str:
 # Details
 
 
-def detail(sim: Simulation, selection: str) -> Words | None:
+def detail(sim: QuorumRun, selection: str) -> Words | None:
     """Describe the selected key or node."""
     if selection.startswith(KEY_PREFIX) and (key := selection.removeprefix(KEY_PREFIX)) in known_keys(sim):
         return _key_detail(sim, key)
@@ -160,7 +160,7 @@ def detail(sim: Simulation, selection: str) -> Words | None:
     return _node_detail(sim, node) if isinstance(node, Node) else None
 
 
-def _key_detail(sim: Simulation, key: str) -> Words:
+def _key_detail(sim: QuorumRun, key: str) -> Words:
     latest, replicas = latest_versions(sim, key), current_ring(sim).replicas(key)
     lines: list[tuple[str, Tone]] = [(f"replicas: {', '.join(map(sim.name_of, replicas)) or 'none'}", "plain")]
     for version in reversed(latest):
@@ -176,7 +176,7 @@ def _key_detail(sim: Simulation, key: str) -> Words:
     return Words(key, tuple(lines))
 
 
-def _node_detail(sim: Simulation, node: Node) -> Words:
+def _node_detail(sim: QuorumRun, node: Node) -> Words:
     lines: list[tuple[str, Tone]] = [stopped] if (stopped := stopped_label(sim, node.id)) else []
     lines.append((f"first replica for {format_percent(current_ring(sim).shares.get(node.id, 0))} of the ring", "plain"))
     for replica, entries in node.hints.items():
@@ -189,7 +189,7 @@ def _node_detail(sim: Simulation, node: Node) -> Words:
 # The status line
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: QuorumRun) -> Iterator[Headline]:
     """Yield the status lines for replicas that disagree, and for the ordinary state."""
     params = sim.params
     if keys := lagging_keys(sim):

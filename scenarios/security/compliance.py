@@ -6,11 +6,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from engine.base.duration import MILLISECOND, seconds
-from engine.simulation import Simulation
 from scenarios.security import access
 from scenarios.security import messages as m
 from scenarios.security.evidence import Breach, Case, evidence_of
 from scenarios.security.params import SecurityParams
+from scenarios.security.run import SecurityRun
 from scenarios.security.worker import Worker
 
 NOTICE = (
@@ -57,12 +57,12 @@ RULES = {
 # Finding breaches
 
 
-def record_breach(sim: Simulation, rule: str, agent: int, detail: str) -> None:
+def record_breach(sim: SecurityRun, rule: str, agent: int, detail: str) -> None:
     sim.meters.count(f"{rule} breaches")
     evidence_of(sim).breaches.append(Breach(sim.now, rule, agent, detail))
 
 
-def review_access(sim: Simulation, case: Case, body: m.Body) -> None:
+def review_access(sim: SecurityRun, case: Case, body: m.Body) -> None:
     """Record an accepted request, and any breach that it is."""
     sim.meters.count("accesses")
     evidence_of(sim).accesses.append(case)
@@ -90,7 +90,7 @@ def retention_breach(params: SecurityParams, record: int, age: int) -> str:
     return f"kept r{record} for {seconds(age):.2f}s; the limit is {params.retention:g}s"
 
 
-def _overdue_records(sim: Simulation) -> Iterator[Breach]:
+def _overdue_records(sim: SecurityRun) -> Iterator[Breach]:
     """Yield a breach for each record that a worker should have deleted and still has."""
     for worker in sim.agents[m.FIRST_MEMBER : m.FIRST_MEMBER + sim.params.workers]:
         if isinstance(worker, Worker):
@@ -99,7 +99,7 @@ def _overdue_records(sim: Simulation) -> Iterator[Breach]:
                     yield Breach(sim.now, "retention", worker.id, detail)
 
 
-def breach_counts(sim: Simulation) -> dict[str, int]:
+def breach_counts(sim: SecurityRun) -> dict[str, int]:
     """Return the number of breaches of each rule."""
     counts = {rule: sim.meters.value(f"{rule} breaches") for rule in RULES}
     counts["retention"] += len(list(_overdue_records(sim)))
@@ -109,7 +109,7 @@ def breach_counts(sim: Simulation) -> dict[str, int]:
 # The report
 
 
-def report(sim: Simulation) -> dict[str, Records]:
+def report(sim: SecurityRun) -> dict[str, Records]:
     """Return the report as the tables `compliance`, `controls`, `accesses` and `breaches`.
 
     `run --json` lists these tables. The report names controls only to illustrate them. Its times and ages are true
@@ -152,7 +152,7 @@ def report(sim: Simulation) -> dict[str, Records]:
     }
 
 
-def report_rows(sim: Simulation) -> dict[str, list[tuple[str, ...]]]:
+def report_rows(sim: SecurityRun) -> dict[str, list[tuple[str, ...]]]:
     """Return the tables of `report` as rows of text."""
     tables = report(sim)
     [summary] = tables["compliance"]

@@ -7,7 +7,6 @@ from collections import deque
 from msgspec import Struct
 
 from engine.base.bounded import Recent
-from engine.simulation import Simulation
 from scenarios.security import messages as m
 from scenarios.security.cluster import parties_of
 from scenarios.security.crypto import shamir
@@ -15,6 +14,7 @@ from scenarios.security.decisions import Decision
 from scenarios.security.faults import CURIOUS
 from scenarios.security.notes import Interference
 from scenarios.security.party import x_of
+from scenarios.security.run import SecurityRun
 
 MAX_REPORTED = 1_000  # the newest accesses, and the newest breaches, that the compliance report lists
 MAX_SHOWN = 24  # decisions for the main view
@@ -67,7 +67,7 @@ class Evidence:
         self.score = Score()
 
 
-def evidence_of(sim: Simulation) -> Evidence:
+def evidence_of(sim: SecurityRun) -> Evidence:
     """Return the evidence of a run. It is kept in the memory of an invariant, so that checkpoints include it."""
     memory = sim.invariant_checker.memory["authentic"]
     if "evidence" not in memory:
@@ -76,7 +76,7 @@ def evidence_of(sim: Simulation) -> Evidence:
     return evidence
 
 
-def known_shares(sim: Simulation) -> dict[int, dict[int, int]]:
+def known_shares(sim: SecurityRun) -> dict[int, dict[int, int]]:
     """Return the shares that the adversary has overheard or got from curious parties, for each other party's number."""
     parties = parties_of(sim)
     curious = [party for party in parties if party.mode == CURIOUS]
@@ -89,7 +89,7 @@ def known_shares(sim: Simulation) -> dict[int, dict[int, int]]:
     }
 
 
-def learned_inputs(sim: Simulation) -> dict[int, int]:
+def learned_inputs(sim: SecurityRun) -> dict[int, int]:
     """Return each secret number that the adversary gets right by interpolating the shares that it knows, by party."""
     secrets = {party.id: party.secret[0] for party in parties_of(sim) if party.secret is not None}
     return {

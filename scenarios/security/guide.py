@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import StoryStep
-from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.security.run import SecurityRun
 from scenarios.security.stories import Forgery, Replay
 
 GUIDE = Guide(
@@ -36,7 +36,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults(sim: SecurityRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     worker = nth_name(sim, "worker", 1)
     if not worker:

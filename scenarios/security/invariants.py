@@ -12,7 +12,6 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.security import messages as m
 from scenarios.security import notes
 from scenarios.security.auditor import Auditor
@@ -23,10 +22,11 @@ from scenarios.security.faults import CURIOUS
 from scenarios.security.params import SecurityParams
 from scenarios.security.party import Party
 from scenarios.security.principal import Principal
+from scenarios.security.run import SecurityRun
 from scenarios.security.worker import Worker
 
 
-def measure_work(sim: Simulation) -> Work:
+def measure_work(sim: SecurityRun) -> Work:
     """Count the tasks that were not denied or, in a joint computation, the parties that have finished."""
     count = sim.meters.value
     frauds = (
@@ -53,7 +53,7 @@ class SecurityInvariants(Scenario):
     params: SecurityParams
 
     @safety(notes.Overheard)
-    def confidential(self, sim: Simulation, noted: Noted[notes.Overheard], memory: dict[Any, Any]) -> str:
+    def confidential(self, sim: SecurityRun, noted: Noted[notes.Overheard], memory: dict[Any, Any]) -> str:
         """The adversary reads no task, value or share."""
         packet = noted.data.packet
         text = f"the adversary decoded {noted.data.text} from {sim.name_of(packet.source)}"
@@ -63,7 +63,7 @@ class SecurityInvariants(Scenario):
         return text
 
     @safety(notes.Allowed)
-    def authentic(self, sim: Simulation, noted: Noted[notes.Allowed], memory: dict[Any, Any]) -> str:
+    def authentic(self, sim: SecurityRun, noted: Noted[notes.Allowed], memory: dict[Any, Any]) -> str:
         """An accepted request was sent, in that form, by its claimed sender."""
         if not evidence_of(sim).cases[-1].is_forged:
             return ""
@@ -76,7 +76,7 @@ class SecurityInvariants(Scenario):
         return text
 
     @safety(notes.Allowed)
-    def at_most_once(self, sim: Simulation, noted: Noted[notes.Allowed], memory: dict[Any, Any]) -> str:
+    def at_most_once(self, sim: SecurityRun, noted: Noted[notes.Allowed], memory: dict[Any, Any]) -> str:
         """No request is accepted twice."""
         case = evidence_of(sim).cases[-1]
         if not case.is_repeat:
@@ -87,7 +87,7 @@ class SecurityInvariants(Scenario):
         return text
 
     @safety(notes.Allowed)
-    def authorized(self, sim: Simulation, noted: Noted[notes.Allowed], memory: dict[Any, Any]) -> str:
+    def authorized(self, sim: SecurityRun, noted: Noted[notes.Allowed], memory: dict[Any, Any]) -> str:
         """A worker executes only what the client's role permits."""
         client = sim.name_of(noted.data.subject)
         if not evidence_of(sim).cases[-1].exceeds_role:
@@ -96,7 +96,7 @@ class SecurityInvariants(Scenario):
 
     @safety(notes.Allowed, notes.Denied, notes.Revoked)
     def decisions_logged(
-        self, sim: Simulation, noted: Noted[notes.Allowed | notes.Denied | notes.Revoked], memory: dict[Any, Any]
+        self, sim: SecurityRun, noted: Noted[notes.Allowed | notes.Denied | notes.Revoked], memory: dict[Any, Any]
     ) -> str:
         """An agent's audit log has one entry for each of its decisions."""
         decisions, size = sim.meters.value(f"decisions by {noted.agent}"), one_of(Principal, sim, noted.agent).log.size
@@ -105,7 +105,7 @@ class SecurityInvariants(Scenario):
         return f"{sim.names[noted.agent]} has made {plural(decisions, 'decision')}, but its log has {size}"
 
     @safety(notes.Alarm)
-    def no_false_alarm(self, sim: Simulation, noted: Noted[notes.Alarm], memory: dict[Any, Any]) -> str:
+    def no_false_alarm(self, sim: SecurityRun, noted: Noted[notes.Alarm], memory: dict[Any, Any]) -> str:
         """A log fails an audit only if its owner has tampered with it or is Byzantine."""
         owner = noted.data.owner
         if owner in sim.lifecycle.misbehaved or sim.meters.value(f"tampered by {owner}"):
@@ -114,7 +114,7 @@ class SecurityInvariants(Scenario):
 
     @safety(notes.Computed, notes.Inconsistent)
     def correct_totals(
-        self, sim: Simulation, noted: Noted[notes.Computed | notes.Inconsistent], memory: dict[Any, Any]
+        self, sim: SecurityRun, noted: Noted[notes.Computed | notes.Inconsistent], memory: dict[Any, Any]
     ) -> str:
         """A party's result is the sum of all numbers and of all votes. Only a Byzantine party can prevent one."""
         byzantine = sum([party.id in sim.lifecycle.misbehaved for party in parties_of(sim)])
@@ -127,7 +127,7 @@ class SecurityInvariants(Scenario):
         return Unpromised(f"{text}, with more than t false shares") if byzantine > self.params.threshold else text
 
     @safety(notes.Allowed, notes.Overheard, "byzantine")
-    def inputs_private(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+    def inputs_private(self, sim: SecurityRun, noted: Noted, memory: dict[Any, Any]) -> str:
         """The adversary and up to t curious parties cannot reconstruct another party's number."""
         if self.params.mode != "mpc":
             return NOT_CHECKED
@@ -139,7 +139,7 @@ class SecurityInvariants(Scenario):
         return Unpromised(f"{text}, from more than t curious parties") if curious > self.params.threshold else text
 
     @safety(notes.Sent, notes.Answered)
-    def true_answers(self, sim: Simulation, noted: Noted[notes.Sent | notes.Answered], memory: dict[Any, Any]) -> str:
+    def true_answers(self, sim: SecurityRun, noted: Noted[notes.Sent | notes.Answered], memory: dict[Any, Any]) -> str:
         """With signatures, a client takes a task as done only if its worker has executed it."""
         note = noted.data
         if isinstance(note, notes.Sent):
@@ -155,7 +155,7 @@ class SecurityInvariants(Scenario):
 
     @safety(notes.Decided, notes.Disposed)
     def records_kept(
-        self, sim: Simulation, noted: Noted[notes.Decided | notes.Disposed], memory: dict[Any, Any]
+        self, sim: SecurityRun, noted: Noted[notes.Decided | notes.Disposed], memory: dict[Any, Any]
     ) -> str:
         """A record has the value of its last accepted write, until it is deleted or its retention ends."""
         note, worker = noted.data, sim.agents[noted.agent]
@@ -180,7 +180,7 @@ class SecurityInvariants(Scenario):
         return found + sim.holds.clock_hint
 
     @durability
-    def state_is_durable(self, sim: Simulation, agent: Agent) -> Iterator[str]:
+    def state_is_durable(self, sim: SecurityRun, agent: Agent) -> Iterator[str]:
         """A crash loses no log entry, revocation, tree head, record, task or share."""
         if isinstance(agent, Principal):
             yield f"its log of {plural(agent.log.size, 'decision')}"
@@ -198,7 +198,7 @@ class SecurityInvariants(Scenario):
                 yield from [f"the total from {sim.names[dealer]}" for dealer in agent.totals]
 
     @liveness(work=measure_work)
-    def work_completes(self, sim: Simulation) -> str:
+    def work_completes(self, sim: SecurityRun) -> str:
         """Every task is eventually answered, and every party finishes the computation."""
         if self.params.mode == "mpc":
             waiting = [party.name for party in parties_of(sim) if not party.is_done]
@@ -212,7 +212,7 @@ class SecurityInvariants(Scenario):
         return ""
 
     @liveness
-    def logs_audited(self, sim: Simulation) -> str:
+    def logs_audited(self, sim: SecurityRun) -> str:
         """The auditor eventually has the current tree head of every running agent's log."""
         auditor = auditor_of(sim)
         for agent in sim.alive(Principal):
@@ -221,7 +221,7 @@ class SecurityInvariants(Scenario):
         return ""
 
     @liveness
-    def revocations_spread(self, sim: Simulation) -> str:
+    def revocations_spread(self, sim: SecurityRun) -> str:
         """A stolen key that is discovered is eventually revoked, and every running agent learns of each revocation."""
         authority = authority_of(sim)
         if authority.reports:

@@ -11,7 +11,6 @@ from engine.declarations.decorators import counter, hears, metric, one_of, sees
 from engine.declarations.scenario import Scenario
 from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
-from engine.simulation import Simulation
 from scenarios.security import access, compliance, notes
 from scenarios.security import messages as m
 from scenarios.security.cluster import adversary_of, authority_of, computed_totals, true_totals
@@ -19,6 +18,7 @@ from scenarios.security.evidence import MAX_REQUESTS, Case, evidence_of, learned
 from scenarios.security.params import SecurityParams
 from scenarios.security.party import x_of
 from scenarios.security.principal import Principal
+from scenarios.security.run import SecurityRun
 
 LAST_ACTIVITY = "last activity"
 """The gauge with the time in µs of the latest request, decision or attack."""
@@ -32,29 +32,29 @@ class SecurityMetrics(Scenario):
     params: SecurityParams
 
     @hears(notes.Answered)
-    def count_denied_task(self, sim: Simulation, noted: Noted[notes.Answered]) -> None:
+    def count_denied_task(self, sim: SecurityRun, noted: Noted[notes.Answered]) -> None:
         if noted.data.denial:
             sim.meters.count("denied tasks")
 
     @hears(notes.Sent, notes.Decided, notes.Attacked, notes.Answered)
     def observe_activity(
-        self, sim: Simulation, noted: Noted[notes.Sent | notes.Decided | notes.Attacked | notes.Answered]
+        self, sim: SecurityRun, noted: Noted[notes.Sent | notes.Decided | notes.Attacked | notes.Answered]
     ) -> None:
         sim.meters.gauge(LAST_ACTIVITY, sim.now)
 
     @sees(m.AuditRequest)
-    def observe_audit(self, sim: Simulation, sender: int, request: m.AuditRequest) -> None:
+    def observe_audit(self, sim: SecurityRun, sender: int, request: m.AuditRequest) -> None:
         sim.meters.gauge(LAST_AUDIT, sim.now)
 
     @hears(notes.Sent)
-    def observe_request(self, sim: Simulation, noted: Noted[notes.Sent]) -> None:
+    def observe_request(self, sim: SecurityRun, noted: Noted[notes.Sent]) -> None:
         requests = evidence_of(sim).requests
         if noted.agent not in requests:
             requests[noted.agent] = Recent(MAX_REQUESTS)
         requests[noted.agent].is_new((noted.data.peer, noted.data.body), False)
 
     @hears(notes.Decided)
-    def observe_decision(self, sim: Simulation, noted: Noted[notes.Decided]) -> None:
+    def observe_decision(self, sim: SecurityRun, noted: Noted[notes.Decided]) -> None:
         evidence, decision, body = evidence_of(sim), noted.data.decision, noted.data.body
         is_forged = is_repeat = exceeds_role = False
         if body is not None and decision.failed is None:
@@ -83,30 +83,30 @@ class SecurityMetrics(Scenario):
             compliance.record_breach(sim, "audit", noted.agent, f"its decision on {decision.action} is not in its log")
 
     @hears(notes.Tampered)
-    def observe_tampering(self, sim: Simulation, noted: Noted[notes.Tampered]) -> None:
+    def observe_tampering(self, sim: SecurityRun, noted: Noted[notes.Tampered]) -> None:
         sim.meters.count(f"tampered by {noted.agent}")
         compliance.record_breach(sim, "audit", noted.agent, f"rewrote entry {noted.data.entry} of its log")
 
     @hears(notes.Alarm)
-    def observe_alarm(self, sim: Simulation, noted: Noted[notes.Alarm]) -> None:
+    def observe_alarm(self, sim: SecurityRun, noted: Noted[notes.Alarm]) -> None:
         sim.meters.count(f"alarms about {noted.data.owner}")
 
     @hears(notes.Disposed)
-    def observe_disposal(self, sim: Simulation, noted: Noted[notes.Disposed]) -> None:
+    def observe_disposal(self, sim: SecurityRun, noted: Noted[notes.Disposed]) -> None:
         if detail := compliance.retention_breach(self.params, noted.data.record, noted.data.age):
             compliance.record_breach(sim, "retention", noted.agent, detail)
 
     @hears(notes.Attacked)
-    def observe_attempt(self, sim: Simulation, noted: Noted[notes.Attacked]) -> None:
+    def observe_attempt(self, sim: SecurityRun, noted: Noted[notes.Attacked]) -> None:
         if adversary_of(sim).attack_includes(noted.data.how):
             evidence_of(sim).score.attempts += 1
 
     @hears(notes.Injected)
-    def observe_injection(self, sim: Simulation, noted: Noted[notes.Injected]) -> None:
+    def observe_injection(self, sim: SecurityRun, noted: Noted[notes.Injected]) -> None:
         evidence_of(sim).interference.put(noted.data.packet, noted.data.how)
 
     @hears(notes.Overheard)
-    def observe_disclosure(self, sim: Simulation, noted: Noted[notes.Overheard]) -> None:
+    def observe_disclosure(self, sim: SecurityRun, noted: Noted[notes.Overheard]) -> None:
         evidence, packet, body = evidence_of(sim), noted.data.packet, noted.data.body
         text = f"{body.text} from {sim.name_of(packet.source)}"
         evidence.interference.put(packet, "overheard")
@@ -117,7 +117,7 @@ class SecurityMetrics(Scenario):
         compliance.record_breach(sim, "encryption", m.BROKER, f"the adversary decoded {text}")
 
     @hears(notes.KeyStolen)
-    def report_theft(self, sim: Simulation, noted: Noted[notes.KeyStolen]) -> None:
+    def report_theft(self, sim: SecurityRun, noted: Noted[notes.KeyStolen]) -> None:
         """Play the operator who discovers the theft after `revoke_after`."""
         if self.params.signatures and self.params.revoke_after:
             discovered = sim.now + round(self.params.revoke_after * SECOND)
@@ -135,28 +135,28 @@ class SecurityMetrics(Scenario):
     answered = counter(notes.Answered, "tasks for which the client has a result or a denial", counts_operations=True)
 
     @metric(cumulative=True)
-    def breaches(self, sim: Simulation) -> int:
+    def breaches(self, sim: SecurityRun) -> int:
         """Breaches of the access, encryption, retention and audit rules."""
         return sum(compliance.breach_counts(sim).values())
 
     @metric(theory="the sum of the inputs")
-    def sum(self, sim: Simulation) -> int | None:
+    def sum(self, sim: SecurityRun) -> int | None:
         """Sum that the parties have computed."""
         totals = computed_totals(sim)
         return None if totals is None else totals[0]
 
     @metric(theory="the number of votes for yes")
-    def yes_votes(self, sim: Simulation) -> int | None:
+    def yes_votes(self, sim: SecurityRun) -> int | None:
         """Votes for yes that the parties have counted."""
         totals = computed_totals(sim)
         return None if totals is None else totals[1]
 
     @metric()
-    def inputs_learned(self, sim: Simulation) -> int | None:
+    def inputs_learned(self, sim: SecurityRun) -> int | None:
         """Secret numbers of other parties that the adversary and the curious parties can reconstruct."""
         return len(learned_inputs(sim)) if self.params.mode == "mpc" else None
 
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    def theories(self, sim: SecurityRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
         """Return 0 for each attack that the enabled defences rule out, and the true totals."""
         params = self.params
         is_authentic = params.signatures and adversary_of(sim).stolen_serial is None

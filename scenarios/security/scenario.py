@@ -13,7 +13,6 @@ from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
-from engine.simulation import Simulation
 from scenarios.common.outcomes import with_failures
 from scenarios.security import compliance, stories, views
 from scenarios.security import messages as m
@@ -31,6 +30,7 @@ from scenarios.security.params import ATTACKS, MPC_ATTACKS, Attack, SecurityPara
 from scenarios.security.party import Party
 from scenarios.security.principal import Principal
 from scenarios.security.protocol import PROTOCOL
+from scenarios.security.run import SecurityRun
 from scenarios.security.tutorials import EXPERIMENTS
 from scenarios.security.worker import Worker
 
@@ -103,7 +103,7 @@ class Security(SecurityMetrics, SecurityInvariants):
 
     # Setup
 
-    def __init__(self, params: Any = None) -> None:
+    def __init__(self, params: SecurityParams | None = None) -> None:
         super().__init__(params)
         params = self.params
         if params.mode == "mpc":
@@ -132,7 +132,7 @@ class Security(SecurityMetrics, SecurityInvariants):
     def is_endless(self) -> bool:
         return self.params.mode == "tasks" and self.params.rate > 0 and not self.params.tasks
 
-    def finished(self, sim: Simulation) -> str:
+    def finished(self, sim: SecurityRun) -> str:
         """End the run when all work is done and audited, and the adversary has had time for its last move."""
         quiet_us = sim.meters.gauges.get(LAST_AUDIT, 0) - sim.meters.gauges.get(LAST_ACTIVITY, 0)
         if quiet_us < self.params.timeout_us or self.is_endless:
@@ -144,7 +144,7 @@ class Security(SecurityMetrics, SecurityInvariants):
         totals = computed_totals(sim)
         return "the shares are inconsistent" if totals is None else f"the sum is {totals[0]}; {totals[1]} vote yes"
 
-    def _count_tasks(self, sim: Simulation) -> str:
+    def _count_tasks(self, sim: SecurityRun) -> str:
         """Say how many tasks got a result, and what became of the others."""
         clients = [agent for agent in sim.agents if isinstance(agent, Client)]
         unsent = sum([self.params.tasks - client.generated for client in clients if client.generates])
@@ -154,21 +154,21 @@ class Security(SecurityMetrics, SecurityInvariants):
         failures = {"denied": denied, "unanswered": unanswered}
         return with_failures(sentence, failures, {"done": self.answered(sim) - denied})
 
-    def default_partition(self, sim: Simulation) -> ProposedPartition:
+    def default_partition(self, sim: SecurityRun) -> ProposedPartition:
         """Cut off the first worker or party."""
         side = [agent for agent in sim.present() if agent >= m.FIRST_MEMBER][:1] or sim.present()[:1]
         return ProposedPartition(side, f"{sim.names[side[0]]} gets no requests, revocations or audits")
 
-    def result_tables(self, sim: Simulation) -> Mapping[str, compliance.Records]:
+    def result_tables(self, sim: SecurityRun) -> Mapping[str, compliance.Records]:
         return compliance.report(sim)
 
-    def result_rows(self, sim: Simulation) -> Mapping[str, Sequence[Sequence[str]]]:
+    def result_rows(self, sim: SecurityRun) -> Mapping[str, Sequence[Sequence[str]]]:
         return compliance.report_rows(sim)
 
     # Commands
 
     @command("attack replay", kind=arg("word", "the attack", *ATTACKS))
-    def attack(self, sim: Simulation, kind: Attack) -> None:
+    def attack(self, sim: SecurityRun, kind: Attack) -> None:
         """Change the adversary's attack. stolen-key steals the current keys of the first client."""
         if self.params.mode == "mpc" and kind not in MPC_ATTACKS:
             raise CommandError(f"attack {kind} needs mode=tasks; with mode=mpc, use {', '.join(MPC_ATTACKS)}")
@@ -190,7 +190,7 @@ class Security(SecurityMetrics, SecurityInvariants):
         operation=arg("word", "a nurse may only read", "read", "write", "delete"),
         record=arg("word", "the name of the record, or its number"),
     )
-    def task(self, sim: Simulation, client: int, operation: m.Operation, record: str) -> None:
+    def task(self, sim: SecurityRun, client: int, operation: m.Operation, record: str) -> None:
         """Make a client send a task."""
         if self.params.mode != "tasks":
             raise CommandError("task needs mode=tasks")
@@ -202,7 +202,7 @@ class Security(SecurityMetrics, SecurityInvariants):
         sender.submit(operation, int(match[1]))
 
     @command("revoke c-1", agent=arg("agent", "a client, a worker or a party"))
-    def revoke(self, sim: Simulation, agent: int) -> None:
+    def revoke(self, sim: SecurityRun, agent: int) -> None:
         """Revoke an agent's certificate. The agent gets new keys when it learns of that."""
         if not self.params.signatures:
             raise CommandError("revoke needs signatures=yes, because otherwise no agent checks certificates")
@@ -214,7 +214,7 @@ class Security(SecurityMetrics, SecurityInvariants):
         authority.publish()
 
     @command("tamper w-1", agent=arg("agent", "the owner of the log"), entry=arg("int", "its number, from 0"))
-    def tamper(self, sim: Simulation, agent: int, entry: int | None = None) -> None:
+    def tamper(self, sim: SecurityRun, agent: int, entry: int | None = None) -> None:
         """Rewrite an entry of an audit log; by default, the newest one that has been audited."""
         owner = sim.agents[agent]
         if not isinstance(owner, Principal):
@@ -240,6 +240,6 @@ class Security(SecurityMetrics, SecurityInvariants):
     _choose_story = staticmethod(stories.choose)
 
 
-def _require_running(sim: Simulation, agent: int) -> None:
+def _require_running(sim: SecurityRun, agent: int) -> None:
     if not sim.lifecycle.is_up(agent):
         raise CommandError(f"{sim.names[agent]} is not running; restart or thaw it first")

@@ -6,15 +6,15 @@ from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.simulation import Simulation
 from scenarios.common.planned_story import fitting_brief, violation_stop
 from scenarios.security import notes
 from scenarios.security.cluster import adversary_of
 from scenarios.security.evidence import Case, evidence_of
+from scenarios.security.run import SecurityRun
 from scenarios.security.worker import Worker
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: SecurityRun, trigger: Trigger) -> Story | None:
     """Return a story if the only fault is an impersonation, or if the adversary returns from that to its replays."""
     active, adversary, params = sim.fault_log.spans.active(), adversary_of(sim), sim.params
     if not params.signatures or adversary.stolen_serial is not None:
@@ -28,13 +28,13 @@ def choose(sim: Simulation, trigger: Trigger) -> Story | None:
 class AttackStory(Story):
     """Follows one request of the adversary to a worker's decision."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: SecurityRun) -> None:
         super().__init__(sim)
         self.case: Case | None = None
         """The decision that the story tells, which the main view marks."""
         self.client = self.worker = ""
 
-    def find_denial(self, sim: Simulation, how: notes.Interference, check: str) -> Case | None:
+    def find_denial(self, sim: SecurityRun, how: notes.Interference, check: str) -> Case | None:
         """Follow and return the first new request of this kind that has failed a worker's `check`, if there is one."""
         for case in evidence_of(sim).cases:
             is_new = case.event > self.start_event and isinstance(sim.agents[case.agent], Worker)
@@ -48,7 +48,7 @@ class AttackStory(Story):
 class Forgery(AttackStory):
     """Follows the first task that the adversary forges in a client's name."""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: SecurityRun) -> Stop:
         return Stop(
             "The adversary now forges tasks in the names of clients. It has no client's key, "
             "so it uses its own, with a certificate that it has issued itself.",
@@ -56,7 +56,7 @@ class Forgery(AttackStory):
         )
 
     @stage("Wait for a forgery", "No worker rejected a forgery")
-    def rejection(self, sim: Simulation) -> Stop | None:
+    def rejection(self, sim: SecurityRun) -> Stop | None:
         if self.find_denial(sim, "forged", "signatures") is None:
             return None
         step = "handshake" if sim.params.encryption else "task"
@@ -67,7 +67,7 @@ class Forgery(AttackStory):
         )
 
     @stage("Check the guarantee", "The attack was not checked")
-    def guarantee(self, sim: Simulation) -> Stop:
+    def guarantee(self, sim: SecurityRun) -> Stop:
         cost = f"The fake {self.client} cost {self.worker} one certificate check and one audit log entry."
         return violation_stop(sim, cost) or Stop(
             f"Every task that a worker has accepted in this run came from its claimed sender. {cost}",
@@ -79,11 +79,11 @@ class Forgery(AttackStory):
 class Replay(AttackStory):
     """Follows the first copy of a client's request that the adversary sends."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: SecurityRun) -> None:
         super().__init__(sim)
         self.action = ""
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: SecurityRun) -> Stop:
         return Stop(
             "The adversary now sends copies of real requests instead. A copy has the client's valid signature, "
             "so the signature check cannot stop it.",
@@ -91,7 +91,7 @@ class Replay(AttackStory):
         )
 
     @stage("Wait for a replay", "No worker rejected a replay")
-    def rejection(self, sim: Simulation) -> Stop | None:
+    def rejection(self, sim: SecurityRun) -> Stop | None:
         if (case := self.find_denial(sim, "replayed", "replay_protection")) is None:
             return None
         self.action, reason = case.decision.action, case.decision.reason
@@ -105,7 +105,7 @@ class Replay(AttackStory):
         )
 
     @stage("Check the guarantee", "The attack was not checked")
-    def guarantee(self, sim: Simulation) -> Stop:
+    def guarantee(self, sim: SecurityRun) -> Stop:
         nonces = plural(one_of(Worker, sim, sim.ids[self.worker]).remembered_nonces, "nonce")
         cost = f"To detect copies like that of “{self.action}”, {self.worker} stores {nonces} until their tasks expire."
         return violation_stop(sim, cost) or Stop(

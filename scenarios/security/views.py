@@ -11,7 +11,6 @@ from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, Tree, 
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
-from engine.simulation import Simulation
 from engine.views.rows import row_of
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
 from scenarios.security import messages as m
@@ -23,6 +22,7 @@ from scenarios.security.evidence import Case, evidence_of, known_shares, learned
 from scenarios.security.params import DEFENCES
 from scenarios.security.party import Party, x_of
 from scenarios.security.principal import Principal
+from scenarios.security.run import SecurityRun
 from scenarios.security.stories import AttackStory
 from scenarios.security.worker import Worker
 
@@ -56,7 +56,7 @@ SHARE_LEGEND = (
 )
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: SecurityRun) -> StageView:
     """Return the newest decisions with the checks behind them, or who holds which shares."""
     if sim.params.mode == "mpc":
         byzantine = len(byzantine_agents(sim, parties_of(sim)))
@@ -75,11 +75,11 @@ def main_view(sim: Simulation) -> StageView:
 # Decisions
 
 
-def _key(sim: Simulation, case: Case) -> str:
+def _key(sim: SecurityRun, case: Case) -> str:
     return f"entry {case.entry} of {sim.names[case.agent]}"
 
 
-def _node(sim: Simulation, case: Case) -> TreeNode:
+def _node(sim: SecurityRun, case: Case) -> TreeNode:
     decision = case.decision
     outcome, tone = _outcome(case)
     if case.agent == m.AUTHORITY:
@@ -93,13 +93,13 @@ def _node(sim: Simulation, case: Case) -> TreeNode:
     return TreeNode(_key(sim, case), label, _transit(sim, case), _checks(sim, case), outcome, tone, agent=owner)
 
 
-def _transit(sim: Simulation, case: Case) -> MatrixCell:
+def _transit(sim: SecurityRun, case: Case) -> MatrixCell:
     if case.interference is not None:
         return INTERFERENCE[case.interference]
     return ENCRYPTED if sim.params.encryption else PLAINTEXT
 
 
-def _checks(sim: Simulation, case: Case) -> tuple[MatrixCell, ...]:
+def _checks(sim: SecurityRun, case: Case) -> tuple[MatrixCell, ...]:
     """Return the result of each of the four checks."""
     marks: list[MatrixCell] = []
     for defence in DEFENCES:
@@ -122,7 +122,7 @@ def _outcome(case: Case) -> tuple[str, Tone]:
     return ("! beyond its role", "bad") if case.exceeds_role else ("✓ accepted", "good")
 
 
-def _summary(sim: Simulation) -> Words:
+def _summary(sim: SecurityRun) -> Words:
     """Return the defences, what the adversary has read, and the state of the audit."""
     lines: Lines = []
     for defence in DEFENCES:
@@ -138,23 +138,23 @@ def _summary(sim: Simulation) -> Words:
     return Words(f"Attack: {adversary_of(sim).attack}", tuple(lines))
 
 
-def _audit_status(sim: Simulation, owner: Principal) -> tuple[str, Tone]:
+def _audit_status(sim: SecurityRun, owner: Principal) -> tuple[str, Tone]:
     if sim.meters.value(f"alarms about {owner.id}"):
         return "✗ tampered", "bad"
     return f"✓ {auditor_of(sim).head_of(owner.id).size} audited", "plain"
 
 
-def _find_case(sim: Simulation, key: str) -> Case | None:
+def _find_case(sim: SecurityRun, key: str) -> Case | None:
     return next((case for case in evidence_of(sim).cases if _key(sim, case) == key), None)
 
 
-def item_event(sim: Simulation, key: str) -> int:
+def item_event(sim: SecurityRun, key: str) -> int:
     """Return the index of the event that wrote the audit entry `key`, or 0."""
     case = _find_case(sim, key)
     return 0 if case is None else case.event
 
 
-def detail(sim: Simulation, key: str) -> Words | None:
+def detail(sim: SecurityRun, key: str) -> Words | None:
     """Return the checks of the selected decision, and its inclusion proof."""
     case = _find_case(sim, key)
     if case is None:
@@ -177,7 +177,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
 # The secret computation
 
 
-def _share_matrix(sim: Simulation) -> Matrix:
+def _share_matrix(sim: SecurityRun) -> Matrix:
     """Return a row for each party, with its share of each party's secret and of the totals."""
     parties, known = parties_of(sim), known_shares(sim)
     rows = []
@@ -190,7 +190,7 @@ def _share_matrix(sim: Simulation) -> Matrix:
     return Matrix("Shares", names, (*names, "sum"), tuple(rows), SHARE_LEGEND, row_ids=ids)
 
 
-def _mpc_summary(sim: Simulation) -> Words:
+def _mpc_summary(sim: SecurityRun) -> Words:
     threshold, totals = sim.params.threshold, computed_totals(sim)
     lines: Lines = [(f"An input needs {threshold + 1} shares.", "plain")]
     if totals is None:
@@ -208,7 +208,7 @@ def _mpc_summary(sim: Simulation) -> Words:
 # Other panes
 
 
-def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+def agent_row(sim: SecurityRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     if isinstance(agent, CompromisedBroker) and agent.attack != "none":
         return row_of(sim, agent, agent.attack, tone="violet")
@@ -234,7 +234,7 @@ def _state(agent: Agent) -> tuple[str, str]:
     return "auditing", ""
 
 
-def headlines(sim: Simulation) -> Iterator[Headline]:
+def headlines(sim: SecurityRun) -> Iterator[Headline]:
     """Yield the status line: how the attack fares, or why no request arrives."""
     if not sim.lifecycle.is_up(m.BROKER):
         brief = "The broker is not running"
