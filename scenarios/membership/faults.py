@@ -22,7 +22,8 @@ class Overloaded(Misbehaviour):
         self.queue.clear()  # a crash loses the queue
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> None:
-        params = world_of(agent).params
+        sim: MembershipRun = world_of(agent)
+        params = sim.params
         delay = params.backlog * params.period_us
         if not self.queue:
             self.wake(agent, delay)
@@ -45,12 +46,12 @@ class Degrading(Misbehaviour):
     since: int = 0
 
     def begins(self, agent: Agent) -> None:
-        sim = world_of(agent)
+        sim: MembershipRun = world_of(agent)
         self.since = sim.now
         self.wake(agent, PERIODS_TO_FAILURE * sim.params.period_us)
 
     def working(self, agent: Agent, name: Any, delay: int) -> int:
-        sim = world_of(agent)
+        sim: MembershipRun = world_of(agent)
         periods: float = min(PERIODS_TO_FAILURE, (sim.now - self.since) / sim.params.period_us)
         return round(delay * (1 + SLOWDOWN_PER_PERIOD * periods))
 
