@@ -69,10 +69,11 @@ async def test_the_headline_counts_the_sides_as_the_ring_does_in_every_frame() -
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize(("scenario", "longest"), [("pow", "stale rate"), ("pbft", "msgs/request")])
-async def test_compared_metrics_keep_their_full_labels(scenario: str, longest: str) -> None:
-    async with open_live_screen(scenario=scenario) as (_, pilot):
+@pytest.mark.parametrize("scenario", ["pow", "pbft"])
+async def test_compared_metrics_keep_their_full_labels(scenario: str) -> None:
+    async with open_live_screen(scenario=scenario) as (screen, pilot):
         await shown_at(pilot, 2.0)
+        longest = max([row.label for row in screen.run.framer.metrics()[:4]], key=len)
         await press(pilot, ",", "c", "d", "enter")
         assert re.search(f"{longest} .* [=≠] ", screen_text(pilot.app))
 

@@ -10,6 +10,7 @@ from engine.views.framing import Framer
 from engine.views.headline import COMMANDED
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
+from scenarios.registry import find
 from tests.support.fault_answers import Demo
 from widgets.status.line import compose_status
 
@@ -128,7 +129,8 @@ def test_a_command_is_answered_after_an_old_violation_but_not_instead_of_a_new_o
     assert demo.status() == "a-02 is frozen and does not respond"
 
 
-def test_work_that_comes_with_a_fault_does_not_hide_it():
+def test_work_that_comes_with_a_fault_does_not_hide_it(monkeypatch):
+    monkeypatch.delattr(find("pbft"), "_choose_story")
     demo = Demo("pbft", 11)
     demo.play(2)
     demo.give("byzantine r0 equivocator")
