@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from engine.base.viewdata.headline_text import dated_texts
 from engine.base.viewdata.panes import Headline
 from engine.base.viewdata.story_lines import StoryHeadline
 from engine.views.events import lines_of_event
@@ -47,7 +48,8 @@ def with_story(sim: Simulation, headline: Headline) -> Headline:
     failures = [*[one.index for one in sim.invariant_checker.broken.values()], *[one.event for one in sim.failures]]
     if headline.rank >= FAILED and max(failures, default=0) >= log.latest.start_event:
         joined = [f"{headline.texts[-1]} · {text}" for text in stop.texts]
-        return replace(headline, texts=(*joined, *headline.texts))
+        texts = *joined, *dated_texts(headline)
+        return StoryHeadline(texts, headline.tone, headline.rank, headline.answer, headline.index)
     return replace(stop, invariant=headline.invariant)
 
 

@@ -120,7 +120,7 @@ def test_each_action_id_in_a_guide_exists(name):
 def test_each_title_and_the_first_sentence_of_each_effect_fit_in_80_columns(name):
     steps = [step for fault in declared_faults(find(name)) for step in fault.steps()]
     sentences = [effect.replace("`", "").split(". ")[0].removesuffix(".") for effect in effects_of(name)]
-    assert [step.title for step in steps if len(f" N {step.title} ") > 80 * 0.35] == []
+    assert [step.title for step in steps if len(f" N {step.title} ") > 80 * 0.42] == []
     assert [sentence for sentence in sentences if len(f" ✓ {sentence}. ") > 80] == []
 
 

@@ -12,6 +12,7 @@ from app.runs.live.pacing.story_pacer import reading_time_s
 from app.runs.live.session import Session
 from app.ui.guides.walkthrough import Walkthrough
 from app.ui.screens.live.screen import LiveScreen
+from app.ui.screens.live.why.violation import ViolationScreen
 from engine.base.duration import SECOND
 from engine.declarations.stories import Stop, Story, stage
 from engine.views.framing import Framer
@@ -31,7 +32,7 @@ NUMBER = re.compile(r"(?:^| )(\d)/(\d) (?=\S)")
 def check_story(name, stops):
     """Check the stops of one suggested fault and its repair, as a terminal of 80 columns shows them."""
     assert not [stop for stop in stops if re.search("Not seen|Watch:|…$", stop.status)], stops
-    assert all("c Crash" in stop.footer for stop in stops), stops
+    assert all("space Resume" in stop.footer for stop in stops), stops
     assert name not in DETAILED or stops[0].is_told, stops
     previous = None
     for stop in stops:
@@ -213,6 +214,18 @@ def test_a_violation_comes_before_the_story_and_does_not_hide_a_later_one():
     while not driver.sim.network.cuts:
         walkthrough.advance()
     assert Framer(driver.sim).headline().texts[0].startswith("1/")
+
+
+async def test_a_stop_follows_its_violation_on_the_screen_and_why_explains_the_violation():
+    async with open_demo("gossip", 1, WIDE, script=tuple(read_script("at 7s byzantine a-05 liar", find("gossip")))) as (
+        screen,
+        pilot,
+    ):
+        await go_to(screen, pilot, 7 * SECOND)
+        *_, last = [await press_next(screen, pilot) for _ in range(2)]
+        assert "one-text-per-version violated · 3/3 " in last.status
+        await press(pilot, "W")
+        assert isinstance(screen.app.screen, ViolationScreen)
 
 
 class Waiting(Story):

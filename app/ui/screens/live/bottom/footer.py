@@ -27,8 +27,9 @@ class LiveFooter(KeyHints):
     """The main keys. Their positions depend only on the width and on the user's key bindings.
 
     Actions of rank 0 are always shown. Unavailable keys are dimmed and keep their place.
-    While the timeline has the focus, its legend covers the last keys, and so do the offer of an item's history and the
-    breakpoint at which the run has stopped. The keys of a focused pane take the place of the main keys.
+    While the timeline has the focus, its legend covers the last keys, and so do the offer of an item's history, the
+    breakpoint at which the run has stopped, and a remark about `N` that has no room beside its offer.
+    The keys of a focused pane take the place of the main keys.
     """
 
     def __init__(self, actions: tuple[Action, ...]) -> None:
@@ -40,6 +41,7 @@ class LiveFooter(KeyHints):
         self._legend: list[Line] = []
         self._offered_item = ""
         self._breakpoint = ""
+        self._remark = ""
 
     @property
     def has_pane_keys(self) -> bool:
@@ -67,6 +69,12 @@ class LiveFooter(KeyHints):
             self._breakpoint = text
             self.redraw_changed()
 
+    def show_remark(self, text: str) -> None:
+        """Say what `N` has done beyond its offer. An empty `text` ends that."""
+        if text != self._remark:
+            self._remark = text
+            self.redraw_changed()
+
     def show_history_offer(self, item: str) -> None:
         """Offer the history of the `item` with this name. An empty name ends the offer."""
         if item != self._offered_item:
@@ -80,7 +88,9 @@ class LiveFooter(KeyHints):
             self.redraw_changed()
 
     def _fill_line(self, line: Line, width: int) -> None:
-        if self._legend:
+        if self._remark:
+            self._append_after_first_keys(line, [(clip(clean(self._remark), 2 * width // 3), "warn")], width)
+        elif self._legend:
             self._append_legend(line, width)
         elif self._offered_item and has_key(self.app, BY_ID["why"]):
             self._append_history_offer(line, width)

@@ -118,9 +118,8 @@ async def test_the_key_says_that_it_has_added_work(suggest):
     for size in (WIDE, NARROW):
         async with open_live_screen(size=size) as (screen, pilot):
             await press(pilot, "N")
-            assert ("Added work. N " in screen_text(screen.app), toasts(screen.app)) == (
-                (True, []) if size == WIDE else (False, ["Added work."])
-            )
+            offer_row, footer = screen_text(screen.app).splitlines()[-2:]
+            assert "Added work." in (offer_row if size == WIDE else footer) and not toasts(screen.app)
 
 
 async def test_a_scenario_without_a_guide_gets_the_default_faults_and_their_repairs(suggest):
