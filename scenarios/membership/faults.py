@@ -8,6 +8,7 @@ from msgspec import field
 
 from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour, world_of
+from scenarios.membership.run import MembershipRun
 
 PERIODS_TO_FAILURE = 15
 SLOWDOWN_PER_PERIOD = 0.5
