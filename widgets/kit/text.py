@@ -20,6 +20,7 @@ _Text = TypeVar("_Text", str, Line)
 # Box drawing, blocks, shapes and braille are one cell wide. Matching them is faster than Rich's lookup per character.
 _NARROW = re.compile(r"[ -~·\u2500-\u25ef\u2800-\u28ff]*")
 _MORE_DIGITS = re.compile(r"[,.]?\d")
+_WORD = re.compile(r"\S*\d m?s\b\S*|\S+")
 
 
 def cells(text: str) -> int:
@@ -142,11 +143,14 @@ def line_cells(line: Line) -> int:
 
 @lru_cache(maxsize=1024)
 def wrap(text: str, width: int) -> tuple[str, ...]:
-    """Wrap `text` into lines of at most `width` cells. Only a word that is wider than that is split."""
+    """Wrap `text` into lines of at most `width` cells. Only a word that is wider than that is split.
+
+    A duration such as `2.3 s` stays on one line.
+    """
     width = max(1, width)
     lines: list[str] = []
     current = ""
-    for word in text.split():
+    for word in _WORD.findall(text):
         if cells(word) > width:
             if current:
                 lines.append(current)

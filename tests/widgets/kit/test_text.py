@@ -73,3 +73,7 @@ def test_the_first_text_that_fits_is_chosen_by_its_width_in_cells():
     ]
     lines = [[("日本", "plain"), ("語", "dim")], [("ab", "plain")]]
     assert [first_fitting(lines, width, []) for width in (6, 5, 1)] == [*lines, []]
+
+
+def test_a_duration_stays_on_one_line():
+    assert wrap("It took 2.3 s, and 40 ms. 3 servers", 12) == ("It took", "2.3 s, and", "40 ms. 3", "servers")
