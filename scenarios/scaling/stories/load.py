@@ -31,6 +31,11 @@ def shedding_threshold(sim: ScalingRun) -> int:
     return int(sim.params.shed * cluster.coordinator(sim).sizer.max_size)
 
 
+def _count_received(sim: ScalingRun) -> int:
+    """Return the number of tasks that have reached the coordinator, including those that it has shed."""
+    return cluster.clients(sim).arrived - cluster.count_unaccepted(sim)
+
+
 class SpikeStory(PoolStory):
     """Follows the tasks that arrive during a `spike` command, and the autoscaler's response."""
 
@@ -59,7 +64,8 @@ class SpikeStory(PoolStory):
         """Return the start of the first stop."""
         rate = format_rate(cluster.clients(sim).load.rate(sim.now))
         periodic = ", on top of a periodic spike" if self.has_met_periodic_spike(sim) else ""
-        return f"The load is {self.factor:g}× for {format_span(self.end - self.start)}{periodic}: about {rate} tasks/s."
+        length = format_span(self.end - self.start)
+        return f"The load is {self.factor:g}× for {length}{periodic}: on average {rate} tasks/s."
 
     def has_finished_tasks(self, sim: ScalingRun) -> bool:
         """Return whether the spike is over, and all of its tasks have ended."""
@@ -72,7 +78,7 @@ class SpikeStory(PoolStory):
     def conclude_spike(self, sim: ScalingRun, event: str = "") -> Stop:
         if self.shed:
             shed = plural(self.shed, "task")
-            return self.conclude(sim, f"The coordinator shed {shed} instead of queueing them.", f"{shed} shed.", event)
+            return self.conclude(sim, f"The coordinator refused {shed} on arrival.", f"{shed} refused.", event)
         if not self.longest_wait:
             return self.conclude(sim, "No task of the spike had to wait.", "No task had to wait.", event)
         wait = format_span(self.longest_wait)
@@ -82,7 +88,7 @@ class SpikeStory(PoolStory):
         waiting, workers = saturated.data.waiting, plural(saturated.data.workers, "worker")
         return Stop(
             f"The pool cannot grow beyond {workers}, and the queue reached {waiting:,}: more than {sim.params.shed:g} "
-            "per worker. So the coordinator sheds load: it rejects new tasks, lowest priority first.",
+            "per worker. So the coordinator sheds load: it refuses new tasks, lowest priority first.",
             f"The full pool's queue reached {waiting:,}, so low-priority tasks are shed.",
             saturated,
             "warn",
@@ -111,6 +117,7 @@ class Burst(SpikeStory):
         super().__init__(sim)
         self.since = sim.now  # µs: the decisions of the autoscaler count from here for the next stage
         self.has_told_shedding = False
+        self.received_before, self.queued_before = _count_received(sim), cluster.count_queued(sim)
         if cluster.coordinator(sim).sizer.policy == "fixed":
             self.omit("scale_up", "start_up", "hold", "scale_down")
 
@@ -124,19 +131,31 @@ class Burst(SpikeStory):
 
     @stage("Wait for the queue", "No queue formed")
     def backlog(self, sim: ScalingRun) -> Stop | None:
-        (rate, window), capacity = arrivals.measured_rate(sim), arrivals.capacity(sim)
-        queued = cluster.count_queued(sim)
-        if sim.now < self.end and queued >= MIN_BACKLOG and round(rate, 1) > round(capacity, 1):
+        rate, _ = arrivals.measured_rate(sim)
+        is_overloaded = round(rate, 1) > round(arrivals.capacity(sim), 1)  # as the title of the chart shows them
+        if sim.now < self.end and is_overloaded and cluster.count_queued(sim) >= self.queued_before + MIN_BACKLOG:
             self.since = sim.now
-            measured, limit = format_rate(rate), format_rate(capacity)
-            return Stop(
-                f"{measured} tasks/s arrived over {format_span(window)}, but the ready workers can finish only "
-                f"about {limit}/s. The rest must wait: the queue has reached {queued:,} tasks.",
-                f"Arrivals of {measured}/s exceed the capacity of {limit}/s, so the queue grows.",
-            )
+            return self._tell_backlog(sim)
         if not self.has_finished_tasks(sim):
             return None
         return self.conclude_spike(sim, "The burst is over.")
+
+    def _tell_backlog(self, sim: ScalingRun) -> Stop:
+        """Return the stop whose counts add up to the length of the queue."""
+        arrived, queued = _count_received(sim) - self.received_before, cluster.count_queued(sim)
+        started = self.queued_before + arrived - self.shed - queued
+        brief = f"The workers fall behind: the queue has grown to {queued:,} tasks."
+        if started < 0:  # tasks have returned to the queue from a faulty worker
+            return Stop(brief)
+        earlier = f", on top of {self.queued_before:,} queued" if self.queued_before else ""
+        refused = f", and {self.shed:,} were refused" if self.shed else ""
+        return Stop(
+            f"In the burst's first {format_span(sim.now - self.start)}, {plural(arrived, 'task')} arrived{earlier}. "
+            f"The workers could start only {started:,}{refused}, so {queued:,} wait in the queue.",
+            brief
+            if earlier or refused
+            else f"{arrived:,} tasks arrived and {started:,} started, so {queued:,} are queued.",
+        )
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")
     def scale_up(self, sim: ScalingRun) -> Stop | None:

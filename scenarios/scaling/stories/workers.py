@@ -6,11 +6,12 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from engine.base.duration import SECOND, format_span
-from engine.base.plural import plural
+from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.stories import Stop, Story, stage
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.runtime.trace.trace import Noted
+from scenarios.common.planned_story import fitting_brief, fitting_text
 from scenarios.scaling import cluster, notes
 from scenarios.scaling.faults import SLOWDOWN
 from scenarios.scaling.manager import MAX_OVERDUE_STREAK
@@ -19,6 +20,7 @@ from scenarios.scaling.stories.pool import PoolStory, describe_pool
 from scenarios.scaling.worker import Worker
 
 NO_TASK = 0  # tasks are numbered from 1
+MAX_NAMED_TASKS = 3
 
 
 class Attempt(NamedTuple):
@@ -29,10 +31,22 @@ class Attempt(NamedTuple):
     end: int | None = None
 
 
+def _unfinished_tasks(sim: ScalingRun, worker: int) -> list[int]:
+    """Return the tasks that are assigned to `worker` and whose results it has not sent."""
+    record, finished = cluster.coordinator(sim).records.get(worker), vars(sim.agents[worker])["finished"]
+    return [task for task in (record.tasks if record else ()) if task not in finished]
+
+
 def unfinished_task(sim: ScalingRun, worker: int) -> int:
     """Return the first task that is assigned to `worker` and whose result it has not sent, or `NO_TASK`."""
-    record, finished = cluster.coordinator(sim).records.get(worker), vars(sim.agents[worker])["finished"]
-    return next((task for task in (record.tasks if record else ()) if task not in finished), NO_TASK)
+    return next(iter(_unfinished_tasks(sim, worker)), NO_TASK)
+
+
+def _name_tasks(tasks: Sequence[int]) -> str:
+    """Return a text such as `task 11`, `tasks 11 and 13` or `task 11 and 4 others`."""
+    if len(tasks) > MAX_NAMED_TASKS:
+        return f"task {tasks[0]} and {len(tasks) - 1:,} others"
+    return f"{'task' if len(tasks) == 1 else 'tasks'} {join_with_and([str(task) for task in tasks])}"
 
 
 class WorkerStory(PoolStory):
@@ -184,14 +198,14 @@ class WorkerCrash(WorkerStory):
         suspected = self.first(notes.Suspected, self.is_about_worker)
         if suspected is None:
             return self.pass_on(sim) if self.worker not in cluster.coordinator(sim).records else None
-        silence = format_span(suspected.data.silence)
-        rule = f" It could be merely slow, so it keeps task {self.task} until its lease ends."
-        return Stop(
-            f"After {silence} without a heartbeat, the coordinator suspects {self.name} and gives it no new "
-            f"tasks.{rule if self.task else ''}",
-            f"No heartbeat for {silence}: {self.name} is suspected, and gets no new tasks.",
-            suspected,
-        )
+        silence = f"No heartbeat for {format_span(suspected.data.silence)}"
+        text = f"{silence}: the coordinator suspects {self.name} and sends it no more tasks."
+        brief = f"{silence}: {self.name} is suspected, and gets no new tasks."
+        if tasks := _unfinished_tasks(sim, self.worker):
+            sent = f"{text} It has already sent {_name_tasks(tasks)}"
+            text = fitting_text(f"{sent}, which must wait in case {self.name} is only slow.", f"{sent}.")
+            brief = fitting_brief(f"{silence}: {self.name} is suspected. It was sent {_name_tasks(tasks)}.", brief)
+        return Stop(text, brief, suspected)
 
     @stage("Wait for the lease's end", "The lease of {name} did not expire")
     def expiry(self, sim: ScalingRun) -> Stop | None:
@@ -204,13 +218,13 @@ class WorkerCrash(WorkerStory):
         if dead is None:
             return Stop(f"A scale-down removed {self.name} before its crash was detected.")
         lease = f"{sim.params.lease:g} s lease"
-        is_reclaimed = self.task in dead.data.reclaimed
-        tasks = f"takes back task {self.task}" if is_reclaimed else f"takes back {plural(dead.data.tasks, 'task')}"
-        tasks = tasks if dead.data.tasks else "has no task to take back"
+        reclaimed = dead.data.reclaimed
+        tasks = f"takes back {_name_tasks(reclaimed)}" if reclaimed else "has no task to take back"
+        expired = f"{self.name}'s {lease} expired."
         return Stop(
             f"No heartbeat renewed the {lease} of {self.name}, so it has expired. The coordinator declares "
             f"{self.name} dead, and {tasks}.",
-            f"{self.name}'s {lease} expired. The coordinator {tasks}.",
+            fitting_brief(f"{expired} The coordinator {tasks}.", f"{expired} Its tasks are taken back."),
             dead,
         )
 
@@ -238,7 +252,7 @@ class WorkerRestart(WorkerStory):
         self.cost = f"The restart took {format_span(sim.now - self.start)}."
         if ready := self.first(notes.Ready, self.is_about_worker):
             brief = f"{self.name} has registered, which makes {describe_pool(sim)}."
-            is_surplus = cluster.pool_size(sim) > cluster.desired_size(sim)
+            is_surplus = len(cluster.ready_workers(sim)) > cluster.desired_size(sim)
             rule = " The autoscaler removes any surplus at its next decision." if is_surplus else ""
             return Stop(brief + rule, brief, ready)
         if unwanted := self.first(notes.Unwanted, self.is_about_worker):

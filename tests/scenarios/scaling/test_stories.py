@@ -47,9 +47,17 @@ def check_claims(sim, text):
     if found := claim(r"(\d+) workers? ready, (\d+) desired"):
         ready = [one for one in coordinator.records.values() if one.state == "ready" and sim.lifecycle.is_up(one.id)]
         assert (int(found[1]), int(found[2])) == (len(ready), coordinator.sizer.desired)
-    if found := claim(r"([\d.]+) tasks/s arrived over .* about ([\d.]+)/s.* reached (\d+)"):
-        assert float(found[1]) > float(found[2]) and int(found[3]) == cluster.count_queued(sim)
-        assert views.timelines(sim).title.startswith(f"Arrivals {found[1]} tasks/s")
+    if found := claim(r"(\d+) tasks? arrived(?:, on top of (\d+) queued)?\. .* only (\d+), so (\d+) wait"):
+        arrived, earlier, started, queued = (int(count or 0) for count in found.groups())
+        assert arrived + earlier == started + queued and queued == cluster.count_queued(sim)
+        start, clients = sim.fault_log.stories.latest.start, cluster.clients(sim)
+        done = [note.data for note in sim.trace.notes if isinstance(note.data, notes.Done)]
+        received = [task for task in (*done, *coordinator.open.values()) if task.since >= start]
+        assert abs(arrived - len(received)) <= 2 + len(clients.pending), "tasks can be in flight at either end"
+    if found := claim(r"suspects (w-\d+) .* already sent tasks? ([\d, and]+), which"):
+        assert set(map(int, re.findall(r"\d+", found[2]))) <= set(coordinator.records[sim.ids[found[1]]].tasks)
+    if claim("removes any surplus"):
+        assert len(cluster.ready_workers(sim)) > coordinator.sizer.desired
     if found := claim(r"scales up from \d+ to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
         assert ceil(round(float(found[2]) * int(found[3]) / int(found[4]), 6)) == int(found[5])
         assert int(found[1]) == coordinator.sizer.desired
@@ -67,7 +75,7 @@ def check_claims(sim, text):
         assert coordinator.open[int(found[2])].worker == sim.ids[found[1]]
     if found := claim(r"suspects (w-\d+)"):
         assert latest(sim, notes.Suspected, lambda note: note.worker == found[1])
-    if found := claim(r"declares (w-\d+) dead, and takes back task (\d+)"):
+    if found := claim(r"declares (w-\d+) dead, and takes back tasks? (\d+)"):
         assert int(found[2]) in latest(sim, notes.Dead, lambda note: note.worker == found[1]).data.reclaimed
     if found := claim(r"(w-\d+) ran task (\d+), which (w-\d+) never finished"):
         assert int(found[2]) not in sim.agents[sim.ids[found[3]]].finished
@@ -186,11 +194,15 @@ def test_the_view_marks_the_task_and_its_workers(size):
     assert owner_of(part, f"task {story.task}") == driver.sim.ids["w-1"]
 
 
-def test_the_view_warns_before_the_pool_sheds_tasks():
-    driver = start_demo("scaling", 1, "at 36s spike x3 for 10s")
-    sim, warnings = driver.sim, []
-    driver.go_to_time(36 * SECOND)
-    while not cluster.coordinator(sim).degraded:
-        warnings = [text for text, _ in views.timelines(sim).notes]
-        driver.go_to_time(sim.now + SECOND // 2)
-    assert "sheds tasks above 16 queued" in warnings[0]
+def test_only_a_full_pool_warns_that_it_will_shed_tasks():
+    driver, sizes = start_demo("scaling", 1, "at 36s spike x3 for 10s"), set()
+    for half_seconds in range(240):
+        driver.go_to_time(half_seconds * SECOND // 2)
+        if any("refuses some tasks if over 16 wait" in text for text, _ in views.timelines(driver.sim).notes):
+            sizes.add(cluster.pool_size(driver.sim))
+    assert sizes == {driver.sim.params.max_workers}
+
+
+def test_the_tasks_sent_to_a_crashed_idle_worker_are_named():
+    crash, suspicion, expiry, *_ = stops_of("at 4.088s crash w-1", 12, seed=78305)
+    assert "while idle" in crash and "sent tasks 11, 13 and 15" in suspicion and "tasks 11, 13 and 15" in expiry

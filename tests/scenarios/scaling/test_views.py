@@ -586,10 +586,19 @@ def test_a_saturated_team_is_named() -> None:
 @pytest.mark.integration
 def test_live_workers_get_rows_before_terminated_ones() -> None:
     sim = launch("scaling", {"workers": 12, "arrival_rate": 0.5, "stabilisation": 0}, 1, record=True)
-    sim.run(until=6)
+    sim.run(until=4)
     lines = views.timelines(sim).lines
     terminated = [line.weight for line in lines if line.note == "terminated"]
     assert max(terminated) < min(line.weight for line in lines if line.note != "terminated")
+    sim.run(until=30)
+    assert "terminated" not in [line.note for line in views.timelines(sim).lines]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("restart", [3, 12])
+def test_a_restarted_worker_is_drawn_as_starting(restart: int) -> None:
+    sim = run(restart + 1, f"at 2s crash w-1\nat {restart}s restart w-1")
+    assert views.states(sim)[sim.ids["w-1"]] == views.STARTING
 
 
 @pytest.mark.integration
@@ -627,7 +636,7 @@ def test_shed_tasks_are_reported_after_saturation_ends() -> None:
     sim = launch("scaling", {"max_workers": 3, "shed": 2}, 1, "at 0s spike x5 for 6s")
     sim.run(until=40)
     assert not cluster.coordinator(sim).degraded
-    assert (f"{sim.metrics()['shed']} tasks shed so far", "plain") in views.timelines(sim).notes
+    assert (f"{sim.metrics()['shed']} tasks shed (never accepted)", "plain") in views.timelines(sim).notes
 
 
 @pytest.mark.integration

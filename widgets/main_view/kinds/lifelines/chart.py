@@ -15,7 +15,7 @@ from widgets.kit.text import clean, clip, format_count
 LEFT_MARGIN = 6  # for the axis
 RIGHT_MARGIN = 22  # for the legend
 _LEGEND_GAP = 2
-_LEGEND_TOP_BESIDE_AXIS = 4  # below the highest value of the steps, their unit and a blank row
+_LEGEND_TOP_BESIDE_AXIS = 3  # below the highest value of the steps and, if there is room, a blank row
 _FILL_TONE = "rose"
 _FILL_INK = "rose~50"  # dark enough for the step lines to be read on it
 _LINE_STYLES = (("━┃┏┓┗┛", "accent!"), ("╌╎╭╮╰╯", "title"), ("┈┊╭╮╰╯", "dim"))  # (glyphs, ink)
@@ -29,13 +29,16 @@ class _StepScale(NamedTuple):
     rows: int
 
     def row(self, value: float) -> int:
-        """Return the row of the highest tick that `value` reaches, counted from 1 at the top."""
-        return self.rows - floor((value - self.base) / self.per_row)
+        """Return the row of the highest tick that `value` reaches, counted from 1 at the top.
+
+        Only 0 is in the lowest row, because the axis of the filled curve labels that row 0.
+        """
+        return self.rows - max(floor((value - self.base) / self.per_row), value > 0)
 
 
 def _step_scale(values: Sequence[float], rows: int) -> _StepScale:
     """Return the finest scale that covers `values`. It starts above 0 only if that makes the steps larger."""
-    low, high = floor(min(values)), ceil(max(values))
+    low, high = max(0, floor(min(values)) - 1), ceil(max(values))
     per_row = ceil(max(1, high - low) / (rows - 1))
     return _StepScale(max(0, high - per_row * (rows - 1)), per_row, rows)
 
@@ -76,9 +79,9 @@ def draw(
         for _, line, (glyphs, ink) in lines:
             _label_steps(sheet, line, scale, left, glyphs[0], ink)
         legend += [(glyphs[0], ink, curve) for curve, _, (glyphs, ink) in lines]
-        if step_unit and rows >= _LEGEND_TOP_BESIDE_AXIS + len(legend):
+        if step_unit and rows >= len(legend) + 2:  # the axis has a label above and below the legend
             _draw_step_axis(sheet, left + width, scale, step_unit)
-            legend_top = _LEGEND_TOP_BESIDE_AXIS
+            legend_top = min(_LEGEND_TOP_BESIDE_AXIS, rows - len(legend))
     x = left + width + _LEGEND_GAP
     for y, (sample, ink, curve) in enumerate(legend[:rows], legend_top):
         now = f"{format_count(round(curve.ys[-1]))} " if curve.ys else ""
@@ -105,11 +108,11 @@ def _draw_axis(sheet: Sheet, x: int, rows: int, highest: float, unit: str) -> No
 
 
 def _draw_step_axis(sheet: Sheet, x: int, scale: _StepScale, unit: str) -> None:
-    """Draw the axis of the steps, with their `unit` below the highest value."""
+    """Draw the axis of the steps, with their `unit` after the highest value."""
     for y in range(1, scale.rows + 1):
         sheet.put(x, y, "├" if y in (1, scale.rows) else "│", "faint")
     highest = scale.base + scale.per_row * (scale.rows - 1)
-    for y, label in ((1, _format_tick(highest)), (2, clean(unit)), (scale.rows, _format_tick(scale.base))):
+    for y, label in ((1, f"{_format_tick(highest)} {clean(unit)}"), (scale.rows, _format_tick(scale.base))):
         sheet.put(x + 1, y, clip(label, sheet.width - x - 1), "accent")
 
 

@@ -72,8 +72,18 @@ def test_steps_with_a_unit_have_an_axis_of_their_own() -> None:
     curves = Curve("queued", (0.0,), (15.0,)), Curve("ready", (0.0,), (3.0,))
     part = view(Lifeline(0, "w-1", spans((0, 10, BUSY))), curves=curves, unit="tasks", step_unit="workers")
     chart = text_lines(drawn(part, 80, 18))[1:11]
-    assert chart[0].endswith("├9") and chart[1].endswith("│workers") and chart[-1].endswith("├0")
+    assert chart[0].endswith("├9 workers") and chart[-1].endswith("├0")
     assert "━3━" in chart[-1 - 3]
+
+
+@pytest.mark.parametrize("lowest", [1.0, 3.0, 300.0])
+def test_a_low_chart_has_the_axis_of_the_steps_and_no_step_beside_the_label_0(lowest: float) -> None:
+    ready = Curve("ready", (0.0, 5.0), (lowest, lowest + 5))
+    curves = Curve("queued", (0.0,), (0.0,)), ready, ready
+    part = view(Lifeline(0, "w-1", spans((0, 10, BUSY))), curves=curves, unit="tasks", step_unit="workers")
+    rows = text_lines(drawn(part, 80, 11))
+    bottom = next(row for row in rows if row.lstrip().startswith("0┤"))
+    assert rows[1].endswith(" workers") and "├" in bottom and "━" not in bottom
 
 
 def test_a_row_is_blank_before_an_agent_joins_and_after_it_leaves() -> None:
