@@ -13,7 +13,6 @@ from scenarios.auction import cluster
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
 from scenarios.auction.messages import Refusal
-from scenarios.auction.params import Task
 from scenarios.auction.participant import Worker
 from scenarios.auction.reasons import RoundReasons
 from scenarios.auction.records import TaskRecord
@@ -68,11 +67,7 @@ def round_notes(sim: AuctionRun, round: Round) -> dict[int, RowNote]:
         notes = dict.fromkeys([one.id for one in cluster.workers(sim)], RowNote("out of this round"))
     notes |= dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply"))
     for contractor, refusal in record.refusals.items():
-        is_outdated = refusal.busy and manager.ctx.steady - record.announced_at > SHOWN_US
-        text = (
-            "refused, had no free slot" if is_outdated else _refusal_text(sim.agents[contractor], record.task, refusal)
-        )
-        notes[contractor] = RowNote(text)
+        notes[contractor] = RowNote(_refusal_text(refusal))
     reasons = RoundReasons(record, sim.params, sim.name_of)
     decisive = [*reasons.ranking[:2], *reasons.passed_over()] if reasons.has_winner else []
     for contractor in record.bids:
@@ -115,13 +110,8 @@ def _amount_text(sim: AuctionRun, amount: float) -> str:
     return text.removesuffix(".00") if sim.params.stated.worths else text
 
 
-def _refusal_text(agent: Agent, task: Task, refusal: Refusal) -> str:
-    """Describe a refusal. A contractor is called busy only while it works: an open bid also occupies a slot."""
+def _refusal_text(refusal: Refusal) -> str:
+    """Give the reason in the refusal itself, because the contractor may do something else by now."""
     if refusal.never:
         return "refused, lacks the skill"
-    if not refusal.busy:
-        return f"refused, {refusal.why}"
-    if isinstance(agent, Contractor) and not agent.running_tasks():
-        others = [name for name in agent.valid_bids() if name != task.id]
-        return f"refused, bidding on {others[0]}" if others else "refused, slot was in use"
-    return "refused, busy"
+    return "refused, had no free slot" if refusal.busy else f"refused, {refusal.why}"

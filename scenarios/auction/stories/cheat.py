@@ -171,7 +171,8 @@ class Cheat(TaskStory):
         trust = format_trust(record.trust[self.cheat])
         counted = f"{bid.amount / record.trust[self.cheat]:.2f}"
         return Stop(
-            f"{lowest}. But {manager.name} divides the bid by its trust, {trust}, so it counts as {counted}. {win}",
+            f"{lowest}. But {manager.name} divides the bid by its trust in {self.name}, {trust}, "
+            f"so it counts as {counted}. {win}",
             f"{self.name} bids lowest, but {bid.amount:.2f} ÷ {trust} trust = {counted}. {winner} wins {task}.",
             award,
         )

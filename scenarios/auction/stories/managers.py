@@ -12,6 +12,7 @@ from engine.runtime.events import SOURCE
 from engine.runtime.trace.trace import Noted
 from scenarios.auction import cluster, notes, waiting
 from scenarios.auction.manager import Manager, partner_timeout
+from scenarios.auction.reasons import format_trust
 from scenarios.auction.run import AuctionRun
 from scenarios.auction.stories import sentences
 from scenarios.auction.stories.followed_task import FollowedTask, TaskStory
@@ -32,6 +33,16 @@ def _describe_role(sim: AuctionRun, voter: int) -> str:
     return f"The {'standby' if isinstance(sim.agents[voter], Manager) else 'witness'} {sim.names[voter]}"
 
 
+def _uncopied_trust(sim: AuctionRun, voter: int) -> tuple[int, float] | None:
+    """Return a contractor that a crashed leader trusted less than its standby does, with that trust, or None."""
+    leader = sim.agents[voter]
+    if not isinstance(leader, Manager) or not leader.acting or sim.lifecycle.is_up(voter):
+        return None
+    standby = one_of(Manager, sim, leader.partner)
+    lower = [(one, trust) for one, trust in leader.trust.items() if trust < standby.trust.get(one, 1.0)]
+    return min(lower, key=lambda pair: pair[1], default=None)
+
+
 class Failover(TaskStory):
     """A market has no leader but a majority, after the crash or the restart of `voter`. It follows the first award."""
 
@@ -42,6 +53,11 @@ class Failover(TaskStory):
         self.market = market
         self.voter = voter
         self.leader = ""
+        self._uncopied_trust = _uncopied_trust(sim, voter)
+
+    def stages(self) -> Sequence[Stage]:
+        trust = [self.trust] if self._uncopied_trust else []
+        return [self.vote, *trust, self.old_leases, self.first_award, self.outcome]
 
     def open(self, sim: AuctionRun) -> Stop:
         name = sim.names[self.voter]
@@ -67,12 +83,25 @@ class Failover(TaskStory):
         if takeover is None or grant is None:
             return None
         self.leader, voter = sim.names[takeover.agent], one_of(Witness, sim, grant[SOURCE])
+        self._uncopied_trust = _uncopied_trust(sim, self.voter)  # a copy may have been in flight at the crash
         lease = format_span(voter.leadership_lease)
         return Stop(
-            f"{self.leader} hears no heartbeat, and asks for votes. {voter.name} has heard none for a whole leadership "
-            f"lease of {lease}, so it votes yes. With 2 of 3 votes, {self.leader} takes over.",
-            f"After {lease} without a heartbeat, {voter.name} votes for {self.leader}, which takes over.",
+            f"{self.leader} hears no heartbeat, and asks for votes. {_describe_role(sim, voter.id)} has heard none for "
+            f"{lease}, so it votes yes. With that vote and its own, 2 of 3, {self.leader} takes over.",
+            f"No heartbeat for {lease}: {self.leader} takes over, with its own vote and {voter.name}'s.",
             takeover,
+        )
+
+    @stage("See what it inherits", "{leader} did not start to lead")
+    def trust(self, sim: AuctionRun) -> Stop:
+        assert self._uncopied_trust is not None
+        contractor, before = self._uncopied_trust
+        present = format_trust(cluster.next_trust(cluster.acting_manager(sim, self.market), contractor))
+        change = f"{sim.names[self.voter]}'s trust in {sim.names[contractor]} was {format_trust(before)}"
+        return Stop(
+            f"{change}, but {self.leader} starts at {present}. A leader copies its trust in a contractor to the "
+            "standby only with a task that the contractor has won.",
+            f"{change}. {self.leader} has no copy, and starts at {present}.",
         )
 
     @stage("See why it waits", "{leader} did not start to lead")
@@ -103,10 +132,15 @@ class Failover(TaskStory):
             self.adopt(FollowedTask(sim, record))
         if self.followed and self.followed.is_award_pending(sim):
             return None
-        is_new = record.task.released >= takeover.time
-        reason = "arrived after the takeover, so it has no old lease" if is_new else "can have no old lease any more"
-        first = f"{self.leader} makes its first award, to {sim.names[award.data.to]}."
-        return Stop(f"{task} {reason}. {first}", f"{first} {task} can have no old lease.", award)
+        winner = sim.names[award.data.to]
+        if record.task.released < takeover.time:
+            return Stop(f"{task} is the first task that {self.leader} awards. It goes to {winner}.", note=award)
+        return Stop(
+            f"{task} is new, so no earlier leader can have awarded it. {self.leader} need not hold it back, and "
+            f"awards it to {winner}.",
+            f"{task} is new, so {self.leader} need not hold it back. {winner} wins it.",
+            award,
+        )
 
     @stage("Let old leases expire", "The old leases did not expire")
     def outcome(self, sim: AuctionRun) -> Stop | None:

@@ -6,7 +6,7 @@ from engine.base.duration import format_span
 from engine.base.plural import join_with_and
 from engine.declarations.stories import Stop
 from scenarios.auction import cluster
-from scenarios.auction.manager import MIN_TRUST, SUCCESS_TRUST_FACTOR, Manager
+from scenarios.auction.manager import MIN_TRUST, Manager
 from scenarios.auction.reasons import RoundReasons, format_trust
 from scenarios.auction.records import TaskRecord
 from scenarios.auction.run import AuctionRun
@@ -36,18 +36,19 @@ def how_won(sim: AuctionRun, record: TaskRecord) -> str:
 def trust_effect(sim: AuctionRun, manager: Manager, contractor: int) -> tuple[str, str]:
     """Say how `manager` treats the next bid of `contractor`, in full and briefly."""
     trust, name = cluster.next_trust(manager, contractor), manager.name
-    percent = format_trust(trust)
+    percent, bidder = format_trust(trust), sim.names[contractor]
     if manager.barred.get(contractor, 0) > manager.ctx.steady:
-        text = f"Its trust fell to {percent}, below {MIN_TRUST:.0%}, so {name} ignores its bids until the bar ends."
+        text = (
+            f"The trust in {bidder} fell to {percent}, below {MIN_TRUST:.0%}, so {name} ignores its bids for a while."
+        )
         return text, f"{name} ignores its bids: its trust is {percent}."
     if trust >= 1:
         return f"{name} trusts it fully, so its bids count in full.", "Its bids count in full."
     if sim.current_params.rule == "english":
         return f"Its trust is {percent}, but an English auction does not weight bids.", f"Its trust is {percent}."
     counted = f"a bid of 1.00 counts as {1 / trust:.2f}"
-    recovery = f"Each result multiplies the trust by {SUCCESS_TRUST_FACTOR:g}."
     return (
-        f"{name} divides its bids by its trust, {percent}, so {counted}. {recovery}",
+        f"{name}'s trust in {bidder} is {percent}, so {counted}. Each completed task raises the trust, up to 100%.",
         f"At {percent} trust, {counted}.",
     )
 

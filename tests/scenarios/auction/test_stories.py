@@ -94,6 +94,8 @@ def check_failover(seed):
     assert isinstance(vote.message, Grant) and f"{vote.peer} has heard none" in text and "s-1 takes over" in text
 
     text = next(stops)
+    if "starts at" in text:
+        text = next(stops)
     assert format_span(round(takeover.data.wait * SECOND)) in text
     held = re.findall(TASK, text)
 
@@ -197,6 +199,14 @@ def test_a_fault_without_a_story_ends_the_present_one(fault):
 @pytest.mark.parametrize("mode", ["single-item", "neighbours"])
 def test_a_market_without_leases_on_work_has_no_stories(mode):
     assert not told("at 2s crash c-01; at 3s byzantine c-02 defaulter", 6, mode=mode)
+
+
+def test_a_failover_reports_the_trust_that_the_standby_lacks():
+    driver = start_demo("auction", 67281, "at 8s crash c-01; at 16.1s restart c-01; at 16.2s crash m-1")
+    text = next(one.told.stop.text for one in play_through(driver, 25) if "starts at" in one.told.stop.text)
+    contractor = driver.sim.ids["c-01"]
+    assert text.startswith("m-1's trust in c-01 was 50%, but s-1 starts at 100%.")
+    assert agent(driver.sim, "m-1").trust[contractor] == 0.5 and leader(driver.sim).trust.get(contractor, 1) == 1
 
 
 def test_a_broken_guarantee_is_told_as_broken():

@@ -144,18 +144,6 @@ def test_the_replies_of_an_old_round_are_not_shown(fault, notes) -> None:
     assert {line.note for line in part.lines if line.name.startswith("c-")} <= notes
 
 
-@pytest.mark.integration
-def test_only_a_working_contractor_is_called_busy() -> None:
-    sim, busy = play(0, **DEMO), 0
-    for tenth in range(300):
-        sim.run(until=tenth / 10)
-        for line in task_timeline(sim).lines:
-            if line.note == "refused, busy":
-                busy += 1
-                assert sim.agent(line.id).running_tasks()
-    assert busy > 100
-
-
 def test_concurrent_tasks_get_separate_rows() -> None:
     part = task_timeline(play(3.5, seed=7))
     names = [line.name for line in part.lines]
@@ -358,11 +346,11 @@ def test_a_faulty_contractor_has_its_fault_instead_of_a_reply() -> None:
 
 
 @pytest.mark.integration
-def test_a_contractor_that_refuses_because_of_an_open_bid_names_that_bid() -> None:
+def test_a_contractor_that_refuses_because_of_an_open_bid_had_no_free_slot() -> None:
     sim = play(16, "at 8s loss 25%", seed=33, **DEMO)
     contractor = sim.agent(sim.ids["c-01"])
     assert sim.scenario.agent_row(sim, contractor).state == "bidding" and "t-11" in contractor.open_bids
-    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-01") == "refused, bidding on t-11"
+    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-01") == "refused, had no free slot"
 
 
 @pytest.mark.integration
@@ -444,11 +432,15 @@ def test_a_contractor_is_no_longer_shown_as_barred_once_its_bar_has_expired() ->
 def test_the_refusal_of_a_contractor_that_is_idle_by_now_has_its_reason() -> None:
     sim = play(21, "", seed=702, **DEMO | {"rule": "english"})
     assert sim.scenario.agent_row(sim, sim.agent(sim.ids["c-05"])).state == "idle"
-    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-05") == "refused, slot was in use"
+    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-05") == "refused, had no free slot"
 
 
 @pytest.mark.integration
 def test_a_contractor_has_a_note_after_it_drops_out_of_an_english_auction() -> None:
     sim = play(21, "", seed=1702, **DEMO | {"rule": "english"})
     notes = {line.name: line.note for line in task_timeline(sim).lines}
-    assert (notes["c-03"], notes["c-04"], notes["c-06"]) == ("bid 4.72", "refused, busy", "out of this round")
+    assert (notes["c-03"], notes["c-04"], notes["c-06"]) == (
+        "bid 4.72",
+        "refused, had no free slot",
+        "out of this round",
+    )
