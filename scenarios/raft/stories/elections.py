@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import ClassVar
 
 from engine.base.duration import format_span
-from engine.base.plural import plural
 from engine.declarations.stories import Stop, stage
 from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import fitting_brief
@@ -16,8 +15,10 @@ from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY, Client
 from scenarios.raft.stories.subject import (
     RaftStory,
+    awaits_acks,
     could_win,
     count_copies,
+    describe_ack_limit,
     describe_reach,
     describe_timeouts,
     quorum_size,
@@ -109,11 +110,11 @@ class Election(RaftStory):
         who = leader.name if term == self.term else f"{leader.name}, which has since won term {term:,},"
         self.server, self.term = leader.id, term
         self.mark_entry(index, f"first commit of term {term:,}")
-        stored = f"{count_copies(sim, leader, index):,} of {len(leader.members.voters):,} servers have stored it"
+        acks = f"{count_copies(sim, leader, index):,} of {len(leader.members.voters):,} servers acknowledged it"
         return Stop(
-            f"{who} commits entry {index:,}: {stored}. An entry of the leader's own term also commits all entries "
+            f"{who} commits entry {index:,}: {acks}. An entry of the leader's own term also commits all entries "
             "before it.",
-            f"{leader.name} commits entry {index:,}: {stored}.",
+            f"{leader.name} commits entry {index:,}: {acks}.",
             commit,
         )
 
@@ -173,6 +174,8 @@ class LeaderCutOff(Election):
         is_early = sim.now < self.start + STALE_REQUEST_TIMEOUTS * old.max_election_timeout
         if not has_uncommitted and has_clients and is_early:
             return None
+        if awaits_acks(sim, old) and sim.now < self.start + (STALE_REQUEST_TIMEOUTS + 1) * old.max_election_timeout:
+            return None
         self.server = old.id
         unaware = f"{old.name} has not heard of term {self.term:,}, and still acts as the leader of term {old.term:,}."
         if not has_uncommitted:
@@ -182,8 +185,5 @@ class LeaderCutOff(Election):
             )
         index = old.commit_index + 1
         self.mark_entry(index, f"{old.name} cannot commit it")
-        copies = f"{count_copies(sim, old, index):,} of {plural(quorum_size(old), 'required ack')}"
-        return Stop(
-            f"{unaware} It cannot commit its entry {index:,}, which has only {copies}.",
-            f"The old leader {old.name} cannot commit its entry {index:,}: {copies}.",
-        )
+        failure = f"cannot commit entry {index:,}: {describe_ack_limit(sim, old, index)}."
+        return Stop(f"{unaware} It {failure}", f"{old.name} {failure}")

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.stories import Stop, stage
+from engine.runtime.events import SOURCE
 from scenarios.common.planned_story import fitting_brief
 from scenarios.raft import cluster, notes
 from scenarios.raft.run import RaftRun
@@ -45,7 +46,7 @@ class FollowerLoss(RaftStory):
         self.leader = leader.id
         self.mark_entry(index, f"committed without {self.name}")
         copies = f"{count_copies(sim, leader, index):,} of {len(leader.members.voters):,}"
-        brief = f"{leader.name} commits entry {index:,} without {self.name}: {copies} servers have stored it."
+        brief = f"{leader.name} commits entry {index:,} without {self.name}: {copies} servers acknowledged it."
         return Stop(f"{brief} A leader waits for a majority, and never for all followers.", brief, commit)
 
     @stage("Check the outcome", "The leader did not respond")
@@ -59,7 +60,7 @@ class FollowerLoss(RaftStory):
 class Rejoin(RaftStory):
     """A server returns after a restart or a heal. An outdated leader steps down, and the server's log is repaired."""
 
-    hears = (notes.StepsDown, notes.Overwrites, notes.Installed)
+    hears = (notes.NewTerm, notes.StepsDown, notes.Overwrites, notes.Installed)
     usual_plan = ("step_down", "repair", "outcome")
 
     def __init__(self, sim: RaftRun, leader: Server, returned: Sequence[Server], *, has_restarted: bool) -> None:
@@ -71,17 +72,28 @@ class Rejoin(RaftStory):
         self.missing = max(0, self.committed - self.matched)
         self.repaired_at = 0
         if self.missing:
-            self.mark_entry(self.matched + 1, f"first that {self.name} missed")
+            self.mark_entry(self.matched + 1, f"{self.name} missed it")
+        self.follow(sim)
         if server.raft_state != "leader" and server.term <= leader.term:
             self.omit("step_down")
+
+    def follow(self, sim: RaftRun) -> None:
+        """Mark a conflicting entry, which an outdated leader can still accept after the heal."""
+        if not self.repaired_at and (index := self._first_conflict(sim)):
+            self.mark_entry(index, f"{self.name} and {sim.names[self.leader]} disagree")
+
+    def _first_conflict(self, sim: RaftRun) -> int:
+        """Return the first index at which the server and the leader have different entries, or 0."""
+        server, leader = server_of(sim, self.server), server_of(sim, self.leader)
+        index = _last_common_index(server, leader) + 1
+        return index if index <= min(server.log.last, leader.log.last) else 0
 
     def open(self, sim: RaftRun) -> Stop:
         server, leader = server_of(sim, self.server), server_of(sim, self.leader)
         lacks = f"lacks {plural(self.missing, 'committed entry')}" if self.missing else "has every committed entry"
         if self.has_restarted:
             return Stop(
-                f"{self.name} restarts as a follower, with the term and the log from its disk. It {lacks}. The "
-                f"leader {leader.name} has {describe_reach(sim, leader)}, a majority.",
+                f"{self.name} restarts as a follower, with the term and the log from its disk. It {lacks}.",
                 f"{self.name} restarts with the log from its disk, and {lacks}.",
             )
         if server.raft_state == "leader":
@@ -101,8 +113,17 @@ class Rejoin(RaftStory):
         step = self.first(notes.StepsDown, lambda note: note.agent == self.server or not is_outdated_leader)
         if step is None:
             return None
-        brief = f"{sim.names[step.agent]} steps down: {step.data.why}."
-        return Stop(f"{brief} A leader that sees a higher term in a message becomes a follower.", brief, step)
+        name, message = sim.names[step.agent], sim.trace.raw_event(step.index)
+        brief = f"{name} steps down: {step.data.why}."
+        if message and self.first(notes.NewTerm, lambda note: note.index == step.index):
+            sender = sim.names[message[SOURCE]]
+            brief = f"{name} steps down: a message from {sender} has the higher term {step.data.term:,}."
+        index = self._first_conflict(sim) if step.agent == self.server else 0
+        if not index:
+            return Stop(brief, note=step)
+        term = server_of(sim, self.server).log.term_at(index)
+        conflict = f"{name} had accepted its own entry {index:,} in term {term:,}, but could not commit it."
+        return Stop(f"{brief} {conflict}", brief, step)
 
     @stage("Wait for the log's repair", "{name} did not catch up")
     def repair(self, sim: RaftRun) -> Stop | None:

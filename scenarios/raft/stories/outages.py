@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.base.plural import plural
 from engine.declarations.stories import Stop, stage
 from scenarios.raft import cluster, notes
 from scenarios.raft.metrics import outage_start
@@ -11,8 +10,9 @@ from scenarios.raft.run import RaftRun
 from scenarios.raft.server import Server
 from scenarios.raft.stories.subject import (
     RaftStory,
-    count_copies,
+    awaits_acks,
     count_reachable,
+    describe_ack_limit,
     describe_reach,
     describe_timeouts,
     quorum_size,
@@ -85,10 +85,12 @@ class NoMajority(Outage):
         leader = cluster.current_leader(sim)
         has_waited = sim.now >= self.stalled_since + self.observed_time // OBSERVED_TIMEOUTS
         if leader and sim.lifecycle.is_up(leader.id) and leader.log.last > leader.commit_index and has_waited:
+            if awaits_acks(sim, leader) and sim.now < self.stalled_since + 2 * self.observed_time:
+                return None
             index, self.server = leader.commit_index + 1, leader.id
             self.mark_entry(index, "cannot be committed")
-            acks = f"{count_copies(sim, leader, index):,} of {plural(quorum_size(leader), 'required ack')}"
-            return Stop(f"The leader {leader.name} cannot commit entry {index:,}: it has {acks}.")
+            failure = f"{leader.name} cannot commit entry {index:,}: {describe_ack_limit(sim, leader, index)}."
+            return Stop(f"The leader {failure}", failure)
         if stands := self.first(notes.Stands):
             candidate = server_of(sim, stands.agent)
             self.server = candidate.id

@@ -77,5 +77,22 @@ def count_copies(sim: RaftRun, leader: Server, index: int) -> int:
     return sum([leader.match_index.get(voter, 0) >= index for voter in leader.members.voters])
 
 
+def count_possible_acks(sim: RaftRun, leader: Server, index: int) -> int:
+    """Return the number of voters that have acknowledged the entry `index`, or can still do so."""
+    reachable = {member.id for member in cluster.reachable_members(sim, leader)}
+    return sum([voter in reachable or leader.match_index.get(voter, 0) >= index for voter in leader.members.voters])
+
+
+def awaits_acks(sim: RaftRun, leader: Server) -> bool:
+    """Return whether a voter within reach of `leader` has yet to acknowledge its first uncommitted entry."""
+    index = leader.commit_index + 1
+    return index <= leader.log.last and count_copies(sim, leader, index) < count_possible_acks(sim, leader, index)
+
+
+def describe_ack_limit(sim: RaftRun, leader: Server, index: int) -> str:
+    """Return why `leader` cannot commit the entry `index`, as in `it needs 3 acks, and can get only 2`."""
+    return f"it needs {quorum_size(leader):,} acks, and can get only {count_possible_acks(sim, leader, index):,}"
+
+
 def describe_timeouts(server: Server) -> str:
     return f"{format_span(server.min_election_timeout)} to {format_span(server.max_election_timeout)}"

@@ -176,7 +176,7 @@ class _Painter:
                 LegendEntry(f"{REPEATS}N", "plain", "messages"),
                 self.part.folds and any(REPEATS in one.label for one in steps),
             ),
-            (LegendEntry(PAST_DROP, "dim", "before repair"), any(one.is_past for one in self.messages)),
+            (LegendEntry(PAST_DROP, "dim", "dropped before repair"), any(one.is_past for one in self.messages)),
             (
                 LegendEntry(LOST, "bad", "dropped"),
                 any(one.fate in DROPPED and not one.is_past for one in self.messages),
