@@ -224,7 +224,7 @@ class WorkerCrash(WorkerStory):
         return Stop(
             f"No heartbeat renewed the {lease} of {self.name}, so it has expired. The coordinator declares "
             f"{self.name} dead, and {tasks}.",
-            fitting_brief(f"{expired} The coordinator {tasks}.", f"{expired} Its tasks are taken back."),
+            fitting_brief(f"{expired} The coordinator {tasks}.", f"{expired} Its tasks return to the queue."),
             dead,
         )
 
