@@ -36,6 +36,15 @@ def test_an_outage_passes_through_its_forms():
     assert [line.text for line in closing_lines(run.controls)] == ["Recovered after an outage of 2.3 s."]
 
 
+def test_a_broadcast_has_not_recovered_while_an_update_from_before_the_repair_is_missing():
+    run = Run("gossip", 68125, "at 8s partition a-0[1-8] | *; at 17.05s heal; at 18.05s loss 80%; at 47.45s loss 0%")
+    run.snapshot(49.5)
+    assert min(agent.facts["f1"].version for agent in run.sim.agents) < 8
+    assert not run.sentence(49.5).startswith("Recovered")
+    assert run.sentence(52).startswith("Recovered")
+    assert closing_lines(run.controls)[-1].time > 50 * SECOND
+
+
 def test_a_run_with_added_latency_is_only_slower():
     run = Run("pbft", 18803, "at 2s latency 200ms")
     assert form_of(run.line(5)) == "Slower"
