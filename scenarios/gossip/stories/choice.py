@@ -67,7 +67,7 @@ def _choose_for_repair(sim: GossipRun, trigger: Trigger) -> Story | None:
     if update is None and not _is_in_agreement(sim):
         return None
     if partitions := trigger.ended_of(FaultKind.PARTITION):
-        return Heal(sim, update, [span.target for span in partitions])
+        return Heal(sim, _blocked_update(sim) or update, [span.target for span in partitions])
     if restarted := [span.target for span in trigger.ended_of(FaultKind.CRASH) if span.target in live]:
         return Restart(sim, update, restarted)
     is_for_all_links = any(span.target is None for span in trigger.ended_of(FaultKind.LOSS))
@@ -93,6 +93,13 @@ def _find_update(sim: GossipRun, accepts: Callable[[GossipRun, Tracked], bool]) 
     kept = [previous.update] if previous and previous.update and not previous.rival else []
     candidates = [*kept, *reversed(tally_of(sim).tracked)]
     return next((update for update in candidates if not update.is_superseded and accepts(sim, update)), None)
+
+
+def _blocked_update(sim: GossipRun) -> Tracked | None:
+    """Return the previous story's update if it has yet to cross, even if a later version has been published."""
+    previous = latest_story(sim)
+    update = previous.update if previous and not previous.rival else None
+    return update if update and _can_spread(sim, update) else None
 
 
 def _can_spread(sim: GossipRun, update: Tracked) -> bool:

@@ -8,7 +8,7 @@ from engine.declarations.stories import Stage, Stop, stage
 from scenarios.gossip import cluster
 from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.spreading import Spreading
-from scenarios.gossip.stories.wording import brief_rule, exchange_rule, loss_rate, who
+from scenarios.gossip.stories.wording import brief_rule, loss_rate, who
 from scenarios.gossip.tally import Tracked
 
 
@@ -21,7 +21,7 @@ class Partition(Spreading):
         sizes = [len(group) for group in sim.reachability().groups]
         sides = f"sides of {sizes[0]} and {sizes[1]}" if len(sizes) == 2 else f"{len(sizes)} sides"
         return Stop(
-            f"A partition splits the agents into {sides}. {exchange_rule(sim)} A peer on another side gets nothing.",
+            self.opening(sim, f"A partition splits the agents into {sides}.", "A peer on another side gets nothing."),
             f"Despite the partition, agents try {brief_rule(sim)}.",
         )
 
@@ -39,7 +39,7 @@ class Crash(Spreading):
     def open(self, sim: GossipRun) -> Stop:
         down = f"{who(sim, self.crashed)} {'is' if len(self.crashed) == 1 else 'are'} down"
         return Stop(
-            f"{down}. {exchange_rule(sim)} If that peer is down, the agent loses only that exchange.",
+            self.opening(sim, f"{down}.", "An agent that picks a crashed peer loses only that exchange."),
             f"{down}. The others try {brief_rule(sim)}.",
         )
 
@@ -56,7 +56,7 @@ class Loss(Spreading):
 
     def open(self, sim: GossipRun) -> Stop:
         return Stop(
-            f"The network loses {loss_rate(sim)} of the messages, and no agent resends one. {exchange_rule(sim)}",
+            self.opening(sim, f"The network loses {loss_rate(sim)} of the messages.", "No agent detects a loss."),
             f"{loss_rate(sim)} of messages are lost. Agents try {brief_rule(sim)}.",
         )
 
@@ -70,9 +70,9 @@ class Loss(Spreading):
         holders, live = self.holders(sim), cluster.live_count(sim)
         if 2 * len(holders) < live:
             return None
-        progress = f"{len(holders)} of {live} agents had {self.name}"
+        progress = f"{len(holders)} of {live} agents had update {self.name}"
         return Stop(
             f"{progress} {self.describe_duration(holders)}. A lost message only delays an update, because every "
             "later exchange offers it again.",
-            f"{progress}. Each exchange offers it again.",
+            f"{progress}. Exchanges repeat it.",
         )

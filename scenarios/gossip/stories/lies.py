@@ -17,6 +17,8 @@ from scenarios.gossip.stories.wording import who
 from scenarios.gossip.subject import SubjectStory, copy_of, live_ids, within_reach
 from scenarios.gossip.tally import Tracked, Version, tally_of
 
+MAX_QUOTE_LENGTH = 30  # a stop has the text twice
+
 
 class Lie(SubjectStory):
     """A false text replaces the true one, and honest agents spread it."""
@@ -42,11 +44,14 @@ class Lie(SubjectStory):
         if note is None or note.agent is None:
             return None
         self.update = copy_of(tracked[_version_of(note)])
-        accepted = f"{sim.names[note.agent]} accepted a false text for {self.update.version.name}"
+        true, separator, attacker = note.data.text.partition(LIE_SEPARATOR)
+        if len(true) > MAX_QUOTE_LENGTH:
+            true = true[: MAX_QUOTE_LENGTH - 1] + "…"
+        accepted, name = f"{sim.names[note.agent]} accepted", self.update.version.name
         return Stop(
-            f"{accepted}. Of two texts with one version, an agent keeps the one that sorts last, and that is the "
-            "false one.",
-            f"{accepted}; the text that sorts last wins.",
+            f"{accepted} “{true}{separator}{attacker}” for update {name}. The true text is “{true}”, "
+            "but the text that sorts last wins.",
+            f"{accepted} update {name} with “{separator}{attacker}” added to its text.",
             note=note,
             tone="bad",
         )
@@ -97,8 +102,8 @@ class LieEnded(Spreading):
         honest = f"{who(sim, self.attackers)} {'is' if len(self.attackers) == 1 else 'are'} honest again"
         state = f"{honest}, but {who(sim, misled)} still {'holds' if len(misled) == 1 else 'hold'} a false text"
         return Stop(
-            f"{state} for {PERIODIC_KEY}. Only a higher version replaces it.",
-            f"{state} for {PERIODIC_KEY}.",
+            f"{state} for update {PERIODIC_KEY}. Only a higher version replaces it.",
+            f"{state}.",
             tone="warn",
         )
 

@@ -10,7 +10,7 @@ from engine.runtime.topology.connectivity import Cut
 from scenarios.gossip import cluster
 from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.spreading import Spreading
-from scenarios.gossip.stories.wording import everyone, exchange_rule, loss_rate, who
+from scenarios.gossip.stories.wording import everyone, loss_rate, who
 from scenarios.gossip.tally import NO_SENDER, Tracked
 
 
@@ -32,7 +32,8 @@ class Repair(Spreading):
                 self.marked_receiver = agent
                 arrived = version._replace(version=receipt.later_version or version.version)
                 delay = format_span(receipt.received_at - self.start)
-                return sim.names[receipt.sender], sim.names[agent], arrived.name, delay
+                name = arrived.name if arrived == version else f"the newer update {arrived.name}"
+                return sim.names[receipt.sender], sim.names[agent], name, delay
         return None
 
 
@@ -51,10 +52,9 @@ class Heal(Repair):
         healed = "One partition is healed" if sim.network.cuts else "The partition is healed"
         if self.update is None:
             return self.open_in_agreement(sim, healed)
-        progress = self.describe_progress(sim)
         return Stop(
-            f"{healed}, and {progress}. No agent is told of the heal. {exchange_rule(sim)}",
-            f"{healed}, and {progress}.",
+            f"{healed}, and {self.describe_progress(sim)}. No agent is told of the heal.",
+            f"{healed}; {self.describe_progress_briefly(sim)}.",
         )
 
     def middle_stages(self) -> Sequence[Stage]:
@@ -69,7 +69,7 @@ class Heal(Repair):
         return Stop(
             f"An ordinary exchange carried {name} across, from {sender} to {receiver}, {delay} after the heal. "
             f"{receiver} now passes it on as well.",
-            f"An ordinary exchange carried {name} across, from {sender} to {receiver}.",
+            f"An exchange carried {name} across, from {sender} to {receiver}.",
         )
 
 
@@ -90,17 +90,17 @@ class Restart(Repair):
         version = self.update.version
         behind = [agent for agent in self.restarted if agent not in self.update.receipts]
         if not behind:
-            restarted = f"{who(sim, self.restarted)} restarted with {self.name}"
+            restarted = f"{who(sim, self.restarted)} restarted with update {self.name}"
             return Stop(
                 f"{restarted}, because stored updates survive a crash. {self.describe_progress(sim)}.",
-                f"{restarted}. Stored updates survive a crash.",
+                f"{restarted} in storage.",
             )
         held, *others = cluster.entries_of(sim, behind, version.key)
         is_older = held and not others and held.version < version.version
         kept = f"with v{held.version} in storage, and " if held and is_older else ""
         return Stop(
-            f"{who(sim, behind)} restarted {kept}without {version.name}. {exchange_rule(sim)}",
-            f"{who(sim, behind)} restarted without {version.name}. Random exchanges resume.",
+            f"{who(sim, behind)} restarted {kept}without update {version.name}. Its random exchanges resume.",
+            f"{who(sim, behind)} restarted without update {version.name}. Exchanges resume.",
         )
 
     def middle_stages(self) -> Sequence[Stage]:
@@ -114,9 +114,10 @@ class Restart(Repair):
         if found is None:
             return self.ending(sim)
         sender, receiver, name, delay = found
-        received = f"{receiver} received {name} from {sender} in an ordinary exchange"
+        received = f"{receiver} received {name} from {sender}"
         return Stop(
-            f"{received}, {delay} after its restart. Any peer that has an update can supply it.", f"{received}."
+            f"{received} in an ordinary exchange, {delay} after its restart. Any peer that has it can supply it.",
+            f"{received} in an exchange.",
         )
 
 
@@ -124,11 +125,12 @@ class LossEnded(Repair):
     """The newest update reaches the agents that the loss has held back."""
 
     cause = "the repair"
-    conclusion = "No lost message had to be resent."
+    conclusion = "Later exchanges made up for the lost messages."
 
     def open(self, sim: GossipRun) -> Stop:
         repaired = f"The loss is back to {loss_rate(sim)}"
         if self.update is None:
             return self.open_in_agreement(sim, repaired)
-        state = f"{repaired}, and {self.describe_progress(sim)}."
-        return Stop(f"{state} {exchange_rule(sim)}", state)
+        return Stop(
+            f"{repaired}, and {self.describe_progress(sim)}.", f"{repaired}; {self.describe_progress_briefly(sim)}."
+        )

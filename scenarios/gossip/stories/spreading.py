@@ -10,8 +10,8 @@ from engine.declarations.stories import Stage, Stop, stage
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.faults import holders_of_false_text
 from scenarios.gossip.run import GossipRun
-from scenarios.gossip.stories.wording import count_having, everyone, who
-from scenarios.gossip.subject import SubjectStory, live_ids, within_reach
+from scenarios.gossip.stories.wording import count_having, everyone, exchange_rule, who
+from scenarios.gossip.subject import SubjectStory, latest_story, live_ids, within_reach
 from scenarios.gossip.tally import Tracked
 
 
@@ -22,6 +22,16 @@ class Spreading(SubjectStory):
     """The fault or the repair, as in `the heal`. An update that is older than the story is timed from that."""
     conclusion: ClassVar[str] = ""
     """The sentence that follows the result, if the update has reached all agents."""
+
+    def __init__(self, sim: GossipRun, update: Tracked | None = None, *, awaits_update: bool = False) -> None:
+        super().__init__(sim, update, awaits_update=awaits_update)
+        previous = latest_story(sim)
+        earlier = previous.update if previous else None
+        self.is_first = previous is None
+        self.is_newer = bool(
+            update and earlier and update.version.key == earlier.version.key and update.version > earlier.version
+        )
+        """Whether the update is a later version than the previous story's."""
 
     @property
     def subject(self) -> Tracked:
@@ -42,6 +52,12 @@ class Spreading(SubjectStory):
         """Return the stages between the publication and the outcome."""
         return []
 
+    def opening(self, sim: GossipRun, fault: str, effect: str) -> str:
+        """Return the sentences `fault` and `effect`, and either the rule of gossip or a change of the update."""
+        if self.is_first:
+            return f"{fault} {exchange_rule(sim)} {effect}"
+        return f"{fault} {effect} {self.describe_progress(sim)}." if self.is_newer else f"{fault} {effect}"
+
     def holders(self, sim: GossipRun) -> set[int]:
         """Return the live agents that have the update."""
         return live_ids(sim) & self.subject.receipts.keys()
@@ -51,12 +67,12 @@ class Spreading(SubjectStory):
         if self.update is None:
             return None
         version = self.update.version
-        published = f"{sim.names[version.origin]} publishes {version.name}"
+        published = f"{sim.names[version.origin]} publishes update {version.name}"
         if version.version == 1:
             return Stop(f"{published}. Each agent that receives it passes it on.")
         return Stop(
             f"{published}. An agent keeps the highest version that it sees, and passes that one on.",
-            f"{published}. Agents keep and pass on the highest version.",
+            f"{published}. Agents pass on the highest version.",
         )
 
     @stage("Let the update spread", "The update did not reach every agent")
@@ -66,7 +82,9 @@ class Spreading(SubjectStory):
     def ending(self, sim: GossipRun) -> Stop | None:
         """Return the last stop, once the update can get no further."""
         if sim.meters.value("deletions"):
-            return Stop(f"An agent deleted an update while {self.subject.version.name} was spreading.", is_ending=True)
+            return Stop(
+                f"An agent deleted an update while update {self.subject.version.name} was spreading.", is_ending=True
+            )
         if self.rival:
             return self._rivalry(sim)
         holders = self.holders(sim)
@@ -80,8 +98,8 @@ class Spreading(SubjectStory):
 
     def _completion(self, sim: GossipRun, holders: set[int]) -> Stop:
         update = self.subject
-        outcome = f"had {self.name} {self.describe_duration(holders)}"
-        result = f"{everyone(sim).capitalize()} {outcome}"
+        outcome = f"{self.name} {self.describe_duration(holders)}"
+        result = f"{everyone(sim).capitalize()} had update {outcome}"
         if misled := holders_of_false_text(sim, update.version.key):
             text = f"{result}, but {who(sim, misled)} held a false text. That violates one-text-per-version."
             brief = f"{self.name} reached all, but {who(sim, misled)} held a false text."
@@ -89,7 +107,8 @@ class Spreading(SubjectStory):
         conclusion = self.conclusion
         if skipped := [agent for agent in holders if update.receipts[agent].later_version]:
             conclusion = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
-        return Stop(f"{result}. {conclusion}".rstrip(), f"All {len(holders)} {outcome}.", tone="good", is_ending=True)
+        brief = f"All {len(holders)} had {outcome}."
+        return Stop(f"{result}. {conclusion}".rstrip(), brief, tone="good", is_ending=True)
 
     def _confinement(self, sim: GossipRun, holders: set[int]) -> Stop:
         version, others = self.subject.version, live_ids(sim) - holders
@@ -98,8 +117,8 @@ class Spreading(SubjectStory):
         state = f"kept v{older}" if older and older < version.version else "did not get it"
         reached = f"{len(holders)} of {cluster.live_count(sim)} agents"
         return Stop(
-            f"{self.name} reached {reached} and stopped, because the partition drops every message between the sides. "
-            f"{who(sim, others)} {state}.",
+            f"Update {self.name} reached {reached} and stopped, because the partition drops every message between "
+            f"the sides. {who(sim, others)} {state}.",
             f"The partition stopped {version.name} at {reached}; {len(others)} {state}.",
             tone="warn",
             is_ending=True,
@@ -109,7 +128,7 @@ class Spreading(SubjectStory):
         assert self.rival is not None
         own, rival = self.subject.version, self.rival
         publisher = sim.names[rival.origin]
-        start = f"The partition held back {own.name}, and {publisher} has since published"
+        start = f"The partition held back update {own.name}, and {publisher} has since published"
         if rival.version == own.version:
             text = (
                 f"{start} its own v{rival.version}. Of equal versions, that of the agent with the higher number wins."
@@ -129,4 +148,8 @@ class Spreading(SubjectStory):
 
     def describe_progress(self, sim: GossipRun) -> str:
         """Return how many agents have the update, without a full stop."""
-        return f"{count_having(sim, len(self.holders(sim)))} {self.name}"
+        return f"{count_having(sim, len(self.holders(sim)))} {'the newer ' * self.is_newer}update {self.name}"
+
+    def describe_progress_briefly(self, sim: GossipRun) -> str:
+        """Return the short form of `describe_progress`."""
+        return f"update {self.name} has reached {len(self.holders(sim))} of {cluster.live_count(sim)}"

@@ -37,7 +37,7 @@ def receipts(sim, key, version):
 
 def check_stop(sim, told, story):
     """Check the counts, names and times in a stop's text. Return the number of claims that it has checked."""
-    text, claims = told.stop.text, []
+    text, claims = re.sub(r"(the newer )?[Uu]pdate (?=f\d)", "", told.stop.text), []
     if found := re.search(r"(\d+) of (\d+) agents ha(?:s|ve|d) (f\d+) v(\d+)", text):
         claims.append((len(holders(sim, found[3], found[4])), len(live(sim))) == (int(found[1]), int(found[2])))
     if found := re.search(r"All (\d+) (?:live )?agents had (f\d+) v(\d+).* within (.+ s) of (its|the)", text):
@@ -69,6 +69,10 @@ def check_stop(sim, told, story):
         lies = [note for note in receipts(sim, found[2], found[3]) if note.data.version == int(found[3])]
         misled = {note.agent for note in lies if ", says" in note.data.text} - {sim.ids["a-05"]}
         claims.append(len(misled & {agent.id for agent in live(sim)}) == int(found[1]))
+    if found := re.search(r"(\S+) accepted “(.+)” for (f\d+) v(\d+)\. The true text is “(.+)”", text):
+        heard = [note for note in receipts(sim, found[3], found[4]) if note.data.version == int(found[4])]
+        claims.append(found[2] in [note.data.text for note in heard if sim.names[note.agent] == found[1]])
+        claims.append(found[5] == heard[0].data.text)
     if "violat" in text:
         claims.append(not next(one for one in sim.invariants() if one["name"] == "one-text-per-version")["holds"])
     if "hold the same updates" in text:
@@ -81,8 +85,10 @@ def check_stop(sim, told, story):
 
 def check_stops(sim, arrivals):
     """Check each stop, and return the classes of the stories that reached their last stop in time."""
-    finished, number = [], 0
+    finished, number, texts = [], 0, ""
     for told, story, _ in arrivals:
+        texts = f"{texts if told.number > 1 else ''} {told.stop.text}"
+        assert texts.lower().find("update f1") + len("update ") == texts.find("f1") or "f1" not in texts, texts
         assert told.number in (1, number + 1)
         number = told.number
         assert check_stop(sim, told, story) or number == 1 or "within" in told.stop.text or story.rival
@@ -128,7 +134,15 @@ def test_the_cost_of_a_heal_names_its_version_and_leaves_out_the_partition():
     driver = start_demo("gossip", 18131, f"at 4s {HALVES}; at 23s heal")
     *_, (told, story, _) = play_through(driver, 26)
     assert type(story) is Heal
-    assert re.match(r"All 16 agents had f1 v4( or later)? within 1\.\d+ s of the heal", told.stop.text)
+    assert re.match(r"All 16 agents had update f1 v4( or later)? within 1\.\d+ s of the heal", told.stop.text)
+
+
+def test_a_heal_follows_the_blocked_version_and_the_rule_is_told_once():
+    driver = start_demo("gossip", 76641, f"at 4.06s {HALVES}; at 10.712s crash a-01; at 12.1s heal")
+    texts = [told.stop.text for told, _, _ in play_through(driver, 17)]
+    assert "8 of 15 agents have update f1 v2 or later" in texts[-3]
+    assert "across" in texts[-2]
+    assert sum("random peer" in text for text in texts) == 1
 
 
 def test_a_version_from_the_other_side_does_not_hide_the_partition():

@@ -134,7 +134,9 @@ def test_the_title_counts_the_informed_and_in_the_end_says_how_long_it_took() ->
     assert "0 of 40 informed" in full_text(draw(Spread("", (), 40, 0), 66, 24, DEFAULT_VIEWPORT))
     assert "5 of 16 informed" in full_text(draw(doubling(5, 16), 66, 24, DEFAULT_VIEWPORT))
     for now in (4.1, 90.0):
-        assert "All 16 informed after 4.01s" in full_text(draw(doubling(16, 16, now), 66, 24, DEFAULT_VIEWPORT))
+        assert "All 16 informed 4.01s after publication" in full_text(
+            draw(doubling(16, 16, now), 66, 24, DEFAULT_VIEWPORT)
+        )
     hearings = Hearing(0, "a-1", 0, down=True), Hearing(1, "a-2", SECOND, 0, SECOND)
     assert "1 of 7 informed" in full_text(draw(Spread("", hearings, 8, SECOND), 66, 24, DEFAULT_VIEWPORT))
 
