@@ -32,7 +32,7 @@ GUIDE = Guide(
         "the target.\n\n"
         "During a partition into two sides, its heal, or a double spend, the tree draws that fork large and folds all "
         "other blocks. Each branch has its length since the last common block. A tile with an amount, such as `$10`, "
-        "has a payment that the status line follows. The attacker's private branch is dashed and marked `SECRET`. "
+        "has a payment that the status line follows. The attacker's private branch is dashed and marked `PRIVATE`. "
         "Scroll back, zoom out or select a folded block with the arrow keys to see the whole tree.\n\n"
         "The hash power bar has a segment for each miner's share, which is its chance of mining the next block. "
         "During an attack, it marks the half that the attacker needs for a majority. "

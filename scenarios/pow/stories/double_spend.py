@@ -22,7 +22,7 @@ AMOUNT = f"${PRICE}"
 
 
 class DoubleSpend(MiningStory):
-    """The attacker pays a merchant in public, and pays the same coins to itself in a secret branch."""
+    """The attacker pays a merchant in public, and pays the same coins to itself in a private branch."""
 
     hears = (
         notes.DoubleSpend,
@@ -42,7 +42,7 @@ class DoubleSpend(MiningStory):
         self.payment = ""
         """The id of the payment to the merchant, once the attacker has sent it."""
         self.refund: BlockRecord | None = None
-        """The first secret block, in which the attacker pays itself."""
+        """The first private block, in which the attacker pays itself."""
         self.is_racing = True
         self.is_shipped_first = True
         """Whether the goods shipped before the race ended. The stops have the order of these events."""
@@ -57,11 +57,13 @@ class DoubleSpend(MiningStory):
     def open(self, sim: PowRun) -> Stop:
         self.follow(sim)
         attacker, merchant = self.attacker_name, self.merchant_name
-        start = "It mines a secret block before it pays." if sim.params.premined else "It mines in secret from now on."
+        start = (
+            "It mines a private block before it pays." if sim.params.premined else "It mines in private from now on."
+        )
         return Stop(
             f"{attacker}, with {self.share:.0%} of the hash power, will pay {AMOUNT} to the merchant {merchant} and "
             f"try to revert the payment. {start}",
-            f"{attacker} will pay {merchant}, and mine in secret to revert that.",
+            f"{attacker} will pay {merchant}, and mine in private to revert that.",
         )
 
     def stages(self) -> Sequence[Stage]:
@@ -122,13 +124,13 @@ class DoubleSpend(MiningStory):
                 return None
             return Stop("The attack ended before a public block had the payment.", is_ending=True)
         if self.refund is None:
-            secret, brief = "mines a secret branch without it", "mines a branch without it"
+            private, brief = "mines a private branch without it", "mines a branch without it"
         else:
-            secret = f"pays the same coins to itself in its secret block #{self.refund.height}"
-            brief = "secretly pays itself too"
+            private = f"pays the same coins to itself in its private block #{self.refund.height}"
+            brief = "pays itself in private"
         return Stop(
             f"Public block #{block.height} has the {AMOUNT} for {self.merchant_name}, but {self.attacker_name} "
-            f"{secret}. {self.merchant_name} waits for {plural(self.confirmations, 'confirmation')}.",
+            f"{private}. {self.merchant_name} waits for {plural(self.confirmations, 'confirmation')}.",
             f"Block #{block.height} pays the merchant, but {self.attacker_name} {brief}.",
         )
 
@@ -145,9 +147,9 @@ class DoubleSpend(MiningStory):
         if shipped := self._about_payment(notes.Shipped):
             count = plural(shipped.data.confirmations, "confirmation")
             return Stop(
-                f"{merchant} sees {count} of the payment, so it ships the goods. A confirmation is the payment's block "
+                f"{merchant} ships the goods after {count} of the payment. A confirmation is the payment's block "
                 "or a later one, on the merchant's own chain.",
-                f"{merchant} sees {count} of the payment, and ships the goods.",
+                f"{merchant} ships the goods after {count} of the payment.",
                 shipped,
             )
         if not self._has_merchant_switched(sim):
@@ -166,20 +168,20 @@ class DoubleSpend(MiningStory):
         attacker, branches = self.attacker_name, self._branches(sim)
         score = since = ""
         if branches:
-            public, secret = branches
-            score, since = f", at {secret.length} against {len(public.blocks)}", f" since #{secret.base.height}"
+            public, private = branches
+            score, since = f", at {private.length} against {len(public.blocks)}", f" since #{private.base.height}"
         if self._is_published():
             has_waited = self.first(notes.DoubleSpendWins, lambda note: note.agent == self.attacker)
             reason = f"saw {plural(self.confirmations, 'confirmation')}" if has_waited else "was made honest"
             return Stop(
-                f"{attacker} {reason} while its secret branch had more work, so it published the branch{score}{since}.",
-                f"{attacker} published its secret branch{score}.",
+                f"{attacker} {reason} while its private branch had more work, so it published that{score}{since}.",
+                f"{attacker} published its private branch{score}.",
                 tone="warn",
             )
         gave_up = self._about_payment(notes.DoubleSpendEnds)
         reason = "Its chance to catch up was below one in a million." if gave_up else "It was made honest."
         return Stop(
-            f"{attacker} abandoned its secret branch{score}{since}. {reason}",
+            f"{attacker} abandoned its private branch{score}{since}. {reason}",
             f"{attacker} {'fell behind and gave up' if gave_up else 'abandoned its branch'}{score}.",
             gave_up,
         )
@@ -239,7 +241,7 @@ class DoubleSpend(MiningStory):
         others = tuple([node.id for node in cluster.running_miners(sim) if node.id not in followers])
         state: BranchState = "followed"
         if self.is_racing:
-            state, followers = "secret", (self.attacker,)
+            state, followers = "private", (self.attacker,)
             others = tuple([agent for agent in others if agent != self.attacker])
         elif not self._is_published():
             state = "abandoned"

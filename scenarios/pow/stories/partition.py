@@ -73,6 +73,7 @@ class Partition(_TwoSides):
     def __init__(self, sim: PowRun, sides: Sides) -> None:
         super().__init__(sim, sides)
         self.has_payments = bool(sim.params.transactions)
+        self.needed: int = min(MIN_CONFIRMATIONS, sim.params.confirmations)
         self.has_confirmed = False
         self.tips: list[bytes] = []
         self.branches: Branches | None = None
@@ -112,14 +113,34 @@ class Partition(_TwoSides):
 
     @stage("Wait for two payments", "The two sides did not both confirm a payment")
     def confirms(self, sim: PowRun) -> Stop | None:
-        stop = self._describe_payments(self.branches, min(MIN_CONFIRMATIONS, sim.params.confirmations))
+        stop = self._describe_payments(self.branches, self.needed)
         self.has_confirmed = stop is not None
         return stop
 
     def restate(self, sim: PowRun) -> Stop | None:
         if self.stops == 1:  # a crash changes the shares
             return self.open(sim)
+        if not self.is_over:
+            return self._describe_wait(self._branches_of_sides(sim))
         return self._describe_payments(self._branches_of_sides(sim), 1) if self.has_confirmed else None
+
+    def _describe_wait(self, branches: Branches | None) -> Stop | None:
+        """Return the stop at the fork with the present lengths, and name the side whose payment is awaited."""
+        if branches is None:
+            return None
+        late = [
+            name
+            for name, branch, payment in zip(self.names, branches, self.payments, strict=True)
+            if payment is None or branch.confirmations(payment.id) < self.needed
+        ]
+        first, second = branches
+        lengths = f"{first.length} against {len(second.blocks)}"
+        return Stop(
+            f"The chain forks after #{first.base.height}: each side extends the only branch it knows, now {lengths}. "
+            f"Waiting for {late[0] if len(late) == 1 else 'each side'} to give a payment "
+            f"{plural(self.needed, 'confirmation')}.",
+            f"The chain forks: {lengths}. Waiting for a payment in each.",
+        )
 
     def _describe_payments(self, branches: Branches | None, needed: int) -> Stop | None:
         """Return the last stop, if each side's payment has the `needed` confirmations."""
@@ -166,22 +187,26 @@ class Heal(_TwoSides):
                 pairs = zip(self.at_heal, previous.payments, strict=True)
                 self.payments = [one if one and branch.block_with(one.id) else None for branch, one in pairs]
             self._choose_payments(sim, self.at_heal)
+        self.has_payment = any(self.payments)
 
     def open(self, sim: PowRun) -> Stop:
         if self.at_heal is None:
             return Stop("The network is healed before the chain has forked.")
-        first, second = self.at_heal
+        first, second = self._branches(sim) or self.at_heal
+        lengths = f"{first.length} against {len(second.blocks)}"
         return Stop(
-            f"At the heal, the branch of {self.names[0]} has {first.length} since #{first.base.height}, and that of "
-            f"{self.names[1]} has {len(second.blocks)}. Each miner will follow the one with more work.",
-            f"Healed at {first.length} against {len(second.blocks)}. The branch with more work will win.",
+            f"The network is healed, and the fork now has {lengths}. A miner keeps extending its own branch until a "
+            "peer announces and sends it one with more work.",
+            f"Healed: {lengths}. Miners must first fetch the other branch.",
         )
+
+    def restate(self, sim: PowRun) -> Stop | None:
+        return self.open(sim) if self.stops == 1 else None
 
     def stages(self) -> Sequence[Stage]:
         if self.at_heal is None:
             return (Heal.catches_up,)
-        has_payment = self.payments[self.loser] if self.reverted else any(self.payments)
-        return (Heal.reverts, Heal.mines_again, Heal.concludes) if has_payment else (Heal.reverts, Heal.concludes)
+        return Heal.reverts, *[Heal.follows_payment] * self.has_payment, Heal.concludes
 
     def follow(self, sim: PowRun) -> None:
         if self.agreed_at is None and len(competing_trees(sim)) == 1:
@@ -213,17 +238,30 @@ class Heal(_TwoSides):
         if payment and not lost.block_with(payment.id):
             payment = self.payments[self.loser] = None
         effect = f"{lost.length} and the ${payment.amount} payment" if payment else lost.length
+        growth = lost.tip.height - self.at_heal[self.loser].tip.height
+        grew = f"grew by {plural(growth, 'block')} after the heal, but " if growth > 0 else ""
         return Stop(
-            f"The branch of {self.names[self.loser]} has less work, so no miner follows it any more. "
+            f"The branch of {self.names[self.loser]} {grew}has less work, so its miners left it. "
             f"The switch, a reorg, reverts {effect}.",
             f"The branch with less work loses {effect}.",
             tone="warn",
         )
 
     @stage("Follow the payment", "The reverted payment was not mined again")
-    def mines_again(self, sim: PowRun) -> Stop | None:
-        payment, chain = self.payments[self.loser], cluster.canonical_chain(sim)
-        assert payment and self.reverted
+    def follows_payment(self, sim: PowRun) -> Stop | None:
+        payment = self.payments[self.loser]
+        return self._find_mined_again(sim, payment) if payment else self._describe_kept_payment(sim)
+
+    def _describe_kept_payment(self, sim: PowRun) -> Stop:
+        """Return the stop for a reorg that has reverted neither of the followed payments."""
+        payment, branches = self.payments[1 - self.loser], self._branches(sim)
+        if not (payment and branches and branches[1 - self.loser].block_with(payment.id)):
+            return Stop("A payment that a reorg reverts returns to the mempools.")
+        return Stop(f"The ${payment.amount} payment is in the branch that won, so it stands.")
+
+    def _find_mined_again(self, sim: PowRun, payment: Transfer) -> Stop | None:
+        assert self.reverted
+        chain = cluster.canonical_chain(sim)
         blocks = chain.miner.tree.ancestors(chain.tip, chain.tip.height - self.reverted.base.height)
         block = next((block for block in blocks if payment in block.body.transfers), None)
         if block is None:
@@ -240,13 +278,9 @@ class Heal(_TwoSides):
         assert self.reverted
         if self.agreed_at is None:
             return None
-        payment = self.payments[self.loser]
-        cost = f"a branch of {self.reverted.length}"
-        if payment:
-            cost = f"a payment with {plural(self.reverted.confirmations(payment.id), 'confirmation')}"
         stop = Stop(
             f"{name_running(sim)} followed one chain again {format_span(self.agreed_at - self.start)} after the heal. "
-            f"But no block is final: the reorg reverted {cost}.",
+            f"But no block is final: the reorg reverted {self.reverted.length}.",
             f"One chain again, but no block is final: {self.reverted.length} reverted.",
             tone="good",
         )

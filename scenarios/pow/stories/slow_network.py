@@ -57,11 +57,11 @@ class SlowNetwork(MiningStory):
         if len(mined) < COUNTED_BLOCKS:
             return None
         growth = max(0, max([note.data.height for note in mined]) - self.height)
-        found = f"{plural(len(mined), 'block')} lengthened the longest branch by"
+        wasted = f"{len(mined) - growth} of {len(mined)} new blocks"
         stop = Stop(
-            f"Every miner's chain is valid, but work is wasted: {found} {growth}. "
-            "The chain keeps only one block at each height.",
-            f"Work is wasted: {found} {growth}.",
+            f"Every miner's chain is valid, but work is wasted: {wasted} came at a height that already had a block. "
+            "The chain keeps only one at each height.",
+            f"Work is wasted: {wasted} came at a height already taken.",
             tone="warn",
         )
         return unless_violated(sim, stop)
@@ -78,10 +78,13 @@ class RestoredNetwork(MiningStory):
         count = len(competing_trees(sim))
         branches = f"{count} branches" if count > 1 else "one branch"
         return Stop(
-            f"The delay is removed while the miners follow {branches}. Each miner switches as soon as it receives a "
+            f"The delay is removed, and the miners follow {branches}. Each miner switches as soon as it receives a "
             "branch with more work.",
-            f"The delay is removed at {branches}. The most work will win.",
+            f"The delay is removed. The miners follow {branches}; most work wins.",
         )
+
+    def restate(self, sim: PowRun) -> Stop | None:
+        return self.open(sim) if self.stops == 1 else None
 
     @stage("Wait for one chain", "The miners did not reach the same tip")
     def agrees(self, sim: PowRun) -> Stop | None:

@@ -30,7 +30,7 @@ def during_attack():
 
 
 @pytest.mark.parametrize("size", SIZES)
-def test_only_the_secret_blocks_are_dashed(size):
+def test_only_the_private_blocks_are_dashed(size):
     sim = during_attack()
     hidden = sim.agents[7].hidden
     lines, items = draw(sim, size)

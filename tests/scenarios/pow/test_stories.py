@@ -6,6 +6,7 @@ from collections import Counter
 import pytest
 
 from engine.base.duration import SECOND
+from engine.declarations.stories import MAX_TEXT_CELLS
 from engine.views.framing import Framer
 from scenarios.pow import cluster, notes
 from scenarios.pow.forks import fork_length
@@ -92,7 +93,8 @@ def check_double_spend(sim, story, number, text):
 
 def check_slow_network(sim, story, number, text):
     if number == 3:
-        count, growth = numbers_in(r"(\d+) blocks lengthened the longest branch by (\d+)", text)
+        wasted, count = numbers_in(r"(\d+) of (\d+) new blocks came at a height", text)
+        growth = count - wasted
         blocks = cluster.found_blocks(sim)
         before = [block.height for block in blocks if block.time <= story.start]
         assert (count, growth) == (len(blocks) - len(before), max(one.height for one in blocks) - max(before))
@@ -141,6 +143,23 @@ def test_the_suggested_faults_reach_their_last_stops(seeds, needed):
         driver = start_demo("pow", seed)
         counts.update(finished_stories(driver, press_through(driver)))
     assert min(counts[name] for name in CHECKS) >= needed, counts
+
+
+@pytest.mark.integration
+def test_a_fork_is_told_with_the_lengths_in_the_picture_and_a_heal_keeps_its_total():
+    driver = start_demo("pow", 75120, "at 20.291s partition miner-[1-4] | *; at 71.035s heal")
+    sim, log, texts = driver.sim, driver.sim.fault_log.stories, set()
+    for second in range(25, 86, 3):
+        driver.go_to_time(second * SECOND)
+        text = log.current.restate(sim).text
+        drawn = [len(branch.blocks) for branch in log.current.followed_fork(sim).branches]
+        assert numbers_in(r"(\d+) blocks? against (\d+)", text) == drawn
+        assert ("Waiting for" in text) == (second < 71) and len(text) <= MAX_TEXT_CELLS
+        texts.add(text)
+    assert len(texts) > 8
+    driver.go_to_time(95 * SECOND)
+    assert [(told.number, told.total) for told in log.stops[-4:]] == [(1, 4), (2, 4), (3, 4), (4, 4)]
+    assert "so it stands" in log.stops[-2].stop.text
 
 
 @pytest.mark.integration

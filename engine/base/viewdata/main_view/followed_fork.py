@@ -9,7 +9,7 @@ from msgspec import Struct
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view.blocks import Chain
 
-BranchState = Literal["followed", "reverted", "secret", "abandoned"]
+BranchState = Literal["followed", "reverted", "private", "abandoned"]
 """Agents mine on the branch; they have left it; its miner hides it; or its miner gave it up without publishing it."""
 
 

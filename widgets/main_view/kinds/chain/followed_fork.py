@@ -30,7 +30,7 @@ _DIVIDER_LABEL_WIDTH = 12
 _LEFT_MARGIN = 1
 _JUNCTION_WIDTH = 2
 _COLOURS = ("blue", "violet")  # of the upper and the lower branch
-_UNPUBLISHED = ("secret", "abandoned")
+_UNPUBLISHED = ("private", "abandoned")
 
 
 class _Plan(NamedTuple):
@@ -149,7 +149,7 @@ class _Painter:
         height = f"{REORG * (state == 'reverted')}#{block.height}"
         rows = [height, miner, payment.badge if payment else first_fitting([clean(block.label)], inner, "")]
         if state in _UNPUBLISHED:
-            ink = colour if state == "secret" else "dim"
+            ink = colour if state == "private" else "dim"
             rows = [_in_border(text, border, width) for text, border in zip(rows, ("┌╌┐", "╎ ╎", "└╌┘"), strict=True)]
         else:
             ink = "bad/bad~4" if state == "reverted" else f"{colour}/reverse"
@@ -174,7 +174,7 @@ class _Painter:
             titles = [name_agents(self.chain, marks), plural(len(marks), self.chain.role or "agent")]
             ink = f"{colour}!"
         else:
-            titles, ink = [branch.state.upper()], {"secret": f"{colour}!", "reverted": "bad!"}.get(branch.state, "dim")
+            titles, ink = [branch.state.upper()], {"private": f"{colour}!", "reverted": "bad!"}.get(branch.state, "dim")
         put_first_fitting(self.sheet, x + 1, top, titles, ink)
         put_first_fitting(self.sheet, x + 1, top + 1, [plural(len(branch.blocks), "block")], "plain!")
         put_first_fitting(self.sheet, x + 1, top + 2, [f"since #{self.blocks[self.chain.fork.base].height}"], "dim")
