@@ -126,7 +126,7 @@ EQUIVOCATION = Experiment(
             goal="watch the clients",
             text="The new primary r1 proposes A again, then the waiting ones.",
             when="answered 2 times",
-            seen="The clients have their replies. No two honest replicas executed different requests at one seq.",
+            seen="The clients have their replies. The honest replicas executed requests in the same order.",
         ),
     ),
     then="What if another replica helps the primary? See “Two Byzantine replicas”.",

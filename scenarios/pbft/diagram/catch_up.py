@@ -22,11 +22,11 @@ def phases(sim: PbftRun, traffic: Traffic, story: CatchUp) -> tuple[PhaseColumn,
     copies = [one for one in own(copies) if one.event[TARGET] == story.replica]
     enough = sim.params.f + 1
     return (
-        PhaseColumn(("STATUS",), rules=("asks all",), arrows=arrows(asked)),
+        PhaseColumn(("STATUS",), arrows=arrows(asked)),
         PhaseColumn(
             ("COPIES",),
             "accent",
-            (f"needs {enough} (f+1)",),
+            (f"needs {enough} matching", f"needs {enough}"),
             tuple([one for one in range(sim.params.replicas) if one != story.replica]),
             arrows(copies),
         ),

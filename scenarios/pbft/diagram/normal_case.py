@@ -17,6 +17,7 @@ from scenarios.pbft.client import Client
 from scenarios.pbft.diagram.following import Followed
 from scenarios.pbft.diagram.traffic import Sent, Traffic, arrows, own
 from scenarios.pbft.faults import FORGED_RESULT
+from scenarios.pbft.params import PbftParams
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.run import PbftRun
 from scenarios.pbft.stories.group import RequestId
@@ -69,13 +70,19 @@ class NormalCase:
         proposals = [one for one in self._all_proposals if self._is_in_slot(one.message)]
         prepares, commits = [own(traffic.of(kind, self._is_in_slot)) for kind in (m.Prepare, m.Commit)]
         replies = [one for one in own(traffic.of(m.Reply, self._is_about_request)) if one.message.view >= self.view]
+        is_resent = self._request is not None and any(one.time > self._request.sent for one in requests)
         durations = self._durations(proposals, prepares, commits, replies)
         rows = list(self._replica_states())
         accepted, prepared, committed, executed = [
             tuple([state for row in rows if (state := row[phase])]) for phase in range(4)
         ]
         return (
-            PhaseColumn(("REQUEST", "REQ"), arrows=arrows(requests), duration=durations[0]),
+            PhaseColumn(
+                ("REQUEST", "REQ"),
+                rules=("resent to all", "resent") if is_resent else (),
+                arrows=arrows(requests),
+                duration=durations[0],
+            ),
             PhaseColumn(
                 ("PRE-PREPARE", "PRE-PREP", "PRE"),
                 "violet",
@@ -88,7 +95,7 @@ class NormalCase:
             PhaseColumn(
                 ("PREPARE",),
                 "blue",
-                (f"pre-prepare and {params.quorum - 1} votes", f"needs {params.quorum}"),
+                quorum_rules(params),
                 tuple([one for one in everyone if one != primary]),
                 arrows(prepares, self._tag),
                 prepared,
@@ -99,7 +106,7 @@ class NormalCase:
             PhaseColumn(
                 ("COMMIT",),
                 "good",
-                (f"needs {params.quorum} of {params.replicas} (2f+1)", f"needs {params.quorum}"),
+                quorum_rules(params),
                 everyone,
                 arrows(commits, self._tag),
                 committed,
@@ -110,7 +117,7 @@ class NormalCase:
             PhaseColumn(
                 ("REPLY",),
                 "plain",
-                (f"needs {params.f + 1} alike (f+1)", f"needs {params.f + 1}"),
+                (f"needs {params.f + 1} matching", f"needs {params.f + 1}"),
                 everyone,
                 arrows(replies, lambda reply: FALSE_MESSAGE if reply.result == FORGED_RESULT else ""),
                 (*executed, *self._client_state()),
@@ -170,6 +177,11 @@ class NormalCase:
             yield LaneState(client.id, "answered", "✓", have=need)
         elif isinstance(client, Client) and (results := list(client.results.values())):
             yield LaneState(client.id, have=max(map(results.count, results)))
+
+
+def quorum_rules(params: PbftParams) -> tuple[str, ...]:
+    """Return the wordings of the rule of a phase that needs a quorum of votes."""
+    return f"needs {params.quorum} of {params.replicas}", f"needs {params.quorum}"
 
 
 def _proposals(traffic: Traffic) -> list[Sent]:

@@ -11,6 +11,7 @@ from scenarios.pbft import cluster, notes, waiting
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import request_timeout
 from scenarios.pbft.diagram.following import Followed
+from scenarios.pbft.diagram.normal_case import quorum_rules
 from scenarios.pbft.diagram.traffic import Traffic, arrows, own
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.run import PbftRun
@@ -55,7 +56,7 @@ def phases(sim: PbftRun, traffic: Traffic, request: Followed, view: int) -> tupl
         PhaseColumn(
             ("VIEW-CHANGE",),
             "warn",
-            (f"needs {params.quorum} of {params.replicas} (2f+1)", f"needs {params.quorum}"),
+            quorum_rules(params),
             everyone,
             arrows(votes),
             tuple(_votes(honest, view, heir)),
@@ -84,7 +85,7 @@ def _timers(sim: PbftRun, replicas: list[Replica], view: int, first_vote: int) -
             reasons[note.agent] = note.data.joins
     for replica in replicas:
         if reasons.get(replica.id):
-            yield LaneState(replica.id, "joined f+1", "→", "warn")
+            yield LaneState(replica.id, f"saw {sim.params.f + 1} votes", "→", "warn")
         elif replica.id in reasons:
             yield LaneState(replica.id, "timed out", "!", "warn")
         elif replica.view < view and (timer := waiting.view_change_timer(replica)):

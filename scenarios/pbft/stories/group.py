@@ -132,5 +132,5 @@ def with_guarantee(sim: PbftRun, text: str, brief: str) -> Stop:
     if broken:
         result = f"The invariant {next(iter(broken))} is violated."
         return Stop(f"{text} {result}", f"{brief} An invariant is violated.", tone="bad", is_ending=True)
-    result = "No two honest replicas executed different requests at one seq."
+    result = "The honest replicas executed requests in the same order."
     return Stop(f"{text} {result}", f"{brief} The honest replicas agree.", tone="good", is_ending=True)

@@ -89,7 +89,7 @@ class TooFewReplicas(NoQuorum):
     def open(self, sim: PbftRun) -> Stop:
         params = sim.params
         brief = f"{self.describe_shortage(sim)}. A quorum needs {params.quorum}."
-        rule = f"PBFT tolerates f = {params.f} faulty of 3f+1 replicas. With more, it commits no new request."
+        rule = "Without a quorum, PBFT commits no new request."
         return Stop(f"{brief} {rule}", brief, tone="warn", is_ending=not self.side)
 
     def describe_shortage(self, sim: PbftRun) -> str:

@@ -111,7 +111,7 @@ class CatchUp(RequestStory):
             return Stop(f"{executed} Each batch had its {sim.params.quorum} commits, as usual.", executed)
         copied = f"{self.name} copied {missed} from {group.list_replicas(sim, self.sources)}"
         return Stop(
-            f"{copied}. It executes a batch once f+1 = {enough} replicas have sent the same one, because at least one "
+            f"{copied}. It executes a batch once {enough} replicas have sent the same one, because at least one "
             "of those is honest.",
             f"{copied} ({enough} must match).",
         )
@@ -121,7 +121,7 @@ class CatchUp(RequestStory):
         rest = ", and then the later batches" if note.data.seq < self.goal else ""
         enough = sim.params.f + 1
         return Stop(
-            f"{copied}{rest}. It trusts that state because f+1 = {enough} replicas reported the same digest.",
+            f"{copied}{rest}. It trusts that state because {enough} replicas reported the same digest.",
             f"{copied} ({enough} digests match).",
             note,
         )

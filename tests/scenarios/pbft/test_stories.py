@@ -141,7 +141,7 @@ CLAIMS = {
     r"(\S+) resent the request to all": check_resent,
     r", and (r\d.*) voted for view (\d+)\..* made (\w+) the primary": check_new_view,
     r"(\S+) has the result of request (\d+) after ([\d.]+ s)\. It committed in view (\d+)": check_result,
-    r"No two honest replicas": check_agreement,
+    r"executed requests in the same order": check_agreement,
     r"The log of (\w+) ends at seq (\d+), .* up to seq (\d+)": check_gap,
     r"(\w+) copied seq (?:\d+ to )?(\d+) from ([^.]*)\.": check_copied,
     r"Only (\d+) of \d+ replicas run": check_running,
@@ -167,7 +167,7 @@ def follow_fault(title, seed):
     for told, _, _ in press_through(driver, title):
         checks |= check_claims(driver.sim, told.stop.text)
         if told.is_last:
-            endings.append((told.number, "No two honest replicas" in told.stop.text))
+            endings.append((told.number, "executed requests in the same order" in told.stop.text))
     return endings == [(stops, True) for stops in STOPS_OF_FAULTS[title]], checks
 
 

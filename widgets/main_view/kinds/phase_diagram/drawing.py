@@ -21,8 +21,8 @@ from widgets.main_view.shared.numbering import put_numbers
 from widgets.main_view.shared.versions import tag_ink
 
 SENT, DELIVERED, IN_FLIGHT, WALL = "●", "▶", "▷", "═"
-_CHAIN_LABEL = "committed "
-_MIN_CHAIN_CELLS = 26
+_CHAIN_LABEL = "committed seq "
+_MIN_CHAIN_CELLS = 30
 _LEGEND = (
     LegendEntry(SENT, "plain", "sent"),
     LegendEntry(DELIVERED, "plain", "arrived"),
@@ -170,7 +170,7 @@ class _Drawing:
         elif any(arrow.tag == FALSE_MESSAGE for phase in phases for arrow in phase.arrows):
             legend.insert(0, _FALSE_ENTRY)
         end = max(_MIN_CHAIN_CELLS, sheet.width - sum([entry.width for entry in legend]))
-        sheet.put(0, y, _CHAIN_LABEL if self.diagram.chain else f"{_CHAIN_LABEL}nothing yet", "dim")
+        sheet.put(0, y, _CHAIN_LABEL if self.diagram.chain else "committed nothing yet", "dim")
         self.items += marks.put_entries(sheet, self.diagram.chain, len(_CHAIN_LABEL), y, end - len(_CHAIN_LABEL))
         put_legend(sheet, legend, y, end, sheet.width)
 

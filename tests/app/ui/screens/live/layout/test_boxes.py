@@ -55,7 +55,7 @@ async def test_pbft_shows_its_committed_chain_and_the_way_to_a_view_change():
     async with open_live_screen(kind.presets["demo"], scenario="pbft", seed=91, script=script) as (screen, pilot):
         await play_to(screen, pilot, 3.55 / kind.default_speed, everything=True)
         text = screen_text(pilot.app)
-        assert "committed  #1" in text and "RESEND" in text and "VIEW-CHANGE" in text
+        assert "committed seq  #1" in text and "RESEND" in text and "VIEW-CHANGE" in text
 
 
 async def test_only_the_focused_box_has_the_accent_colour():
