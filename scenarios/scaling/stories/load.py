@@ -288,7 +288,7 @@ class Overload(SpikeStory):
         relieved = self.notes(notes.Relieved)[-1]
         waiting = plural(relieved.data.waiting, "task")
         return Stop(
-            f"The spike is over. The queue peaked at {self.longest_queue:,} and fell to {waiting}, so the coordinator "
+            f"The spike is over. The queue fell to {waiting}, so the coordinator "
             "accepts every priority again.",
             f"The spike is over, and shedding stopped at a queue of {waiting}.",
             relieved,
