@@ -115,15 +115,13 @@ def _described_notes(sim: Simulation, given: UserCommand) -> list[tuple[Noted, N
 
 
 def _echo(sim: Simulation, given: UserCommand) -> NarrationLine:
-    """Return a line that repeats the command with its help, or says that it had no effect."""
+    """Return a line that repeats the command, or says that it had no effect."""
     command = given.command
     if _may_reschedule(sim, given):
         return NarrationLine(given.time, "The scheduled commands have been updated.", "accent", given.index)
     if isinstance(command, _NOTED_IF_EFFECTIVE):
         return NarrationLine(given.time, f"Command “{command}” changed nothing.", "accent", given.index)
-    if isinstance(command, c.ScenarioCommand):
-        helps = [spec.help for spec in sim.scenario.commands if spec.name == command.name]
-    else:
-        helps = [usage.help for usage in BUILTIN if usage.name == verb_of(command)]
+    is_built_in = not isinstance(command, c.ScenarioCommand)  # the help of the others would read like an event
+    helps = [usage.help for usage in BUILTIN if is_built_in and usage.name == verb_of(command)]
     summary = helps[0].partition("; ")[0] if helps else ""
     return NarrationLine(given.time, f"Command “{command}”{summary and ': '}{summary}.", "accent", given.index)

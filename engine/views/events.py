@@ -19,6 +19,8 @@ from engine.base.viewdata.panes import KeyEvent, NarrationLine
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
+from engine.runtime.events import MESSAGE
+from engine.runtime.observers.active_faults import link_setting
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.trace.trace import Noted, Trace, TraceEvent
 from engine.views.behaviours import describe_first_action, describe_start
@@ -196,7 +198,8 @@ def _engine_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | No
             if remaining := data.get("remaining"):
                 text = f"Healed only {detail}; {plural(remaining, 'partition')} left."
         case "link":
-            text, tone = f"Links changed: {detail}.", "accent"
+            remark = ", which is normal for this run" if _restores_parameter(sim, event.index) else ""
+            text, tone = f"Links changed: {detail}{remark}.", "accent"
         case "slowed":
             factor = data["factor"]
             text = f"{who} now runs {describe_speed(factor)}."
@@ -214,6 +217,13 @@ def _engine_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | No
         case _:
             return None
     return NarrationLine(event.time, text, tone)
+
+
+def _restores_parameter(sim: Simulation, index: int) -> bool:
+    """Return whether the command of the event `index` sets links to the value of a parameter that is not zero."""
+    event = sim.trace.ring.at(index)
+    setting = link_setting(event[MESSAGE]) if event else None
+    return bool(setting and setting[1] and sim.network.is_as_configured(*setting))
 
 
 def describe_speed(factor: float) -> str:
