@@ -40,6 +40,6 @@ def _first_form_that_fits(forms: Sequence[Sequence[tuple[str, str]]], width: int
     """Return the first form that fits, or else the start of the last form and the number of pieces left out."""
     shortest = forms[-1]
     truncated = [
-        [*shortest[:count], (f"+{len(shortest) - count}", "warn!")] for count in range(len(shortest) - 1, -1, -1)
+        [*shortest[:count], (f"+{len(shortest) - count}", "warn!")] for count in range(len(shortest) - 1, 0, -1)
     ]
     return first_fitting(map(_spaced, (*forms, *truncated)), width, [])

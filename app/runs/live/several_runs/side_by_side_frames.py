@@ -97,7 +97,7 @@ class RunsFramer(Framer):
         faults: dict[str, ActiveFault] = {}
         for run in (self.shown, *[index for index, _ in self._other_framers]):
             for fault in each[run].faults:
-                faults.setdefault(fault.kind, replace(fault, run=self._fault_label(fault, run, each)))
+                faults.setdefault(fault.kind, self._labelled_fault(fault, run, each))
         return replace(
             each[0],
             events=sum(one.events for one in each),
@@ -108,9 +108,9 @@ class RunsFramer(Framer):
             faults=tuple(faults.values()),
         )
 
-    def _fault_label(self, fault: ActiveFault, run: int, statuses: Sequence[StatusView]) -> str:
-        """Return the label for the badge of `fault`, which the run with the index `run` has."""
-        return "" if run == self.shown else self.names[run]
+    def _labelled_fault(self, fault: ActiveFault, run: int, statuses: Sequence[StatusView]) -> ActiveFault:
+        """Return `fault` with the label for its badge. `run` is the index of the run that has it."""
+        return replace(fault, run="" if run == self.shown else self.names[run])
 
     def agents(self, inputs: FrameInputs = DEFAULT_INPUTS) -> AgentsView:
         """Return the agents of the selected run, with a further column for their state in each other run."""
@@ -267,12 +267,16 @@ class SidesFramer(RunsFramer):
         """Return the status of all sides, under the name of the combined scenario."""
         return replace(super().status(inputs), scenario=self._whole.name, title=self._whole.title)
 
-    def _fault_label(self, fault: ActiveFault, run: int, statuses: Sequence[StatusView]) -> str:
+    def _labelled_fault(self, fault: ActiveFault, run: int, statuses: Sequence[StatusView]) -> ActiveFault:
         """Name the side unless all sides have the fault, since a side without it would seem to tolerate it."""
-        alike = [other.named for status in statuses for other in status.faults if other.kind == fault.kind]
+        alike = [other for status in statuses for other in status.faults if other.kind == fault.kind]
         if len(alike) == 1:
-            return f"{self.names[run]} only"
-        return "" if alike.count(fault.named) == len(statuses) else self.names[run]
+            return replace(fault, run=f"{self.names[run]} only")
+        if [other.named for other in alike].count(fault.named) == len(statuses):
+            return fault
+        if [other.text for other in alike].count(fault.text) == len(statuses):
+            return replace(fault, named=f"{fault.text} on each side")
+        return replace(fault, run=self.names[run])
 
     def headline(self, inputs: FrameInputs = DEFAULT_INPUTS) -> Headline:
         """Return the comparison of the sides, unless one side has a higher-ranking headline."""
